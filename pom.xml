@@ -289,6 +289,9 @@
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
             <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.vecraft -XepOpt:NullAway:UnannotatedSubPackages=io.vecraft.proto -XepOpt:NullAway:TreatGeneratedAsUnannotated=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+            <!-- A compilation ends before optimized code would pay off. -->
+            <arg>-J-XX:TieredStopAtLevel=1</arg>
+            <arg>-J-XX:+UseSerialGC</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -312,6 +315,8 @@
             <configuration>
               <compilerArgs combine.self="override">
                 <arg>--add-modules=${compiler.modules}</arg>
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
+                <arg>-J-XX:+UseSerialGC</arg>
               </compilerArgs>
               <annotationProcessorPaths combine.self="override"/>
               <proc>none</proc>

@@ -22,4 +22,32 @@
       <plugin><groupId>org.antlr</groupId><artifactId>antlr4-maven-plugin</artifactId></plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <id>native-kernel</id>
+      <activation><os><name>linux</name><arch>amd64</arch></os></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>native-kernel</id>
+                <phase>process-classes</phase>
+                <goals><goal>exec</goal></goals>
+                <configuration>
+                  <executable>bash</executable>
+                  <arguments>
+                    <argument>${project.basedir}/src/main/c/build</argument>
+                    <argument>${project.build.outputDirectory}</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -107,7 +107,7 @@ final class SimStorage implements AutoCloseable {
       if (state.isEmpty()) {
         state = Optional.of(ShardState.create(id, shape));
       }
-      state.get().define(shape.schema());
+      state.get().define(shape);
       ShardPlacement placement = collection.get().getPlacements(id.shard());
       if (placement.getPartition() != merge.dataPartition()) {
         next =

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 
 /** The measurements of {@code vecraft bench}, one after the other. */
 public final class Bench {
@@ -31,6 +32,7 @@ public final class Bench {
     ObjectNode root = report.root();
     root.set("machine", Report.JSON.valueToTree(Machine.describe()));
     root.put("seed", plan.seed()).put("quick", plan.size().quick());
+    root.put("layout", plan.layout().name().toLowerCase(Locale.ROOT));
     screen.line("Machine: " + root.get("machine"));
     screen.line("Seed: " + plan.seed());
     Files.createDirectories(work);
@@ -63,6 +65,7 @@ public final class Bench {
         }
       }
       case PROTOCOL -> ServerPart.run(plan, scratch, report);
+      case FILTERS -> FilterPart.run(plan, scratch, report);
       case CONSISTENCY -> ConsistencyPart.run(plan, environment.servers, scratch, report);
       case HNSWLIB -> ComparisonPart.run(plan, environment.kept, scratch, report);
     }

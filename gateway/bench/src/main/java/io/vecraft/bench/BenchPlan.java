@@ -1,5 +1,6 @@
 package io.vecraft.bench;
 
+import io.vecraft.index.vector.Layout;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.Set;
  * @param parts which of the measurements
  * @param dimensions of the generated data sets, 2 to 65,536 each
  * @param vectors of each data set; without it as many as are usual for the dimension
+ * @param layout of the indexes that are searched and ingested into; the comparison has both
  * @param comparison data sets of the comparison with other libraries
  * @param seed of everything that is generated
  * @param size how thorough
@@ -21,6 +23,7 @@ public record BenchPlan(
     Set<Part> parts,
     List<Integer> dimensions,
     Optional<Integer> vectors,
+    Layout layout,
     Comparison comparison,
     long seed,
     Size size) {
@@ -32,6 +35,7 @@ public record BenchPlan(
     INGEST,
     SEARCH,
     PROTOCOL,
+    FILTERS,
     CONSISTENCY,
     /** The comparison with several libraries, of which hnswlib was the first. */
     HNSWLIB

@@ -104,7 +104,7 @@ record DataSet(String name, Metric metric, float[][] base, float[][] queries, do
   }
 
   /** Smaller is nearer; in double precision. */
-  private static double distance(Metric metric, float[] a, float[] b) {
+  static double distance(Metric metric, float[] a, float[] b) {
     double sum = 0;
     if (metric == Metric.L2) {
       for (int i = 0; i < a.length; i++) {

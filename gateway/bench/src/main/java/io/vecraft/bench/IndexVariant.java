@@ -7,6 +7,7 @@ import io.vecraft.index.vector.VectorIndex;
 import io.vecraft.index.vector.VectorIndexConfig;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** The configurations of the vector index that are measured; only this class names its options. */
 enum IndexVariant {
@@ -14,9 +15,6 @@ enum IndexVariant {
   LVQ8(Quantization.LVQ8, Layout.COMPACT),
   FLOAT32_FAST(Quantization.NONE, Layout.FAST),
   LVQ8_FAST(Quantization.LVQ8, Layout.FAST);
-
-  /** Those with the default layout; the others are compared with other libraries only. */
-  static final List<IndexVariant> USUAL = List.of(FLOAT32, LVQ8);
 
   static final int M = 16;
   static final int EF_CONSTRUCTION = 100;
@@ -27,6 +25,16 @@ enum IndexVariant {
   IndexVariant(Quantization quantization, Layout layout) {
     this.quantization = quantization;
     this.layout = layout;
+  }
+
+  /** Those of a layout, the one without quantization first. */
+  static List<IndexVariant> of(Layout layout) {
+    return Stream.of(values()).filter(variant -> variant.layout == layout).toList();
+  }
+
+  /** What the definition of a collection calls its layout. */
+  String layout() {
+    return layout.name().toLowerCase(Locale.ROOT);
   }
 
   /** What the definition of a collection calls its quantization. */

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * nothing and can be repeated.
  */
 public final class LargeImport {
-  private static final String COLLECTION = "/v1/collections/million";
+  static final String COLLECTION = "/v1/collections/million";
   private static final int QUERIES = 200;
   private static final int EF = 100;
   private static final int STARTS = 3;
@@ -162,7 +162,7 @@ public final class LargeImport {
     Report.Table table = report.part("import", "Import through vecraft import");
     try (MeasuredServer server = start(data);
         SetupCalls calls = new SetupCalls(server.port())) {
-      define(calls);
+      define(calls, plan.dimension);
       long begin = System.nanoTime();
       int code = importer(file, "state-clean").waitFor();
       double searchable = (System.nanoTime() - begin) / 1e9;
@@ -241,27 +241,36 @@ public final class LargeImport {
     return (double) right / (requests.length * DataSet.K);
   }
 
-  private void define(SetupCalls calls) {
+  static void define(SetupCalls calls, int dimension) {
     calls.put(
         COLLECTION,
         "{\"dimension\":%d,\"metric\":\"l2\",\"index\":{\"m\":%d,\"ef_construction\":%d}}"
-            .formatted(plan.dimension, IndexVariant.M, IndexVariant.EF_CONSTRUCTION));
+            .formatted(dimension, IndexVariant.M, IndexVariant.EF_CONSTRUCTION));
   }
 
   /** The importer as a process, its progress on this one's standard error. */
   private Process importer(Path file, String state) throws IOException {
+    return importer(file, work.resolve(state), port);
+  }
+
+  /**
+   * An importer.
+   *
+   * @param state directory of its notes
+   */
+  static Process importer(Path file, Path state, int port) throws IOException {
     List<String> command = new ArrayList<>(MeasuredServer.program("512m"));
     command.addAll(List.of("import", file.toString(), "--collection", "million", "--no-wait"));
     command.addAll(List.of("--endpoint", "http://127.0.0.1:" + port));
     var builder = new ProcessBuilder(command);
-    builder.environment().put("XDG_STATE_HOME", work.resolve(state).toString());
+    builder.environment().put("XDG_STATE_HOME", state.toString());
     return builder
         .redirectOutput(ProcessBuilder.Redirect.DISCARD)
         .redirectError(ProcessBuilder.Redirect.INHERIT)
         .start();
   }
 
-  private long count(SetupCalls calls) {
+  static long count(SetupCalls calls) {
     return calls.post(COLLECTION + "/vectors/count", "{}", "strong").path("count").asLong();
   }
 
@@ -274,7 +283,7 @@ public final class LargeImport {
     report.screen().working("importing, kill -9 after about %,d".formatted(wanted));
     try (MeasuredServer server = start(data);
         SetupCalls calls = new SetupCalls(server.port())) {
-      define(calls);
+      define(calls, plan.dimension);
       Process importer = importer(file, "state-killed");
       try {
         while (acknowledged("state-killed") < wanted && importer.isAlive()) {

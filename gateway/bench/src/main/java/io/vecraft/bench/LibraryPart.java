@@ -14,7 +14,7 @@ final class LibraryPart {
     for (int dimension : plan.dimensions()) {
       DataSet set = DataSet.generated(plan, dimension);
       report.screen().working("library: " + set.name());
-      for (IndexVariant variant : IndexVariant.USUAL) {
+      for (IndexVariant variant : IndexVariant.of(plan.layout())) {
         IndexRun.Result result = IndexRun.run(set, variant, plan.size().passes(), scratch);
         for (double recall : SearchWidths.RECALLS) {
           SearchWidths.first(result.points(), recall)

@@ -36,7 +36,7 @@ final class MeasuredServer implements AutoCloseable {
   private final Process process;
   private final int port;
   private final double startSeconds;
-  private boolean pinned;
+  private final boolean pinned;
 
   private MeasuredServer(Process process, int port, double startSeconds, boolean pinned) {
     this.process = process;
@@ -91,12 +91,6 @@ final class MeasuredServer implements AutoCloseable {
     }
   }
 
-  /** Moves the server to core 0, with all its threads; returns whether that could be done. */
-  boolean pinToOneCore() {
-    pinned = CORES >= 2 && pin(process.pid(), "0");
-    return pinned;
-  }
-
   private static boolean pin(long pid, String cores) {
     try {
       return new ProcessBuilder("taskset", "-a", "-p", "-c", cores, Long.toString(pid))
@@ -127,7 +121,7 @@ final class MeasuredServer implements AutoCloseable {
   }
 
   private static boolean canPin() {
-    if (Runtime.getRuntime().availableProcessors() < 2) {
+    if (CORES < 2) {
       return false;
     }
     try {

@@ -45,7 +45,6 @@ final class ProtocolLoad {
 
   void measure(MeasuredServer server, DataSet set, String codes) {
     Target target = new Target(server, set, codes);
-    server.pinToOneCore();
     MeasuredServer.pinDriver(true);
     try {
       List<Point> points = sweep(target);
@@ -166,7 +165,7 @@ final class ProtocolLoad {
     }
   }
 
-  private static byte[][] restRequests(DataSet set, int ef) {
+  static byte[][] restRequests(DataSet set, int ef) {
     return Arrays.stream(set.queries())
         .map(q -> RestConnection.post("/v1/collections/bench/search", JsonVectors.search(q, ef)))
         .toArray(byte[][]::new);

@@ -25,6 +25,7 @@ final class ServerPart {
   private final ReportOutput screen;
   private final Report.Table ingested;
   private final ProtocolLoad protocol;
+  private final MixedLoad mixed;
 
   private ServerPart(BenchPlan plan, Path work, Report report) {
     this.plan = plan;
@@ -36,6 +37,7 @@ final class ServerPart {
             "Ingest through REST, batches of %d from %d connections, each acknowledged after fsync"
                 .formatted(BATCH, WRITERS));
     protocol = new ProtocolLoad(plan, report);
+    mixed = new MixedLoad(plan, report);
   }
 
   static void run(BenchPlan plan, Path work, Report report) throws IOException {
@@ -44,23 +46,24 @@ final class ServerPart {
       DataSet set = DataSet.generated(plan, dimension);
       List<IndexVariant> variants =
           plan.has(BenchPlan.Part.PROTOCOL) && !plan.size().quick()
-              ? IndexVariant.USUAL
-              : List.of(IndexVariant.FLOAT32);
+              ? IndexVariant.of(plan.layout())
+              : IndexVariant.of(plan.layout()).subList(0, 1);
       for (IndexVariant variant : variants) {
         part.measure(set, variant);
       }
     }
     part.ingested.show();
     part.protocol.show();
+    part.mixed.show();
   }
 
   private void measure(DataSet set, IndexVariant variant) throws IOException {
     screen.working("server: %s, codes %s".formatted(set.name(), variant.codes()));
     Path directory = work.resolve("server-" + set.name() + "-" + variant.codes());
     Files.createDirectories(directory);
+    String collection = "/v1/collections/bench";
     try (MeasuredServer server = MeasuredServer.start(directory.resolve("data"), false, List.of());
         SetupCalls calls = new SetupCalls(server.port())) {
-      String collection = "/v1/collections/bench";
       calls.put(collection, definition(set, variant));
       Ingest ingest = ingest(server, calls, collection, set);
       ingested
@@ -74,6 +77,16 @@ final class ServerPart {
           .put("server cpu s", ingest.cpuSeconds)
           .put("rss MiB", server.residentMib());
       if (plan.has(BenchPlan.Part.PROTOCOL)) {
+        mixed.measure(server, set, variant.codes());
+      }
+    }
+    if (plan.has(BenchPlan.Part.PROTOCOL)) {
+      // Another process: the number of a server's threads follows from its cores at the start.
+      try (MeasuredServer server =
+              MeasuredServer.start(directory.resolve("one-core"), true, List.of());
+          SetupCalls calls = new SetupCalls(server.port())) {
+        calls.put(collection, definition(set, variant));
+        ingest(server, calls, collection, set);
         protocol.measure(server, set, variant.codes());
       }
     }
@@ -81,17 +94,18 @@ final class ServerPart {
   }
 
   /** One shard: so that one graph is measured, as in the library. */
-  private static String definition(DataSet set, IndexVariant variant) {
+  static String definition(DataSet set, IndexVariant variant) {
     return """
     {"dimension":%d,"metric":"%s","shards":1,
-     "index":{"m":%d,"ef_construction":%d,"quantization":"%s"}}\
+     "index":{"m":%d,"ef_construction":%d,"quantization":"%s","layout":"%s"}}\
     """
         .formatted(
             set.dimension(),
             set.metric().name().toLowerCase(Locale.ROOT),
             IndexVariant.M,
             IndexVariant.EF_CONSTRUCTION,
-            variant.codes());
+            variant.codes(),
+            variant.layout());
   }
 
   /**

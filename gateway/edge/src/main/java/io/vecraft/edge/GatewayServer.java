@@ -89,6 +89,9 @@ public final class GatewayServer implements AutoCloseable {
     listen(builder, config);
     Limits limits = config.limits();
     builder
+        // With more threads than cores, a connection waits until the others have used up their
+        // time.
+        .workerGroup(Runtime.getRuntime().availableProcessors())
         .maxRequestLength(limits.get(Limit.BODY_BYTES))
         .maxNumConnections(limits.getInt(Limit.CONNECTIONS))
         .idleTimeoutMillis(limits.get(Limit.IDLE_CONNECTION_MS))

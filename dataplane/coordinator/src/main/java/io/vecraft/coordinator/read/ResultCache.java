@@ -8,11 +8,15 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Results of searches, bounded in bytes. A key names the state that was searched: how many
  * operations each shard had applied, which is a function of the log, so the same count is the same
  * content on every replica and at every stamp.
+ *
+ * <p>Results that no search asks for again only lengthen the collector's pauses. So after many
+ * results without a hit, one is kept only when its search comes for the second time.
  */
 final class ResultCache {
   /** What was found approximately is to be found better soon after a graph was built again. */
@@ -21,7 +25,16 @@ final class ResultCache {
   private static final int ENTRY_BYTES = 200;
   private static final int HIT_BYTES = 120;
 
+  /** Results that are kept on first sight; each hit allows one more. */
+  static final int UNUSED_MAX = 256;
+
+  private static final int SEEN_BITS = 16;
+
   private final Optional<Cache<Key, Result>> cache;
+  private final AtomicInteger unused = new AtomicInteger();
+
+  /** Hashes of keys that were not kept. Threads may overwrite each other's: that is one miss. */
+  private final int[] seen = new int[1 << SEEN_BITS];
 
   ResultCache(long bytes) {
     this.cache =
@@ -29,6 +42,8 @@ final class ResultCache {
             ? Optional.empty()
             : Optional.of(
                 Caffeine.newBuilder()
+                    // Evicting takes less time than waking another thread for it.
+                    .executor(Runnable::run)
                     .expireAfterWrite(KEPT)
                     .maximumWeight(bytes)
                     .weigher((Key key, Result result) -> weight(key, result))
@@ -50,11 +65,28 @@ final class ResultCache {
   }
 
   Optional<Result> get(Key key) {
-    return cache.map(c -> c.getIfPresent(key));
+    Optional<Result> result = cache.map(c -> c.getIfPresent(key));
+    if (result.isPresent() && unused.get() > 0) {
+      unused.decrementAndGet();
+    }
+    return result;
   }
 
   void put(Key key, Result result) {
-    cache.ifPresent(c -> c.put(key, result));
+    if (cache.isPresent() && admits(key)) {
+      cache.get().put(key, result);
+    }
+  }
+
+  private boolean admits(Key key) {
+    if (unused.get() < UNUSED_MAX) {
+      unused.incrementAndGet();
+      return true;
+    }
+    int place = key.hash * 0x9E3779B9 >>> (Integer.SIZE - SEEN_BITS);
+    boolean again = seen[place] == key.hash;
+    seen[place] = key.hash;
+    return again;
   }
 
   private static int weight(Key key, Result result) {

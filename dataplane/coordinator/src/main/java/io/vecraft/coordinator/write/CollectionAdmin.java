@@ -120,6 +120,7 @@ public interface CollectionAdmin {
    * @param schemaAdditions fields to declare, with their types
    * @param timeTravelWindowS seconds
    * @param efConstruction candidates while building the graph
+   * @param layout of the graph in memory
    * @param replicas storage nodes that have each shard
    * @param pool of the storage nodes that may have them
    */
@@ -127,6 +128,7 @@ public interface CollectionAdmin {
       Map<String, String> schemaAdditions,
       OptionalLong timeTravelWindowS,
       OptionalInt efConstruction,
+      Optional<String> layout,
       OptionalInt replicas,
       Optional<String> pool) {}
 }

@@ -117,8 +117,9 @@ final class CollectionWriter {
                 alteration.timeTravelWindowS().toString(),
                 alteration.efConstruction().toString(),
                 alteration.replicas().toString()));
-    // Without a pool as before it existed: a retry during an upgrade has the same digest.
+    // What is not given is left out: a retry during an upgrade has the same digest.
     alteration.pool().ifPresent(arguments::add);
+    alteration.layout().ifPresent(layout -> arguments.add("layout " + layout));
     ByteString digest = RequestDigest.ofTexts("alter", arguments.toArray(String[]::new));
     for (int attempt = 1; attempt <= ALTER_ATTEMPTS; attempt++) {
       CollectionState state = cluster.catalogs().refresh().requireCollection(name);

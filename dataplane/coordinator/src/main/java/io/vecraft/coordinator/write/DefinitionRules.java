@@ -23,8 +23,8 @@ final class DefinitionRules {
   private static final Set<String> METRICS = Set.of("cosine", "dot", "l2");
   private static final Set<String> QUANTIZATIONS = Set.of("none", "lvq8");
 
-  /** What says nothing is compact. */
-  private static final Set<String> LAYOUTS = Set.of("", "compact", "fast");
+  private static final String LAYOUT_DEFAULT = "compact";
+  private static final Set<String> LAYOUTS = Set.of("", LAYOUT_DEFAULT, "fast");
 
   private DefinitionRules() {}
 
@@ -61,6 +61,10 @@ final class DefinitionRules {
     }
     oneOf("index.quantization", d.getQuantization(), QUANTIZATIONS);
     oneOf("index.layout", d.getLayout(), LAYOUTS);
+    if (d.getLayout().equals(LAYOUT_DEFAULT)) {
+      // Definitions with and without it are the same.
+      d.clearLayout();
+    }
     checkSchema(d.getSchemaMap());
     return d.build();
   }
@@ -93,6 +97,7 @@ final class DefinitionRules {
           range("index.ef_construction", ef, 1, 10_000);
           d.setHnswEfConstruction(ef);
         });
+    alteration.layout().ifPresent(d::setLayout);
     alteration.replicas().ifPresent(d::setReplicas);
     alteration.pool().ifPresent(pool -> d.setPool(NodePool.stored(pool)));
     return complete(d.build());

@@ -424,6 +424,7 @@ class WritePathTest {
             Map.of("price", "float"),
             OptionalLong.of(60),
             OptionalInt.empty(),
+            Optional.of("fast"),
             OptionalInt.of(3),
             Optional.of("own"));
     CollectionAdmin.Changed changed =
@@ -431,6 +432,7 @@ class WritePathTest {
     assertThat(changed.state().getDefinition().getSchemaMap()).containsEntry("price", "float");
     assertThat(changed.state().getDefinition().getReplicas()).isEqualTo(3);
     assertThat(changed.state().getDefinition().getPool()).isEqualTo("own");
+    assertThat(changed.state().getDefinition().getLayout()).isEqualTo("fast");
     assertThat(cluster.admin.alter(request("a1"), Optional.empty(), "c", alteration).state())
         .isEqualTo(changed.state());
     var elsewhere =
@@ -438,6 +440,7 @@ class WritePathTest {
             alteration.schemaAdditions(),
             alteration.timeTravelWindowS(),
             alteration.efConstruction(),
+            alteration.layout(),
             alteration.replicas(),
             Optional.of("fast"));
     assertCode(
@@ -490,6 +493,7 @@ class WritePathTest {
             Map.of(),
             OptionalLong.of(60),
             OptionalInt.empty(),
+            Optional.empty(),
             OptionalInt.empty(),
             Optional.empty());
 

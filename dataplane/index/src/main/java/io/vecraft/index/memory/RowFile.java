@@ -60,8 +60,8 @@ final class RowFile {
             StandardOpenOption.CREATE,
             StandardOpenOption.TRUNCATE_EXISTING,
             StandardOpenOption.WRITE)) {
-      writeFully(channel, data.asByteBuffer());
-      writeFully(channel, footer);
+      WritePacing.write(channel, data.asByteBuffer());
+      WritePacing.write(channel, footer);
       channel.force(true);
     }
     return new StoredFile(name, length, checksum);
@@ -271,12 +271,6 @@ final class RowFile {
     CRC32C crc = new CRC32C();
     crc.update(bytes);
     return (int) crc.getValue();
-  }
-
-  private static void writeFully(FileChannel channel, ByteBuffer bytes) throws IOException {
-    while (bytes.hasRemaining()) {
-      channel.write(bytes);
-    }
   }
 
   private static void readFully(FileChannel channel, ByteBuffer into, long position)

@@ -27,8 +27,6 @@ final class CandidatePool {
   /** Entries before this one are expanded. */
   private int next;
 
-  private boolean keptBound;
-
   /** What is not below it does not enter. */
   private long bound;
 
@@ -51,7 +49,6 @@ final class CandidatePool {
     enteredAccepted = 0;
     next = 0;
     bound = Long.MAX_VALUE;
-    keptBound = false;
   }
 
   /** The entry of a vector. */
@@ -82,29 +79,6 @@ final class CandidatePool {
     return entry < bound;
   }
 
-  /** The score that entries have to be below, infinite while there is room. */
-  float boundScore() {
-    return bound == Long.MAX_VALUE ? Float.POSITIVE_INFINITY : Scores.score(bound);
-  }
-
-  /** Makes room for one more accepted entry, however far. */
-  void widen() {
-    spare();
-    bound = Long.MAX_VALUE;
-  }
-
-  /** Makes room for one more accepted entry that is no farther than what there was room for. */
-  void spare() {
-    k++;
-    ef++;
-    limit++;
-  }
-
-  /** From now on the bound moves nearer only, but for {@link #widen}; until the next reset. */
-  void keepBound() {
-    keptBound = true;
-  }
-
   /** The nearest entry not yet expanded, which it marks, or -1. */
   int expandNext() {
     long[] all = entries;
@@ -119,6 +93,24 @@ final class CandidatePool {
     }
     all[place] |= Scores.EXPANDED;
     return ordinal(all[place]);
+  }
+
+  /** Adds an accepted vector that needs no expanding, to a pool that has only such. */
+  void addResult(float score, int ordinal) {
+    long entry = entry(score, ordinal) | Scores.ACCEPTED | Scores.EXPANDED;
+    if (size < limit) {
+      if (size == entries.length) {
+        entries = Arrays.copyOf(entries, 2 * size);
+      }
+      accepted = ++size;
+    } else if (entry >= entries[size - 1]) {
+      return;
+    }
+    int place = size - 1;
+    for (; place > 0 && entries[place - 1] > entry; place--) {
+      entries[place] = entries[place - 1];
+    }
+    entries[place] = entry;
   }
 
   /** Room for entries to be written by the caller before {@link #addArrivals}. */
@@ -172,7 +164,7 @@ final class CandidatePool {
     }
     if (accepted == limit) {
       bound = entries[size - 1];
-    } else if (!keptBound) {
+    } else {
       bound = Long.MAX_VALUE;
     }
   }

@@ -182,6 +182,11 @@ final class Copies implements AutoCloseable {
     return linked == 0 ? node : linked - 1;
   }
 
+  /** Whether a node has copies. */
+  boolean any(int node) {
+    return ring(node, NEXT, node) != node;
+  }
+
   /** Whether a filter accepts a node's vector or one of its copies. */
   boolean accepts(OrdinalFilter filter, int node) {
     if (filter.accepts(node)) {

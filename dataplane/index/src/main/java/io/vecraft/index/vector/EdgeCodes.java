@@ -28,20 +28,20 @@ import jdk.incubator.vector.VectorSpecies;
  * thread that changes a row holds the lock of its node.
  *
  * <p>A row is a head with the inverse of the node's squared length and whether it is complete, then
- * blocks of 32 slots: two numbers for each slot, then the codes, four dimensions at a time. A byte
- * holds those four bits of two neighbours.
+ * blocks of 32 slots: the neighbours as ordinals plus one (0 in free slots, at the end), two
+ * numbers for each slot, then the codes, four dimensions at a time. A byte holds those four bits of
+ * two neighbours. The native kernel reads blocks as well.
  */
 final class EdgeCodes implements AutoCloseable {
   /** Slots of a block. */
   static final int SLOTS = 32;
 
+  // Where the parts of a block begin, after the neighbours.
+  static final int ADDS = SLOTS * Integer.BYTES;
+  static final int SCALES = ADDS + SLOTS * Float.BYTES;
+  static final int CODES = SCALES + SLOTS * Float.BYTES;
+
   static final int HEAD_BYTES = 64;
-
-  /** Where the codes of a block begin, after two numbers for each slot. */
-  static final int CODES = 2 * SLOTS * Float.BYTES;
-
-  /** Where the second numbers of the slots begin. */
-  static final int SCALES = SLOTS * Float.BYTES;
 
   private static final int COMPLETE = Float.BYTES;
   private static final int ROW_BYTES_MAX = 1 << 20;
@@ -57,10 +57,6 @@ final class EdgeCodes implements AutoCloseable {
   private final FloatEncoding vectors;
   private final Rotation rotation;
   private final RowStore rows;
-
-  /** The neighbour of each slot as an ordinal plus one; 0 in those that are free, at the end. */
-  private final RowStore neighbours;
-
   private final int blocks;
   private final int blockBytes;
 
@@ -73,17 +69,16 @@ final class EdgeCodes implements AutoCloseable {
     this.blockBytes = blockBytes(config);
     this.rows =
         RowStore.create(new RowFormat("edge-codes", HEAD_BYTES + blocks * blockBytes, false));
-    this.neighbours = RowStore.create(new RowFormat("edges", slots() * Integer.BYTES, false));
   }
 
   /** Whether rows of that shape can be kept. */
   static boolean fit(VectorIndexConfig config) {
-    return HEAD_BYTES + (long) blocks(config) * blockBytes(config) <= ROW_BYTES_MAX;
+    return bytes(config) <= ROW_BYTES_MAX;
   }
 
   /** Bytes for each node. */
   static long bytes(VectorIndexConfig config) {
-    return HEAD_BYTES + (long) blocks(config) * (blockBytes(config) + SLOTS * Integer.BYTES);
+    return HEAD_BYTES + (long) blocks(config) * blockBytes(config);
   }
 
   private static int blocks(VectorIndexConfig config) {
@@ -103,8 +98,8 @@ final class EdgeCodes implements AutoCloseable {
     return blocks;
   }
 
-  int blockBytes() {
-    return blockBytes;
+  int rowBytes() {
+    return HEAD_BYTES + blocks * blockBytes;
   }
 
   int dimension() {
@@ -127,27 +122,33 @@ final class EdgeCodes implements AutoCloseable {
   /** Makes room for nodes below {@code count}. */
   void ensure(long count) {
     rows.ensure(count);
-    neighbours.ensure(count);
   }
 
   /** Where the codes of a node are. */
   long row(int node) {
+    // A walk that outlasts its layout meets nodes that were appended later.
+    rows.ensure(node + 1L);
     return rows.address(node);
   }
 
-  /** The neighbour in a slot, or -1. */
-  int neighbour(int node, int slot) {
-    return AllMemory.SEGMENT.get(INT, neighbours.address(node) + (long) slot * Integer.BYTES) - 1;
+  /** Where a block of a row is. */
+  long block(long row, int block) {
+    return row + HEAD_BYTES + (long) block * blockBytes;
   }
 
-  /** Where the neighbours of a node are. */
-  long neighbours(int node) {
-    return neighbours.address(node);
+  /** The neighbour in a slot of a block, or -1. */
+  static int neighbourIn(long block, int slot) {
+    return AllMemory.SEGMENT.get(INT, block + (long) slot * Integer.BYTES) - 1;
   }
 
-  /** Whether a node has codes of all its links; else those have to be scored one by one. */
-  boolean isComplete(int node) {
-    return rows.getInt(node, COMPLETE) != 0;
+  /** The neighbour in a slot of a row, or -1. */
+  int neighbour(long row, int slot) {
+    return AllMemory.SEGMENT.get(INT, address(row, slot)) - 1;
+  }
+
+  /** Whether a row has codes of all links; else those have to be scored one by one. */
+  static boolean isComplete(long row) {
+    return AllMemory.SEGMENT.get(INT, row + COMPLETE) != 0;
   }
 
   /**
@@ -157,9 +158,10 @@ final class EdgeCodes implements AutoCloseable {
    */
   void complete(int node, float[] from) {
     float squared = Kernels.dot(from, from);
-    rows.setFloat(node, 0, squared > 0 ? Math.min(1 / squared, Float.MAX_VALUE) : 0);
+    long row = row(node);
+    AllMemory.SEGMENT.set(FLOAT, row, squared > 0 ? Math.min(1 / squared, Float.MAX_VALUE) : 0);
     VarHandle.releaseFence();
-    rows.setInt(node, COMPLETE, 1);
+    AllMemory.SEGMENT.set(INT, row + COMPLETE, 1);
   }
 
   /** A stored vector as the metric compares it, rotated. */
@@ -180,13 +182,14 @@ final class EdgeCodes implements AutoCloseable {
    */
   void put(int node, int neighbour, float[] from, float[] to, int[] links, int count) {
     int slots = slots();
+    long row = row(node);
     int free = 0;
     while (free < slots) {
-      int present = neighbours.getInt(node, free * Integer.BYTES);
-      if (present == neighbour + 1) {
+      int present = neighbour(row, free);
+      if (present == neighbour) {
         return;
       }
-      if (present == 0) {
+      if (present < 0) {
         break;
       }
       free++;
@@ -194,25 +197,24 @@ final class EdgeCodes implements AutoCloseable {
     Edge edge = Edge.between(metric, from, to);
     int slot = free;
     if (free == slots) {
-      slot = farthestOther(node, links, count);
+      slot = farthestOther(row, links, count);
       if (slot < 0
           || !contains(links, count, neighbour)
-              && Math.abs(edge.scale) >= Math.abs(scale(node, slot))) {
+              && Math.abs(edge.scale) >= Math.abs(scale(row, slot))) {
         return;
       }
     }
-    write(node, slot, neighbour, edge, from, to);
+    write(row, slot, neighbour, edge, from, to);
   }
 
   /** The slot of the farthest neighbour that is not linked, or -1. */
-  private int farthestOther(int node, int[] links, int count) {
+  private int farthestOther(long row, int[] links, int count) {
     int farthest = -1;
     float distance = -1;
     for (int slot = 0; slot < slots(); slot++) {
       // It grows with the distance between the two.
-      float scale = Math.abs(scale(node, slot));
-      if (scale > distance
-          && !contains(links, count, neighbours.getInt(node, slot * Integer.BYTES) - 1)) {
+      float scale = Math.abs(scale(row, slot));
+      if (scale > distance && !contains(links, count, neighbour(row, slot))) {
         farthest = slot;
         distance = scale;
       }
@@ -229,27 +231,26 @@ final class EdgeCodes implements AutoCloseable {
     return false;
   }
 
-  private float scale(int node, int slot) {
-    return rows.getFloat(node, numbers(slot) + SCALES);
+  private float scale(long row, int slot) {
+    return AllMemory.SEGMENT.get(FLOAT, address(row, slot) + SCALES);
   }
 
-  /** Where the numbers of a slot are in a row. */
-  private int numbers(int slot) {
-    return HEAD_BYTES + slot / SLOTS * blockBytes + slot % SLOTS * Float.BYTES;
+  /** Where the neighbour of a slot is; its numbers are at their offsets from there. */
+  private long address(long row, int slot) {
+    return block(row, slot / SLOTS) + (long) (slot % SLOTS) * Integer.BYTES;
   }
 
-  private void write(int node, int slot, int neighbour, Edge edge, float[] from, float[] to) {
-    long row = rows.address(node);
-    long numbers = row + numbers(slot);
+  private void write(long row, int slot, int neighbour, Edge edge, float[] from, float[] to) {
+    long at = address(row, slot);
     MemorySegment memory = AllMemory.SEGMENT;
     // Infinitely far while the parts do not belong together.
-    memory.set(FLOAT, numbers, Float.POSITIVE_INFINITY);
+    memory.set(FLOAT, at + ADDS, Float.POSITIVE_INFINITY);
     VarHandle.releaseFence();
-    writeBits(row + HEAD_BYTES + (long) slot / SLOTS * blockBytes + CODES, slot % SLOTS, from, to);
-    memory.set(FLOAT, numbers + SCALES, edge.scale);
-    neighbours.setInt(node, slot * Integer.BYTES, neighbour + 1);
+    writeBits(block(row, slot / SLOTS) + CODES, slot % SLOTS, from, to);
+    memory.set(FLOAT, at + SCALES, edge.scale);
+    memory.set(INT, at, neighbour + 1);
     VarHandle.releaseFence();
-    memory.set(FLOAT, numbers, edge.add);
+    memory.set(FLOAT, at + ADDS, edge.add);
   }
 
   private static void writeBits(long codes, int slot, float[] from, float[] to) {
@@ -311,12 +312,11 @@ final class EdgeCodes implements AutoCloseable {
   }
 
   long offHeapBytes() {
-    return rows.offHeapBytes() + neighbours.offHeapBytes();
+    return rows.offHeapBytes();
   }
 
   @Override
   public void close() {
     rows.close();
-    neighbours.close();
   }
 }

@@ -3,9 +3,18 @@ package io.vecraft.index.vector;
 import java.util.Arrays;
 
 /**
- * Searches with {@link EdgeCodes} (after Gou et al., "SymphonyQG", SIGMOD 2025): the nodes that
- * wait are in the order of estimates, and each step compares one vector, that of the nearest, and
- * estimates its neighbours. A node that is met again waits with the nearest of its estimates.
+ * Searches with {@link EdgeCodes} (after Gou et al., "SymphonyQG", SIGMOD 2025).
+ *
+ * <ol>
+ *   <li>Nodes wait in a {@link Beam} in the order of their estimates.
+ *   <li>A step compares one vector, that of the nearest, adds it to the results if the filter
+ *       accepts it, and offers its neighbours to the beam.
+ *   <li>The walk ends early when the nearest estimate is clearly beyond the k-th result.
+ *   <li>If the beam runs out and the filter has refused too much of it, it is widened, and the
+ *       neighbours of all visited nodes are offered again.
+ * </ol>
+ *
+ * Scratch space of one thread at a time.
  */
 final class EdgeWalk {
   /**
@@ -17,159 +26,191 @@ final class EdgeWalk {
 
   private static final int WIDTH_EXTRA = 6;
 
-  /** The level whose best node is the first of the search. */
-  private static final int FIRST_LEVEL = 1;
+  /** A beam is not widened by less than this factor. */
+  private static final double GROWTH_MIN = 1.15;
 
-  /** Nodes that are asked for before a filter is said to refuse most. */
-  private static final int ASKED_MIN = 32;
+  /**
+   * What is clearly beyond a result, as a share of its {@link EdgeQuery#gap}: this for each
+   * candidate of the search, and a few errors of an estimate, which shrink with the root of the
+   * dimension.
+   */
+  private static final double MARGIN_PER_CANDIDATE = 0.0015;
+
+  private static final double MARGIN_OF_ERRORS = 2;
 
   private final Graph graph;
-  private final GraphWalk walk;
   private final EdgeCodes codes;
-  private final double widening;
+  private final Scratch scratch;
+  private final EdgeQuery query;
+  private final Beam beam = new Beam();
 
-  EdgeWalk(Graph graph, GraphWalk walk, EdgeCodes codes) {
+  /** The error of estimates is in proportion to this. */
+  private final double error;
+
+  /** The nodes that this walk has compared, as entries of {@link Scores}. */
+  private long[] visited = new long[128];
+
+  private int steps;
+  private int accepted;
+
+  EdgeWalk(Graph graph, EdgeCodes codes, Scratch scratch) {
     this.graph = graph;
-    this.walk = walk;
     this.codes = codes;
-    this.widening = 1 + WIDTH_FACTOR / Math.sqrt(codes.dimension());
+    this.scratch = scratch;
+    this.query = new EdgeQuery(codes);
+    this.error = 1 / Math.sqrt(codes.dimension());
   }
 
   /**
    * Collects in the pool what is nearest to the query, as {@link GraphWalk#nearest} does.
    *
-   * @return false if that has to do it, without a result: for queries that estimates do not suit,
-   *     filters that refuse half of what they see, and where fewer than {@code k} are found
+   * @return false if that has to do it: for queries that estimates do not suit, where the beam
+   *     would be too wide, and where fewer than {@code k} are found
    */
-  boolean nearest(Scratch scratch, float[] vector, int size, int k, int ef, OrdinalFilter filter) {
-    EdgeQuery query = scratch.edges.orElseThrow();
-    if (graph.entry() == Graph.NO_NODE || !query.set(vector)) {
-      return false;
-    }
-    int start = walk.descend(scratch, size, FIRST_LEVEL);
-    if (!query.tellsApart(start, walk.score(scratch, start))) {
-      return false;
-    }
-    int found = spread(scratch, query, start, size, (int) (widening * ef) + WIDTH_EXTRA, filter);
-    if (found < k) {
-      return false;
-    }
-    CandidatePool pool = scratch.pool;
-    pool.reset(ef, ef, 0);
-    System.arraycopy(scratch.found, 0, pool.arrivals(found), 0, found);
-    pool.addArrivals(found);
-    return true;
-  }
-
-  /** Writes accepted nodes with their scores to {@link Scratch#found}; returns how many, or -1. */
-  private int spread(
-      Scratch scratch, EdgeQuery query, int start, int size, int width, OrdinalFilter filter) {
-    CandidatePool pool = scratch.pool;
-    pool.reset(width, width, 0);
-    pool.keepBound();
-    scratch.best.reset(width);
-    pool.arrivals(codes.slots())[0] = pool.entry(0, start) | Scores.ACCEPTED;
-    pool.addArrivals(1);
+  boolean nearest(float[] vector, int start, int size, int k, int ef, OrdinalFilter filter) {
     scratch.newWalk(size);
-    int found = 0;
-    int refused = 0;
-    for (int node = pool.expandNext(); node >= 0; node = pool.expandNext()) {
-      if (scratch.see(node) == 0) {
-        // Compared before, when its turn came with a better estimate: it takes no place.
-        pool.spare();
-        continue;
-      }
-      query.readAhead(node);
-      float score = walk.score(scratch, node);
-      if (filter.accepts(node)) {
-        if (found == scratch.found.length) {
-          scratch.found = Arrays.copyOf(scratch.found, 2 * found);
-        }
-        scratch.found[found++] = pool.entry(score, node) | Scores.ACCEPTED | Scores.EXPANDED;
-      } else {
-        refused++;
-        if (refused > found && refused + found >= ASKED_MIN) {
-          return -1;
-        }
-        pool.widen();
-      }
-      pool.addArrivals(
-          codes.isComplete(node)
-              ? estimated(scratch, query, node, score)
-              : compared(scratch, node));
+    if (!query.set(vector) || !begin(start, width(ef))) {
+      return false;
     }
-    return found;
-  }
-
-  /** Writes neighbours with estimates to the pool's arrivals; returns how many. */
-  private int estimated(Scratch scratch, EdgeQuery query, int node, float score) {
-    CandidatePool pool = scratch.pool;
-    long[] arrivals = pool.arrivals(codes.slots());
-    float bound = pool.boundScore();
-    int arrived = 0;
-    for (int block = 0; block < codes.blocks(); block++) {
-      long slots = query.estimate(node, block, score, bound);
-      while (slots != 0) {
-        int slot = Long.numberOfTrailingZeros(slots);
-        slots &= slots - 1;
-        int neighbour = codes.neighbour(node, block * EdgeCodes.SLOTS + slot);
-        if (neighbour >= 0 && !scratch.seen(neighbour)) {
-          long entry = pool.entry(query.estimates[slot], neighbour);
-          if (scratch.best.improves(entry)) {
-            arrivals[arrived++] = entry | Scores.ACCEPTED;
-          }
-        }
+    int kept = Math.min(ef, GraphHits.nodesFor(k));
+    scratch.pool.reset(kept, kept, 0);
+    float margin = (float) (MARGIN_OF_ERRORS * error + MARGIN_PER_CANDIDATE * ef);
+    // Some steps beyond the first results lead out of a cluster that is not the nearest.
+    int stepsMin = (k + ef) / 2;
+    while (true) {
+      spread(filter, k, stepsMin, margin);
+      double share = (accepted + 0.5) / (steps + 0.5);
+      // As the pool does: where most is refused, the walk is long enough with fewer accepted.
+      double wanted = Math.max(width(k), width(ef) * Math.min(1, 2 * share)) / share;
+      if (beam.peek() >= 0 || wanted < GROWTH_MIN * beam.width()) {
+        return isReliable(k);
       }
-    }
-    return arrived;
-  }
-
-  /** The same with the scores of a node's links, for one that is not complete. */
-  private int compared(Scratch scratch, int node) {
-    CandidatePool pool = scratch.pool;
-    int[] links = scratch.links;
-    int linked = graph.links(0, node, links);
-    int count = 0;
-    for (int i = 0; i < linked; i++) {
-      if (!scratch.seen(links[i])) {
-        links[count++] = links[i];
+      if (wanted > Beam.WIDTH_MAX) {
+        return false;
       }
+      widen((int) wanted);
     }
-    scratch.scorer.score(links, 0, count, scratch.scores);
-    scratch.visited += count;
-    long[] arrivals = pool.arrivals(codes.slots());
-    int arrived = 0;
-    for (int i = 0; i < count; i++) {
-      long entry = pool.entry(scratch.scores[i], links[i]);
-      if (pool.admits(entry) && scratch.best.improves(entry)) {
-        arrivals[arrived++] = entry | Scores.ACCEPTED;
-      }
-    }
-    return arrived;
   }
 
   /**
-   * Writes codes for a node that is linked, and codes of it for its neighbours.
+   * Collects in the empty pool the candidates for the neighbours of a node, whose vector is the
+   * query of the scorer.
    *
-   * @param near its links, then others, nearest first
-   * @param count of them that are used
+   * @param links that the node is to get
+   * @return false if a walk without codes has to do it
    */
-  void join(Scratch scratch, int ordinal, int[] near, int count) {
-    float[] own = scratch.rotated;
-    float[] other = scratch.rotatedOther;
-    codes.rotated(ordinal, own);
-    for (int i = 0; i < count; i++) {
-      codes.rotated(near[i], other);
-      put(scratch, ordinal, near[i], own, other);
-      put(scratch, near[i], ordinal, other, own);
+  boolean candidates(int ordinal, int start, int size, int links, int ef) {
+    scratch.newWalk(size);
+    scratch.see(ordinal);
+    if (start == ordinal || !query.setStored(ordinal) || !begin(start, ef)) {
+      return false;
     }
-    codes.complete(ordinal, own);
+    spread(OrdinalFilter.ALL, links, Integer.MAX_VALUE, 0);
+    return isReliable(links);
   }
 
-  private void put(Scratch scratch, int node, int neighbour, float[] from, float[] to) {
-    synchronized (graph.lock(node)) {
-      int links = graph.links(0, node, scratch.links);
-      codes.put(node, neighbour, from, to, scratch.links, links);
+  private int width(int candidates) {
+    return (int) ((1 + WIDTH_FACTOR * error) * candidates + WIDTH_EXTRA);
+  }
+
+  private boolean begin(int start, int width) {
+    if (width > Beam.WIDTH_MAX || !query.tellsApart(start, scratch.scorer.score(start))) {
+      return false;
+    }
+    steps = 0;
+    accepted = 0;
+    beam.reset(width);
+    beam.offer(Float.MAX_VALUE, start);
+    return true;
+  }
+
+  /** Whether there are so many results, and estimates are fine enough at their distance. */
+  private boolean isReliable(int results) {
+    CandidatePool pool = scratch.pool;
+    if (pool.size() < results) {
+      return false;
+    }
+    // Not the first, which may be the query itself.
+    long entry = pool.get(Math.min(pool.size() - 1, results));
+    return query.tellsApart(pool.ordinal(entry), Scores.score(entry));
+  }
+
+  /** Visits nodes until the beam has none left, or none within reach of the k-th result. */
+  private void spread(OrdinalFilter filter, int k, int stepsMin, float margin) {
+    CandidatePool pool = scratch.pool;
+    Scorer scorer = scratch.scorer;
+    int expected = -1;
+    for (int node = beam.peek(); node >= 0; node = beam.peek()) {
+      if (steps >= stepsMin
+          && pool.size() >= k
+          && beam.peekEstimate() > reach(pool.get(k - 1), margin)) {
+        return;
+      }
+      long row = codes.row(node);
+      if (node != expected) {
+        scorer.prefetch(node, query.kernel);
+        query.kernel.prefetch(row, codes.rowBytes());
+      }
+      beam.expand();
+      scratch.see(node);
+      expected = beam.peek() < 0 ? node : beam.peek();
+      // While the node's memory arrives.
+      boolean accepts = filter.accepts(node);
+      float score = scorer.score(node);
+      offerNeighbours(node, row, score, expected);
+      record(node, score, accepts);
+    }
+  }
+
+  private float reach(long result, float margin) {
+    float score = Scores.score(result);
+    return score + margin * query.gap(scratch.pool.ordinal(result), score);
+  }
+
+  private void record(int node, float score, boolean accepts) {
+    if (steps == visited.length) {
+      visited = Arrays.copyOf(visited, 2 * steps);
+    }
+    visited[steps++] = Scores.pack(score, node, 0);
+    scratch.visited++;
+    if (accepts) {
+      accepted++;
+      scratch.pool.addResult(score, node);
+    }
+  }
+
+  private void widen(int width) {
+    beam.widen(width);
+    // The last ones are near the query: the beam is soon too good for most others.
+    for (int i = steps - 1; i >= 0; i--) {
+      int node = Scores.ordinal(visited[i]);
+      offerNeighbours(node, codes.row(node), Scores.score(visited[i]), node);
+    }
+  }
+
+  /** Also prefetches the node that is expected next. */
+  private void offerNeighbours(int node, long row, float score, int expected) {
+    if (!EdgeCodes.isComplete(row)) {
+      offerLinks(node);
+      return;
+    }
+    long next = codes.row(expected);
+    for (int block = 0; block < codes.blocks(); block++) {
+      int slots = query.estimate(row, next, block, score, beam.bound());
+      scratch.scorer.prefetch(expected, query.kernel);
+      query.kernel.offer(codes.block(row, block), slots, scratch.marks(), scratch.epoch(), beam);
+    }
+  }
+
+  /** Offers the links of a node without codes, with their scores. */
+  private void offerLinks(int node) {
+    int count = graph.links(0, node, scratch.links);
+    for (int i = 0; i < count; i++) {
+      int link = scratch.links[i];
+      if (!scratch.seen(link)) {
+        scratch.visited++;
+        beam.offer(scratch.scorer.score(link), link);
+      }
     }
   }
 }

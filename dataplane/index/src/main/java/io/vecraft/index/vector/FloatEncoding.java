@@ -181,6 +181,27 @@ final class FloatEncoding implements VectorEncoding {
     }
 
     @Override
+    public void prefetch(int ordinal, EdgeKernel kernel) {
+      if (metric == Metric.COSINE) {
+        kernel.prefetch(norms.address(ordinal), Float.BYTES);
+      }
+      kernel.prefetch(vectors.address(ordinal), query.length * Float.BYTES);
+    }
+
+    @Override
+    public float score(int ordinal) {
+      long row = vectors.address(ordinal);
+      if (metric == Metric.L2) {
+        return Scores.ordered(Kernels.squaredDistanceOne(query, row));
+      }
+      if (metric == Metric.DOT) {
+        return Scores.ordered(-Kernels.dotOne(query, row));
+      }
+      float norm = AllMemory.SEGMENT.get(FLOAT, norms.address(ordinal));
+      return Scores.ordered(1 - Kernels.dotOne(query, row) * norm);
+    }
+
+    @Override
     public void score(int[] ordinals, int from, int to, float[] into) {
       if (addresses.length < to) {
         addresses = new long[2 * to];

@@ -61,6 +61,9 @@ final class Graph implements AutoCloseable {
   private final RowStore states;
   private final long[] levelBelow;
 
+  /** Held while a node is linked that may become the entry. */
+  final Object entryLock = new Object();
+
   /** Rows of {@link #upper} in use; guarded by the lock of appending. */
   private int upperRows;
 

@@ -14,15 +14,37 @@ final class GraphHits {
 
   private GraphHits() {}
 
+  /** How many nodes of a walk are enough for {@code k} hits, also if scores are approximate. */
+  static int nodesFor(int k) {
+    return k + (k >> 1) + RESCORE_EXTRA;
+  }
+
   /** The nearest {@code k}, sorted; the filter is asked of nodes that have copies only. */
   static long[] of(
       Scratch scratch, float[] query, int k, boolean rescore, Copies copies, OrdinalFilter filter) {
-    int wanted = rescore ? k + (k >> 1) + RESCORE_EXTRA : k;
+    int wanted = rescore ? nodesFor(k) : k;
     long[] hits =
-        copies.any()
+        copies.any() && haveCopies(scratch.pool, wanted, copies)
             ? withCopies(scratch, wanted, rescore, copies, filter)
             : nodes(scratch.pool, wanted);
     return rescore ? rescored(scratch, query, k, hits) : hits;
+  }
+
+  /** Whether one of the nearest accepted nodes, or one as near as the last, has copies. */
+  private static boolean haveCopies(CandidatePool pool, int wanted, Copies copies) {
+    int size = 0;
+    float last = Float.NEGATIVE_INFINITY;
+    for (int i = 0; i < pool.size() && (size < wanted || Scores.score(pool.get(i)) <= last); i++) {
+      long entry = pool.get(i);
+      if ((entry & Scores.ACCEPTED) != 0) {
+        if (copies.any(Scores.ordinal(entry))) {
+          return true;
+        }
+        size++;
+        last = Scores.score(entry);
+      }
+    }
+    return false;
   }
 
   private static long[] nodes(CandidatePool pool, int wanted) {

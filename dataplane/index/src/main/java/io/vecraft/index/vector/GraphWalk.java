@@ -1,7 +1,6 @@
 package io.vecraft.index.vector;
 
 import java.util.Arrays;
-import java.util.Optional;
 
 /**
  * Walks and grows a {@link Graph} as described by Malkov and Yashunin, "Efficient and robust
@@ -11,15 +10,18 @@ final class GraphWalk {
   /** Marks candidates that were selected together before: they need not be compared again. */
   private static final long TOGETHER = Scores.EXPANDED;
 
+  /**
+   * A neighbour that is not a link gets a code unless its score with one that has a code is below
+   * this share of that with the node: a milder form of the rule of {@link #select}.
+   */
+  private static final float APART = 0.77f;
+
   private final Graph graph;
   private final int m;
   private final int efConstruction;
-  private final Optional<EdgeWalk> edges;
-  private final Object entryLock = new Object();
 
-  GraphWalk(Graph graph, int m, int efConstruction, Optional<EdgeCodes> codes) {
+  GraphWalk(Graph graph, int m, int efConstruction) {
     this.graph = graph;
-    this.edges = codes.map(c -> new EdgeWalk(graph, this, c));
     this.m = m;
     this.efConstruction = efConstruction;
   }
@@ -42,11 +44,6 @@ final class GraphWalk {
     scratch.newWalk(size);
     seed(scratch, start, filter);
     return spread(scratch, 0, filter, visitMax);
-  }
-
-  /** The walk that uses codes of neighbours, if there are some. */
-  Optional<EdgeWalk> edges() {
-    return edges;
   }
 
   /** The nearest node to the query that greedy steps from the entry reach above a level. */
@@ -95,11 +92,9 @@ final class GraphWalk {
   }
 
   /** Compares one vector with the query. */
-  float score(Scratch scratch, int ordinal) {
-    scratch.links[0] = ordinal;
-    scratch.scorer.score(scratch.links, 0, 1, scratch.scores);
+  private static float score(Scratch scratch, int ordinal) {
     scratch.visited++;
-    return scratch.scores[0];
+    return scratch.scorer.score(ordinal);
   }
 
   private void seed(Scratch scratch, int ordinal, OrdinalFilter filter) {
@@ -144,13 +139,12 @@ final class GraphWalk {
       return;
     }
     // A node above all others becomes the entry; only one at a time may.
-    synchronized (entryLock) {
+    synchronized (graph.entryLock) {
       int present = graph.entry();
       if (present != Graph.NO_NODE) {
         connect(scratch, ordinal, size, present);
-      }
-      if (present == Graph.NO_NODE && edges.isPresent()) {
-        edges.get().join(scratch, ordinal, scratch.near, 0);
+      } else {
+        scratch.edgeWriter.ifPresent(writer -> writer.join(ordinal, scratch.near, 0));
       }
       if (present == Graph.NO_NODE || graph.level(ordinal) > graph.level(present)) {
         graph.entry(ordinal);
@@ -170,13 +164,7 @@ final class GraphWalk {
     CandidatePool pool = scratch.pool;
     Neighbours[] chosen = new Neighbours[Math.min(top, level) + 1];
     for (int l = chosen.length - 1; l >= 0; l--) {
-      pool.reset(efConstruction, efConstruction, salt(ordinal));
-      scratch.newWalk(size);
-      scratch.see(ordinal);
-      if (nearest != ordinal) {
-        seed(scratch, nearest, OrdinalFilter.ALL);
-      }
-      spread(scratch, l, OrdinalFilter.ALL, Long.MAX_VALUE);
+      candidates(scratch, l, ordinal, nearest, size);
       if (pool.size() > 0) {
         nearest = pool.ordinal(pool.get(0));
       }
@@ -185,13 +173,32 @@ final class GraphWalk {
     for (int l = 0; l < chosen.length; l++) {
       link(scratch, l, ordinal, chosen[l]);
     }
-    if (edges.isPresent()) {
-      int count = near(scratch, ordinal, chosen[0].ordinals(), scratch.near);
-      edges.get().join(scratch, ordinal, scratch.near, count);
-    }
+    writeCodes(scratch, ordinal, chosen[0].ordinals());
   }
 
-  /** A node's links, then the others that are nearest, as the pool has them; returns how many. */
+  /** Collects in the pool what a node may be linked to on a level. */
+  private void candidates(Scratch scratch, int level, int ordinal, int start, int size) {
+    if (level == 0 && scratch.edges.isPresent()) {
+      scratch.pool.reset(efConstruction, efConstruction, salt(ordinal));
+      if (scratch.edges.get().candidates(ordinal, start, size, m, efConstruction)) {
+        return;
+      }
+    }
+    scratch.pool.reset(efConstruction, efConstruction, salt(ordinal));
+    scratch.newWalk(size);
+    scratch.see(ordinal);
+    if (start != ordinal) {
+      seed(scratch, start, OrdinalFilter.ALL);
+    }
+    spread(scratch, level, OrdinalFilter.ALL, Long.MAX_VALUE);
+  }
+
+  private static void writeCodes(Scratch scratch, int ordinal, int[] links) {
+    scratch.edgeWriter.ifPresent(
+        writer -> writer.join(ordinal, scratch.near, near(scratch, ordinal, links, scratch.near)));
+  }
+
+  /** A node's links, then the nearest of the pool in other directions; returns how many. */
   private static int near(Scratch scratch, int ordinal, int[] links, int[] into) {
     CandidatePool pool = scratch.pool;
     int count = Math.min(links.length, into.length);
@@ -202,7 +209,9 @@ final class GraphWalk {
       for (int link : links) {
         linked |= link == other;
       }
-      if (!linked) {
+      float score = Scores.score(pool.get(i));
+      float limit = score - (1 - APART) * Math.abs(score);
+      if (!linked && isApart(scratch, other, limit, into, count)) {
         into[count++] = other;
       }
     }
@@ -211,15 +220,13 @@ final class GraphWalk {
 
   /** Writes the codes of a node that is linked already. */
   void encode(Scratch scratch, int ordinal, int size) {
-    EdgeWalk codes = edges.orElseThrow();
     scratch.scorer.queryStored(ordinal);
     scratch.pool.reset(scratch.near.length, 2 * scratch.near.length, salt(ordinal));
     scratch.newWalk(size);
     seed(scratch, ordinal, OrdinalFilter.ALL);
     spread(scratch, 0, OrdinalFilter.ALL, Long.MAX_VALUE);
     int count = graph.links(0, ordinal, scratch.links);
-    int[] links = Arrays.copyOf(scratch.links, count);
-    codes.join(scratch, ordinal, scratch.near, near(scratch, ordinal, links, scratch.near));
+    writeCodes(scratch, ordinal, Arrays.copyOf(scratch.links, count));
   }
 
   /** What a node is to be linked to on a level. */

@@ -201,7 +201,7 @@ final class Kernels {
 
   // One row alone, added in the same order: few instructions, beside which others can run.
 
-  private static float dotOne(float[] query, long row) {
+  static float dotOne(float[] query, long row) {
     FloatVector sum = FloatVector.zero(FLOATS);
     for (int j = 0; j < query.length; j += LANES) {
       sum = numbers(row, j).fma(FloatVector.fromArray(FLOATS, query, j), sum);
@@ -209,7 +209,7 @@ final class Kernels {
     return total(sum);
   }
 
-  private static float squaredDistanceOne(float[] query, long row) {
+  static float squaredDistanceOne(float[] query, long row) {
     FloatVector sum = FloatVector.zero(FLOATS);
     for (int j = 0; j < query.length; j += LANES) {
       FloatVector difference = numbers(row, j).sub(FloatVector.fromArray(FLOATS, query, j));
@@ -218,7 +218,7 @@ final class Kernels {
     return total(sum);
   }
 
-  private static float dotCodesOne(float[] query, long row) {
+  static float dotCodesOne(float[] query, long row) {
     FloatVector sum = FloatVector.zero(FLOATS);
     for (int j = 0; j < query.length; j += LANES) {
       sum = codes(row, j).fma(FloatVector.fromArray(FLOATS, query, j), sum);

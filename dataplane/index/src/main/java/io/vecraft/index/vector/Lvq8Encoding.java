@@ -291,16 +291,37 @@ final class Lvq8Encoding implements VectorEncoding {
       long[] rows = addresses;
       codes.addresses(ordinals, from, to, rows);
       Kernels.dotCodes(query, rows, from, to, into);
-      boolean l2 = config.metric() == Metric.L2;
-      MemorySegment memory = AllMemory.SEGMENT;
       for (int i = from; i < to; i++) {
-        long at = rows[i] + trailer;
-        float scale = memory.get(FloatEncoding.FLOAT, at);
-        float offset = memory.get(FloatEncoding.FLOAT, at + 4);
-        float dot = scale * into[i] + offset * sum;
-        float score =
-            l2 ? memory.get(FloatEncoding.FLOAT, at + 8) + constant - 2 * dot : constant - dot;
-        into[i] = Scores.ordered(score);
+        into[i] = decode(rows[i], into[i]);
+      }
+    }
+
+    @Override
+    public float score(int ordinal) {
+      if (!trained) {
+        return before.score(ordinal);
+      }
+      long row = codes.address(ordinal);
+      return decode(row, Kernels.dotCodesOne(query, row));
+    }
+
+    /** The score of a row, from the product of its codes with the query. */
+    private float decode(long row, float product) {
+      MemorySegment memory = AllMemory.SEGMENT;
+      long at = row + trailer;
+      float scale = memory.get(FloatEncoding.FLOAT, at);
+      float offset = memory.get(FloatEncoding.FLOAT, at + 4);
+      float dot = scale * product + offset * sum;
+      return Scores.ordered(
+          config.metric() == Metric.L2
+              ? memory.get(FloatEncoding.FLOAT, at + 8) + constant - 2 * dot
+              : constant - dot);
+    }
+
+    @Override
+    public void prefetch(int ordinal, EdgeKernel kernel) {
+      if (trained) {
+        kernel.prefetch(codes.address(ordinal), trailer + TRAILER_BYTES);
       }
     }
   }

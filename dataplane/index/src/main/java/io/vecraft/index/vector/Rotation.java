@@ -102,13 +102,13 @@ final class Rotation {
   }
 
   private static void transformPairs(float[] vector, int first, int end, int half) {
-    for (int begin = first; begin < end; begin += 2 * half) {
-      for (int i = begin; i < begin + half; i += LANES) {
-        FloatVector a = FloatVector.fromArray(FLOATS, vector, i);
-        FloatVector b = FloatVector.fromArray(FLOATS, vector, i + half);
-        a.add(b).intoArray(vector, i);
-        a.sub(b).intoArray(vector, i + half);
-      }
+    // One loop: the compiler prepares each for many turns, and inner ones would have few.
+    for (int pair = 0; pair < (end - first) / 2; pair += LANES) {
+      int i = first + pair + (pair & -half);
+      FloatVector a = FloatVector.fromArray(FLOATS, vector, i);
+      FloatVector b = FloatVector.fromArray(FLOATS, vector, i + half);
+      a.add(b).intoArray(vector, i);
+      a.sub(b).intoArray(vector, i + half);
     }
   }
 }

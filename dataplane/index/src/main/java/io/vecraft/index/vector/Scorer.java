@@ -13,4 +13,10 @@ interface Scorer {
 
   /** Writes the scores of the ordinals at {@code from} to {@code to - 1} to the same places. */
   void score(int[] ordinals, int from, int to, float[] into);
+
+  /** The score of one ordinal, the same to the last bit. */
+  float score(int ordinal);
+
+  /** Starts to load what the score of an ordinal reads. */
+  void prefetch(int ordinal, EdgeKernel kernel);
 }

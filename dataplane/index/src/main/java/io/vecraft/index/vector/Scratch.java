@@ -5,6 +5,8 @@ import java.util.Optional;
 
 /** What one search or link needs and leaves behind for the next: one thread at a time. */
 final class Scratch {
+  final GraphAccess access;
+
   /** Whether it is borrowed; see {@link ScratchPool}. */
   volatile boolean inUse;
 
@@ -27,20 +29,12 @@ final class Scratch {
   final float[] selectedScores;
 
   /** For searches with codes of neighbours, if the index has them. */
-  final Optional<EdgeQuery> edges;
+  final Optional<EdgeWalk> edges;
 
-  /** A vector and a neighbour, rotated for {@link EdgeCodes}. */
-  final float[] rotated;
-
-  final float[] rotatedOther;
-
-  final BestEstimates best = new BestEstimates();
+  final Optional<EdgeWriter> edgeWriter;
 
   /** Neighbours that a node gets codes of. */
   final int[] near;
-
-  /** Entries that a search with codes has accepted. */
-  long[] found = new long[128];
 
   /** Vectors compared. */
   long visited;
@@ -50,14 +44,25 @@ final class Scratch {
 
   private byte epoch;
 
-  Scratch(VectorEncoding encoding, VectorEncoding exact, int width, Optional<EdgeCodes> codes) {
+  /**
+   * Scratch space.
+   *
+   * @param access that it belongs to
+   */
+  Scratch(
+      VectorEncoding encoding,
+      VectorEncoding exact,
+      Graph graph,
+      Optional<EdgeCodes> codes,
+      GraphAccess access) {
+    this.access = access;
     this.scorer = encoding.scorer();
     this.between = encoding.scorer();
     this.exact = exact.scorer();
-    this.edges = codes.map(EdgeQuery::new);
-    this.rotated = new float[codes.map(EdgeCodes::length).orElse(0)];
-    this.rotatedOther = new float[rotated.length];
+    this.edges = codes.map(c -> new EdgeWalk(graph, c, this));
+    this.edgeWriter = codes.map(c -> new EdgeWriter(graph, c));
     this.near = new int[codes.map(EdgeCodes::slots).orElse(0)];
+    int width = Math.max(graph.width(0), near.length);
     this.links = new int[width + 1];
     this.scores = new float[width + 1];
     this.selected = new int[width + 1];
@@ -93,6 +98,15 @@ final class Scratch {
   /** Whether a vector was seen in this walk. */
   boolean seen(int ordinal) {
     return ordinal < marks.length && marks[ordinal] == epoch;
+  }
+
+  /** By ordinal; those of the vectors that were seen are the {@link #epoch}. */
+  byte[] marks() {
+    return marks;
+  }
+
+  byte epoch() {
+    return epoch;
   }
 
   private static int roomFor(int size) {

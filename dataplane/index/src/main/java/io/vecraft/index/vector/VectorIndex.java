@@ -30,28 +30,23 @@ public final class VectorIndex implements AutoCloseable {
 
   private static final int SCAN_BATCH = 64;
 
-  private final VectorIndexConfig config;
   private final FloatEncoding exact;
   private final VectorEncoding encoding;
   private final Graph graph;
-  private final GraphWalk walk;
   private final Copies copies;
-  private final Optional<EdgeCodes> codes;
-  private final ScratchPool scratches;
   private final Object appendLock = new Object();
   private final Object checkpointLock = new Object();
   private final AtomicInteger linked = new AtomicInteger();
 
+  // Written under appendLock.
+  private volatile VectorIndexConfig config;
+  private volatile GraphAccess access;
+
+  /** Threads that close what belonged to earlier layouts. Guarded by appendLock. */
+  private final List<Thread> replaced = new ArrayList<>();
+
   /** Vectors that exist; written under {@link #appendLock}, after their rows. */
   private volatile int size;
-
-  /** Nodes that the index was opened with: their codes are not stored. */
-  private int restored;
-
-  private final AtomicInteger nextWithoutCodes = new AtomicInteger();
-
-  /** Of the restored nodes those without codes. */
-  private final AtomicInteger withoutCodes = new AtomicInteger();
 
   /** All vectors below are linked. */
   private volatile int linkedBelow;
@@ -61,18 +56,15 @@ public final class VectorIndex implements AutoCloseable {
       FloatEncoding exact,
       VectorEncoding encoding,
       Graph graph,
-      Copies copies) {
+      Copies copies,
+      int size) {
     this.config = config;
     this.exact = exact;
     this.encoding = encoding;
     this.graph = graph;
     this.copies = copies;
-    this.codes =
-        config.layout() == Layout.FAST && EdgeCodes.fit(config)
-            ? Optional.of(new EdgeCodes(config, exact))
-            : Optional.empty();
-    this.walk = new GraphWalk(graph, config.m(), config.efConstruction(), codes);
-    this.scratches = new ScratchPool(() -> new Scratch(encoding, exact, graph.width(0), codes));
+    this.size = size;
+    this.access = new GraphAccess(config, graph, exact, encoding, size);
   }
 
   /** An empty index. */
@@ -84,7 +76,7 @@ public final class VectorIndex implements AutoCloseable {
           case LVQ8 -> Lvq8Encoding.create(config, exact);
         };
     Graph graph = Graph.create(config.m());
-    return new VectorIndex(config, exact, encoding, graph, Copies.create(graph, encoding));
+    return new VectorIndex(config, exact, encoding, graph, Copies.create(graph, encoding), 0);
   }
 
   /**
@@ -117,10 +109,8 @@ public final class VectorIndex implements AutoCloseable {
       opened.add(graph);
       Copies copies = Copies.open(graph, encoding, index, count, header.copies());
       opened.add(copies);
-      VectorIndex opening = new VectorIndex(config, exact, encoding, graph, copies);
-      opening.size = count;
+      VectorIndex opening = new VectorIndex(config, exact, encoding, graph, copies, count);
       opening.countLinked();
-      opening.forgetCodes();
       if (graph.entry() == Graph.NO_NODE) {
         // The first nodes were linked between the choice of the entry and the cut of the states.
         graph.entry(graph.entryBelow(count));
@@ -139,14 +129,6 @@ public final class VectorIndex implements AutoCloseable {
       part.close();
     } catch (Exception e) {
       cause.addSuppressed(e);
-    }
-  }
-
-  private void forgetCodes() {
-    if (codes.isPresent()) {
-      codes.get().ensure(size);
-      restored = size;
-      withoutCodes.set(size);
     }
   }
 
@@ -169,6 +151,57 @@ public final class VectorIndex implements AutoCloseable {
   }
 
   /**
+   * Changes what is kept beside the graph. Codes of the vectors that exist are written by {@link
+   * #encodeNext}. Runs beside everything else; the memory of the layout before is freed once
+   * nothing uses it.
+   */
+  public void layout(Layout wanted) {
+    synchronized (appendLock) {
+      if (config.layout() == wanted) {
+        return;
+      }
+      GraphAccess before = access;
+      config = config.with(wanted);
+      access = new GraphAccess(config, graph, exact, encoding, size);
+      // A scan may take long, and the caller has records to apply.
+      replaced.removeIf(closing -> !closing.isAlive());
+      replaced.add(Thread.ofVirtual().name("replaced-layout").start(before::close));
+    }
+  }
+
+  private static void awaitEnd(Thread closing) {
+    boolean interrupted = false;
+    while (closing.isAlive()) {
+      try {
+        closing.join();
+      } catch (InterruptedException e) {
+        interrupted = true;
+      }
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Scratch space of the present layout. */
+  private Scratch borrow() {
+    while (true) {
+      GraphAccess present = access;
+      try {
+        return present.borrow();
+      } catch (IllegalStateException e) {
+        if (present == access) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private static void giveBack(Scratch scratch) {
+    scratch.access.giveBack(scratch);
+  }
+
+  /**
    * Stores a vector and returns its ordinal; it is not in the graph yet.
    *
    * @throws IllegalArgumentException if its length is not the dimension or a number is not finite
@@ -188,7 +221,7 @@ public final class VectorIndex implements AutoCloseable {
       }
       graph.add(ordinal);
       copies.add(ordinal);
-      codes.ifPresent(c -> c.ensure(ordinal + 1L));
+      access.ensure(ordinal + 1);
       size = ordinal + 1;
       return ordinal;
     }
@@ -198,6 +231,10 @@ public final class VectorIndex implements AutoCloseable {
     if (vector.length != config.dimension()) {
       throw new IllegalArgumentException(
           "vector: %d numbers, not %d".formatted(vector.length, config.dimension()));
+    }
+    // One pass with SIMD is enough for all but very large numbers.
+    if (Float.isFinite(Kernels.dot(vector, vector))) {
+      return;
     }
     for (int i = 0; i < vector.length; i++) {
       if (!Float.isFinite(vector[i])) {
@@ -213,11 +250,11 @@ public final class VectorIndex implements AutoCloseable {
       return;
     }
     boolean done = false;
-    Scratch scratch = scratches.borrow();
+    Scratch scratch = borrow();
     try {
       int node = copies.nodeFor(ordinal);
       if (node == ordinal) {
-        walk.insert(scratch, ordinal, size);
+        scratch.access.insert(scratch, ordinal, size);
         graph.linked(ordinal);
       } else {
         copies.add(node, ordinal);
@@ -229,7 +266,21 @@ public final class VectorIndex implements AutoCloseable {
       if (!done) {
         graph.unlinked(ordinal);
       }
-      scratches.giveBack(scratch);
+      giveBack(scratch);
+    }
+    // Either this thread sees a new layout, or the encoding of that layout sees the node.
+    VarHandle.fullFence();
+    if (scratch.access != access) {
+      encode(ordinal);
+    }
+  }
+
+  private void encode(int ordinal) {
+    Scratch scratch = borrow();
+    try {
+      scratch.access.encode(scratch, ordinal, size);
+    } finally {
+      giveBack(scratch);
     }
   }
 
@@ -250,26 +301,17 @@ public final class VectorIndex implements AutoCloseable {
   }
 
   /**
-   * Writes the codes of the next node that was opened without, for {@link Layout#FAST}. Until all
-   * have them, searches do without. Runs beside everything else.
+   * Writes the codes of the next vector that has none, for {@link Layout#FAST}: after a start or a
+   * change of the layout. Until all have them, searches do without. Runs beside everything else.
    *
    * @return false if none is left
    */
   public boolean encodeNext() {
-    int ordinal = nextWithoutCodes.get();
-    if (ordinal >= restored || !nextWithoutCodes.compareAndSet(ordinal, ordinal + 1)) {
-      return ordinal < restored;
-    }
-    Scratch scratch = scratches.borrow();
+    Scratch scratch = borrow();
     try {
-      // What is linked from now on gets its codes then.
-      if (graph.isNode(ordinal)) {
-        walk.encode(scratch, ordinal, size);
-      }
-      withoutCodes.decrementAndGet();
-      return true;
+      return scratch.access.encodeNext(scratch, size);
     } finally {
-      scratches.giveBack(scratch);
+      giveBack(scratch);
     }
   }
 
@@ -334,7 +376,7 @@ public final class VectorIndex implements AutoCloseable {
   public SearchResult search(float[] query, int k, int ef, OrdinalFilter filter) {
     check(query);
     checkK(k);
-    Scratch scratch = scratches.borrow();
+    Scratch scratch = borrow();
     try {
       int candidates = Math.max(k, ef);
       boolean refusing = filter != OrdinalFilter.ALL && copies.any();
@@ -342,24 +384,21 @@ public final class VectorIndex implements AutoCloseable {
       scratch.visited = 0;
       scratch.scorer.query(query);
       boolean ended =
-          walk.edges()
-                  .filter(edges -> withoutCodes.get() == 0)
-                  .filter(edges -> edges.nearest(scratch, query, size, k, candidates, ofNodes))
-                  .isPresent()
-              || walk.nearest(
-                  scratch,
-                  size,
-                  k,
-                  candidates,
-                  ofNodes,
-                  SearchCost.visitMax(config.m(), candidates, filter));
+          scratch.access.nearest(
+              scratch,
+              query,
+              size,
+              k,
+              candidates,
+              ofNodes,
+              SearchCost.visitMax(config.m(), candidates, filter));
       if (!ended) {
         return new SearchResult(new int[0], new float[0], 0, scratch.visited);
       }
       long[] hits = GraphHits.of(scratch, query, k, encoding.approximate(), copies, filter);
       return result(hits, scratch.visited);
     } finally {
-      scratches.giveBack(scratch);
+      giveBack(scratch);
     }
   }
 
@@ -383,7 +422,7 @@ public final class VectorIndex implements AutoCloseable {
   public SearchResult scan(float[] query, int k, IntIterator ordinals, OrdinalFilter filter) {
     check(query);
     checkK(k);
-    Scratch scratch = scratches.borrow();
+    Scratch scratch = borrow();
     try {
       scratch.exact.query(query);
       NearestBuffer nearest = new NearestBuffer(k);
@@ -407,7 +446,7 @@ public final class VectorIndex implements AutoCloseable {
       }
       return result(nearest.nearest(), visited);
     } finally {
-      scratches.giveBack(scratch);
+      giveBack(scratch);
     }
   }
 
@@ -426,18 +465,18 @@ public final class VectorIndex implements AutoCloseable {
    * @return whether no two are equal, so that the graph is as good as a new one
    */
   public boolean check(BooleanSupplier stop) {
-    Scratch scratch = scratches.borrow();
+    Scratch scratch = borrow();
     try {
       return copies.check(size, stop);
     } finally {
-      scratches.giveBack(scratch);
+      giveBack(scratch);
     }
   }
 
   /** Bytes outside the heap, mapped files included. */
   public long offHeapBytes() {
     long bytes = exact.offHeapBytes() + graph.offHeapBytes() + copies.offHeapBytes();
-    bytes += codes.map(EdgeCodes::offHeapBytes).orElse(0L);
+    bytes += access.offHeapBytes();
     return encoding == exact ? bytes : bytes + encoding.offHeapBytes();
   }
 
@@ -490,13 +529,15 @@ public final class VectorIndex implements AutoCloseable {
 
   @Override
   public void close() {
-    scratches.close();
+    synchronized (appendLock) {
+      replaced.forEach(VectorIndex::awaitEnd);
+      access.close();
+    }
     exact.close();
     if (encoding != exact) {
       encoding.close();
     }
     copies.close();
     graph.close();
-    codes.ifPresent(EdgeCodes::close);
   }
 }

@@ -18,7 +18,7 @@ class EdgeCodesTest {
   static Stream<Arguments> metricsAndDimensions() {
     return Stream.of(Metric.values())
         .flatMap(metric ->
-            Stream.of(1, 2, 17, 64, 100, 384, 2000)
+            Stream.of(1, 2, 17, 64, 100, 384, 2000, 4200)
                 .map(dimension -> Arguments.of(metric, dimension)));
   }
 
@@ -52,6 +52,10 @@ class EdgeCodesTest {
         codes.complete(node, from);
       }
       query = new EdgeQuery(codes);
+    }
+
+    int estimate(int node, float score, float below) {
+      return query.estimate(codes.row(node), codes.row(node), 0, score, below);
     }
 
     float[] scores(float[] vector) {
@@ -103,12 +107,12 @@ class EdgeCodesTest {
           assertThat(s.query.set(query)).isTrue();
           float[] scores = s.scores(query);
           for (int node = 0; node < NODES - 1; node++) {
-            long below = s.query.estimate(node, 0, scores[node], Float.POSITIVE_INFINITY);
+            long below = s.estimate(node, scores[node], Float.POSITIVE_INFINITY);
             int neighbours = Math.min(NODES - 1 - node, s.codes.slots());
             assertThat(taken(below, neighbours)).isEqualTo(neighbours);
             float[] centre = unit(vectors[node]);
             for (int slot = 0; slot < neighbours; slot++) {
-              int neighbour = s.codes.neighbour(node, slot);
+              int neighbour = s.codes.neighbour(s.codes.row(node), slot);
               float[] other = unit(vectors[neighbour]);
               double apart =
                   TestVectors.distance(Metric.L2, centre, other)
@@ -143,10 +147,10 @@ class EdgeCodesTest {
       float[] query = unit(TestVectors.gaussian(random, 100));
       assertThat(s.query.set(query)).isTrue();
       float[] scores = s.scores(query);
-      s.query.estimate(0, 0, scores[0], Float.POSITIVE_INFINITY);
+      s.estimate(0, scores[0], Float.POSITIVE_INFINITY);
       assertThat(s.query.estimates[0]).isCloseTo(scores[1], within(1e-5f));
       assertThat(s.query.estimates[1]).isCloseTo(scores[2], within(0.5f));
-      s.query.estimate(2, 0, scores[2], Float.POSITIVE_INFINITY);
+      s.estimate(2, scores[2], Float.POSITIVE_INFINITY);
       assertThat(s.query.estimates[0]).isCloseTo(scores[3], within(1e-5f));
     }
   }
@@ -163,7 +167,7 @@ class EdgeCodesTest {
     try (Sample s = new Sample(metric, vectors)) {
       assertThat(s.query.set(TestVectors.gaussian(random, 8))).isTrue();
       for (int node = 0; node < 19; node++) {
-        long below = s.query.estimate(node, 0, 1, 10);
+        long below = s.estimate(node, 1, 10);
         if (metric != Metric.COSINE) {
           assertThat(taken(below, 19 - node)).isEqualTo(19 - node);
         }
@@ -171,6 +175,16 @@ class EdgeCodesTest {
       float[] large = new float[8];
       Arrays.fill(large, Float.MAX_VALUE);
       assertThat(s.query.set(large)).isEqualTo(metric == Metric.COSINE);
+    }
+  }
+
+  /** A link that began before a change of the layout ends with the codes that were replaced. */
+  @Test
+  void aNodeThatWasAppendedLaterHasAnIncompleteRow() {
+    float[][] vectors = TestVectors.gaussian(TestVectors.random("later"), 3, 8);
+    try (Sample s = new Sample(Metric.L2, vectors)) {
+      assertThat(EdgeCodes.isComplete(s.codes.row(2))).isTrue();
+      assertThat(EdgeCodes.isComplete(s.codes.row(3))).isFalse();
     }
   }
 
@@ -200,7 +214,7 @@ class EdgeCodesTest {
         codes.put(0, i, from, to, links, 3);
       }
       int[] kept = new int[codes.slots()];
-      Arrays.setAll(kept, slot -> codes.neighbour(0, slot));
+      Arrays.setAll(kept, slot -> codes.neighbour(codes.row(0), slot));
       Arrays.sort(kept);
       assertThat(kept).endsWith(57, 58, 59).doesNotHaveDuplicates();
       // Distances vary a little around the multiples that order them.
@@ -208,7 +222,7 @@ class EdgeCodesTest {
       codes.rotated(40, to);
       codes.put(0, 40, from, to, new int[] {59, 58, 57, 40}, 4);
       assertThat(Arrays.stream(kept.clone()).map(i -> i)).hasSize(32);
-      Arrays.setAll(kept, slot -> codes.neighbour(0, slot));
+      Arrays.setAll(kept, slot -> codes.neighbour(codes.row(0), slot));
       assertThat(kept).contains(40, 57, 58, 59);
     }
   }

@@ -97,6 +97,24 @@ class FastSearchTest {
   }
 
   @Test
+  void aFilterThatRefusesMostWidensTheBeam() {
+    Random random = TestVectors.random("widened");
+    float[][] vectors = TestVectors.gaussian(random, COUNT, 24);
+    float[][] queries = TestVectors.gaussian(random, QUERIES, 24);
+    OrdinalFilter filter = ordinal -> ordinal % 4 == 0;
+    try (VectorIndex index = filled(config(24, Metric.L2, Quantization.NONE), vectors)) {
+      assertThat(recall(index, vectors, queries, K, K, filter)).isGreaterThan(0.95);
+      long visited = visited(index, queries, filter);
+      index.layout(Layout.COMPACT);
+      assertThat(visited).isLessThan(visited(index, queries, filter) / 2);
+    }
+  }
+
+  private static long visited(VectorIndex index, float[][] queries, OrdinalFilter filter) {
+    return Arrays.stream(queries).mapToLong(q -> index.search(q, K, K, filter).visited()).sum();
+  }
+
+  @Test
   void anOpenedIndexFindsEverythingBeforeAndAfterItsCodesAreWritten() throws Exception {
     Random random = TestVectors.random("opened");
     float[][] vectors = TestVectors.clustered(random, COUNT, 64, 20);

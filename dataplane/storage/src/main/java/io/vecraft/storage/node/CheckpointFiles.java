@@ -24,9 +24,9 @@ final class CheckpointFiles {
   private final String cluster;
   private final long incarnation;
 
-  // Guarded by this.
-  private Optional<Manifest> current;
-  private Optional<Manifest> previous;
+  // Guarded by this. The manifests are also read without it: writing a checkpoint may take minutes.
+  private volatile Optional<Manifest> current;
+  private volatile Optional<Manifest> previous;
   private long generation;
   private boolean removed;
 
@@ -120,7 +120,7 @@ final class CheckpointFiles {
   }
 
   /** Journal bytes, roughly, that came since the last checkpoint. */
-  synchronized long behind(ShardState state) {
+  long behind(ShardState state) {
     long operations = current.map(m -> m.contents().operations()).orElse(0L);
     return (state.operations() - operations) * state.bytesPerRow();
   }
@@ -150,7 +150,7 @@ final class CheckpointFiles {
    * The checkpoint from which the shard can be made again even if the last one is lost: the one
    * before. Empty where that takes the whole log.
    */
-  synchronized Optional<Manifest> fallback() {
+  Optional<Manifest> fallback() {
     return current.isPresent() ? previous : Optional.empty();
   }
 

@@ -31,4 +31,8 @@ public record CompactionSettings(Duration interval, double share, int versionsMi
       throw new IllegalArgumentException("cpu: " + cpu + " is not above 0 and at most 1");
     }
   }
+
+  public CompactionSettings withInterval(Duration value) {
+    return new CompactionSettings(value, share, versionsMin, cpu);
+  }
 }

@@ -2,6 +2,7 @@ package io.vecraft.storage.node;
 
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.memory.DamagedBlockException;
+import io.vecraft.index.memory.WritePacing;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.shard.Horizon;
 import io.vecraft.storage.shard.ShardCompaction;
@@ -10,6 +11,8 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -23,7 +26,8 @@ import org.slf4j.LoggerFactory;
  * gets a new one in the same way, whatever there is to remove; until it is complete the old one
  * serves, and after a restart in between the work begins again.
  *
- * <p>The thread uses a part of the cores, and other replicas of the shard wait for their turn.
+ * <p>The thread uses a part of the cores, less while replay is late, and writes the result at a
+ * limited rate. Other replicas of the shard wait for their turn.
  */
 final class Compactor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
@@ -37,9 +41,12 @@ final class Compactor implements AutoCloseable {
   /** Other nodes know within this time which replicas are being compacted here. */
   private static final Duration NOTICE = Duration.ofSeconds(1);
 
+  /** About half of a small cloud volume: the journal may be on the same disk. */
+  private static final long WRITE_BYTES_PER_SECOND = 64 << 20;
+
   private final StorageConfig config;
   private final Supplier<Collection<ShardReplica>> replicas;
-  private final Consumer<ShardReplica> compacted;
+  private final Consumer<ShardReplica> checkpoint;
   private final CopyBudget memory;
   private final CompactionTurns turns;
   private final Thread thread;
@@ -53,15 +60,15 @@ final class Compactor implements AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * @param compacted told of each shard that has been compacted
+   * @param checkpoint writes a shard that has been compacted
    */
   Compactor(
       StorageConfig config,
       Supplier<Collection<ShardReplica>> replicas,
-      Consumer<ShardReplica> compacted) {
+      Consumer<ShardReplica> checkpoint) {
     this.config = config;
     this.replicas = replicas;
-    this.compacted = compacted;
+    this.checkpoint = checkpoint;
     this.memory = new CopyBudget(config.resources());
     this.turns = new CompactionTurns(config.others(), NOTICE);
     this.thread =
@@ -114,10 +121,17 @@ final class Compactor implements AutoCloseable {
     for (ShardReplica replica : replicas.get()) {
       if (!closed && compact(replica)) {
         count++;
-        compacted.accept(replica);
+        WritePacing.run(bytes -> pace(replica, bytes), () -> checkpoint.accept(replica));
       }
     }
     return count;
+  }
+
+  /** Not when the node or the replica is being closed, which waits for the checkpoint. */
+  private void pace(ShardReplica replica, int bytes) {
+    if (!closed && replicas.get().contains(replica)) {
+      LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(bytes) / WRITE_BYTES_PER_SECOND);
+    }
   }
 
   private boolean compact(ShardReplica replica) {
@@ -175,7 +189,7 @@ final class Compactor implements AutoCloseable {
     ShardState state = shard.state();
     int before = state.size();
     try (ShardCompaction compaction = new ShardCompaction(state, horizon)) {
-      var cpu = new CpuShare(config.compaction().cpu());
+      var cpu = new CpuShare(config.compaction().cpu(), replica::isLate);
       BooleanSupplier slowly =
           () -> {
             cpu.pause();

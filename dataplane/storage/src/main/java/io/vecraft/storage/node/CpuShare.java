@@ -1,8 +1,12 @@
 package io.vecraft.storage.node;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
-/** Limits a thread's work in the background to a part of one core. Not thread-safe. */
+/**
+ * Limits a thread's work in the background to a part of one core, and to less while other work is
+ * late. Not thread-safe.
+ */
 final class CpuShare {
   private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -10,17 +14,20 @@ final class CpuShare {
   private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
 
   private final double ofOneCore;
+  private final BooleanSupplier isLate;
   private long began = System.nanoTime();
 
   /**
    * @param ofAllCores part of the cores of this machine; one thread uses one of them at most
+   * @param isLate whether other work is: the thread then works for a tenth of the time at most
    */
-  CpuShare(double ofAllCores) {
-    this(ofAllCores, Runtime.getRuntime().availableProcessors());
+  CpuShare(double ofAllCores, BooleanSupplier isLate) {
+    this(ofAllCores, Runtime.getRuntime().availableProcessors(), isLate);
   }
 
-  CpuShare(double ofAllCores, int cores) {
+  CpuShare(double ofAllCores, int cores, BooleanSupplier isLate) {
     this.ofOneCore = Math.min(1, ofAllCores * cores);
+    this.isLate = isLate;
   }
 
   /** Called between small steps of the work; sleeps when the thread has used its share. */
@@ -41,6 +48,9 @@ final class CpuShare {
   }
 
   long pauseAfter(long workedNanos) {
+    if (isLate.getAsBoolean()) {
+      return PAUSE_NANOS_MAX;
+    }
     return Math.min(PAUSE_NANOS_MAX, (long) (workedNanos * (1 / ofOneCore - 1)));
   }
 }

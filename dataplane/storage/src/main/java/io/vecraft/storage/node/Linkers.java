@@ -7,10 +7,14 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Threads that put waiting vectors of all shards into their graphs. */
+/**
+ * Threads that put waiting vectors of all shards into their graphs. One begins at once; the others
+ * join if work is left after a moment, so that a small batch leaves their cores to searches.
+ */
 final class Linkers implements AutoCloseable {
   private static final int VECTORS_PER_TURN = 32;
   private static final long IDLE_MS = 1_000;
+  private static final long JOIN_MS = 50;
 
   private final Supplier<Collection<ShardReplica>> replicas;
   private final List<Thread> threads = new ArrayList<>();
@@ -24,7 +28,8 @@ final class Linkers implements AutoCloseable {
   Linkers(int count, Supplier<Collection<ShardReplica>> replicas) {
     this.replicas = replicas;
     for (int i = 0; i < count; i++) {
-      threads.add(Thread.ofPlatform().name("linker-" + i).daemon().unstarted(this::run));
+      long delayMs = i == 0 ? 0 : JOIN_MS;
+      threads.add(Thread.ofPlatform().name("linker-" + i).daemon().unstarted(() -> run(delayMs)));
     }
   }
 
@@ -40,7 +45,7 @@ final class Linkers implements AutoCloseable {
     }
   }
 
-  private void run() {
+  private void run(long delayMs) {
     while (!closed) {
       long now;
       synchronized (signal) {
@@ -50,7 +55,7 @@ final class Linkers implements AutoCloseable {
       for (ShardReplica replica : replicas.get()) {
         worked |= turn(replica);
       }
-      if (!worked && !awaitAfter(now)) {
+      if (!worked && !awaitAfter(now, delayMs)) {
         return;
       }
     }
@@ -77,16 +82,19 @@ final class Linkers implements AutoCloseable {
     }
   }
 
-  private boolean awaitAfter(long seen) {
-    synchronized (signal) {
-      try {
+  private boolean awaitAfter(long seen, long delayMs) {
+    try {
+      synchronized (signal) {
         if (announced == seen && !closed) {
           signal.wait(IDLE_MS);
         }
-        return true;
-      } catch (InterruptedException e) {
-        return false;
       }
+      if (delayMs > 0 && !closed) {
+        Thread.sleep(delayMs);
+      }
+      return true;
+    } catch (InterruptedException e) {
+      return false;
     }
   }
 

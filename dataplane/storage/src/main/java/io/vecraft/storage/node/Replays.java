@@ -73,11 +73,35 @@ final class Replays implements AutoCloseable {
       boolean takesNew,
       PartitionMerge.Offsets from,
       long frontier) {
-    return make(partition, owner, takesNew, from, frontier, catalogBelow(from.system()));
+    return make(journal, partition, owner, takesNew, from, frontier, catalogBelow(from.system()));
   }
 
-  /** As {@link #make(int, ReplicaGroup.Owner, boolean, PartitionMerge.Offsets, long)}. */
+  /**
+   * A dedicated replay that is not kept or started yet.
+   *
+   * @param opened a shard that it is for; the others have the same partition and journal
+   * @param from where it continues
+   */
   ReplicaGroup make(
+      ShardOpener.Opened opened, PartitionMerge.Offsets from, ReplicaGroup.Owner owner) {
+    return make(
+        opened.journal().orElse(journal),
+        opened.partition(),
+        owner,
+        false,
+        from,
+        opened.stamp(),
+        catalogBelow(from.system()));
+  }
+
+  /**
+   * A replay that is not kept or started yet.
+   *
+   * @param source the journal that it follows
+   * @param catalogThere the catalog where it continues
+   */
+  ReplicaGroup make(
+      JournalApi source,
       int partition,
       ReplicaGroup.Owner owner,
       boolean takesNew,
@@ -88,7 +112,7 @@ final class Replays implements AutoCloseable {
     var merge = new PartitionMerge(partition, from, catalogThere, frontier, target);
     target.attach(
         new PartitionReplay(
-            journal,
+            source,
             progress,
             clock,
             merge,

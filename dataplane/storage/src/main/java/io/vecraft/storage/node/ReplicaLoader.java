@@ -199,7 +199,12 @@ final class ReplicaLoader implements ReplicaGroup.Owner {
 
   /** A group with a dedicated replay, not started yet, for a shard that was opened. */
   ReplicaGroup separate(Opened opened) {
-    return replays.make(opened.partition(), this, false, opened.offsets(), opened.stamp());
+    return separate(opened, opened.offsets());
+  }
+
+  /** The same for several shards of a partition that replay from there. */
+  ReplicaGroup separate(Opened first, PartitionMerge.Offsets from) {
+    return replays.make(first, from, this);
   }
 
   /**
@@ -251,10 +256,17 @@ final class ReplicaLoader implements ReplicaGroup.Owner {
       PartitionMerge.Offsets next) {
     var from =
         new PartitionMerge.Offsets(placement.getFromOffset(), next.transaction(), next.system());
-    ReplicaGroup separate =
-        replays.make(placement.getPartition(), this, false, from, catalog.stamp(), catalog);
-    separate.feed(replica);
     PartitionReplay before = replica.replay();
+    ReplicaGroup separate =
+        replays.make(
+            before.journal(),
+            placement.getPartition(),
+            this,
+            false,
+            from,
+            catalog.stamp(),
+            catalog);
+    separate.feed(replica);
     replica.moveTo(separate.replay(), catalog.stamp());
     replays.keep(separate);
     separate.replay().start();

@@ -7,6 +7,8 @@ import io.vecraft.storage.node.ShardOpener.Opened;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.replay.PartitionReplay;
 import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -16,8 +18,8 @@ import org.slf4j.LoggerFactory;
  * Replaces the state of a replica that is damaged or differs from the others: quarantines its files
  * and rebuilds it from an older checkpoint, another node or the journal. A replica that the journal
  * was cut behind, and one of which no state was found, get one from another node as soon as one has
- * it. Safe for concurrent use: repairs are made by the thread of {@code tasks}, and {@link
- * ShardReplica#setAside} lets one caller at a time begin one.
+ * it, or from the archive of the journal. Safe for concurrent use: repairs are made by the thread
+ * of {@code tasks}, and {@link ShardReplica#setAside} lets one caller at a time begin one.
  *
  * <p>Invariant: from the report of the damage until the new state has reached the frontier that was
  * promised before, the replica answers {@code data_damaged}.
@@ -30,6 +32,7 @@ final class ReplicaRepair {
   private final ReplicaLoader loader;
   private final Replays replays;
   private final BackgroundTasks tasks;
+  private final ArchiveRepair archive;
 
   ReplicaRepair(
       ReplicaRegistry registry,
@@ -42,6 +45,7 @@ final class ReplicaRepair {
     this.loader = loader;
     this.replays = replays;
     this.tasks = tasks;
+    this.archive = new ArchiveRepair(opener, loader, replays);
   }
 
   /** A stored block is damaged: the replica is rebuilt from whatever is whole. */
@@ -61,23 +65,24 @@ final class ReplicaRepair {
           replica.shard().shard(),
           replica.shard().collectionId(),
           damage.getMessage());
-      tasks.later(() -> rebuild(replica, c -> Optional.of(opener.again(c, replica.shard()))));
+      tasks.later(() -> rebuild(replica, c -> opener.again(c, replica.shard())));
     }
   }
 
   /**
-   * The replica of a shard differs from what the log says: it is rebuilt from the journal alone.
-   * Where the journal no longer holds all of the shard, the replica answers no reads from here on.
+   * The replica of a shard differs from what the log says: it is rebuilt from the journal and its
+   * archive alone, because other replicas may be wrong too. It answers no reads while these do not
+   * hold all of the shard.
    */
   void diverged(ShardId shard, String how) {
     Optional<ShardReplica> found = registry.find(shard);
-    if (found.isPresent() && found.get().setAside(how)) {
+    if (found.isPresent() && found.get().setAsideDiverged(how)) {
       LOG.error(
           "shard {} of collection {} differs from its other replicas and is quarantined: {}",
           shard.shard(),
           shard.collectionId(),
           how);
-      tasks.later(() -> rebuild(found.get(), c -> opener.fromJournal(c, shard)));
+      tasks.later(() -> rebuild(found.get(), c -> opener.diverged(c, shard, how)));
     }
   }
 
@@ -91,19 +96,24 @@ final class ReplicaRepair {
   /** Looks again for states of replicas that have none. */
   void restoreLost() {
     registry.all().stream().filter(ShardReplica::isLost).forEach(this::restore);
+    Map<ShardReplica, CollectionState> lost = new LinkedHashMap<>();
+    registry.all().stream()
+        .filter(ShardReplica::isLost)
+        .forEach(replica -> collection(replica).ifPresent(c -> lost.put(replica, c)));
+    archive.restore(lost);
   }
 
   private void restore(ShardReplica replica) {
     Optional<CollectionState> collection = collection(replica);
-    if (collection.isEmpty() || !replica.isLost()) {
+    if (collection.isEmpty() || !replica.isLost() || replica.isDiverged()) {
       return;
     }
     Opened opened = opener.elsewhere(collection.get(), replica.shard());
-    if (opened.problem().isPresent()) {
-      lose(replica, opened);
-    } else {
+    if (opened.problem().isEmpty()) {
       replace(replica, opened);
+      return;
     }
+    lose(replica, opened);
   }
 
   private static void lose(ShardReplica replica, Opened opened) {
@@ -136,7 +146,7 @@ final class ReplicaRepair {
   }
 
   /** Replaces a damaged state by an older one that is whole, with a dedicated replay. */
-  private void rebuild(ShardReplica replica, Function<CollectionState, Optional<Opened>> source) {
+  private void rebuild(ShardReplica replica, Function<CollectionState, Opened> source) {
     Optional<CollectionState> collection = collection(replica);
     if (collection.isEmpty()) {
       return;
@@ -148,12 +158,7 @@ final class ReplicaRepair {
       LOG.error("files of shard {} cannot be quarantined", replica.shard(), e);
       return;
     }
-    Optional<Opened> found = source.apply(collection.get());
-    if (found.isEmpty()) {
-      LOG.error("shard {} cannot be rebuilt from the journal", replica.shard());
-      return;
-    }
-    Opened opened = found.get();
+    Opened opened = source.apply(collection.get());
     if (opened.problem().isPresent()) {
       lose(replica, opened);
       return;

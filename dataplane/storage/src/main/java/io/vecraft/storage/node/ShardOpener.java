@@ -4,6 +4,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.memory.DamagedBlockException;
 import io.vecraft.journal.api.JournalApi;
+import io.vecraft.journal.api.WholeJournal;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.catalog.ShardHomes;
 import io.vecraft.proto.journal.CollectionState;
@@ -16,6 +17,7 @@ import io.vecraft.storage.checkpoint.ShardDirectory;
 import io.vecraft.storage.checkpoint.UnsupportedFormatException;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.replay.PartitionMerge;
+import io.vecraft.storage.shard.Compacted;
 import io.vecraft.storage.shard.ShardCut;
 import io.vecraft.storage.shard.ShardShape;
 import io.vecraft.storage.shard.ShardState;
@@ -40,8 +42,8 @@ import org.slf4j.LoggerFactory;
  * </ol>
  *
  * If none is, the shard is lost on this node: it reports so and answers no reads, and {@link
- * ReplicaRepair} tries again. Damaged files are quarantined. A checkpoint that the journal has been
- * cut behind stays until a newer one has replaced it.
+ * ReplicaRepair} tries again, also with the archive of the journal. Damaged files are quarantined.
+ * A checkpoint that the journal has been cut behind stays until a newer one has replaced it.
  */
 final class ShardOpener {
   private static final Logger LOG = LoggerFactory.getLogger(ShardOpener.class);
@@ -71,6 +73,7 @@ final class ShardOpener {
    * @param previous the checkpoint before that one
    * @param partition the DATA partition that has its next record
    * @param offsets where replay continues
+   * @param journal that replay pulls from; empty: the node's own
    * @param problem why the shard cannot be read here; empty if it can
    */
   record Opened(
@@ -81,6 +84,7 @@ final class ShardOpener {
       Optional<Manifest> previous,
       int partition,
       PartitionMerge.Offsets offsets,
+      Optional<JournalApi> journal,
       Optional<Problem> problem) {
     /** Everything up to here is in the state. */
     long stamp() {
@@ -198,11 +202,41 @@ final class ShardOpener {
 
   /**
    * Opens a shard whose state is not to be trusted, nor any checkpoint of it: from the journal
-   * alone.
+   * alone. It is lost if the journal no longer holds all of it.
    */
-  Optional<Opened> fromJournal(CollectionState collection, ShardId shard) {
+  Opened diverged(CollectionState collection, ShardId shard, String how) {
+    ShardDirectory directory = directory(shard);
+    return fromJournal(collection, shard)
+        .orElseGet(() ->
+            lost(collection, directory, shard, how + "; " + missing(collection, shard, directory)));
+  }
+
+  private Optional<Opened> fromJournal(CollectionState collection, ShardId shard) {
     return beginning(collection, shard)
         .map(from -> empty(collection, directory(shard), shard, from, Optional.empty()));
+  }
+
+  /** The journal with the records that were removed from it. */
+  Optional<WholeJournal> archived() {
+    return config.archived().get();
+  }
+
+  /** Opens a shard that the journal and its archive have together. */
+  Optional<Opened> fromArchive(CollectionState collection, ShardId shard, WholeJournal whole) {
+    long leftOut = whole.leftOut(shard.collectionId(), shard.shard());
+    return new ShardOpener(config, whole.journal(), status)
+        .beginning(collection, shard)
+        .map(from ->
+            empty(
+                ShardState.create(
+                    shard,
+                    ShardShape.of(collection.getDefinition()),
+                    Compacted.leftOut(whole.from(), leftOut)),
+                collection,
+                directory(shard),
+                from,
+                Optional.of(whole.journal()),
+                Optional.empty()));
   }
 
   private ShardDirectory directory(ShardId shard) {
@@ -286,6 +320,7 @@ final class ShardOpener {
         previous,
         partition(collection, manifest),
         manifest.offsets(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -295,15 +330,31 @@ final class ShardOpener {
       ShardId shard,
       PartitionMerge.Offsets from,
       Optional<Problem> problem) {
-    ShardState state = ShardState.create(shard, ShardShape.of(collection.getDefinition()));
+    return empty(
+        ShardState.create(shard, ShardShape.of(collection.getDefinition())),
+        collection,
+        directory,
+        from,
+        Optional.empty(),
+        problem);
+  }
+
+  private static Opened empty(
+      ShardState state,
+      CollectionState collection,
+      ShardDirectory directory,
+      PartitionMerge.Offsets from,
+      Optional<JournalApi> journal,
+      Optional<Problem> problem) {
     return new Opened(
         state,
         collection,
         directory,
         Optional.empty(),
         Optional.empty(),
-        ShardHomes.first(collection.getPlacements(shard.shard())),
+        ShardHomes.first(collection.getPlacements(state.id().shard())),
         from,
+        journal,
         problem);
   }
 

@@ -46,6 +46,7 @@ import java.util.stream.IntStream;
  */
 final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
   private static final long WINDOW_DEFAULT_S = 3_600;
+  private static final long LATE_MILLIS = 2_000;
 
   private final ShardId id;
   private final String node;
@@ -58,7 +59,7 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
   /** Everything up to here was in the checkpoint that the state was opened from. */
   private volatile long base;
 
-  /** The frontier that was promised before a rebuild; nothing is read below it. */
+  /** The frontier that a rebuilt state has to reach before it is read. */
   private volatile long promised;
 
   private volatile ReplicaHealth health = ReplicaHealth.WHOLE;
@@ -66,6 +67,7 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
   private volatile ErrorCode refusal = ErrorCode.DATA_DAMAGED;
   private volatile long schemaStamp;
   private volatile boolean compacting;
+  private volatile boolean diverged;
 
   ShardReplica(
       String node,
@@ -110,7 +112,7 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
     if (collection.getSchemaStamp() > schemaStamp) {
       schemaStamp = collection.getSchemaStamp();
       safePoint.window(windowMs(collection.getDefinition()));
-      mounted.state().define(ShardShape.of(collection.getDefinition()).schema());
+      mounted.state().define(ShardShape.of(collection.getDefinition()));
     }
   }
 
@@ -119,16 +121,23 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
     return health == ReplicaHealth.UNREADABLE && refusal == ErrorCode.DATA_DAMAGED;
   }
 
+  /** Whether it differed from other replicas and has not been rebuilt since. */
+  boolean isDiverged() {
+    return diverged;
+  }
+
   /** Writes a checkpoint if anything has changed; nothing while damaged. */
   void checkpoint() throws IOException {
-    if (hasState()) {
+    if (mayCheckpoint()) {
       files.write(this);
     }
   }
 
-  private boolean hasState() {
+  private boolean mayCheckpoint() {
     return switch (health) {
-      case WHOLE, REBUILDING -> true;
+      case WHOLE -> true;
+      // Only the archive continues a state within its condensed log; a restart uses the journal.
+      case REBUILDING -> replayed() >= state().compacted().stamp();
       case DAMAGED, UNREADABLE, DROPPED -> false;
     };
   }
@@ -136,7 +145,7 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
   @Override
   public void withState(CheckpointFiles.Writing writing) throws IOException {
     // Again, now that nothing else changes the files: a repair may have begun since.
-    if (!hasState()) {
+    if (!mayCheckpoint()) {
       return;
     }
     Optional<IOException> failure =
@@ -162,6 +171,11 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
     long safe = safePoint.at(frontier);
     long millis = Math.max(0, Stamp.millis(frontier) - outcomeWindow.toMillis());
     return new Horizon(safe, Math.min(safe, Stamp.of(millis, 0, 0)));
+  }
+
+  /** Whether its replay is more than two seconds behind the journal. */
+  boolean isLate() {
+    return Stamp.millis(knownStamp()) - Stamp.millis(frontier()) > LATE_MILLIS;
   }
 
   /** Reports to other nodes whether the replica is being compacted. */
@@ -247,6 +261,15 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
     return rebuilds && stopAnswering(what);
   }
 
+  /** As {@link #setAside}, when it differs from other replicas. */
+  synchronized boolean setAsideDiverged(String how) {
+    boolean isFirst = setAside(how);
+    if (isFirst) {
+      diverged = true;
+    }
+    return isFirst;
+  }
+
   private boolean stopAnswering(String what) {
     promised = Math.max(promised, frontier());
     damage = what;
@@ -274,7 +297,8 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
       return false;
     }
     // The frontier rose until now: a reader that waited for it must not find it lower.
-    promised = Math.max(promised, frontier());
+    // A state from a condensed archive shows no moment before the end of what is condensed.
+    promised = Math.max(frontier(), older.compacted().stamp());
     MountedShard old = mounted;
     base = older.appliedStamp();
     replay = from;
@@ -313,12 +337,19 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
 
   @Override
   public long frontier() {
+    // In this order: a rebuild raises what is promised before it replaces the replay.
+    long replayed = replayed();
+    return Math.max(promised, replayed);
+  }
+
+  /** Everything up to here is in the state. */
+  private long replayed() {
     while (true) {
       PartitionReplay feeding = replay;
       long reached = feeding.frontier();
       // A former replay continues without this replica.
       if (feeding == replay) {
-        return Math.max(promised, Math.max(base, reached));
+        return Math.max(base, reached);
       }
     }
   }
@@ -481,7 +512,8 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
       return;
     }
     synchronized (this) {
-      if (health == ReplicaHealth.REBUILDING && Math.max(base, replay.frontier()) >= promised) {
+      if (health == ReplicaHealth.REBUILDING && replayed() >= promised) {
+        diverged = false;
         health = health.become(ReplicaHealth.WHOLE);
       }
     }

@@ -1,5 +1,6 @@
 package io.vecraft.storage.node;
 
+import io.vecraft.journal.api.WholeJournal;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.storage.read.ResourceUse;
 import io.vecraft.storage.read.StorageNodeView;
@@ -7,6 +8,7 @@ import io.vecraft.storage.replay.ReplayGate;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -32,6 +34,8 @@ import java.util.function.Supplier;
  * @param pinsMax pins of a shard at one time
  * @param peers nodes whose checkpoints a shard is made again from when its own are damaged; asked
  *     when that happens
+ * @param archived the journal with the records that were removed from it, if an archive has them:
+ *     for shards that can be made again from nothing else
  * @param others the other storage nodes: asked for records of shards that this one does not have,
  *     when a transaction is decided
  * @param resources what the process uses of what it may have
@@ -54,6 +58,7 @@ public record StorageConfig(
     CompactionSettings compaction,
     int pinsMax,
     Supplier<List<? extends CheckpointSource>> peers,
+    Supplier<Optional<WholeJournal>> archived,
     Supplier<List<? extends StorageNodeView>> others,
     Supplier<List<ResourceUse>> resources,
     ReplayGate gate,
@@ -79,6 +84,7 @@ public record StorageConfig(
         CompactionSettings.DEFAULTS,
         10_000,
         List::of,
+        Optional::empty,
         List::of,
         new ProcessResources(MEMORY_PERCENT),
         ReplayGate.OPEN,
@@ -136,6 +142,11 @@ public record StorageConfig(
     return with(c -> c.peers = others);
   }
 
+  /** The same with a journal that has an archive. */
+  public StorageConfig withArchived(Supplier<Optional<WholeJournal>> journal) {
+    return with(c -> c.archived = journal);
+  }
+
   /** The same with other figures of what the process uses. */
   public StorageConfig withResources(Supplier<List<ResourceUse>> figures) {
     return with(c -> c.resources = figures);
@@ -169,6 +180,7 @@ public record StorageConfig(
     private CompactionSettings compaction;
     private int pinsMax;
     private Supplier<List<? extends CheckpointSource>> peers;
+    private Supplier<Optional<WholeJournal>> archived;
     private Supplier<List<? extends StorageNodeView>> others;
     private Supplier<List<ResourceUse>> resources;
     private ReplayGate gate;
@@ -190,6 +202,7 @@ public record StorageConfig(
       compaction = from.compaction;
       pinsMax = from.pinsMax;
       peers = from.peers;
+      archived = from.archived;
       others = from.others;
       resources = from.resources;
       gate = from.gate;
@@ -213,6 +226,7 @@ public record StorageConfig(
           compaction,
           pinsMax,
           peers,
+          archived,
           others,
           resources,
           gate,

@@ -85,8 +85,7 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
                 new BackgroundTasks.Task(config.checkpointInterval(), this::checkpoint),
                 new BackgroundTasks.Task(Duration.ofSeconds(1), this::checkpointUrgent),
                 new BackgroundTasks.Task(config.scrubInterval(), this::scrub)));
-    this.compactor =
-        new Compactor(config, registry::all, replica -> tasks.later(() -> checkpoint(replica)));
+    this.compactor = new Compactor(config, registry::all, this::checkpoint);
     var opener = new ShardOpener(config, journal, journal.status());
     this.loader = new ReplicaLoader(config, opener, registry, replays, new ForLoader());
     this.repairs =

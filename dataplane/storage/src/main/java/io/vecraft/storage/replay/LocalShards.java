@@ -43,7 +43,7 @@ public final class LocalShards implements MergeTarget, AutoCloseable {
               .computeIfAbsent(
                   new ShardId(collection.getId(), placement.getShard()),
                   id -> ShardState.create(id, shape))
-              .define(shape.schema());
+              .define(shape);
         }
       }
     }

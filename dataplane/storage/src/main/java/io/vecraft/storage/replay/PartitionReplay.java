@@ -415,6 +415,11 @@ public final class PartitionReplay implements AutoCloseable {
     }
   }
 
+  /** The journal that it follows. */
+  public JournalApi journal() {
+    return journal;
+  }
+
   /** Runs {@code action} while nothing is being applied. */
   public <T> T whileStill(Function<PartitionMerge, T> action) {
     lock.lock();

@@ -54,7 +54,7 @@ public final class ShardCompaction implements AutoCloseable {
     this.horizon = horizon.versions();
     this.outcomesHorizon = Math.max(horizon.outcomes(), from.compacted().outcomes());
     this.operationsBelow = from.reads().operationsApplied(this.horizon);
-    this.to = ShardState.create(from.id(), from.memory().shape().with(from.schema()));
+    this.to = ShardState.create(from.id(), from.shape());
   }
 
   /**
@@ -88,7 +88,7 @@ public final class ShardCompaction implements AutoCloseable {
     VersionTable rows = state.rows();
     int end = rows.firstAbove(horizon.versions());
     long kept = rows.size() - end + (end == 0 ? 0 : rows.live(end - 1));
-    VectorIndexConfig vectors = state.memory().shape().vectors();
+    VectorIndexConfig vectors = state.vectors().config();
     long links = 2L * vectors.m() * Integer.BYTES;
     long codes = vectors.quantization() == Quantization.NONE ? 0 : vectors.dimension();
     return kept * (state.bytesPerRow() + links + codes + vectors.layoutBytes() + ROW_BYTES);
@@ -141,7 +141,7 @@ public final class ShardCompaction implements AutoCloseable {
    */
   public ShardState finish() {
     copy(() -> false);
-    to.define(from.schema());
+    to.define(from.shape());
     to.copied(
         from.appliedStamp(), new Compacted(horizon, operationsBelow, keptBelow, outcomesHorizon));
     finished = true;

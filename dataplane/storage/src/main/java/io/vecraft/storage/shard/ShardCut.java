@@ -116,9 +116,9 @@ public final class ShardCut {
         metadata =
             Optional.of(MetadataIndex.open(directory, contents.of(ShardContents.METADATA), schema));
       }
-      ShardMemory memory = new ShardMemory(shape, rows, payloads, ids, vectors, metadata);
+      ShardMemory memory = new ShardMemory(rows, payloads, ids, vectors, metadata);
       ShardState state = new ShardState(id, memory, schema, stamp, contents.compacted());
-      state.define(shape.schema());
+      state.define(shape);
       return state;
     } catch (IOException | RuntimeException e) {
       closeAll(opened, e);

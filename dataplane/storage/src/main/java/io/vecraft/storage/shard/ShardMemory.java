@@ -7,11 +7,9 @@ import java.util.Optional;
 /**
  * All memory of a shard.
  *
- * @param shape what it was made for
  * @param metadata as it was at the beginning; empty while no field is declared
  */
 record ShardMemory(
-    ShardShape shape,
     VersionTable rows,
     PayloadLog payloads,
     IdTable ids,
@@ -23,7 +21,6 @@ record ShardMemory(
     VersionTable rows = VersionTable.create();
     PayloadLog payloads = PayloadLog.create();
     return new ShardMemory(
-        shape,
         rows,
         payloads,
         IdTable.create(rows, payloads),

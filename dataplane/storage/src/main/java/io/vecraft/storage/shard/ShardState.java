@@ -71,7 +71,12 @@ public final class ShardState implements AutoCloseable {
 
   /** An empty shard. */
   public static ShardState create(ShardId id, ShardShape shape) {
-    return new ShardState(id, ShardMemory.create(shape), shape.schema(), 0, Compacted.NOTHING);
+    return create(id, shape, Compacted.NOTHING);
+  }
+
+  /** An empty shard of which the log has left out something. */
+  public static ShardState create(ShardId id, ShardShape shape, Compacted leftOut) {
+    return new ShardState(id, ShardMemory.create(shape), shape.schema(), 0, leftOut);
   }
 
   public ShardId id() {
@@ -95,7 +100,12 @@ public final class ShardState implements AutoCloseable {
   }
 
   /** Takes a changed definition into use. */
-  public void define(MetadataSchema newSchema) {
+  public void define(ShardShape shape) {
+    vectors.layout(shape.vectors().layout());
+    define(shape.schema());
+  }
+
+  private void define(MetadataSchema newSchema) {
     if (newSchema.equals(schema)) {
       return;
     }
@@ -343,6 +353,11 @@ public final class ShardState implements AutoCloseable {
     return schema;
   }
 
+  /** What it is defined as now. */
+  ShardShape shape() {
+    return new ShardShape(vectors.config(), schema);
+  }
+
   /** What a checkpoint of this moment holds; called while no other thread applies. */
   public ShardCut cut() {
     return new ShardCut(this);
@@ -359,7 +374,7 @@ public final class ShardState implements AutoCloseable {
 
   /** About the bytes that an operation takes: its payload and vector. */
   public long bytesPerRow() {
-    long vector = memory.shape().vectors().dimension() * (long) Float.BYTES;
+    long vector = vectors.config().dimension() * (long) Float.BYTES;
     return vector + payloads.size() / Math.max(1, rows.size());
   }
 

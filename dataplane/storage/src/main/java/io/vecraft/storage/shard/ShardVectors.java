@@ -5,6 +5,7 @@ import io.vecraft.index.memory.ChunkEditor;
 import io.vecraft.index.memory.RowFormat;
 import io.vecraft.index.memory.RowStore;
 import io.vecraft.index.memory.StoredFile;
+import io.vecraft.index.vector.Layout;
 import io.vecraft.index.vector.VectorIndex;
 import io.vecraft.index.vector.VectorIndexConfig;
 import java.io.IOException;
@@ -33,13 +34,13 @@ public final class ShardVectors implements AutoCloseable {
   private static final RowFormat NEWEST = new RowFormat("newest", Integer.BYTES, false);
   private static final int STEP = 1024;
 
-  private final VectorIndexConfig config;
   private final VersionTable rows;
   private final RowStore newest;
   private final int[] backlog;
   private final AtomicInteger backlogNext = new AtomicInteger();
   private final AtomicInteger next;
   private final AtomicInteger linking = new AtomicInteger();
+  private volatile VectorIndexConfig config;
   private volatile Optional<VectorIndex> index;
 
   private ShardVectors(
@@ -75,6 +76,17 @@ public final class ShardVectors implements AutoCloseable {
       newest.close();
       throw e;
     }
+  }
+
+  /** The shape of the index. */
+  VectorIndexConfig config() {
+    return config;
+  }
+
+  /** Changes what is kept beside the graph; called by the thread that stores. */
+  void layout(Layout layout) {
+    config = config.with(layout);
+    index.ifPresent(present -> present.layout(layout));
   }
 
   /** The index; empty while no record has had a vector. */

@@ -43,7 +43,7 @@ public final class CollectionSpec {
 
   /**
    * Changes to an existing collection. The fields of the schema, the replicas, the pool, the
-   * time-travel window and {@code ef_construction} of the index can change.
+   * time-travel window, {@code ef_construction} and {@code layout} of the index can change.
    */
   public static CollectionSpec changes() {
     return new CollectionSpec(Map.of());

@@ -76,7 +76,7 @@ public final class CollectionBody {
     in.object(INDEX_FIELDS);
     for (int field = in.field(); field >= 0; field = in.field()) {
       String path = in.path();
-      if (change && field != 1) {
+      if (change && field != 1 && field != 3) {
         throw CollectionParams.fixed(path);
       }
       switch (field) {

@@ -17,6 +17,7 @@ import io.vecraft.edge.limits.RateLimiter;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,7 @@ public final class CallFactory {
   private static final int SPAN_ID_TO = 52;
   private static final int DECIMAL_CHARS = 18;
   private static final Pattern OWNER = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._:/-]{0,252}");
+  private static final Pattern ADDRESS_AND_PORT = Pattern.compile("(\\[.*]|[^:]*):\\d+");
 
   private final Limits limits;
   private final ApiKeys keys;
@@ -127,9 +129,29 @@ public final class CallFactory {
       return keys.authenticate(key);
     } catch (VecraftException e) {
       if (key.isPresent()) {
-        rates.takeWrongKey(client);
+        rates.takeWrongKey(origin(headers, client));
       }
       throw e;
+    }
+  }
+
+  /**
+   * The address that the outermost trusted proxy saw, else the peer's. Each proxy appends an entry;
+   * those before are the client's claim.
+   */
+  private InetAddress origin(RequestHeaders headers, InetAddress peer) {
+    int hops = limits.getInt(Limit.PROXY_HOPS);
+    if (hops == 0) {
+      return peer;
+    }
+    String[] entries =
+        String.join(",", headers.getAll(HttpHeaderNames.X_FORWARDED_FOR)).split(",", -1);
+    String entry = entries[Math.max(0, entries.length - hops)].strip();
+    Matcher withPort = ADDRESS_AND_PORT.matcher(entry);
+    try {
+      return InetAddress.ofLiteral(withPort.matches() ? withPort.group(1) : entry);
+    } catch (IllegalArgumentException e) {
+      return peer;
     }
   }
 

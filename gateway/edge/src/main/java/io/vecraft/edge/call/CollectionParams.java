@@ -181,15 +181,16 @@ public final class CollectionParams {
         schema.isEmpty()
             && windowS.isEmpty()
             && efConstruction.isEmpty()
+            && layout.isEmpty()
             && replicas.isEmpty()
             && pool.isEmpty();
     if (nothing) {
       throw Checks.invalid(
-          "schema additions, time_travel_window_s, index.ef_construction, replicas or pool is"
-              + " needed",
+          "schema additions, time_travel_window_s, index.ef_construction, index.layout, replicas or"
+              + " pool is needed",
           "");
     }
-    return new Alteration(Map.copyOf(schema), windowS, efConstruction, replicas, pool);
+    return new Alteration(Map.copyOf(schema), windowS, efConstruction, layout, replicas, pool);
   }
 
   /** Refuses a change of what a collection keeps for good. */

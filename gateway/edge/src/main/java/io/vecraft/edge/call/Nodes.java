@@ -158,7 +158,7 @@ public final class Nodes {
       if (stay < wanted && NodePool.of(collection.getDefinition()).equals(pool)) {
         throw new VecraftException(
             ErrorCode.CONFLICT,
-            "collection %s has %d replicas of each shard, and %d storage nodes of its pool would stay: add one first, or force it"
+            "collection %s has %d replicas of each shard, and %d storage nodes of its pool would stay: add a storage node, or lower the collection's replicas"
                 .formatted(collection.getDefinition().getName(), wanted, stay),
             "node");
       }

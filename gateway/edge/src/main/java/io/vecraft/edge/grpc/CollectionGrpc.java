@@ -110,6 +110,9 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
           if (request.getEfConstruction() != 0) {
             params.efConstruction(request.getEfConstruction(), "ef_construction");
           }
+          if (!request.getLayout().isEmpty()) {
+            params.layout(request.getLayout(), "layout");
+          }
           if (request.getReplicas() != 0) {
             params.replicas(request.getReplicas(), "replicas");
           }

@@ -86,8 +86,9 @@ final class MetaGrpc extends MetaServiceGrpc.MetaServiceImplBase {
             sink.send(last.get());
             while (sink.open()) {
               Thread.sleep(pollMs);
-              calls.requireValid(call.call());
               A now = state.apply(call);
+              // After the read, so that no state from after a revocation is sent.
+              calls.requireValid(call.call());
               if (!now.equals(last.get())) {
                 sink.send(now);
                 last = Optional.of(now);

@@ -38,6 +38,12 @@ public enum Limit {
       "max-requests-per-second", 100_000, 1, 10_000_000, "requests a second of one key"),
   WRONG_KEYS_PER_MINUTE(
       "max-wrong-keys-per-minute", 600, 1, 10_000_000, "wrong keys a minute of one address"),
+  PROXY_HOPS(
+      "max-proxy-hops",
+      0,
+      0,
+      16,
+      "proxies in front of the server whose entries in X-Forwarded-For are trusted"),
   RECORD_VERSIONS(
       "max-record-versions",
       100_000,

@@ -4,6 +4,7 @@ import io.vecraft.bench.Bench;
 import io.vecraft.bench.BenchPlan;
 import io.vecraft.bench.ReportOutput;
 import io.vecraft.bench.ServerStarter;
+import io.vecraft.index.vector.Layout;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
 import io.vecraft.storage.replay.ReplayGate;
@@ -91,6 +92,13 @@ final class BenchCommand implements Callable<Integer> {
   Optional<Path> embeddings = Optional.empty();
 
   @Option(
+      names = "--layout",
+      paramLabel = "LAYOUT",
+      description =
+          "Of the indexes of search, ingest, protocol and filters: compact (default) or fast.")
+  Layout layout = Layout.COMPACT;
+
+  @Option(
       names = "--work",
       paramLabel = "DIR",
       description = "Where to write while measuring. Default: .vecraft/bench.")
@@ -115,6 +123,7 @@ final class BenchCommand implements Callable<Integer> {
             only.isEmpty() ? EnumSet.allOf(BenchPlan.Part.class) : only,
             dimensions.isEmpty() ? usual : dimensions,
             vectors,
+            layout,
             new BenchPlan.Comparison(
                 sentences.orElse(quick ? 0 : BenchPlan.SENTENCES),
                 embeddings,

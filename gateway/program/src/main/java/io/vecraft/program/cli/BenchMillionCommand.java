@@ -1,6 +1,8 @@
 package io.vecraft.program.cli;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.bench.LargeImport;
+import io.vecraft.bench.LargeRestore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -45,6 +47,11 @@ final class BenchMillionCommand implements Callable<Integer> {
       description = "Of the vectors and of the moment of the kill. Default: ${DEFAULT-VALUE}.")
   long seed = 1;
 
+  @Option(
+      names = "--restore",
+      description = "Measure the restore from an archive instead, and the import before it.")
+  boolean restore;
+
   @Option(names = "--json", paramLabel = "FILE", description = "Write all figures to a file.")
   Optional<Path> json = Optional.empty();
 
@@ -59,11 +66,12 @@ final class BenchMillionCommand implements Callable<Integer> {
     if (vectors < VECTORS_MIN || dimension < 2) {
       throw new UsageException("--vectors must be at least 10,000 and --dimension at least 2");
     }
-    var report =
-        LargeImport.run(
-            new LargeImport.Plan(vectors, dimension, seed),
-            work.orElseGet(BenchCommand::usualWork),
-            BenchCommand.screen(spec));
+    var plan = new LargeImport.Plan(vectors, dimension, seed);
+    Path directory = work.orElseGet(BenchCommand::usualWork);
+    ObjectNode report =
+        restore
+            ? LargeRestore.run(plan, directory, BenchCommand.screen(spec))
+            : LargeImport.run(plan, directory, BenchCommand.screen(spec));
     if (json.isPresent()) {
       Files.write(
           json.get(), RestClient.JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(report));

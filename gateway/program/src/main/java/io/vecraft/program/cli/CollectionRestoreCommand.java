@@ -2,11 +2,7 @@ package io.vecraft.program.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.program.imports.ImportException;
-import io.vecraft.program.standalone.Standalone;
-import io.vecraft.program.standalone.StandaloneConfig;
 import io.vecraft.program.standalone.StandaloneConfig.Past;
-import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -75,28 +71,13 @@ final class CollectionRestoreCommand extends ClientCommand {
               + " it, exchange their names: vecraft collection swap");
     }
     Past past = source.at(to);
-    StandaloneConfig config =
-        StandaloneConfig.builder(data.resolve("restore"))
-            .port(0)
-            // Other users of this machine must not read what the database protects.
-            .requireKeys(true)
-            .past(
-                Optional.of(new Past(past.archive(), to, past.cluster(), Optional.of(collection))))
-            .build();
     commandLine().getErr().printf("Reading the archive %s ...%n", source.from);
     long records;
     String moment;
-    try (Standalone server = Standalone.start(config);
-        RestClient archived =
-            new RestClient(
-                URI.create("http://127.0.0.1:" + server.port()),
-                Optional.of(Files.readString(config.dataDirectory().resolve("admin.key")).strip()),
-                Duration.ofMinutes(1),
-                PATIENCE)) {
-      // Temporary files of a killed process are deleted by the next one, those of Ctrl-C at once.
-      Running.closing(server::close);
-      moment = server.now().toString();
-      records = copy(archived, api, name);
+    var ofCollection = new Past(past.archive(), to, past.cluster(), Optional.of(collection));
+    try (PastServer archived = PastServer.start(data, ofCollection)) {
+      moment = archived.moment().toString();
+      records = copy(archived.api(), api, name);
     }
     if (connection.json) {
       out.json(

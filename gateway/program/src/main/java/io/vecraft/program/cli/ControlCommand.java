@@ -75,6 +75,7 @@ final class ControlCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    ServerLog.install();
     NodeSettings common = node.settings();
     ControlProcess process = ControlProcess.start(common, settings(common));
     Running running = Running.closing(process);

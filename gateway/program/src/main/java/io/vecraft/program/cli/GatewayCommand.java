@@ -43,6 +43,7 @@ final class GatewayCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    ServerLog.install();
     if (edge.keysRequired() && adminKey.isEmpty()) {
       throw new UsageException("keys are required here: --admin-key-file names the first one");
     }

@@ -24,6 +24,8 @@ import picocli.CommandLine.Parameters;
       JournalCommand.Records.class,
       JournalCommand.Tail.class,
       JournalCommand.Operation.class,
+      JournalChanges.class,
+      JournalRepairCommand.class,
       JournalCommand.Grow.class,
       JournalMove.class,
       JournalPlaceCommand.class,

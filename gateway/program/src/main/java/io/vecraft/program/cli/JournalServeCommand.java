@@ -1,6 +1,7 @@
 package io.vecraft.program.cli;
 
 import io.vecraft.common.rpc.HostAndPort;
+import io.vecraft.journal.archive.ArchiveRetention;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.journal.log.server.SpaceSettings;
 import io.vecraft.program.role.JournalMembers;
@@ -125,10 +126,19 @@ final class JournalServeCommand implements Callable<Integer> {
   long journalSegmentBytes = 64L << 20;
 
   @Mixin ArchiveOptions archive = new ArchiveOptions();
+
+  @Option(
+      names = "--archive-cleaning-interval-ms",
+      paramLabel = "MS",
+      description =
+          "How often the archive is checked for gaps and cleaned. Default: ${DEFAULT-VALUE}.")
+  long archiveCleaningMs = ArchiveRetention.PAUSE.toMillis();
+
   @Mixin RestoreOptions restore = new RestoreOptions();
 
   @Override
   public Integer call() throws InterruptedException {
+    ServerLog.install();
     JournalProcess process;
     try {
       process =
@@ -146,6 +156,7 @@ final class JournalServeCommand implements Callable<Integer> {
                   journalSegmentBytes,
                   new SpaceSettings(journalDiskPercent, journalKeepBytes),
                   archive.settings(),
+                  Duration.ofMillis(archiveCleaningMs),
                   restore.settings()));
     } catch (IllegalArgumentException e) {
       throw new UsageException(Optional.ofNullable(e.getMessage()).orElse("bad setting"));

@@ -59,7 +59,22 @@ final class LimitOptions {
 
   private static @Nullable Long value(CommandSpec spec, String flag) {
     OptionSpec option = spec.findOption("--" + flag);
-    return option == null ? null : option.getValue();
+    if (option == null) {
+      return null;
+    }
+    Long given = option.getValue();
+    // Picocli applies no defaults to a group of which no flag is given.
+    if (given != null || !(spec.defaultValueProvider() instanceof Defaults defaults)) {
+      return given;
+    }
+    String text = defaults.defaultValue(option);
+    try {
+      return text == null ? null : Long.valueOf(text.strip());
+    } catch (NumberFormatException e) {
+      throw new UsageException(
+          "%s is '%s' in the environment or the configuration; a whole number is needed"
+              .formatted(flag, text));
+    }
   }
 
   /** All limits, for a process that has everything. */

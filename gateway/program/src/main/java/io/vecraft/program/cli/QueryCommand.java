@@ -25,6 +25,7 @@ final class QueryCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    ServerLog.install();
     QueryProcess process = QueryProcess.start(node.settings(), LimitOptions.engine(spec));
     Running running = Running.closing(process);
     new Output(spec.commandLine().getOut())

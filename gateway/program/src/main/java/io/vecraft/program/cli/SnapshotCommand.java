@@ -1,10 +1,12 @@
 package io.vecraft.program.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.journal.archive.ArchiveCheck;
 import io.vecraft.journal.archive.RecoverablePoint;
 import io.vecraft.program.standalone.ArchiveSettings;
 import io.vecraft.program.standalone.DatabaseRestore;
 import io.vecraft.program.standalone.StandaloneConfig.Past;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -95,7 +97,9 @@ final class SnapshotCommand implements Runnable {
         description = "Data directory of the new database.")
     Path data = Path.of("");
 
-    @Option(names = "--dry-run", description = "Only show what would be restored.")
+    @Option(
+        names = "--dry-run",
+        description = "Only show what would be restored, or why it cannot be.")
     boolean dryRun;
 
     @Override
@@ -105,6 +109,7 @@ final class SnapshotCommand implements Runnable {
       out.line("Moment: %s (the archive goes up to %s)", restore.moment(), restore.newest());
       out.line("Collections: %s", String.join(", ", restore.collections()));
       if (dryRun) {
+        restore.requirePossible(data);
         return ExitCodes.OK;
       }
       try (Progress progress =
@@ -129,8 +134,27 @@ final class SnapshotCommand implements Runnable {
 
     @Mixin ArchiveSource source = new ArchiveSource();
 
+    @Option(
+        names = "--restore",
+        arity = "0..1",
+        fallbackValue = "latest",
+        paramLabel = "MOMENT",
+        description =
+            "Also restore the data of a moment (default: the newest) to temporary files, and count"
+                + " the records.")
+    Optional<String> restored = Optional.empty();
+
+    @Option(
+        names = "--data",
+        paramLabel = "DIR",
+        defaultValue = ".vecraft/data",
+        description =
+            "Directory for temporary files, which take the space of the database. Default:"
+                + " ${DEFAULT-VALUE}.")
+    Path data = Path.of(".vecraft/data");
+
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
       Output out = new Output(spec.commandLine().getOut());
       RecoverablePoint point = DatabaseRestore.point(source.at("latest"));
       List<String> problems;
@@ -142,8 +166,33 @@ final class SnapshotCommand implements Runnable {
       if (!problems.isEmpty()) {
         return ExitCodes.FAILURE;
       }
-      out.line("Every moment up to %s can be restored.", point.instant());
+      Optional<String> gaps = ArchiveCheck.formerGaps(point);
+      gaps.ifPresent(gap ->
+          out.line(
+              "Moments with collections that were dropped since may be lost, because %s.", gap));
+      out.line(
+          "Every %smoment up to %s can be restored.",
+          gaps.isPresent() ? "other " : "", point.instant());
+      if (restored.isPresent()) {
+        restore(source.at(restored.get()), out);
+      }
       return ExitCodes.OK;
+    }
+
+    private void restore(Past past, Output out) throws IOException {
+      try (PastServer server = PastServer.start(data, past)) {
+        out.line("Restored %s:", server.moment());
+        for (JsonNode collection : server.api().get("/v1/collections").path("collections")) {
+          String name = collection.path("name").asText();
+          long records =
+              server
+                  .api()
+                  .post(CollectionCommand.path(name) + "/vectors/count", RestClient.object())
+                  .path("count")
+                  .asLong();
+          out.line("  %s: %s", name, TextFormatter.records(records));
+        }
+      }
     }
   }
 }

@@ -119,6 +119,7 @@ final class StandaloneCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    ServerLog.install();
     StandaloneConfig config;
     try {
       config =

@@ -2,8 +2,10 @@ package io.vecraft.program.cli;
 
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.program.role.StorageProcess;
+import io.vecraft.program.standalone.ArchiveSettings;
 import io.vecraft.program.standalone.EngineLimit;
 import io.vecraft.program.standalone.StandaloneConfig;
+import io.vecraft.storage.node.CompactionSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -58,8 +60,30 @@ final class StorageCommand implements Callable<Integer> {
               + " later. Default: 60000.")
   long checkpointIntervalMs = StandaloneConfig.CHECKPOINT_INTERVAL_DEFAULT.toMillis();
 
+  @Option(
+      names = "--compaction-interval-ms",
+      paramLabel = "MS",
+      description =
+          "How often shards are checked for old versions to remove. Default: ${DEFAULT-VALUE}.")
+  long compactionIntervalMs = CompactionSettings.DEFAULTS.interval().toMillis();
+
+  @Option(
+      names = "--archive",
+      paramLabel = "PLACE",
+      description =
+          "The archive of the cluster, as its journal nodes have it. Shards that no storage node"
+              + " has any more are rebuilt from it.")
+  Optional<String> archive = Optional.empty();
+
+  @Option(
+      names = "--archive-credentials",
+      paramLabel = "DIR",
+      description = "As for 'vecraft journal serve'.")
+  Optional<Path> archiveCredentials = Optional.empty();
+
   @Override
   public Integer call() throws InterruptedException {
+    ServerLog.install();
     StorageProcess process = StorageProcess.start(node.settings(), settings());
     Running running = Running.closing(process);
     new Output(spec.commandLine().getOut())
@@ -70,7 +94,13 @@ final class StorageCommand implements Callable<Integer> {
   private StorageProcess.Settings settings() {
     try {
       return new StorageProcess.Settings(
-          data, pool, Duration.ofMillis(checkpointIntervalMs), LimitOptions.engine(spec));
+          data,
+          pool,
+          Duration.ofMillis(checkpointIntervalMs),
+          CompactionSettings.DEFAULTS.withInterval(Duration.ofMillis(compactionIntervalMs)),
+          archive.map(place ->
+              new ArchiveSettings(place, ArchiveSettings.INTERVAL_DEFAULT, archiveCredentials)),
+          LimitOptions.engine(spec));
     } catch (IllegalArgumentException e) {
       throw new UsageException(Optional.ofNullable(e.getMessage()).orElse("bad setting"));
     }

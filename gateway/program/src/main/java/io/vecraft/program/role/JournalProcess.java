@@ -85,6 +85,7 @@ public final class JournalProcess implements AutoCloseable {
    * @param segmentBytes at which a segment is sealed
    * @param space when old segments are removed
    * @param archive where the journal is archived; empty: nowhere
+   * @param archiveCleaning pause between two cleanings of the archive
    * @param restore data of a new cluster; empty: none
    */
   public record Settings(
@@ -99,8 +100,12 @@ public final class JournalProcess implements AutoCloseable {
       long segmentBytes,
       SpaceSettings space,
       Optional<ArchiveSettings> archive,
+      Duration archiveCleaning,
       Optional<Past> restore) {
     public Settings {
+      if (!archiveCleaning.isPositive()) {
+        throw new IllegalArgumentException("--archive-cleaning-interval-ms must be positive");
+      }
       if (!NodePool.isName(pool)) {
         throw new IllegalArgumentException("--pool " + NodePool.mustBeName(pool));
       }
@@ -178,11 +183,12 @@ public final class JournalProcess implements AutoCloseable {
     ReplicaConfig replica =
         ReplicaSetup.config(
             node.settings(), settings, self, members.raft(), ReplicaSetup.identity(cluster));
+    JournalConfig config =
+        FixedDedup.apply(settings.journal(partitions), node.meta(), isNamed(cluster, id));
     if (own.isEmpty() && isFirst(cluster, id)) {
-      RestoredCluster.write(cluster, settings, settings.journal(partitions), replica);
+      RestoredCluster.write(cluster, settings, config, replica);
     }
-    JournalServer journal =
-        node.add(JournalServer.openReplica(settings.journal(partitions), replica, clock));
+    JournalServer journal = node.add(JournalServer.openReplica(config, replica, clock));
     var place = new JournalNodeReplacement(id);
     var maker = node.add(new PartitionMaker(journal, id, true, members.raft()));
     node.add(
@@ -207,9 +213,7 @@ public final class JournalProcess implements AutoCloseable {
               }
             }));
     server.add(new GrpcJournalService(new TimedAppends(journal, node.metrics())));
-    server.add(
-        new GrpcJournalAdmin(
-            id, journal.admin(), journal::partitions, maker::done, journal::truncate));
+    server.add(new GrpcJournalAdmin(id, journal, maker::done));
     // Without its registration, writes would not reach it until another node leads.
     node.beforeLeaving(journal::handOver);
     NodeMetrics.journal(node.metrics(), journal, clock);

@@ -37,8 +37,7 @@ final class NodeArchive {
     }
     ArchiveSettings archive = settings.archive().get();
     JournalConnection all = connection.get();
-    Supplier<ClusterArchive> opener =
-        () -> archive.create().cluster(cluster.getClusterId(), cluster.getIncarnation());
+    Supplier<ClusterArchive> opener = () -> archive.of(cluster);
     var archiver =
         new Archiver(
             new Archiver.Source(journal, journal::leads, all.journal(), all.clock(), all.made()),
@@ -46,11 +45,9 @@ final class NodeArchive {
             archive.interval());
     BooleanSupplier leadsSystem = () -> journal.leads(Partitions.SYSTEM);
     ArchiveRetention retention =
-        node.add(
-                archive.retention(
-                    opener, settings.journal(all.made()).dedupWindow(), leadsSystem, node.time()))
-            .start();
-    var status = new ArchiverStatus(archiver, retention, all.clock());
+        node.add(archive.retention(opener, journal.dedupWindow(), leadsSystem, node.time()))
+            .start(settings.archiveCleaning());
+    var status = new ArchiverStatus(archiver, retention, all.clock(), node.time());
     status.register(node.metrics());
     journal.archived(status);
     node.add(archiver).start();

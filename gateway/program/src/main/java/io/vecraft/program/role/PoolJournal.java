@@ -14,6 +14,7 @@ import io.vecraft.journal.log.raft.RaftMember;
 import io.vecraft.journal.log.server.ClusterIdentity;
 import io.vecraft.journal.log.server.GrpcJournalAdmin;
 import io.vecraft.journal.log.server.GrpcJournalService;
+import io.vecraft.journal.log.server.JournalConfig;
 import io.vecraft.journal.log.server.JournalServer;
 import io.vecraft.journal.log.server.ReplicaConfig;
 import io.vecraft.proto.journal.ClusterRecord;
@@ -57,14 +58,12 @@ final class PoolJournal {
             JournalConnection.open(cluster, node.channels(), node.settings().maxClockOffset()));
     // Closed after the journal, which hands over what it leads first.
     InternalServer server = node.serve(List.of());
-    JournalServer journal =
-        node.add(JournalServer.openReplica(settings.journal(partitions), replica, shared.clock()));
+    JournalConfig config = FixedDedup.apply(settings.journal(partitions), node.meta(), false);
+    JournalServer journal = node.add(JournalServer.openReplica(config, replica, shared.clock()));
     var maker = node.add(new PartitionMaker(journal, id, false, List.of()));
     node.add(JournalGroups.follow(shared.journal(), maker));
     server.add(new GrpcJournalService(new TimedAppends(journal, node.metrics())));
-    server.add(
-        new GrpcJournalAdmin(
-            id, journal.admin(), journal::partitions, maker::done, journal::truncate));
+    server.add(new GrpcJournalAdmin(id, journal, maker::done));
     // Without its registration, writes would not reach it until another node leads.
     node.beforeLeaving(journal::handOver);
     NodeMetrics.journal(node.metrics(), journal, shared.clock());

@@ -1,16 +1,21 @@
 package io.vecraft.program.role;
 
+import com.google.common.base.Suppliers;
 import io.vecraft.common.rpc.HostAndPort;
 import io.vecraft.common.rpc.InternalServer;
 import io.vecraft.coordinator.SamplingClock;
 import io.vecraft.edge.call.Health;
+import io.vecraft.journal.archive.ClusterArchive;
+import io.vecraft.journal.archive.ExtendedJournal;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.journal.client.Attempts;
 import io.vecraft.journal.client.JournalConnection;
+import io.vecraft.program.standalone.ArchiveSettings;
 import io.vecraft.program.standalone.EngineConfigs;
 import io.vecraft.program.standalone.EngineLimit;
 import io.vecraft.proto.journal.ClusterRecord;
 import io.vecraft.proto.journal.NodeRegistration;
+import io.vecraft.storage.node.CompactionSettings;
 import io.vecraft.storage.node.ProcessResources;
 import io.vecraft.storage.node.StorageConfig;
 import io.vecraft.storage.node.StorageNode;
@@ -24,6 +29,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,10 +57,17 @@ public final class StorageProcess implements AutoCloseable {
    * @param directory where its checkpoints are, made when absent
    * @param pool whose collections it has replicas of
    * @param checkpointInterval how often what has changed is written
+   * @param compaction when old versions are removed
+   * @param archive of the cluster's journal
    * @param limits those that are not at their defaults
    */
   public record Settings(
-      Path directory, String pool, Duration checkpointInterval, Map<EngineLimit, Long> limits) {
+      Path directory,
+      String pool,
+      Duration checkpointInterval,
+      CompactionSettings compaction,
+      Optional<ArchiveSettings> archive,
+      Map<EngineLimit, Long> limits) {
     public Settings {
       if (!NodePool.isName(pool)) {
         throw new IllegalArgumentException("--pool " + NodePool.mustBeName(pool));
@@ -83,6 +97,9 @@ public final class StorageProcess implements AutoCloseable {
             JournalConnection.open(cluster, node.channels(), node.settings().maxClockOffset()));
     var clock = new SamplingClock(journal.clock());
     StorageNodes others = node.add(StorageNodes.others(node));
+    // Opened when it is needed, and once.
+    Optional<Supplier<ClusterArchive>> archive =
+        settings.archive().map(a -> Suppliers.memoize(() -> a.of(cluster)));
     StorageConfig config =
         StorageConfig.of(
                 node.settings().name(),
@@ -90,9 +107,12 @@ public final class StorageProcess implements AutoCloseable {
                 journal.made(),
                 StorageProcess::endProcess)
             .withCheckpointInterval(settings.checkpointInterval())
+            .withCompaction(settings.compaction())
             .withIdleClose(Duration.ZERO)
             .withOthers(others::now)
             .withPeers(others::checkpoints)
+            .withArchived(
+                () -> archive.flatMap(opener -> ExtendedJournal.of(journal.journal(), opener)))
             .withResources(
                 new ProcessResources(
                     (int) settings.limit(EngineLimit.MEMORY_PERCENT), settings.directory()))

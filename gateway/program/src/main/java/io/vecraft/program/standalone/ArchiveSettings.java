@@ -8,6 +8,7 @@ import io.vecraft.journal.archive.store.ObjectStore;
 import io.vecraft.journal.clock.MachineTime;
 import io.vecraft.journal.s3.S3Location;
 import io.vecraft.journal.s3.S3Store;
+import io.vecraft.proto.journal.ClusterRecord;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -75,6 +76,11 @@ public record ArchiveSettings(
   /** Opens the archive, which is created in an empty place. */
   public Archive create() {
     return Archive.create(store(), version());
+  }
+
+  /** The archive of a cluster, created in an empty place. */
+  public ClusterArchive of(ClusterRecord cluster) {
+    return create().cluster(cluster.getClusterId(), cluster.getIncarnation());
   }
 
   /**

@@ -3,6 +3,7 @@ package io.vecraft.program.standalone;
 import io.vecraft.edge.metrics.Metrics;
 import io.vecraft.journal.archive.ArchiveRetention;
 import io.vecraft.journal.archive.Archiver;
+import io.vecraft.journal.clock.MachineTime;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.journal.clock.StampClock;
 import io.vecraft.journal.log.server.ArchiveProgress;
@@ -11,13 +12,16 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * How far an archiver is, for the journal and as metrics.
  *
  * @param clock of the cluster
+ * @param time of the machine: the other clock advances only when this process asks it
  */
-public record ArchiverStatus(Archiver archiver, ArchiveRetention retention, StampClock clock)
+public record ArchiverStatus(
+    Archiver archiver, ArchiveRetention retention, StampClock clock, MachineTime time)
     implements ArchiveProgress {
   private static final double MILLIS = Duration.ofSeconds(1).toMillis();
 
@@ -42,12 +46,16 @@ public record ArchiverStatus(Archiver archiver, ArchiveRetention retention, Stam
         "vecraft_archive_cleaning_failures",
         "Hourly cleanings of the archive that have failed since the last one that succeeded",
         () -> retention.outcome().failures());
+    metrics.gauge(
+        "vecraft_archive_gap",
+        "1 if a gap in the archive prevents a restore of the newest moment; checked hourly",
+        () -> retention.gap().isPresent() ? 1 : 0);
     metrics.counter("vecraft_archive_bytes_total", "Bytes written to the archive", archiver::bytes);
   }
 
   @Override
   public Map<Integer, Duration> lags() {
-    long now = Stamp.millis(clock.latest());
+    long now = Math.max(time.millis(), Stamp.millis(clock.latest()));
     var lags = new HashMap<Integer, Duration>();
     archiver
         .archivedStamps()
@@ -63,6 +71,7 @@ public record ArchiverStatus(Archiver archiver, ArchiveRetention retention, Stam
 
   @Override
   public Optional<String> problem() {
-    return archiver.problem();
+    return Stream.concat(archiver.problem().stream(), retention.gap().stream())
+        .reduce((upload, gap) -> upload + "; " + gap);
   }
 }

@@ -2,6 +2,7 @@ package io.vecraft.program.standalone;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.archive.ArchivedJournal;
 import io.vecraft.journal.archive.RecoverablePoint;
 import io.vecraft.journal.catalog.Partitions;
@@ -22,8 +23,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.LongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A new database with the data of a past moment: a single node, or the journal nodes of a cluster.
@@ -32,15 +36,18 @@ import java.util.function.LongConsumer;
  * comes from.
  */
 public final class DatabaseRestore {
+  private static final Logger LOG = LoggerFactory.getLogger(DatabaseRestore.class);
   private static final String JOURNAL = "journal";
   private static final String UNFINISHED = "journal.restoring";
 
   private final RecoverablePoint point;
   private final ArchivedJournal journal;
+  private final JournalApi restorable;
 
   private DatabaseRestore(RecoverablePoint point, ArchivedJournal journal) {
     this.point = point;
     this.journal = journal;
+    this.restorable = journal.restorable();
   }
 
   /**
@@ -60,7 +67,7 @@ public final class DatabaseRestore {
    */
   public static DatabaseRestore of(ArchiveSettings archive, RestorePoint chosen) {
     RecoverablePoint point =
-        RecoverablePoint.find(
+        RecoverablePoint.findForPast(
             archive.open().cluster(chosen.getClusterId(), chosen.getIncarnation()));
     return new DatabaseRestore(
         point,
@@ -127,34 +134,60 @@ public final class DatabaseRestore {
    */
   public void writeReplicas(JournalConfig config, ReplicaConfig replica, LongConsumer written) {
     requireClock();
-    JournalRestore.writeReplicas(config, replica, journal, written);
+    JournalRestore.writeReplicas(config, replica, restorable, written);
   }
 
   /**
    * Writes a database of a single node. Its journal gets its name when it is complete: an
-   * interrupted restore leaves no database.
+   * interrupted restore leaves no database, and one that fails deletes its files.
    *
    * @param data a directory without a database
    * @param written gets the number of records of each batch that was written
    */
   public void write(Path data, LongConsumer written) {
-    requireClock();
-    requireNoMove();
-    Path target = data.resolve(JOURNAL);
-    if (Files.exists(target)) {
-      throw new VecraftException(
-          ErrorCode.CONFLICT, "there is a database in " + data + " already; choose another place");
-    }
+    requirePossible(data);
     Path unfinished = data.resolve(UNFINISHED);
     try {
       ScratchDirectory.delete(unfinished);
       ClusterIdentity identity = newIdentity();
       JournalConfig config =
           JournalConfig.defaults(unfinished).withPartitions(identity.partitions());
-      JournalRestore.write(config, identity, journal, floor(chosen()), written);
-      Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
+      JournalRestore.write(config, identity, restorable, floor(chosen()), written);
+      Files.move(unfinished, data.resolve(JOURNAL), StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot write to " + data, e);
+      throw cannotWrite(data, e);
+    } catch (UncheckedIOException e) {
+      throw cannotWrite(data, Objects.requireNonNull(e.getCause()));
+    } finally {
+      discard(unfinished);
+    }
+  }
+
+  private static VecraftException cannotWrite(Path data, IOException cause) {
+    return new VecraftException(
+        ErrorCode.UNAVAILABLE,
+        String.valueOf(JournalRestore.cannotWrite(data, cause).getMessage()));
+  }
+
+  private static void discard(Path unfinished) {
+    try {
+      ScratchDirectory.delete(unfinished);
+    } catch (IOException e) {
+      LOG.warn("{} is left behind; the next restore deletes it: {}", unfinished, e.toString());
+    }
+  }
+
+  /**
+   * Makes the checks of {@link #write}, and writes nothing.
+   *
+   * @throws VecraftException {@code conflict} with the reason why it would be refused
+   */
+  public void requirePossible(Path data) {
+    requireClock();
+    requireNoMove();
+    if (Files.exists(data.resolve(JOURNAL))) {
+      throw new VecraftException(
+          ErrorCode.CONFLICT, "there is a database in " + data + " already; choose another place");
     }
   }
 

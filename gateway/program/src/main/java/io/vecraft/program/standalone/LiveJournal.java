@@ -1,14 +1,19 @@
 package io.vecraft.program.standalone;
 
+import com.google.common.base.Suppliers;
 import io.vecraft.common.CloseStack;
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.ClockSampler;
 import io.vecraft.coordinator.SamplingClock;
 import io.vecraft.edge.metrics.Metrics;
 import io.vecraft.journal.api.ArchiveApi;
 import io.vecraft.journal.api.JournalApi;
+import io.vecraft.journal.api.WholeJournal;
 import io.vecraft.journal.archive.ArchiveRetention;
 import io.vecraft.journal.archive.Archiver;
 import io.vecraft.journal.archive.ClusterArchive;
+import io.vecraft.journal.archive.ExtendedJournal;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.CatalogSource;
 import io.vecraft.journal.catalog.Partitions;
@@ -19,6 +24,7 @@ import io.vecraft.journal.catalog.store.SystemProjection;
 import io.vecraft.journal.clock.QuorumClock;
 import io.vecraft.journal.log.server.ClusterIdentity;
 import io.vecraft.journal.log.server.FileClockBound;
+import io.vecraft.journal.log.server.JournalConfig;
 import io.vecraft.journal.log.server.JournalServer;
 import io.vecraft.storage.node.StorageNode;
 import java.io.IOException;
@@ -28,6 +34,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -46,6 +53,10 @@ final class LiveJournal implements ServedJournal {
   private final SamplingClock clock;
   private final Partitions partitions;
   private final SystemProjection projection;
+
+  /** Opens the archive once. */
+  private final Optional<Supplier<ClusterArchive>> cluster;
+
   private ArchiveApi archive =
       new NoArchive("this server has no archive: start it with --archive PLACE");
 
@@ -62,6 +73,8 @@ final class LiveJournal implements ServedJournal {
     this.clock = clock;
     this.partitions = partitions;
     this.projection = projection;
+    this.cluster =
+        config.archive().map(settings -> Suppliers.memoize(() -> cluster(settings, journal)));
   }
 
   static LiveJournal open(StandaloneConfig config, CloseStack opened) {
@@ -72,17 +85,33 @@ final class LiveJournal implements ServedJournal {
             .orElseGet(() -> new Partitions(config.dataPartitions()));
     FileClockBound bound = opened.add(FileClockBound.open(directory));
     var clock = new SamplingClock(QuorumClock.single(bound, config.time()));
-    JournalServer journal =
-        opened.add(
-            JournalServer.open(
-                EngineConfigs.journal(
-                        directory, partitions, config.engineLimits(), config.journalBytesMax())
-                    .withSegmentBytes(config.cleanup().segmentBytes())
-                    .withAcceptLoss(config.acceptLoss()),
-                clock));
+    JournalServer journal = opened.add(openJournal(directory, partitions, config, clock));
     MetaStore meta = opened.add(openMetaStore(config.dataDirectory().resolve("meta.db")));
     SystemProjection projection = SystemProjection.open(meta, journal, partitions);
     return new LiveJournal(config, opened, journal, clock, partitions, projection);
+  }
+
+  private static JournalServer openJournal(
+      Path directory, Partitions partitions, StandaloneConfig config, SamplingClock clock) {
+    JournalConfig journal =
+        EngineConfigs.journal(
+                directory, partitions, config.engineLimits(), config.journalBytesMax())
+            .withSegmentBytes(config.cleanup().segmentBytes())
+            .withAcceptLoss(config.acceptLoss());
+    try {
+      return JournalServer.open(journal, clock);
+    } catch (VecraftException damage) {
+      if (damage.code() != ErrorCode.DATA_DAMAGED || config.archive().isEmpty()) {
+        throw damage;
+      }
+      LOG.warn("repairing the journal from its archive: {}", damage.reason());
+      try {
+        OfflineRepair.run(journal, config.archive().get());
+      } catch (VecraftException e) {
+        throw new VecraftException(ErrorCode.DATA_DAMAGED, damage.reason() + "; " + e.reason());
+      }
+      return JournalServer.open(journal, clock);
+    }
   }
 
   private static MetaStore openMetaStore(Path file) {
@@ -148,7 +177,9 @@ final class LiveJournal implements ServedJournal {
 
   @Override
   public void beforeServing(List<StorageNode> nodes, Metrics metrics) {
-    config.archive().ifPresent(settings -> archive = archive(settings, metrics));
+    config
+        .archive()
+        .ifPresent(settings -> archive = archive(settings, cluster.orElseThrow(), metrics));
     opened.add(
         new Retention(
             journal,
@@ -165,15 +196,13 @@ final class LiveJournal implements ServedJournal {
   }
 
   /** The archive need not answer: the archiver opens it, and tries again when that fails. */
-  private ArchiveApi archive(ArchiveSettings settings, Metrics metrics) {
-    ClusterIdentity identity = journal.identity();
-    Supplier<ClusterArchive> cluster =
-        () -> settings.create().cluster(identity.clusterId().toString(), identity.incarnation());
+  private ArchiveApi archive(
+      ArchiveSettings settings, Supplier<ClusterArchive> opener, Metrics metrics) {
     ArchiveRetention retention =
         opened
             .add(
                 settings.retention(
-                    cluster,
+                    opener,
                     Duration.ofSeconds(config.limit(EngineLimit.DEDUP_WINDOW_S)),
                     () -> true,
                     config.time()))
@@ -182,17 +211,27 @@ final class LiveJournal implements ServedJournal {
         opened
             .add(
                 new Archiver(
-                    Archiver.Source.of(journal, clock, partitions), cluster, settings.interval()))
+                    Archiver.Source.of(journal, clock, partitions), opener, settings.interval()))
             .start();
-    var status = new ArchiverStatus(archiver, retention, clock);
+    var status = new ArchiverStatus(archiver, retention, clock, config.time());
     status.register(metrics);
     journal.archived(status);
-    return new ServedArchive(cluster, archiver, retention, clock);
+    return new ServedArchive(opener, archiver, retention, clock);
   }
 
   @Override
   public ArchiveApi archive() {
     return archive;
+  }
+
+  @Override
+  public Optional<WholeJournal> whole() {
+    return cluster.flatMap(opener -> ExtendedJournal.of(journal, opener));
+  }
+
+  private static ClusterArchive cluster(ArchiveSettings settings, JournalServer journal) {
+    ClusterIdentity identity = journal.identity();
+    return settings.create().cluster(identity.clusterId().toString(), identity.incarnation());
   }
 
   /** Last: replay would take the cores from what is still to be started. */

@@ -39,6 +39,7 @@ final class PastJournal implements ServedJournal {
   private static final long POLL_MS = 20;
 
   private final ArchivedJournal journal;
+  private final JournalApi restorable;
   private final SamplingClock clock;
   private final Catalog catalog;
   private final Path directory;
@@ -46,6 +47,7 @@ final class PastJournal implements ServedJournal {
   private PastJournal(
       ArchivedJournal journal, SamplingClock clock, Catalog catalog, Path directory) {
     this.journal = journal;
+    this.restorable = journal.restorable();
     this.clock = clock;
     this.catalog = catalog;
     this.directory = directory;
@@ -65,7 +67,9 @@ final class PastJournal implements ServedJournal {
 
   /** The newest moment of the cluster that is asked for. */
   static RecoverablePoint point(Past past) {
-    return RecoverablePoint.find(cluster(past));
+    return past.moment().equals(LATEST)
+        ? RecoverablePoint.find(cluster(past))
+        : RecoverablePoint.findForPast(cluster(past));
   }
 
   /** The journal at the moment that is asked for. */
@@ -115,7 +119,7 @@ final class PastJournal implements ServedJournal {
 
   @Override
   public JournalApi journal() {
-    return journal;
+    return restorable;
   }
 
   @Override

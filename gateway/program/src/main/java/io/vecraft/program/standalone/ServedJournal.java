@@ -4,11 +4,13 @@ import io.vecraft.coordinator.SamplingClock;
 import io.vecraft.edge.metrics.Metrics;
 import io.vecraft.journal.api.ArchiveApi;
 import io.vecraft.journal.api.JournalApi;
+import io.vecraft.journal.api.WholeJournal;
 import io.vecraft.journal.catalog.CatalogSource;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.storage.node.StorageNode;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** The journal that a single-node server reads: its own, or that of a past moment. */
 interface ServedJournal {
@@ -32,6 +34,11 @@ interface ServedJournal {
 
   /** Its archive, once {@link #beforeServing} was called. */
   ArchiveApi archive();
+
+  /** The journal with the records that were removed from it, if the archive has them. */
+  default Optional<WholeJournal> whole() {
+    return Optional.empty();
+  }
 
   /** Called once the port is open. */
   void serving(List<StorageNode> nodes);

@@ -113,6 +113,7 @@ public final class Standalone implements AutoCloseable {
               .withCompaction(config.cleanup().compaction())
               .withReadMax(Duration.ofMillis(config.limits().get(Limit.TIMEOUT_MS)))
               .withPeers(() -> nodes)
+              .withArchived(served::whole)
               .withCheckpointInterval(config.checkpointInterval())
               .withLimits(
                   (int) config.limit(EngineLimit.UNLINKED_VECTORS),

@@ -14,6 +14,7 @@ import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
 import io.vecraft.program.standalone.StandaloneConfig.Past;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -223,5 +224,22 @@ class DatabaseRestoreTest {
                     "latest",
                     Optional.empty())))
         .hasMessageContaining("no archive");
+  }
+
+  @Test
+  void aFullDiskIsNamedAndItsSpaceIsFreed() {
+    try (Standalone server = start("data", false)) {
+      ok(new RawHttp(server.port()).send("PUT", "/v1/collections/a", "{\"dimension\":2}"));
+    }
+    DatabaseRestore restore = DatabaseRestore.of(new Past(archive(), "latest", Optional.empty()));
+    Path data = directory.resolve("new");
+    assertThatThrownBy(() ->
+            restore.write(
+                data,
+                count -> {
+                  throw new UncheckedIOException(new IOException("No space left on device"));
+                }))
+        .hasMessageContainingAll(data.toString(), "No space left on device", "free space");
+    assertThat(data).isEmptyDirectory();
   }
 }

@@ -4,6 +4,8 @@ import static io.vecraft.program.api.ErrorAnswers.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import io.vecraft.client.Transaction;
 import io.vecraft.client.UploadOptions;
 import io.vecraft.client.Upsert;
@@ -108,21 +110,33 @@ class DiskUseTest {
     return record * (2 * RECORDS + stepsKept * WRITTEN_PER_STEP + (long) steps * IN_TRANSACTION);
   }
 
+  /** At the end, the data is restored, and lost shards are rebuilt. */
   @Test
-  void withAnArchive() {
+  void withAnArchive() throws IOException {
     var settings =
         new ArchiveSettings(
             directory.resolve("archive").toString(),
             Duration.ofMinutes(5),
             Optional.empty(),
             ARCHIVE_WINDOW);
-    String checksums = run(Optional.of(settings));
+    Shards shards = run(Optional.of(settings));
 
     DatabaseRestore.of(new Past(settings, "latest", Optional.empty()))
         .write(directory.resolve("restored"), count -> {});
     try (Standalone server =
         Standalone.start(StandaloneConfig.builder(directory.resolve("restored")).port(0).build())) {
-      assertThat(checksums(new RawHttp(server.port()))).isEqualTo(checksums);
+      var http = new RawHttp(server.port());
+      // The replay may take longer than a request waits. The first answer has to be right.
+      RawHttp.Response first =
+          await().atMost(PATIENCE).until(() -> checksums(http), r -> r.status() < 503);
+      assertThat(shards(first).checksums()).isEqualTo(shards.checksums());
+    }
+
+    MoreFiles.deleteRecursively(
+        directory.resolve("data/nodes"), RecursiveDeleteOption.ALLOW_INSECURE);
+    try (Standalone server = Standalone.start(config(Optional.of(settings)))) {
+      var http = new RawHttp(server.port());
+      await().atMost(PATIENCE).untilAsserted(() -> assertThat(shards(http)).isEqualTo(shards));
     }
   }
 
@@ -131,18 +145,20 @@ class DiskUseTest {
     run(Optional.empty());
   }
 
-  /** Returns the checksums of the shards at the end. */
-  private String run(Optional<ArchiveSettings> archive) {
-    StandaloneConfig config =
-        StandaloneConfig.builder(directory.resolve("data"))
-            .port(0)
-            .time(this::millis)
-            .checkpointInterval(Duration.ofMillis(100))
-            .journalKeepBytes(KEEP_BYTES)
-            .cleanup(CLEANUP)
-            .archive(archive)
-            .build();
-    try (Standalone server = Standalone.start(config);
+  private StandaloneConfig config(Optional<ArchiveSettings> archive) {
+    return StandaloneConfig.builder(directory.resolve("data"))
+        .port(0)
+        .time(this::millis)
+        .checkpointInterval(Duration.ofMillis(100))
+        .journalKeepBytes(KEEP_BYTES)
+        .cleanup(CLEANUP)
+        .archive(archive)
+        .build();
+  }
+
+  /** Returns the shards at the end. */
+  private Shards run(Optional<ArchiveSettings> archive) {
+    try (Standalone server = Standalone.start(config(archive));
         VecraftClient client = VecraftClient.connect("localhost:" + server.port())) {
       var http = new RawHttp(server.port());
       String definition =
@@ -174,7 +190,7 @@ class DiskUseTest {
                   .scroll("c")
                   .collect(Collectors.toMap(r -> r.id(), r -> (Long) r.metadata().get("n"))))
           .isEqualTo(expected);
-      return checksums(http);
+      return shards(http);
     }
   }
 
@@ -235,11 +251,27 @@ class DiskUseTest {
     }
   }
 
-  private static String checksums(RawHttp http) {
-    String path = "/v1/collections/c/checksums";
-    return json(http.send("GET", path, "", "X-Consistency-Level: strong"))
-        .path("shards")
-        .toString();
+  /**
+   * The shards of the collection.
+   *
+   * @param checksums of their records
+   * @param indexVersion how many operations were applied
+   */
+  private record Shards(String checksums, String indexVersion) {}
+
+  private static RawHttp.Response checksums(RawHttp http) {
+    return http.send("GET", "/v1/collections/c/checksums", "", "X-Consistency-Level: strong");
+  }
+
+  private static Shards shards(RawHttp http) {
+    return shards(checksums(http));
+  }
+
+  private static Shards shards(RawHttp.Response response) {
+    assertThat(response.status()).isEqualTo(200);
+    return new Shards(
+        json(response).path("shards").toString(),
+        response.header("x-index-version-used").orElseThrow());
   }
 
   private List<Path> partitions() {

@@ -116,6 +116,13 @@ class FastLayoutTest {
       awaitIndex(http);
       assertThat(recall(http, false)).isGreaterThan(0.9);
       assertThat(recall(http, true)).isGreaterThan(0.9);
+
+      for (String layout : new String[] {"compact", "fast"}) {
+        String change = "{\"index\":{\"layout\":\"%s\"}}".formatted(layout);
+        assertThat(json(http.send("PATCH", C, change)).at("/index/layout").asText("compact"))
+            .isEqualTo(layout);
+        assertThat(recall(http, false)).isGreaterThan(0.9);
+      }
     }
   }
 }

@@ -1,14 +1,17 @@
 package io.vecraft.program.api;
 
 import static io.vecraft.program.api.ErrorAnswers.check;
-import static io.vecraft.program.api.ErrorAnswers.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Maps;
 import io.vecraft.common.Deadline;
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.archive.ArchiveRetention;
+import io.vecraft.program.api.ModelledWorkload.Change;
+import io.vecraft.program.api.ModelledWorkload.Kind;
 import io.vecraft.program.standalone.ArchiveSettings;
 import io.vecraft.program.standalone.DatabaseRestore;
 import io.vecraft.program.standalone.Snapshots;
@@ -26,28 +29,38 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server of the past shows what the live one had. */
 class PastServerTest {
-  private static final int MOMENTS = Integer.getInteger("vecraft.past.moments", 12);
+  private static final int MOMENTS = Integer.getInteger("vecraft.past.moments", 50);
+
+  /** Of the random moments, so many are also read one collection at a time, and restored. */
+  private static final int THOROUGH = Math.ceilDiv(MOMENTS, 4);
+
+  private static final int STEPS = 150;
   private static final long SEED = Long.getLong("vecraft.past.seed", 20);
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   @TempDir private Path directory;
   private final Random random = new Random(SEED);
+  private final ModelledWorkload workload = new ModelledWorkload(random);
 
-  /** Checksums of all shards at stamps, taken from the live server when it was there. */
-  private final TreeMap<Long, Map<ShardId, Long>> expected = new TreeMap<>();
+  /** What holds from a timestamp until the next one. */
+  private final TreeMap<Long, Expected> expected = new TreeMap<>();
+
+  /** A change with the model after it, and the checksums that the live server had then. */
+  private record Expected(Change change, Map<ShardId, Long> checksums) {}
 
   private ArchiveSettings archive() {
     return new ArchiveSettings(
@@ -75,99 +88,124 @@ class PastServerTest {
   }
 
   @Test
-  void everyMomentIsThatOfTheLiveServer() throws IOException {
-    long last;
+  void everyMomentIsThatOfTheModelAndTheLiveServer() throws Exception {
     try (Standalone server = live()) {
-      var http = new RawHttp(server.port());
       for (String name : List.of("a", "b")) {
-        create(http, name);
+        expect(server, workload.create(new RawHttp(server.port()), name));
       }
-      for (int i = 0; i < 150; i++) {
-        OptionalLong changed = change(http);
-        if (i % 2 == 0 && changed.isPresent()) {
-          // Mostly between a transaction and its outcome.
-          long stamp = changed.getAsLong() + random.nextInt(2);
-          expected.put(stamp, checksums(server, stamp));
-        }
-      }
-      last = write(http, "a", "last").orElseThrow();
-      expected.put(last, checksums(server, last));
+      change(server, STEPS / 2);
     }
-    List<Long> moments = new ArrayList<>(expected.keySet());
-    Collections.shuffle(moments, random);
-    moments.remove(last);
-    moments.addFirst(last);
-    for (long stamp : moments.subList(0, MOMENTS)) {
-      try (Standalone server = past(Long.toString(stamp))) {
-        assertThat(checksums(server, stamp))
-            .as("seed %d, at %d", SEED, stamp)
-            .isEqualTo(expected.get(stamp));
-      }
-      String one = random.nextBoolean() ? "a" : "b";
-      try (Standalone server = past(Long.toString(stamp), Optional.of(one))) {
-        long id =
-            server.nodes().getFirst().catalog().collection(one).map(c -> c.getId()).orElseThrow();
-        Map<ShardId, Long> sums = checksums(server, stamp);
-        assertThat(sums).hasSameSizeAs(expected.get(stamp));
-        expected
-            .get(stamp)
-            .forEach((shard, sum) -> {
-              if (shard.collectionId() == id) {
-                assertThat(sums)
-                    .as("seed %d, only %s at %d", SEED, one, stamp)
-                    .containsEntry(shard, sum);
-              }
-            });
+    GrownJournal grown = GrownJournal.grow(directory.resolve("data/journal"));
+    try (Standalone server = live()) {
+      change(server, STEPS / 2);
+      awaitArchived(expected.lastKey() + 1);
+    }
+
+    for (int i = 0; i < MOMENTS; i++) {
+      long stamp = i == 0 ? expected.lastKey() : any(EnumSet.allOf(Kind.class));
+      // For a transaction, both are before its outcome.
+      stamp += random.nextInt(2);
+      checkPast(stamp);
+      if (i < THOROUGH) {
+        checkOneCollection(stamp);
+        checkRestored(stamp);
       }
     }
+    var edges = new ArrayList<>(List.of(grown.opened(), grown.rehomed()));
+    for (Kind kind : List.of(Kind.COMMITTED, Kind.ABORTED, Kind.SCHEMA, Kind.DROP)) {
+      edges.add(any(Set.of(kind)));
+    }
+    edges.forEach(edge -> LongStream.rangeClosed(edge - 1, edge + 1).forEach(this::checkPast));
     try (var left = Files.list(directory.resolve("elsewhere/past"))) {
       assertThat(left).isEmpty();
     }
   }
 
-  private OptionalLong change(RawHttp http) {
-    String collection = random.nextBoolean() ? "a" : "b";
-    String id = "r" + random.nextInt(12);
-    String record = "\"id\":\"%s\",\"vector\":[1,%d]".formatted(id, random.nextInt(9));
-    return switch (random.nextInt(12)) {
-      case 0, 1 ->
-          stamp(http.send("DELETE", "/v1/collections/" + collection + "/vectors/" + id, ""));
-      case 2, 3, 4, 5 -> {
-        // Needs an outcome: conditions on two collections.
-        String operations =
-            "{\"operations\":[{\"collection\":\"a\",\"upsert\":{%s,\"if_absent\":%b}},"
-                + "{\"collection\":\"b\",\"upsert\":{%s,\"if_absent\":true}}]}";
-        yield stamp(
-            http.send(
-                "POST",
-                "/v1/transactions",
-                operations.formatted(record, random.nextBoolean(), record)));
-      }
-      case 6 -> {
-        stamp(http.send("DELETE", "/v1/collections/" + collection, ""));
-        yield create(http, collection);
-      }
-      default -> write(http, collection, id);
-    };
+  private void change(Standalone server, int steps) {
+    for (int i = 0; i < steps; i++) {
+      workload.step(new RawHttp(server.port()), change -> expect(server, change));
+    }
   }
 
-  private static OptionalLong create(RawHttp http, String name) {
-    return stamp(http.send("PUT", "/v1/collections/" + name, "{\"dimension\":2,\"shards\":2}"));
+  private void expect(Standalone live, Change change) {
+    expected.put(change.stamp(), new Expected(change, checksums(live, change.stamp())));
   }
 
-  private static OptionalLong write(RawHttp http, String collection, String id) {
-    return stamp(
-        http.send(
-            "POST",
-            "/v1/collections/" + collection + "/vectors",
-            "{\"vectors\":[{\"id\":\"%s\",\"vector\":[1,2]}]}".formatted(id)));
+  /** A server that stops does not wait long for its archive. */
+  private void awaitArchived(long stamp) {
+    var latest = new Past(archive(), "latest", Optional.empty());
+    await()
+        .atMost(PATIENCE.multipliedBy(2))
+        .ignoreExceptions()
+        .until(() -> DatabaseRestore.point(latest).mark().stamp() >= stamp);
   }
 
-  /** The stamp of a change; empty for one that had no effect. */
-  private static OptionalLong stamp(RawHttp.Response response) {
-    assertThat(response.status()).as(response.text()).isIn(200, 201, 404, 409);
-    JsonNode hlc = json(response).path("hlc");
-    return hlc.isMissingNode() ? OptionalLong.empty() : OptionalLong.of(hlc.asLong());
+  /** The timestamp of a random change of these kinds. */
+  private long any(Set<Kind> kinds) {
+    List<Change> changes =
+        expected.values().stream()
+            .map(Expected::change)
+            .filter(change -> kinds.contains(change.kind()))
+            .toList();
+    return changes.get(random.nextInt(changes.size())).stamp();
+  }
+
+  private void checkPast(long stamp) {
+    try (Standalone server = past(Long.toString(stamp))) {
+      checkMoment(server, stamp);
+    }
+  }
+
+  private void checkRestored(long stamp) throws IOException {
+    Path data = Files.createTempDirectory(directory, "restored");
+    DatabaseRestore.of(new Past(archive(), Long.toString(stamp), Optional.empty()))
+        .write(data, count -> {});
+    try (Standalone server = Standalone.start(StandaloneConfig.builder(data).port(0).build())) {
+      checkMoment(server, stamp);
+    }
+  }
+
+  private void checkMoment(Standalone server, long stamp) {
+    Expected then = expected.floorEntry(stamp).getValue();
+    String moment =
+        "seed %d, at %s + %d".formatted(SEED, then.change().kind(), stamp - then.change().stamp());
+    assertThat(checksums(server, stamp)).as(moment).isEqualTo(then.checksums());
+    assertThat(ModelledWorkload.read(new RawHttp(server.port())))
+        .as(moment)
+        .isEqualTo(then.change().collections());
+  }
+
+  private void checkOneCollection(long stamp) {
+    Expected then = expected.floorEntry(stamp).getValue();
+    List<String> names = List.copyOf(then.change().collections().keySet());
+    String one = names.get(random.nextInt(names.size()));
+    try (Standalone server = past(Long.toString(stamp), Optional.of(one))) {
+      long id = server.nodes().getFirst().catalog().requireCollection(one).getId();
+      assertThat(checksums(server, stamp))
+          .as("seed %d, only %s at %d", SEED, one, stamp)
+          .hasSameSizeAs(then.checksums())
+          .containsAllEntriesOf(Maps.filterKeys(then.checksums(), s -> s.collectionId() == id));
+    }
+  }
+
+  @Test
+  void aRestoreIsRefusedWhileTheClockIsAnHourBehind() {
+    StandaloneConfig ahead =
+        StandaloneConfig.builder(directory.resolve("data"))
+            .port(0)
+            .time(() -> System.currentTimeMillis() + Duration.ofHours(1).toMillis())
+            .archive(Optional.of(archive()))
+            .build();
+    try (Standalone server = Standalone.start(ahead)) {
+      awaitArchived(workload.create(new RawHttp(server.port()), "a").stamp());
+    }
+    var restore = DatabaseRestore.of(new Past(archive(), "latest", Optional.empty()));
+    assertThatThrownBy(() -> restore.write(directory.resolve("restored"), count -> {}))
+        .isInstanceOfSatisfying(
+            VecraftException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.CONFLICT))
+        .hasMessageContainingAll(
+            "the clock of this machine", restore.newest().toString(), "set the clock");
+    assertThat(directory.resolve("restored/journal")).doesNotExist();
   }
 
   private static Map<ShardId, Long> checksums(Standalone server, long stamp) {
@@ -193,21 +231,17 @@ class PastServerTest {
     try (Standalone server = live()) {
       var http = new RawHttp(server.port());
       for (String name : List.of("a", "b")) {
-        stamp(
-            http.send(
-                "PUT",
-                "/v1/collections/" + name,
-                "{\"dimension\":2,\"shards\":2,\"time_travel_window_s\":1}"));
+        workload.create(http, name, 1);
       }
-      before = write(http, "a", "r0").orElseThrow();
+      before = workload.write(http, "a", "r0").stamp();
       Path log = directory.resolve("archive");
       await()
           .atMost(PATIENCE)
           .until(() -> {
-            change(http);
+            workload.step(http, change -> {});
             return objects(log) > 40;
           });
-      last = write(http, "a", "last").orElseThrow();
+      last = workload.write(http, "a", "last").stamp();
       live = checksums(server, last);
       Snapshots.of(new Past(archive(), "latest", Optional.empty()))
           .create("s", Optional.of(Long.toString(last)), Optional.empty(), PATIENCE);
@@ -234,7 +268,8 @@ class PastServerTest {
         reader.awaitFrontier(last, Deadline.afterMillis(PATIENCE.toMillis()));
         assertThat(reader.checksum(reader.frontier())).isEqualTo(live.get(reader.shard()));
       }
-      assertThat(write(new RawHttp(server.port()), "a", "more").orElseThrow()).isGreaterThan(last);
+      assertThat(workload.write(new RawHttp(server.port()), "a", "more").stamp())
+          .isGreaterThan(last);
     }
   }
 
@@ -258,8 +293,8 @@ class PastServerTest {
   void itIsReadOnlyAndKnowsWhatWasWritten() {
     try (Standalone server = live()) {
       var http = new RawHttp(server.port());
-      create(http, "a");
-      write(http, "a", "r1");
+      workload.create(http, "a");
+      workload.write(http, "a", "r1");
     }
     try (Standalone server = past("latest")) {
       var http = new RawHttp(server.port());
@@ -289,8 +324,8 @@ class PastServerTest {
     Files.writeString(directory.resolve("archive"), "a file where a directory should be");
     try (Standalone server = live()) {
       var http = new RawHttp(server.port());
-      create(http, "a");
-      write(http, "a", "r1");
+      workload.create(http, "a");
+      workload.write(http, "a", "r1");
       Files.delete(directory.resolve("archive"));
       await()
           .atMost(PATIENCE)

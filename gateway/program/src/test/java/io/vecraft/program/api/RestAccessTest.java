@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -212,6 +213,45 @@ class RestAccessTest {
       check(answer, 429, "rate_limited", "");
       assertThat(http.send("GET", "/v1/collections", "", bearer(admin)).status()).isEqualTo(200);
       check(http.send("GET", "/v1/collections", ""), 401, "unauthenticated", ANY);
+    }
+  }
+
+  @Test
+  void wrongKeysCountForTheAddressThatATrustedProxyReports() {
+    try (Standalone server = start(true, Map.of(Limit.WRONG_KEYS_PER_MINUTE, 1L))) {
+      assertThat(limited(server, "192.0.2.1")).contains("127.0.0.1 has sent");
+    }
+    try (Standalone server =
+        start(true, Map.of(Limit.WRONG_KEYS_PER_MINUTE, 1L, Limit.PROXY_HOPS, 2L))) {
+      assertThat(limited(server, "192.0.2.1, 192.0.2.2, 192.0.2.3")).contains("192.0.2.2 has sent");
+      assertThat(limited(server, "192.0.2.4:80")).contains("192.0.2.4 has sent");
+      assertThat(limited(server, "2001:db8::1")).contains("2001:db8:0:0:0:0:0:1 has sent");
+      assertThat(limited(server, "[2001:db8::2]:80")).contains("2001:db8:0:0:0:0:0:2 has sent");
+      for (String noAddress : List.of("", ",", "unknown", "[", ":80")) {
+        assertThat(limited(server, noAddress)).contains("127.0.0.1 has sent");
+      }
+    }
+  }
+
+  /** The answer to the first wrong key that is over the limit. */
+  private static String limited(Standalone server, String forwardedFor) {
+    var http = new RawHttp(server.port());
+    String header = "X-Forwarded-For: " + forwardedFor;
+    return Stream.generate(() -> http.send("GET", "/v1/collections", "", "X-Api-Key: no", header))
+        .limit(1_000)
+        .filter(answer -> answer.status() != 401)
+        .findFirst()
+        .orElseThrow()
+        .text();
+  }
+
+  @Test
+  void anIdleConnectionIsClosedButByDefaultAfterThoseOfLoadBalancers() throws IOException {
+    assertThat(Limits.defaults().get(Limit.IDLE_CONNECTION_MS)).isGreaterThan(60_000);
+    try (Standalone server = start(false, Map.of(Limit.IDLE_CONNECTION_MS, 1_000L));
+        var idle = new Socket("127.0.0.1", server.port())) {
+      idle.setSoTimeout(300_000);
+      assertThat(idle.getInputStream().read()).as("end of the stream").isEqualTo(-1);
     }
   }
 

@@ -23,7 +23,7 @@ class BenchCommandTest {
             "bench",
             "--quick",
             "--only",
-            "journal,replication,ingest,search,protocol,consistency",
+            "journal,replication,ingest,search,protocol,filters,consistency",
             "--json",
             json.toString(),
             "--work",
@@ -54,6 +54,10 @@ class BenchCommandTest {
       assertThat(row.path("recall").asDouble()).isGreaterThanOrEqualTo(0.9);
       assertThat(row.path("cpu ms").asDouble()).isPositive();
     }
+    assertThat(report.path("filters").findValues("recall"))
+        .hasSize(15)
+        .allMatch(recall -> recall.asDouble() >= 0.95);
+    assertThat(report.path("mixed").findValuesAsText("inserts/s")).containsExactly("0", "500");
     assertThat(report.path("consistency").findValuesAsText("level"))
         .containsExactlyElementsOf(
             Stream.of("0", "100")

@@ -3,14 +3,17 @@ package io.vecraft.program.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.program.standalone.ArchiveSettings;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -148,6 +151,21 @@ class CollectionRestoreTest {
     assertThat(before).hasSize(RECORDS + IDS.size());
     name("good", last);
     write("docs", List.of("r1", "later"), 7);
+    assertThat(
+            run(
+                "snapshot",
+                "verify",
+                "--from=" + archive(),
+                "--restore=good",
+                "--data=" + directory.resolve("temporary")))
+        .as(err.toString())
+        .isZero();
+    assertThat(out.toString()).contains("docs: 1,208 records");
+    String[] changes = {
+      "journal", "changes", "--from=" + archive(), "--collection=docs", "--id=r1", "--until=" + last
+    };
+    assertThat(run(changes)).as(err.toString()).isZero();
+    assertThat(out.toString().lines()).hasSize(2).last().asString().contains("upsert", "r1");
 
     assertThat(restore("docs", "good")).isEqualTo(ExitCodes.USAGE);
     assertThat(err.toString()).contains("docs exists").contains("--as");
@@ -180,5 +198,63 @@ class CollectionRestoreTest {
     assertThat(restore("dcs", "good")).isEqualTo(ExitCodes.FAILURE);
     assertThat(err.toString()).contains("no collection dcs").contains("docs, other");
     assertThat(collections()).containsExactly("docs", "other");
+  }
+
+  private String ok(String... arguments) {
+    assertThat(run(arguments)).as(err.toString()).isZero();
+    return out.toString();
+  }
+
+  private JsonNode changes(String filter) throws IOException {
+    // Returns when the archive has all writes.
+    ok("snapshot", "create", "--endpoint=" + api.endpoint());
+    return new ObjectMapper()
+        .readTree(ok("journal", "changes", "--from=" + archive(), filter, "--json"))
+        .path("changes");
+  }
+
+  @Test
+  void changesAreFoundByTheNameThatTheirCollectionHad() throws IOException {
+    create("docs");
+    create("docs-before");
+    write("docs", List.of("damaging"), 1);
+    write("docs-before", List.of("copied"), 1);
+    ok("collection", "swap", "docs", "docs-before", "--endpoint=" + api.endpoint());
+    write("docs", List.of("later"), 1);
+    write("docs-before", List.of("unrelated"), 1);
+    assertThat(changes("--collection=docs").findValuesAsText("id"))
+        .containsExactly("later", "copied", "damaging");
+  }
+
+  /** The steps of "Undo one request" in docs/recovery.md. */
+  @Test
+  void oneRequestIsUndoneAndLaterOnesStay() throws IOException {
+    String endpoint = "--endpoint=" + api.endpoint();
+    create("docs");
+    write("docs", List.of("a", "b", "c", "other"), 1);
+    Map<String, String> expected = records("docs");
+    write("docs", List.of("a", "b", "c", "created"), 2);
+    write("docs", List.of("other"), 3);
+    expected.put("other", records("docs").get("other"));
+
+    JsonNode changes =
+        changes("--request=" + changes("--id=created").path(0).path("request_id").asText());
+    long first = Long.parseLong(changes.findValuesAsText("version").getLast());
+    assertThat(restore("docs", Long.toString(first - 1), "--as=docs-before"))
+        .as(err.toString())
+        .isZero();
+    Path before = directory.resolve("before.jsonl");
+    ok("export", "docs-before", before.toString(), endpoint);
+    var selected = new ArrayList<String>();
+    for (String line : Files.readAllLines(before)) {
+      if (changes.findValues("id").contains(new ObjectMapper().readTree(line).path("id"))) {
+        selected.add(line);
+      }
+    }
+    Path undo = Files.write(directory.resolve("undo.jsonl"), selected);
+    ok("import", undo.toString(), "--collection=docs", endpoint);
+    ok("delete", "docs", "created", endpoint);
+    ok("collection", "drop", "docs-before", endpoint);
+    assertThat(records("docs")).isEqualTo(expected);
   }
 }

@@ -8,8 +8,11 @@ import io.vecraft.common.CloseStack;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.archive.Archive;
 import io.vecraft.journal.archive.Archiver;
 import io.vecraft.journal.archive.ClusterArchive;
+import io.vecraft.journal.archive.store.DirectoryStore;
+import io.vecraft.journal.archive.store.ObjectStore;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.MachineTime;
 import io.vecraft.journal.clock.QuorumClock;
@@ -21,9 +24,14 @@ import io.vecraft.proto.journal.ArchivedSnapshot;
 import io.vecraft.proto.journal.CreateSnapshotRequest;
 import io.vecraft.proto.journal.OpenShard;
 import io.vecraft.proto.journal.Operation;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.IntPredicate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -51,7 +59,7 @@ class ServedArchiveTest {
                 EngineConfigs.journal(
                     directory.resolve("journal"), PARTITIONS, Map.of(), Long.MAX_VALUE),
                 clock));
-    write();
+    write("w");
     archiver = opened.add(archiver(partition -> true));
     var retention =
         settings().retention(this::cluster, Duration.ZERO, () -> true, MachineTime.SYSTEM);
@@ -78,7 +86,7 @@ class ServedArchiveTest {
         Duration.ofHours(1));
   }
 
-  private void write() {
+  private void write(String request) {
     Operation shard =
         Operation.newBuilder()
             .setCollectionId(1)
@@ -88,7 +96,7 @@ class ServedArchiveTest {
     AppendBatchRequest write =
         AppendBatchRequest.newBuilder()
             .setPartition(PARTITIONS.data().getFirst())
-            .addAppends(Append.newBuilder().setRequestId("w").addOperations(shard))
+            .addAppends(Append.newBuilder().setRequestId(request).addOperations(shard))
             .build();
     assertThat(journal.appendBatch(write).join().getResults(0).hasFailure()).isFalse();
   }
@@ -127,5 +135,45 @@ class ServedArchiveTest {
     }
     isLate(
         CreateSnapshotRequest.newBuilder().setName("s").setRequestId("r").setStamp(moment).build());
+  }
+
+  @Test
+  void aSnapshotMakesTheSameStoreCallsAtTenTimesTheData() {
+    archiver.start();
+    List<String> small = callsOfSnapshot("small", 2);
+    assertThat(small).containsOnlyOnce("putIfAbsent").doesNotContain("put");
+    assertThat(callsOfSnapshot("large", 18)).isEqualTo(small);
+  }
+
+  /** Adds log objects, then creates a snapshot. */
+  private List<String> callsOfSnapshot(String name, int objects) {
+    for (int i = 0; i < objects; i++) {
+      write(name + i);
+      long stamp = clock.ask().join();
+      archiver.reach(stamp);
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .pollInterval(Duration.ofMillis(5))
+          .until(() -> cluster().newestMark().filter(m -> m.stamp() >= stamp).isPresent());
+    }
+    var calls = new ArrayList<String>();
+    var store = new DirectoryStore(directory.resolve("archive"));
+    var counting =
+        (ObjectStore)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {ObjectStore.class},
+                (proxy, method, arguments) -> {
+                  calls.add(method.getName());
+                  try {
+                    return method.invoke(store, arguments);
+                  } catch (InvocationTargetException e) {
+                    throw e.getCause();
+                  }
+                });
+    String moment = Long.toString(cluster().newestMark().orElseThrow().stamp());
+    new Snapshots(Archive.open(counting, "test").cluster("c", 1))
+        .create(name, Optional.of(moment), Optional.empty(), Duration.ZERO);
+    return calls;
   }
 }

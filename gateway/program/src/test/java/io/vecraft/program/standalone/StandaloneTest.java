@@ -24,6 +24,7 @@ import java.security.PrivateKey;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.Optional;
@@ -87,19 +88,42 @@ class StandaloneTest {
     }
   }
 
-  @Test
-  void aDamagedJournalIsNamedAndServedOnlyWithItsLossAccepted() throws Exception {
-    int records = 300;
-    String token;
-    try (var server = Standalone.start(config().build())) {
+  /** Writes records to a server and stops it; returns a session token. */
+  private String fill(StandaloneConfig config, int records) throws Exception {
+    try (var server = Standalone.start(config)) {
       assertThat(put(server, "/v1/collections/c", "{\"dimension\":2}").statusCode()).isEqualTo(201);
       for (int i = 0; i < records; i++) {
         String record = "{\"vectors\":[{\"id\":\"r%d\",\"vector\":[1,%d]}]}".formatted(i, i);
         assertThat(post(server, "/v1/collections/c/vectors", record).statusCode()).isEqualTo(200);
       }
-      token =
-          send(server, "/v1/collections", b -> {}).headers().firstValue("X-Session-Token").get();
+      return send(server, "/v1/collections", b -> {}).headers().firstValue("X-Session-Token").get();
     }
+  }
+
+  @Test
+  void aDamagedJournalIsRepairedFromItsArchive(@TempDir Path archive) throws Exception {
+    int records = 100;
+    var config = config().archive(Optional.of(new ArchiveSettings(archive.toString()))).build();
+    String token = fill(config, records);
+    Path damaged = largestFile(directory.resolve("journal"));
+    byte[] bytes = Files.readAllBytes(damaged);
+    Arrays.fill(bytes, bytes.length / 2, bytes.length * 3 / 4, (byte) 0);
+    Files.write(damaged, bytes);
+    ScratchDirectory.delete(directory.resolve("nodes"));
+
+    try (var server = Standalone.start(config)) {
+      assertThat(records(server, records)).isEqualTo(records);
+      var old =
+          send(server, "/v1/collections/c/vectors/r0", b -> b.header("X-Session-Token", token));
+      assertThat(old.statusCode()).isEqualTo(200);
+    }
+    assertThat(Path.of(damaged.getParent() + ".damaged")).isNotEmptyDirectory();
+  }
+
+  @Test
+  void aDamagedJournalIsNamedAndServedOnlyWithItsLossAccepted() throws Exception {
+    int records = 300;
+    String token = fill(config().build(), records);
     Path damaged = largestFile(directory.resolve("journal"));
     byte[] bytes = Files.readAllBytes(damaged);
     bytes[bytes.length / 2] ^= 0x10;
@@ -109,6 +133,9 @@ class StandaloneTest {
         .isInstanceOfSatisfying(
             VecraftException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DATA_DAMAGED))
         .hasMessageContaining(damaged.getFileName().toString());
+    var archived = config().archive(Optional.of(new ArchiveSettings("archive-1"))).build();
+    assertThatThrownBy(() -> Standalone.start(archived))
+        .hasMessageContaining("vecraft snapshot restore --from 'archive-1'");
 
     try (var server = Standalone.start(config().acceptLoss(true).build())) {
       int left = records(server, records);

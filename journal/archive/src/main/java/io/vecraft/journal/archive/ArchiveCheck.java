@@ -2,7 +2,6 @@ package io.vecraft.journal.archive;
 
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.archive.format.LogName;
-import io.vecraft.journal.archive.format.LogObject;
 import io.vecraft.journal.archive.format.Snapshot;
 import io.vecraft.journal.archive.store.StoreException;
 import io.vecraft.journal.archive.store.StoreException.Kind;
@@ -10,84 +9,151 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Reads everything that a restore would read. Each object has to be present and whole, and to
- * continue the one before.
+ * Reads everything that a restore, a cleaning or a search for changes would read. Each object has
+ * to be present and whole, and those of the log have to continue the one before.
  */
 public final class ArchiveCheck {
-  private ArchiveCheck() {}
+  private final RecoverablePoint point;
+  private final ClusterArchive archive;
+  private final Set<String> problems = new LinkedHashSet<>();
 
-  /** How many objects {@link #run} reads. */
-  public static long objects(RecoverablePoint point) {
-    return read(point).values().stream()
-        .flatMap(Set::stream)
-        .mapToLong(c -> c.objects().size())
-        .sum();
+  private ArchiveCheck(RecoverablePoint point) {
+    this.point = point;
+    this.archive = point.archive();
   }
 
-  /** What is read to show the newest moment, the oldest and the snapshots, by partition. */
-  private static Map<Integer, Set<Coverage>> read(RecoverablePoint point) {
-    ArchivedLog log = point.log();
-    var read = new TreeMap<Integer, Set<Coverage>>();
-    Stream.concat(
-            Stream.of(point.mark().stamp(), log.begin()),
-            point.archive().allSnapshots().stream().map(Snapshot::stamp))
-        .flatMap(stamp -> log.find(stamp).stream())
-        .forEach(moment ->
-            moment.forEach((partition, coverage) ->
-                read.computeIfAbsent(partition, p -> new LinkedHashSet<>()).add(coverage)));
-    return read;
+  /** How many objects with records {@link #run} reads. */
+  public static long objects(RecoverablePoint point) {
+    var check = new ArchiveCheck(point);
+    return check.ranges(check.snapshots()).entrySet().stream()
+        .mapToLong(p ->
+            check.lineage(p.getKey()).size()
+                + p.getValue().stream().mapToLong(range -> range.objects().size()).sum())
+        .sum();
   }
 
   /**
    * Checks the archive of a cluster.
    *
    * @param read gets the number of objects that were read since the last call
-   * @return what is wrong, one line each; empty if every moment can be restored
+   * @return what is wrong, one line each; empty if every moment can be restored, but for {@link
+   *     #formerGaps}
    * @throws StoreException when the store does not respond
    */
   public static List<String> run(RecoverablePoint point, LongConsumer read) {
-    var problems = new ArrayList<String>();
-    for (Snapshot snapshot : point.archive().allSnapshots()) {
-      if (point.log().find(snapshot.stamp()).isEmpty()) {
+    return new ArchiveCheck(point).check(read);
+  }
+
+  /** Describes the gaps of an archive without problems: they affect dropped collections only. */
+  public static Optional<String> formerGaps(RecoverablePoint point) {
+    return point.gaps(point.mark().stamp()).map(gaps -> Gap.describe(gaps.all()));
+  }
+
+  private List<String> check(LongConsumer read) {
+    List<Snapshot> snapshots = snapshots();
+    attempt(() -> point.gaps(point.mark().stamp()))
+        .flatMap(gaps -> gaps.flatMap(MomentGaps::problem))
+        .ifPresent(problems::add);
+    for (Snapshot snapshot : snapshots) {
+      if (!attempt(() -> isRestorable(snapshot.stamp())).orElse(false)) {
         problems.add("the moment of snapshot %s cannot be restored".formatted(snapshot.name()));
       }
     }
-    read(point)
-        .forEach((partition, all) ->
-            all.forEach(coverage -> check(point, partition, coverage, read, problems)));
-    return problems;
+    ranges(snapshots)
+        .forEach((partition, all) -> {
+          all.forEach(range -> checkRange(partition, range, read));
+          for (LogName name : lineage(partition)) {
+            attempt(() -> archive.readLineage(partition, name));
+            read.accept(1);
+          }
+        });
+    for (String mark : archive.all(ClusterArchive.MARKS)) {
+      attempt(() -> archive.findMark(mark));
+    }
+    attempt(archive::trash);
+    return List.copyOf(problems);
   }
 
-  private static void check(
-      RecoverablePoint point,
-      int partition,
-      Coverage coverage,
-      LongConsumer read,
-      List<String> problems) {
-    if (coverage.first() > 1) {
-      problems.add(
-          "partition %d begins at record %d: collections from before cannot be restored"
-              .formatted(partition, coverage.first()));
+  private boolean isRestorable(long stamp) {
+    if (stamp > point.mark().stamp()) {
+      // Created since the check began, or the newest objects are missing.
+      return stamp <= RecoverablePoint.find(archive).mark().stamp();
     }
-    var reader = new ArchivedPartition(partition, point.archive(), coverage, point.mark().stamp());
-    for (LogName name : coverage.objects()) {
-      try {
-        LogObject unused = reader.object(name);
-      } catch (VecraftException e) {
-        problems.add(e.reason());
-      } catch (StoreException e) {
-        if (e.kind() != Kind.MISSING) {
-          throw e;
-        }
-        problems.add(e.getMessage());
-      }
+    return point.log().find(stamp).isPresent()
+        && point.gaps(stamp).flatMap(MomentGaps::problem).isEmpty();
+  }
+
+  private List<Snapshot> snapshots() {
+    var snapshots = new ArrayList<Snapshot>();
+    for (String name : archive.snapshotNames()) {
+      attempt(() -> archive.snapshot(name)).ifPresent(found -> found.ifPresent(snapshots::add));
+    }
+    return snapshots;
+  }
+
+  /** What is read to show the newest moment, the oldest, those between and the snapshots. */
+  private Map<Integer, Set<Coverage>> ranges(List<Snapshot> snapshots) {
+    ArchivedLog log = point.log();
+    var ranges = new TreeMap<Integer, Set<Coverage>>();
+    Stream.concat(
+            Stream.of(point.mark().stamp(), log.begin()), snapshots.stream().map(Snapshot::stamp))
+        .filter(stamp -> log.find(stamp).isPresent())
+        .forEach(stamp ->
+            log.covering(stamp, point.mark().lastOffsets())
+                .forEach((partition, range) -> {
+                  Set<Coverage> all = ranges.computeIfAbsent(partition, p -> new LinkedHashSet<>());
+                  all.add(range);
+                  all.addAll(log.ranges(stamp, partition));
+                }));
+    return ranges;
+  }
+
+  /** Objects of the lineage that exist or should, without those that a cleaning may delete now. */
+  private List<LogName> lineage(int partition) {
+    long begin = ArchiveRetention.before(point, ArchiveRetention.LINEAGE.minusDays(1));
+    return Stream.concat(
+            archive.lineage(partition).stream(),
+            point.log().bases().stream()
+                .flatMap(base -> Optional.ofNullable(base.parts().get(partition)).stream())
+                .flatMap(part -> part.lineage().stream()))
+        .filter(name -> name.lastStamp() >= begin)
+        .distinct()
+        .toList();
+  }
+
+  private void checkRange(int partition, Coverage range, LongConsumer read) {
+    var reader = new ArchivedPartition(partition, archive, range, point.mark().stamp());
+    attempt(() -> reader.gap(point.log()))
+        .flatMap(gap -> gap.filter(g -> g.cause() == Gap.Cause.OBJECT_MISSING))
+        .map(gap -> Gap.describe(List.of(gap)))
+        .filter(gap -> problems.stream().noneMatch(problem -> problem.startsWith(gap)))
+        .ifPresent(problems::add);
+    for (LogName name : range.objects()) {
+      attempt(() -> reader.object(name));
       read.accept(1);
     }
+  }
+
+  /** The result of a read; empty after a problem, which is recorded. */
+  private <T> Optional<T> attempt(Supplier<T> read) {
+    try {
+      return Optional.of(read.get());
+    } catch (VecraftException e) {
+      problems.add(e.reason());
+    } catch (StoreException e) {
+      if (e.kind() != Kind.MISSING) {
+        throw e;
+      }
+      problems.add(e.getMessage());
+    }
+    return Optional.empty();
   }
 }

@@ -5,6 +5,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.archive.BaseWriter.Limits;
 import io.vecraft.journal.archive.format.Base;
+import io.vecraft.journal.archive.format.LogName;
 import io.vecraft.journal.archive.format.Snapshot;
 import io.vecraft.journal.archive.format.Trash;
 import io.vecraft.journal.clock.Stamp;
@@ -43,6 +44,12 @@ public final class ArchiveRetention implements AutoCloseable {
   /** Longer than a base takes, and than most restores. */
   static final Duration GRACE = Duration.ofDays(2);
 
+  /** How long it stays known who changed a record, after the change itself has been removed. */
+  static final Duration LINEAGE = Duration.ofDays(400);
+
+  /** Before the first run: servers that are restarted often need to be cleaned, too. */
+  private static final Duration FIRST_PAUSE = Duration.ofMinutes(5);
+
   /** Part of the Java heap that ids of records may take while a base is written. */
   private static final int HEAP_SHARE = 16;
 
@@ -58,8 +65,10 @@ public final class ArchiveRetention implements AutoCloseable {
   private final Limits limits;
   private final BackgroundLoop loop;
   private volatile Duration pause = PAUSE;
+  private volatile boolean hasRun;
   private Optional<ClusterArchive> opened = Optional.empty();
   private volatile Outcome outcome = Outcome.NONE;
+  private volatile Optional<String> gap = Optional.empty();
 
   /**
    * What is kept.
@@ -106,7 +115,11 @@ public final class ArchiveRetention implements AutoCloseable {
     this.isResponsible = isResponsible;
     this.time = time;
     this.limits = limits;
-    this.loop = new BackgroundLoop("archive-retention", () -> pause, this::run);
+    this.loop = new BackgroundLoop("archive-retention", this::pause, this::run);
+  }
+
+  private Duration pause() {
+    return hasRun || pause.compareTo(FIRST_PAUSE) < 0 ? pause : FIRST_PAUSE;
   }
 
   private static Limits limits() {
@@ -114,14 +127,14 @@ public final class ArchiveRetention implements AutoCloseable {
     return new Limits((int) Math.min(Integer.MAX_VALUE / 8, records), OFFSETS_MAX);
   }
 
-  /** Starts; the first run is in an hour. */
+  /** Starts; the first run is in some minutes. */
   public ArchiveRetention start() {
     return start(PAUSE);
   }
 
-  /** Starts with another pause before each run. */
-  public ArchiveRetention start(Duration beforeEachRun) {
-    pause = beforeEachRun;
+  /** Starts with another pause between two runs. */
+  public ArchiveRetention start(Duration betweenRuns) {
+    pause = betweenRuns;
     loop.start();
     return this;
   }
@@ -132,7 +145,10 @@ public final class ArchiveRetention implements AutoCloseable {
    * @throws VecraftException when something is missing in the archive; nothing is deleted then
    */
   public synchronized void run() {
-    if (!isResponsible.getAsBoolean()) {
+    // A process that takes over runs soon: until then no process reports a gap.
+    hasRun = isResponsible.getAsBoolean();
+    if (!hasRun) {
+      gap = Optional.empty();
       outcome = Outcome.NONE;
       return;
     }
@@ -158,18 +174,41 @@ public final class ArchiveRetention implements AutoCloseable {
     return outcome;
   }
 
+  /**
+   * Describes the gap that prevented a restore of the newest moment at the last run; empty if there
+   * was none, and while another process is responsible.
+   */
+  public Optional<String> gap() {
+    return gap;
+  }
+
+  /** Updates {@link #gap}; returns the gaps before the point that prevent its restore. */
+  private List<Gap> findGaps(ClusterArchive archive, Optional<RecoverablePoint> point) {
+    Optional<MomentGaps> gaps = point.flatMap(p -> p.gaps(p.mark().stamp()));
+    gap = point.isEmpty() ? RecoverablePoint.systemGap(archive) : gaps.flatMap(MomentGaps::problem);
+    gap.ifPresent(problem -> LOG.warn("{}", problem));
+    return gaps.map(MomentGaps::harmful).orElse(List.of());
+  }
+
   private void clean() {
     ClusterArchive archive = opened.orElseGet(opener);
     opened = Optional.of(archive);
     if (archive.newestMark().isEmpty()) {
       return;
     }
+    Optional<RecoverablePoint> found = RecoverablePoint.findIfAny(archive);
+    List<Gap> gaps = findGaps(archive, found);
     if (rules.window().isZero()) {
       deleteExpired(archive);
       return;
     }
-    RecoverablePoint point = RecoverablePoint.find(archive);
-    long from = from(point);
+    if (gaps.stream().anyMatch(g -> g.cause() == Gap.Cause.OBJECT_MISSING)) {
+      // A base would make the gap permanent.
+      throw new VecraftException(
+          ErrorCode.DATA_DAMAGED, Gap.describe(gaps) + ", and nothing is deleted from it");
+    }
+    RecoverablePoint point = found.orElseGet(() -> RecoverablePoint.find(archive));
+    long from = before(point, rules.window());
     List<Snapshot> snapshots = snapshots(archive);
     var writer = new BaseWriter(point, from, snapshots, rules.requests(), limits);
     boolean isOneReplaced =
@@ -181,6 +220,18 @@ public final class ArchiveRetention implements AutoCloseable {
     }
     deleteExpired(archive);
     clean(archive, point, from);
+    deleteLineage(archive, point);
+  }
+
+  private void deleteLineage(ClusterArchive archive, RecoverablePoint point) {
+    long begin = before(point, LINEAGE);
+    for (int partition : point.mark().lastOffsets().keySet()) {
+      for (LogName name : archive.lineage(partition)) {
+        if (name.lastStamp() < begin) {
+          archive.deleteObject(ClusterArchive.ofLineage(partition) + "/" + name);
+        }
+      }
+    }
   }
 
   private List<Snapshot> snapshots(ClusterArchive archive) {
@@ -198,8 +249,9 @@ public final class ArchiveRetention implements AutoCloseable {
     }
   }
 
-  private long from(RecoverablePoint point) {
-    long millis = Stamp.millis(point.mark().stamp()) - rules.window().toMillis();
+  /** The timestamp some time before a point. */
+  static long before(RecoverablePoint point, Duration time) {
+    long millis = Stamp.millis(point.mark().stamp()) - time.toMillis();
     return Stamp.of(Math.max(0, millis), 0, 0);
   }
 

@@ -4,7 +4,6 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.api.RecordFilters;
-import io.vecraft.journal.archive.format.Mark;
 import io.vecraft.journal.archive.store.StoreException;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
@@ -56,8 +55,7 @@ public final class ArchivedJournal implements JournalApi {
   private static final int TRACE_LIMIT_DEFAULT = 100;
   private static final long PULL_BYTES = 8 << 20;
 
-  private final ClusterArchive archive;
-  private final Mark mark;
+  private final RecoverablePoint point;
   private final long end;
   private final Map<Integer, ArchivedPartition> partitions;
   private final PortableOperations portable;
@@ -66,14 +64,12 @@ public final class ArchivedJournal implements JournalApi {
   private volatile Optional<VecraftException> damage = Optional.empty();
 
   private ArchivedJournal(
-      ClusterArchive archive,
-      Mark mark,
+      RecoverablePoint point,
       long end,
       Map<Integer, ArchivedPartition> partitions,
       PortableOperations portable,
       RecordsOfCollections written) {
-    this.archive = archive;
-    this.mark = mark;
+    this.point = point;
     this.end = end;
     this.partitions = partitions;
     this.portable = portable;
@@ -91,6 +87,9 @@ public final class ArchivedJournal implements JournalApi {
    */
   public static ArchivedJournal at(RecoverablePoint point, long end) {
     if (end > point.mark().stamp()) {
+      if (point.isBeforeSystemGap()) {
+        throw RecoverablePoint.notFound(point.archive());
+      }
       throw new VecraftException(
           ErrorCode.STAMP_IN_FUTURE,
           "%s is not in the archive %s yet, which ends at %s. Without writes it is extended once a minute"
@@ -99,19 +98,13 @@ public final class ArchivedJournal implements JournalApi {
     }
     var partitions = new TreeMap<Integer, ArchivedPartition>();
     point
-        .log()
-        .at(end)
+        .covering(end)
         .forEach((partition, coverage) ->
             partitions.put(
                 partition, new ArchivedPartition(partition, point.archive(), coverage, end)));
     var journal =
         new ArchivedJournal(
-            point.archive(),
-            point.mark(),
-            end,
-            partitions,
-            PortableOperations.WITH_ALL_KEYS,
-            RecordsOfCollections.ALL);
+            point, end, partitions, PortableOperations.WITH_ALL_KEYS, RecordsOfCollections.ALL);
     if (journal.partition(Partitions.SYSTEM).lastOffset() == 0) {
       throw new VecraftException(
           ErrorCode.SNAPSHOT_EXPIRED,
@@ -123,13 +116,16 @@ public final class ArchivedJournal implements JournalApi {
 
   /**
    * The same without API keys that are not valid at a later moment: a key that was revoked since
-   * must not be valid again, and one that was created since never existed.
+   * must not be valid again, and one that was created since never existed. No key is valid if
+   * revocations may be in a gap.
    */
   public ArchivedJournal withKeysOf(ArchivedJournal later) {
     Set<String> valid =
-        later.catalog().keys().stream().map(ApiKey::getId).collect(Collectors.toSet());
+        point.isBeforeSystemGap()
+            ? Set.of()
+            : later.catalog().keys().stream().map(ApiKey::getId).collect(Collectors.toSet());
     return new ArchivedJournal(
-        archive, mark, end, partitions, new PortableOperations(valid::contains), written);
+        point, end, partitions, new PortableOperations(valid::contains), written);
   }
 
   /**
@@ -155,12 +151,34 @@ public final class ArchivedJournal implements JournalApi {
                                 .collect(Collectors.joining(", "))),
                     "collection"));
     return new ArchivedJournal(
-        archive,
-        mark,
+        point,
         end,
         partitions,
         portable,
         RecordsOfCollections.of(state.getId(), partition(Partitions.TRANSACTION)));
+  }
+
+  /**
+   * This journal with every partition from offset 1 on, as a restore needs it.
+   *
+   * @throws VecraftException {@code snapshot_expired} if a gap affects a collection that is read
+   */
+  public JournalApi restorable() {
+    MomentGaps gaps = gaps();
+    gaps.requireHarmless();
+    return gaps.all().isEmpty() ? this : new FilledJournal(this, gaps.all());
+  }
+
+  /** The gaps before the end. */
+  MomentGaps gaps() {
+    List<Gap> all = partitions.values().stream().flatMap(p -> p.gap(point.log()).stream()).toList();
+    return new MomentGaps(
+        all,
+        all.isEmpty()
+            ? List.of()
+            : catalog().collections().stream()
+                .filter(collection -> written.collections().test(collection.getId()))
+                .toList());
   }
 
   /** The stamp at which it ends. */
@@ -170,7 +188,7 @@ public final class ArchivedJournal implements JournalApi {
 
   /** The partitions that the cluster was made with. */
   public Partitions made() {
-    return new Partitions(mark.dataPartitions());
+    return new Partitions(point.mark().dataPartitions());
   }
 
   /** The catalog at the end. */
@@ -366,8 +384,8 @@ public final class ArchivedJournal implements JournalApi {
   public StatusResponse status() {
     var status =
         StatusResponse.newBuilder()
-            .setClusterId(archive.clusterId())
-            .setIncarnation(archive.incarnation());
+            .setClusterId(point.archive().clusterId())
+            .setIncarnation(point.archive().incarnation());
     partitions.forEach((number, partition) ->
         status.addPartitions(
             PartitionStatus.newBuilder()

@@ -6,11 +6,13 @@ import io.vecraft.journal.archive.Coverage.OfBase;
 import io.vecraft.journal.archive.format.Base;
 import io.vecraft.journal.archive.format.LogName;
 import io.vecraft.journal.clock.Stamp;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -38,7 +40,8 @@ record ArchivedLog(List<Base> bases, Map<Integer, List<LogName>> objects) {
   }
 
   /**
-   * What is read to show a moment, by partition.
+   * The newest range of each partition, with the base of a moment. Without gaps, this is what is
+   * read to show the moment.
    *
    * @throws VecraftException {@code snapshot_expired} if the archive no longer has it
    */
@@ -54,8 +57,70 @@ record ArchivedLog(List<Base> bases, Map<Integer, List<LogName>> objects) {
 
   /** The same; empty if the archive no longer has it. */
   Optional<Map<Integer, Coverage>> find(long stamp) {
-    Optional<Base> base = bases.stream().filter(b -> b.has(stamp)).findFirst();
+    Optional<Base> base = base(stamp);
     return base.isPresent() || isWhole() ? Optional.of(from(base)) : Optional.empty();
+  }
+
+  private Optional<Base> base(long stamp) {
+    return bases.stream().filter(b -> b.has(stamp)).findFirst();
+  }
+
+  /**
+   * What is read to show a moment, by partition. A range begins after offset 1 only if records up
+   * to the moment may be in a gap.
+   *
+   * @param lastOffsets by partition: no record up to the moment has a higher offset
+   * @throws VecraftException {@code snapshot_expired} if the archive no longer has it
+   */
+  Map<Integer, Coverage> covering(long stamp, Map<Integer, Long> lastOffsets) {
+    Map<Integer, Coverage> newest = at(stamp);
+    if (newest.values().stream().allMatch(range -> range.first() == 1)) {
+      return newest;
+    }
+    BiPredicate<Integer, Coverage> reaches =
+        (partition, range) -> range.reaches(stamp, lastOffsets.getOrDefault(partition, 0L));
+    // A base that was written after a gap lacks what is before it; an older one or the log has it.
+    var candidates = new ArrayList<Optional<Base>>();
+    bases.stream().filter(b -> b.has(stamp)).forEach(b -> candidates.add(Optional.of(b)));
+    candidates.add(Optional.empty());
+    var chosen = new TreeMap<>(newest);
+    for (Optional<Base> base : candidates) {
+      chosen.replaceAll((partition, unused) -> ranges(base, partition).getFirst());
+      if (chosen.entrySet().stream().allMatch(p -> reaches.test(p.getKey(), p.getValue()))) {
+        return chosen;
+      }
+    }
+    newest.forEach((partition, last) ->
+        chosen.put(
+            partition,
+            ranges(stamp, partition).stream()
+                .filter(range -> reaches.test(partition, range))
+                .findFirst()
+                .orElse(last)));
+    return chosen;
+  }
+
+  /** All unbroken ranges of a partition, with the base of a moment. */
+  List<Coverage> ranges(long stamp, int partition) {
+    return ranges(base(stamp), partition);
+  }
+
+  private List<Coverage> ranges(Optional<Base> base, int partition) {
+    return Coverage.ranges(
+        base.flatMap(b ->
+            Optional.ofNullable(b.parts().get(partition)).map(part -> new OfBase(b.id(), part))),
+        objects.getOrDefault(partition, List.of()));
+  }
+
+  /** Of the objects of the log and of bases that begin before an offset, the one that ends last. */
+  Optional<LogName> before(int partition, long offset) {
+    return Stream.concat(
+            objects.getOrDefault(partition, List.of()).stream(),
+            bases.stream()
+                .flatMap(base -> Optional.ofNullable(base.parts().get(partition)).stream())
+                .flatMap(part -> part.objects().stream()))
+        .filter(name -> name.first() < offset)
+        .max(Comparator.comparingLong(LogName::last));
   }
 
   /** The first stamp from which on the archive has every moment; 0: from the beginning. */
@@ -92,12 +157,6 @@ record ArchivedLog(List<Base> bases, Map<Integer, List<LogName>> objects) {
         .distinct()
         .collect(
             Collectors.toMap(
-                partition -> partition,
-                partition ->
-                    Coverage.newest(
-                        base.flatMap(b ->
-                            Optional.ofNullable(b.parts().get(partition))
-                                .map(part -> new OfBase(b.id(), part))),
-                        objects.getOrDefault(partition, List.of()))));
+                partition -> partition, partition -> ranges(base, partition).getLast()));
   }
 }

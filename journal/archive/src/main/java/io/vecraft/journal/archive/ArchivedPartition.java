@@ -89,6 +89,13 @@ final class ArchivedPartition {
     return coverage.first();
   }
 
+  /** The gap before the first offset; empty if that is 1. */
+  Optional<Gap> gap(ArchivedLog log) {
+    return coverage.first() == 1
+        ? Optional.empty()
+        : Optional.of(Gap.preceding(coverage, partition, archive, log));
+  }
+
   /** The last offset up to the end. */
   long lastOffset() {
     return lastOffset.get();
@@ -149,6 +156,7 @@ final class ArchivedPartition {
 
   /** Passes on records from a stamp on, up to the end, until the consumer has enough. */
   void scan(long fromStamp, Predicate<Record> wantsMore) {
+    long next = 1;
     for (LogName name : coverage.objects()) {
       if (name.lastStamp() < fromStamp) {
         continue;
@@ -157,10 +165,13 @@ final class ArchivedPartition {
         if (record.getOffset() > lastOffset()) {
           return;
         }
-        if (record.getStamp() >= fromStamp && !wantsMore.test(record)) {
+        // Objects may overlap.
+        boolean isNew = record.getOffset() >= next;
+        if (isNew && record.getStamp() >= fromStamp && !wantsMore.test(record)) {
           return;
         }
       }
+      next = Math.max(next, name.last() + 1);
     }
   }
 

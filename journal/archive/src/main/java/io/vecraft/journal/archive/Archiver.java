@@ -38,6 +38,9 @@ import org.slf4j.LoggerFactory;
  * acknowledged before can be read from the archive. A run that fails is repeated; writes continue
  * meanwhile.
  *
+ * <p>The nodes of a cluster run at the same times of the day, the one that writes marks a tenth of
+ * the interval earlier. So a mark is complete soon, and not up to an interval later.
+ *
  * <p>Of the other partitions the process follows how far they are archived, because it keeps what
  * is not. Safe for concurrent use.
  */
@@ -50,22 +53,44 @@ public final class Archiver implements AutoCloseable {
   /** Newest marks of this process that are kept; of the older ones the first of each day is. */
   private static final int MARKS_KEPT = 100;
 
+  private static final int INTERVAL_PARTS = 10;
   private static final Duration ANSWER = Duration.ofSeconds(30);
   private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(10);
 
   private final Source source;
   private final Supplier<ClusterArchive> opener;
+  private final Duration interval;
   private final BackgroundLoop loop;
+  private final BackgroundLoop confirming;
   private final Map<Integer, PartitionArchiver> partitions = new ConcurrentHashMap<>();
   private final Map<Integer, Long> archivedStamps = new ConcurrentHashMap<>();
   private final AtomicLong bytes = new AtomicLong();
   private final AtomicLong wanted = new AtomicLong();
-  private volatile Optional<Mark> newest = Optional.empty();
+  private volatile Optional<Mark> recoverable = Optional.empty();
   private volatile Optional<String> problem = Optional.empty();
 
   // Of the run in progress.
   private final Deque<Mark> marks = new ArrayDeque<>();
+  private final Deque<Incomplete> incomplete = new ArrayDeque<>();
+  private Optional<Mark> newest = Optional.empty();
   private Optional<ClusterArchive> opened = Optional.empty();
+
+  /** Whether no record within the offsets of the newest mark is later than its timestamp. */
+  private boolean newestCoversOffsets;
+
+  /**
+   * A mark whose records may not all be archived yet.
+   *
+   * @param covered no write lies between the timestamp of the mark and this one
+   */
+  private record Incomplete(Mark mark, long covered) {}
+
+  /**
+   * A mark that is not written yet.
+   *
+   * @param coversOffsets whether no record within its offsets is later than its timestamp
+   */
+  private record Taken(Mark mark, boolean coversOffsets) {}
 
   /**
    * What is archived.
@@ -86,6 +111,10 @@ public final class Archiver implements AutoCloseable {
     public static Source of(JournalApi journal, StampClock clock, Partitions made) {
       return new Source(journal, partition -> true, journal, clock, made);
     }
+
+    boolean isSingleNode() {
+      return journal.equals(cluster);
+    }
   }
 
   /**
@@ -97,11 +126,27 @@ public final class Archiver implements AutoCloseable {
   public Archiver(Source source, Supplier<ClusterArchive> opener, Duration interval) {
     this.source = source;
     this.opener = opener;
-    this.loop = new BackgroundLoop("archiver", interval, this::run);
+    this.interval = interval;
+    this.loop = new BackgroundLoop("archiver", this::pause, this::run);
+    this.confirming =
+        new BackgroundLoop(
+            "archiver-marks", interval.dividedBy(INTERVAL_PARTS), this::confirmMarks);
+  }
+
+  private Duration pause() {
+    if (source.isSingleNode()) {
+      return interval;
+    }
+    long millis = interval.toMillis();
+    long phase = source.leads().test(Partitions.SYSTEM) ? 0 : millis / INTERVAL_PARTS;
+    return Duration.ofMillis(millis - Math.floorMod(System.currentTimeMillis() - phase, millis));
   }
 
   /** Starts to archive; the first run begins at once. */
   public Archiver start() {
+    if (!source.isSingleNode()) {
+      confirming.start();
+    }
     loop.start();
     loop.wake();
     return this;
@@ -125,14 +170,10 @@ public final class Archiver implements AutoCloseable {
   }
 
   private void archiveAll() {
-    // Before anything can fail: a process that never archives has to lag behind.
-    source.journal().status().getPartitionsList().stream()
-        .filter(status -> source.leads().test(status.getPartition()))
-        .forEach(
-            status -> archivedStamps.putIfAbsent(status.getPartition(), status.getClosedStamp()));
+    beginLags();
     ClusterArchive archive = opened.orElseGet(this::open);
     var failures = new ArrayList<VecraftException>();
-    var mark = new AtomicReference<Optional<Mark>>(Optional.empty());
+    var mark = new AtomicReference<Optional<Taken>>(Optional.empty());
     if (source.leads().test(Partitions.SYSTEM)) {
       attempt(failures, () -> mark.set(Optional.of(mark())));
     }
@@ -142,9 +183,71 @@ public final class Archiver implements AutoCloseable {
     if (!failures.isEmpty()) {
       throw failures.getFirst();
     }
-    mark.get()
-        .filter(m -> newest.filter(before -> isEnough(before, m)).isEmpty())
-        .ifPresent(m -> write(archive, m));
+    mark.get().ifPresent(taken -> add(archive, taken));
+    confirmMarks();
+  }
+
+  /** Gives each partition that is led here a lag, also if this process never archives anything. */
+  private void beginLags() {
+    try {
+      if (!source.isSingleNode()
+          && source.leads().test(Partitions.SYSTEM)
+          && !archivedStamps.containsKey(Partitions.SYSTEM)) {
+        // A new leader is as far behind as the previous one was.
+        RecoverablePoint.findIfAny(opened.orElseGet(this::open))
+            .ifPresent(point -> archivedStamps.put(Partitions.SYSTEM, point.mark().stamp()));
+      }
+    } finally {
+      source.journal().status().getPartitionsList().stream()
+          .filter(status -> source.leads().test(status.getPartition()))
+          .forEach(status -> archivedStamps.putIfAbsent(status.getPartition(), closed(status)));
+    }
+  }
+
+  /** A partition that was never closed has no writes so far. */
+  private static long closed(PartitionStatus status) {
+    return status.getClosedStamp() > 0
+        ? status.getClosedStamp()
+        : Stamp.of(System.currentTimeMillis(), 0, 0);
+  }
+
+  private void add(ClusterArchive archive, Taken taken) {
+    if (!newestCoversOffsets || !isEnough(newest.orElseThrow(), taken.mark())) {
+      write(archive, taken.mark());
+      newestCoversOffsets = taken.coversOffsets();
+    }
+    if (incomplete.size() == MARKS_KEPT) {
+      incomplete.removeFirst();
+    }
+    incomplete.addLast(new Incomplete(newest.orElseThrow(), taken.mark().stamp()));
+  }
+
+  /**
+   * A restore ends at a mark whose records are all archived, by whichever node: the lag of SYSTEM
+   * is the age of that mark.
+   */
+  private synchronized void confirmMarks() {
+    if (!source.leads().test(Partitions.SYSTEM)) {
+      incomplete.clear();
+    }
+    while (!incomplete.isEmpty() && isArchived(incomplete.getFirst().mark())) {
+      Incomplete complete = incomplete.removeFirst();
+      recoverable = Optional.of(complete.mark());
+      archivedStamps.put(Partitions.SYSTEM, complete.covered());
+    }
+  }
+
+  private boolean isArchived(Mark mark) {
+    for (Map.Entry<Integer, Long> last : mark.lastOffsets().entrySet()) {
+      PartitionArchiver archiver = archiver(opened.orElseThrow(), last.getKey());
+      if (last.getValue() > 0 && archiver.next() <= last.getValue()) {
+        archiver.observe();
+        if (archiver.next() <= last.getValue()) {
+          return false;
+        }
+      }
+    }
+    return true;
   }
 
   /**
@@ -164,7 +267,9 @@ public final class Archiver implements AutoCloseable {
     if (source.leads().test(partition)) {
       bytes.addAndGet(
           archiver(archive, partition).archive(status.getFirstOffset(), status.getLastOffset()));
-      archivedStamps.put(partition, status.getClosedStamp());
+      if (partition != Partitions.SYSTEM) {
+        archivedStamps.put(partition, closed(status));
+      }
     } else {
       archiver(archive, partition).observe();
       archivedStamps.remove(partition);
@@ -180,12 +285,13 @@ public final class Archiver implements AutoCloseable {
   }
 
   /** A mark of now: no partition gets a record up to its timestamp any more. */
-  private Mark mark() {
+  private Taken mark() {
     Deadline deadline = Deadline.afterMillis(ANSWER.toMillis());
     long stamp = Waits.await(source.clock().ask(), deadline, "the clock");
     Waits.await(source.clock().store(stamp), deadline, "the clock to store a timestamp");
     var answers = new LinkedHashMap<Integer, CompletableFuture<GetOffsetResponse>>();
-    for (PartitionStatus partition : source.cluster().status().getPartitionsList()) {
+    List<PartitionStatus> before = source.cluster().status().getPartitionsList();
+    for (PartitionStatus partition : before) {
       answers.put(
           partition.getPartition(),
           source
@@ -200,7 +306,12 @@ public final class Archiver implements AutoCloseable {
     answers.forEach((partition, answer) ->
         offsets.put(
             partition, Waits.await(answer, deadline, "partition " + partition).getOffset()));
-    return new Mark(stamp, source.made().dataPartitions(), offsets);
+    boolean quiet =
+        before.stream()
+            .allMatch(p ->
+                p.getLastStamp() <= stamp
+                    && p.getLastOffset() == offsets.getOrDefault(p.getPartition(), 0L));
+    return new Taken(new Mark(stamp, source.made().dataPartitions(), offsets), quiet);
   }
 
   private PartitionArchiver archiver(ClusterArchive archive, int partition) {
@@ -229,7 +340,11 @@ public final class Archiver implements AutoCloseable {
       marks.addLast(mark);
     }
     if (marks.size() > MARKS_KEPT) {
-      archive.delete(marks.removeFirst());
+      Mark oldest = marks.removeFirst();
+      // While another node fails to upload, a restore depends on the last complete one.
+      if (!recoverable.equals(Optional.of(oldest))) {
+        archive.delete(oldest);
+      }
     }
   }
 
@@ -247,9 +362,9 @@ public final class Archiver implements AutoCloseable {
     return archiver == null ? 0 : archiver.next();
   }
 
-  /** The timestamp of the newest mark that this process knows; empty if it knows none. */
+  /** The time of the newest mark that this process has found complete; empty before the first. */
   public Optional<Instant> recoverable() {
-    return newest.map(mark -> Stamp.instant(mark.stamp()));
+    return recoverable.map(mark -> Stamp.instant(mark.stamp()));
   }
 
   /**
@@ -277,6 +392,7 @@ public final class Archiver implements AutoCloseable {
   @Override
   public void close() throws InterruptedException {
     loop.stop();
+    confirming.stop();
     // Not interrupted when it takes too long: that would close files of the journal.
     Thread last = Thread.ofVirtual().name("archiver-end").start(this::runLast);
     if (!last.join(CLOSE_PATIENCE)) {

@@ -11,12 +11,14 @@ import io.vecraft.journal.archive.format.RecordSum;
 import io.vecraft.journal.archive.format.Snapshot;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.PartitionRole;
 import io.vecraft.proto.journal.Record;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -87,19 +89,22 @@ final class BaseWriter {
   /**
    * Whether a base is worth its cost: at least half as many objects of the log are to be replaced
    * as the last base has. So where objects are full, no more than three times what is archived is
-   * written again.
+   * written again. A few objects are enough once they have waited for a day.
    */
   boolean isDue() {
-    long replaced =
+    List<LogName> replaced =
         coverage.values().stream()
             .flatMap(c -> objects(c).stream().filter(o -> o.last() > c.endOfBase()))
-            .count();
+            .toList();
     long condensed =
         coverage.values().stream()
             .flatMap(c -> c.base().stream())
             .mapToLong(b -> b.part().objects().size())
             .sum();
-    return replaced >= Math.max(OBJECTS_MIN, condensed / 2);
+    long overdue = Stamp.millis(moments.condensedUpTo()) - Duration.ofDays(1).toMillis();
+    return replaced.size() >= condensed / 2
+        && (replaced.size() >= OBJECTS_MIN
+            || replaced.stream().anyMatch(o -> Stamp.millis(o.lastStamp()) < overdue));
   }
 
   /**
@@ -174,27 +179,53 @@ final class BaseWriter {
     ArchivedPartition reader = reader(partition);
     long first = coverage.getOrDefault(partition, Coverage.NONE).first();
     var written = new PartWriter(partition, first);
+    Coverage of = coverage.getOrDefault(partition, Coverage.NONE);
+    var leftOut =
+        new HashMap<Base.Shard, Long>(of.base().map(b -> b.part().leftOut()).orElse(Map.of()));
+    var lineage = new LineageWriter(point.archive(), partition, limits.offsets());
     RecordSum total = RecordSum.ZERO;
     for (int i = 0; i < objects.size(); i++) {
       LogObject object = reader.object(objects.get(i));
       int position = 0;
       for (Record record : object.records()) {
         if (record.getOffset() >= written.next) {
-          written.add(
-              conditions.isPresent()
-                  ? condensed(record, i, position, replaced.get(i), conditions.get())
-                  : record);
+          if (conditions.isPresent()) {
+            List<Operation> operations = leftOut(record, position, replaced.get(i));
+            lineage.add(record, operations);
+            operations.forEach(o ->
+                leftOut.merge(new Base.Shard(o.getCollectionId(), o.getShard()), 1L, Long::sum));
+            written.add(condensed(record, i, position, replaced.get(i), conditions.get()));
+          } else {
+            written.add(record);
+          }
         }
         position += record.getOperationsCount();
       }
       total = object.total();
     }
-    Coverage of = coverage.getOrDefault(partition, Coverage.NONE);
     if (objects.getLast().last() == of.endOfBase()) {
       total = of.base().orElseThrow().part().total();
     }
     written.end();
-    return new Base.Part(first, objects.getLast().last(), total, written.names);
+    lineage.end();
+    leftOut.keySet().removeIf(shard -> catalog.collection(shard.collectionId()).isEmpty());
+    return new Base.Part(
+        first,
+        objects.getLast().last(),
+        total,
+        written.names,
+        leftOut,
+        point.archive().lineage(partition));
+  }
+
+  private static List<Operation> leftOut(Record record, int position, BitSet replaced) {
+    var operations = new ArrayList<Operation>();
+    for (int o = 0; o < record.getOperationsCount(); o++) {
+      if (replaced.get(position + o)) {
+        operations.add(record.getOperations(o));
+      }
+    }
+    return operations;
   }
 
   /** The record without the operations that can go, and without conditions that are decided. */
@@ -249,7 +280,9 @@ final class BaseWriter {
         first = next;
       }
       LogWriter writer = object.get();
-      if (EmptyRecords.isEmpty(record)) {
+      // The timestamp of the first record after a gap shows which collections the gap affects.
+      boolean endsGap = names.isEmpty() && next == first && first > 1;
+      if (EmptyRecords.isEmpty(record) && !endsGap) {
         leftOut = Optional.of(record);
       } else {
         leftOut = Optional.empty();

@@ -109,7 +109,7 @@ public final class ClusterArchive {
     return object;
   }
 
-  /** Begins an object of a base. */
+  /** Begins an object of a base, or of the lineage. */
   LogWriter sparseWriter(int partition, long first) {
     return LogWriter.sparse(header(partition), first);
   }
@@ -202,6 +202,27 @@ public final class ClusterArchive {
     }
   }
 
+  /** Objects of the lineage of a partition, by last offset. */
+  List<LogName> lineage(int partition) {
+    return all(ofLineage(partition)).stream()
+        .flatMap(name -> LogName.parse(name).stream())
+        .toList();
+  }
+
+  LogObject readLineage(int partition, LogName name) {
+    String path = folder + "/" + ofLineage(partition) + "/" + name;
+    return LogObject.read(path, store.get(path));
+  }
+
+  void writeLineage(int partition, LogWriter.Written object) {
+    store.put(folder + "/" + ofLineage(partition) + "/" + object.name(), object.content());
+  }
+
+  /** Folder of the lineage of a partition, in that of the cluster. */
+  static String ofLineage(int partition) {
+    return "lineage/%03d".formatted(partition);
+  }
+
   /** Begins a log object. */
   LogWriter writer(int partition, RecordSum totalBefore) {
     return new LogWriter(header(partition), totalBefore);
@@ -259,6 +280,20 @@ public final class ClusterArchive {
   Mark readMark(String name) {
     String path = marks() + "/" + name;
     return Mark.read(path, store.get(path));
+  }
+
+  /** A mark; empty if it has been deleted since it was listed. */
+  Optional<Mark> findMark(String name) {
+    String path = marks() + "/" + name;
+    return found(path).map(content -> Mark.read(path, content));
+  }
+
+  /** The oldest mark at or after a timestamp. */
+  Optional<Mark> firstMarkFrom(long stamp) {
+    return all(MARKS).reversed().stream()
+        .filter(name -> Mark.stampOf(name) >= stamp)
+        .findFirst()
+        .flatMap(this::findMark);
   }
 
   /** The newest mark. */

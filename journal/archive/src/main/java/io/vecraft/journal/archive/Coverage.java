@@ -28,6 +28,15 @@ record Coverage(long first, long last, List<LogName> objects, Optional<OfBase> b
 
   /** The newest unbroken range of a base and the log after it. */
   static Coverage newest(Optional<OfBase> base, List<LogName> log) {
+    return ranges(base, log).getLast();
+  }
+
+  /**
+   * All unbroken ranges of a base and the log after it, by offset. The first one begins at offset 1
+   * and may be empty.
+   */
+  static List<Coverage> ranges(Optional<OfBase> base, List<LogName> log) {
+    var ranges = new ArrayList<Coverage>();
     long begin = base.map(b -> b.part().last()).orElse(0L);
     List<LogName> names = log.stream().filter(name -> name.last() > begin).toList();
     Optional<OfBase> used = base;
@@ -36,12 +45,15 @@ record Coverage(long first, long last, List<LogName> objects, Optional<OfBase> b
     var chosen = new ArrayList<LogName>();
     base.ifPresent(b -> chosen.addAll(b.part().objects()));
     long first = base.map(b -> b.part().first()).orElse(1L);
+    if (first > 1) {
+      ranges.add(NONE);
+    }
     long last = begin;
     int i = 0;
     while (i < byFirst.size()) {
       LogName furthest = byFirst.get(i);
       if (furthest.first() > last + 1) {
-        // A gap: readers that need the end cannot use what is before it.
+        ranges.add(new Coverage(first, last, List.copyOf(chosen), used));
         chosen.clear();
         used = Optional.empty();
         first = furthest.first();
@@ -57,7 +69,17 @@ record Coverage(long first, long last, List<LogName> objects, Optional<OfBase> b
         last = furthest.last();
       }
     }
-    return new Coverage(first, last, List.copyOf(chosen), used);
+    ranges.add(new Coverage(first, last, List.copyOf(chosen), used));
+    return ranges;
+  }
+
+  /**
+   * Whether all records after the range are later than a moment.
+   *
+   * @param lastOffset no record up to the moment has a higher offset
+   */
+  boolean reaches(long stamp, long lastOffset) {
+    return last >= lastOffset || (!objects.isEmpty() && objects.getLast().lastStamp() >= stamp);
   }
 
   /** The last offset of the base; 0 if there is none. */

@@ -8,6 +8,7 @@ import io.vecraft.journal.archive.format.Mark;
 import io.vecraft.journal.archive.format.Snapshot;
 import io.vecraft.journal.clock.Stamp;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -48,6 +49,11 @@ final class GarbagePlan {
                               + " deleted from it; delete the snapshot")
                           .formatted(Stamp.instant(snapshot.stamp()), snapshot.name()))));
     }
+    // Moments before a gap may need an older base, and the log that continues it.
+    var ends = new HashMap<Integer, Long>();
+    log.at(Stamp.INFINITY).forEach((partition, range) -> ends.put(partition, range.last()));
+    needed.add(log.covering(Math.max(from, log.begin()), ends));
+    snapshots.forEach(snapshot -> needed.add(log.covering(snapshot.stamp(), ends)));
   }
 
   /** Names of the objects of bases that are needed. */

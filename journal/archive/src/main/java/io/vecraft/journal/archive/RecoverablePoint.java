@@ -7,6 +7,7 @@ import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.Record;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,14 +25,71 @@ public record RecoverablePoint(ClusterArchive archive, Mark mark, ArchivedLog lo
    * @throws VecraftException {@code not_found} if no mark is complete
    */
   public static RecoverablePoint find(ClusterArchive archive) {
-    return findIfAny(archive)
-        .orElseThrow(() ->
-            new VecraftException(
-                ErrorCode.NOT_FOUND, "the archive " + archive + " has no complete moment"));
+    return findIfAny(archive).orElseThrow(() -> notFound(archive));
+  }
+
+  /**
+   * Finds the point for a reader of an earlier moment: if SYSTEM has a gap, the last one before it.
+   *
+   * @throws VecraftException {@code not_found} if no mark is complete
+   */
+  public static RecoverablePoint findForPast(ClusterArchive archive) {
+    return search(archive).orElseThrow(() -> notFound(archive));
+  }
+
+  /** Why the newest moment of an archive cannot be restored. */
+  static VecraftException notFound(ClusterArchive archive) {
+    return new VecraftException(
+        ErrorCode.NOT_FOUND,
+        systemGap(archive).orElse("the archive " + archive + " has no complete moment"));
+  }
+
+  /** Describes a gap in SYSTEM, after which nothing can be restored; empty if there is none. */
+  static Optional<String> systemGap(ClusterArchive archive) {
+    ArchivedLog log = ArchivedLog.list(archive, List.of(Partitions.SYSTEM));
+    List<Coverage> ranges = log.ranges(Stamp.INFINITY, Partitions.SYSTEM);
+    if (ranges.size() == 1) {
+      return Optional.empty();
+    }
+    Gap gap = Gap.preceding(ranges.get(1), Partitions.SYSTEM, archive, log);
+    String earlier =
+        search(archive)
+            .map(point ->
+                "Only moments up to version %d (%s) can be restored, without API keys"
+                    .formatted(point.mark.stamp(), point.instant()))
+            .orElse("No moment can be restored");
+    return Optional.of(
+        "%s. %s. If the database still runs, archive it to an empty place"
+            .formatted(Gap.describe(List.of(gap)), earlier));
+  }
+
+  /** Whether the archive continues after the point, but lacks records of SYSTEM. */
+  boolean isBeforeSystemGap() {
+    return log.ranges(Stamp.INFINITY, Partitions.SYSTEM).size() > 1;
+  }
+
+  /**
+   * What is read to show a moment up to the point, by partition.
+   *
+   * @throws VecraftException {@code snapshot_expired} if the archive no longer has it
+   */
+  Map<Integer, Coverage> covering(long stamp) {
+    Map<Integer, Coverage> found = log.covering(stamp, mark.lastOffsets());
+    if (stamp >= mark.stamp() || found.values().stream().allMatch(range -> range.first() == 1)) {
+      return found;
+    }
+    // An earlier mark may show that the missing records were written after the moment.
+    var offsets = new HashMap<>(mark.lastOffsets());
+    archive.firstMarkFrom(stamp).ifPresent(next -> offsets.putAll(next.lastOffsets()));
+    return log.covering(stamp, offsets);
   }
 
   /** Finds the point; empty if no mark is complete, as at the beginning of an archive. */
   public static Optional<RecoverablePoint> findIfAny(ClusterArchive archive) {
+    return search(archive).filter(point -> !point.isBeforeSystemGap());
+  }
+
+  private static Optional<RecoverablePoint> search(ClusterArchive archive) {
     var log = new ArchivedLog(List.of(), Map.of());
     String after = "";
     for (List<String> page = archive.marks(after, MARKS);
@@ -42,10 +100,11 @@ public record RecoverablePoint(ClusterArchive archive, Mark mark, ArchivedLog lo
         if (!log.objects().keySet().containsAll(mark.lastOffsets().keySet())) {
           log = ArchivedLog.list(archive, mark.lastOffsets().keySet());
         }
-        Optional<Map<Integer, Coverage>> coverage = log.find(mark.stamp());
-        if (coverage.isPresent()
-            && isComplete(mark, coverage.get())
-            && namesAll(archive, mark, coverage.get())) {
+        if (log.find(mark.stamp()).isEmpty()) {
+          continue;
+        }
+        Map<Integer, Coverage> coverage = log.covering(mark.stamp(), mark.lastOffsets());
+        if (isComplete(mark, coverage) && namesAll(archive, mark, coverage)) {
           return Optional.of(new RecoverablePoint(archive, mark, log));
         }
       }
@@ -85,6 +144,13 @@ public record RecoverablePoint(ClusterArchive archive, Mark mark, ArchivedLog lo
       // An earlier mark needs the same records. Whatever reads the point reports the damage.
       return true;
     }
+  }
+
+  /** The gaps before a moment up to the point; empty if there are none. */
+  Optional<MomentGaps> gaps(long stamp) {
+    return covering(stamp).values().stream().allMatch(range -> range.first() == 1)
+        ? Optional.empty()
+        : Optional.of(ArchivedJournal.at(this, stamp).gaps());
   }
 
   /** Its time. */

@@ -41,6 +41,16 @@ class ArchiveRetentionTest {
   /** So that records are read in parts, and bases have many objects. */
   private static final BaseWriter.Limits LIMITS = new BaseWriter.Limits(8, 7);
 
+  static final Changes.Filter ALL_CHANGES =
+      new Changes.Filter(
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          0,
+          Stamp.INFINITY,
+          Integer.MAX_VALUE);
+
   private final MemoryStore whole = new MemoryStore();
   private final MemoryStore store = new MemoryStore();
 
@@ -109,10 +119,18 @@ class ArchiveRetentionTest {
       compare(any, random, "seed %d, step %d, moment %d".formatted(seed, step, any));
     }
     snapshots.forEach(s -> compare(s.stamp(), random, "seed %d, %s".formatted(seed, s)));
+    assertThat(changes(store)).as("changes, seed %d", seed).isEqualTo(changes(whole));
     assertThat(ArchiveCheck.run(RecoverablePoint.find(cluster(store)), read -> {})).isEmpty();
     assertThat(cluster(store).log(3, 1).size())
         .as("objects of the log, seed %d", seed)
         .isLessThan(cluster(whole).log(3, 1).size());
+  }
+
+  /** Who changed which record, also where the change itself has been removed. */
+  private static List<String> changes(MemoryStore store) {
+    return Changes.find(RecoverablePoint.find(cluster(store)), ALL_CHANGES, read -> {}).stream()
+        .map(c -> c.stamp() + c.kind() + c.collection() + c.id() + c.requestId() + c.principal())
+        .toList();
   }
 
   /** A journal of which a base has been written, and objects that nothing needs are listed. */

@@ -378,6 +378,54 @@ class ArchiverTest {
   }
 
   @Test
+  void aMarkCountsOnceOtherNodesHaveUploadedItsRecords() {
+    Archiver marking =
+        archiver(new Archiver.Source(journal, p -> p != 4, journal, clock, PARTITIONS));
+    Archiver other =
+        archiver(new Archiver.Source(journal, p -> p == 4, journal, clock, PARTITIONS));
+    marking.run();
+    long uploaded = append(4, upsert("uploaded"));
+    other.run();
+    marking.run();
+    long missing = append(4, upsert("missing"));
+    for (int run = 0; run < 110; run++) {
+      append(3, upsert("r" + run));
+      marking.run();
+    }
+    assertThat(newest()).isBetween(uploaded, missing);
+    assertThat(marking.archivedStamps()).containsEntry(Partitions.SYSTEM, newest());
+
+    var cluster = new ForwardingJournal(journal) {};
+    Archiver next = archiver(new Archiver.Source(journal, p -> p != 4, cluster, clock, PARTITIONS));
+    next.run();
+    assertThat(next.archivedStamps()).containsEntry(Partitions.SYSTEM, newest());
+
+    other.run();
+    marking.run();
+    assertThat(newest()).isGreaterThan(missing);
+    assertThat(marking.archivedStamps()).containsEntry(Partitions.SYSTEM, newest());
+  }
+
+  @Test
+  void aLastWriteDuringAMarkIsCoveredByTheNextOne() {
+    var late = new ArrayList<Long>();
+    var writing =
+        new ForwardingJournal(journal) {
+          @Override
+          public StatusResponse status() {
+            if (late.isEmpty()) {
+              late.add(append(3, upsert("late")));
+            }
+            return super.status();
+          }
+        };
+    Archiver racing = archiver(new Archiver.Source(journal, p -> true, writing, clock, PARTITIONS));
+    racing.run();
+    racing.run();
+    assertThat(newest()).isGreaterThanOrEqualTo(late.getFirst());
+  }
+
+  @Test
   void aStoreMayRefuseToDelete() {
     store.refuseToDelete();
     for (int run = 0; run < 110; run++) {

@@ -24,6 +24,7 @@ import io.vecraft.proto.journal.Upsert;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.replay.Transactions;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,7 @@ final class RandomJournal implements AutoCloseable {
   final Map<Integer, List<Record>> logs = new TreeMap<>();
   private final Map<Integer, List<RecordSum>> totals = new HashMap<>();
   private final Map<Integer, Long> archived = new HashMap<>();
+  private final Map<Integer, Long> skipped = new HashMap<>();
   private final List<Long> stamps = new ArrayList<>();
   private final Random random;
   private final Replay state = new Replay(PARTITIONS);
@@ -216,6 +218,25 @@ final class RandomJournal implements AutoCloseable {
         .orElse(1);
   }
 
+  /** The records of a partition that are not archived yet never will be. */
+  void skip(int partition) {
+    int last = logs.get(partition).size();
+    archived.put(partition, (long) last);
+    skipped.put(partition, (long) last);
+    totals.put(partition, new ArrayList<>(Collections.nCopies(last + 1, RecordSum.ZERO)));
+  }
+
+  /** Creates a collection and drops all others. */
+  void replaceCollections() {
+    List<CollectionState> old = List.copyOf(catalog.collections());
+    create();
+    for (CollectionState collection : old) {
+      system(
+          Operation.newBuilder()
+              .setDropCollection(DropCollection.newBuilder().setCollectionId(collection.getId())));
+    }
+  }
+
   /** Archives everything. */
   void archive(List<ClusterArchive> archives) {
     var offsets = new HashMap<Integer, Long>();
@@ -223,7 +244,9 @@ final class RandomJournal implements AutoCloseable {
       offsets.put(partition, (long) log.size());
       long next = archived.getOrDefault(partition, 0L) + 1;
       while (next <= log.size()) {
-        long first = Math.max(1, next - Math.max(0, random.nextInt(6) - 3));
+        long first =
+            Math.max(
+                skipped.getOrDefault(partition, 0L) + 1, next - Math.max(0, random.nextInt(6) - 3));
         long last = Math.min(log.size(), next + random.nextInt(5));
         upload(archives, partition, first, last);
         next = last + 1;

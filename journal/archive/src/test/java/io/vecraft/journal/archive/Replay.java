@@ -1,5 +1,6 @@
 package io.vecraft.journal.archive;
 
+import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.Append;
@@ -37,12 +38,13 @@ final class Replay implements AutoCloseable {
   /** The state at the end of a journal. */
   static Replay of(ArchivedJournal journal) {
     var replay = new Replay(journal.made());
+    JournalApi source = journal.restorable();
     while (replay.merges.values().stream().anyMatch(m -> m.frontier() < journal.end())) {
       replay.merges.forEach((data, merge) -> {
         for (int partition : new int[] {Partitions.SYSTEM, Partitions.TRANSACTION, data}) {
           merge.offer(
               partition,
-              journal.pull(
+              source.pull(
                   PullRequest.newBuilder()
                       .setPartition(partition)
                       .setFromOffset(merge.nextOffset(partition))

@@ -41,6 +41,7 @@ public final class GrpcJournalApi implements JournalApi {
 
   private final Channel channel;
   private final Duration timeout;
+  private final Duration commitTimeout;
 
   /**
    * A client of the journal behind a channel.
@@ -48,8 +49,14 @@ public final class GrpcJournalApi implements JournalApi {
    * @param timeout for one call, tails aside
    */
   public GrpcJournalApi(Channel channel, Duration timeout) {
+    this(channel, timeout, timeout);
+  }
+
+  /** The same, with another timeout for appends and barriers, which wait for disks. */
+  GrpcJournalApi(Channel channel, Duration timeout, Duration commitTimeout) {
     this.channel = OwnCalls.over(channel);
     this.timeout = timeout;
+    this.commitTimeout = commitTimeout;
   }
 
   @Override
@@ -96,7 +103,7 @@ public final class GrpcJournalApi implements JournalApi {
 
   private JournalServiceGrpc.JournalServiceFutureStub future() {
     return JournalServiceGrpc.newFutureStub(channel)
-        .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        .withDeadlineAfter(commitTimeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private JournalServiceGrpc.JournalServiceBlockingStub blocking() {

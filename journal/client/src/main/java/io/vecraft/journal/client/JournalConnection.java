@@ -31,9 +31,6 @@ import org.slf4j.LoggerFactory;
 public final class JournalConnection implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JournalConnection.class);
 
-  /** One try at one node; a hung node costs a caller this much before the next is tried. */
-  private static final Duration TRY = Duration.ofSeconds(2);
-
   /**
    * A round waits no longer for a member. It ends with the first majority, so that this is felt
    * only when a majority is slow.
@@ -110,7 +107,9 @@ public final class JournalConnection implements AutoCloseable {
     Map<String, JournalApi> calls = new LinkedHashMap<>();
     for (JournalMember member : members) {
       var channel = channels.to(HostAndPort.of(member.getAddress()));
-      calls.putIfAbsent(member.getName(), new GrpcJournalApi(channel, TRY));
+      calls.putIfAbsent(
+          member.getName(),
+          new GrpcJournalApi(channel, PendingCalls.ATTEMPT, RetryPolicy.DEFAULT.patience()));
     }
     return Map.copyOf(calls);
   }

@@ -27,6 +27,8 @@ final class RoutedAppend {
   private final AppendBatchRequest request;
   private final AppendResult[] results;
   private final boolean[] unknown;
+  private final PendingCalls<AppendBatchRequest, AppendBatchResponse> calls =
+      new PendingCalls<>(JournalApi::appendBatch, ErrorCode.OUTCOME_UNKNOWN);
   private List<Integer> open = new ArrayList<>();
 
   private RoutedAppend(AppendBatchRequest request) {
@@ -51,7 +53,8 @@ final class RoutedAppend {
     List<Integer> sent = open;
     var batch = AppendBatchRequest.newBuilder().setPartition(request.getPartition());
     sent.forEach(i -> batch.addAppends(request.getAppends(i)));
-    return node.appendBatch(batch.build())
+    return calls
+        .attempt(node, batch.build())
         .handle((answer, failure) -> failure == null ? taken(sent, answer) : broken(sent, failure));
   }
 
@@ -124,7 +127,7 @@ final class RoutedAppend {
               unknown[i]
                   ? new VecraftException(
                       ErrorCode.OUTCOME_UNKNOWN,
-                      "the journal did not say in time what became of it: " + error.reason())
+                      "the write may or may not be applied: " + error.reason())
                   : error);
     }
     return CompletableFuture.completedFuture(response());

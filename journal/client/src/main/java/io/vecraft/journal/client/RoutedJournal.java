@@ -77,8 +77,9 @@ public final class RoutedJournal implements JournalApi, AutoCloseable {
 
   @Override
   public CompletableFuture<GetOffsetResponse> getOffset(GetOffsetRequest request) {
+    var calls = new PendingCalls<>(JournalApi::getOffset, ErrorCode.UNAVAILABLE);
     return RoutedCall.start(
-        nodes, leaders, policy, request.getPartition(), node -> node.getOffset(request));
+        nodes, leaders, policy, request.getPartition(), node -> calls.attempt(node, request));
   }
 
   @Override

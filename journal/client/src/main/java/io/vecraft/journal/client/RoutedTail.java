@@ -176,10 +176,14 @@ final class RoutedTail implements Subscription {
     }
   }
 
-  /** Moves to the node that leads now, unless it is there, or that node is not known. */
+  /**
+   * Moves to the node that leads now, if that is another one and known. Not during a delivery: the
+   * next leg would begin with the same records.
+   */
   private synchronized void follow() {
     Optional<String> leader = leaders.of(request.getPartition());
     if (closed
+        || delivering
         || leader.isEmpty()
         || current.isEmpty()
         || current.get().node.equals(leader.get())

@@ -49,8 +49,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -275,6 +278,77 @@ final class RoutedJournalTest {
           .satisfies(position -> assertThat(position.getOffset()).isEqualTo(2));
       assertThat(written()).containsExactly("open", "w1");
     });
+  }
+
+  @Test
+  void aLeaderThatIsSlowerThanAnAttemptCompletesTheWrite() {
+    var delayed =
+        CompletableFuture.delayedExecutor(
+            PendingCalls.ATTEMPT.toMillis() * 3 / 2, TimeUnit.MILLISECONDS);
+    Map<String, JournalApi> slow = new HashMap<>();
+    calls.forEach((name, node) ->
+        slow.put(
+            name,
+            (JournalApi)
+                Proxy.newProxyInstance(
+                    JournalApi.class.getClassLoader(),
+                    new Class<?>[] {JournalApi.class},
+                    (proxy, method, arguments) -> {
+                      Object result = method.invoke(node, arguments);
+                      return result instanceof CompletableFuture<?> answer
+                          ? answer.thenApplyAsync(value -> value, delayed)
+                          : result;
+                    })));
+    journal.close();
+    journal = new RoutedJournal(partition -> slow, CLUSTER::partitions, POLICY);
+
+    AppendResult result = write(1);
+
+    assertThat(result.hasFailure()).as("%s", result).isFalse();
+    assertThat(
+            journal
+                .getOffset(GetOffsetRequest.newBuilder().setPartition(DATA).build())
+                .join()
+                .getOffset())
+        .isEqualTo(result.getOffset());
+    assertThat(written()).containsExactly("open", "w1");
+  }
+
+  @Test
+  void aTailRepeatsNothingWhenTheLeaderChangesDuringADelivery() {
+    var leaders = new Leaders();
+    leaders.learn(DATA, "a");
+    var tailed = new CopyOnWriteArrayList<Record>();
+    var first = new AtomicBoolean(true);
+    var asked = new CopyOnWriteArrayList<String>();
+    var openedMeanwhile = new CopyOnWriteArrayList<String>();
+    Map<String, JournalApi> noted = new HashMap<>();
+    calls.forEach((name, node) -> noted.put(name, noting(asked, name, node)));
+    var listener =
+        new JournalApi.TailListener() {
+          @Override
+          public void onRecords(PullResponse batch) {
+            if (batch.getRecordsCount() > 0 && first.getAndSet(false)) {
+              asked.clear();
+              List.of("b", "c").forEach(node -> leaders.learn(DATA, node));
+              openedMeanwhile.addAll(asked);
+            }
+            tailed.addAll(batch.getRecordsList());
+          }
+
+          @Override
+          public void onEnd(Throwable cause) {
+            throw new AssertionError("the tail has ended", cause);
+          }
+        };
+    TailRequest request = TailRequest.newBuilder().setPartition(DATA).build();
+    try (var _ = new RoutedTail(partition -> noted, leaders, POLICY, request, listener).start()) {
+      await().atMost(Duration.ofMinutes(1)).until(() -> !tailed.isEmpty());
+      write(1);
+      await().atMost(Duration.ofMinutes(1)).until(() -> tailed.size() > 1);
+      assertThat(tailed).extracting(Record::getRequestId).containsExactly("open", "w1");
+      assertThat(openedMeanwhile).isEmpty();
+    }
   }
 
   /** The node's calls, each noted before it is made. */

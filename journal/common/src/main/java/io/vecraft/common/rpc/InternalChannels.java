@@ -38,6 +38,12 @@ public final class InternalChannels implements AutoCloseable {
   private static final long PING_TIMEOUT_MS = 2_000;
   private static final long CLOSE_MS = 2_000;
 
+  static {
+    // gRPC has a cache of names in front of the JVM's. By default it would connect to the old
+    // address of a replaced Pod for up to 30 s. The gRPC of Ratis reads the same property.
+    System.getProperties().putIfAbsent("networkaddress.cache.ttl", "1");
+  }
+
   private final ChannelCredentials credentials;
   private final Optional<String> name;
   private final Tracing tracing;

@@ -3,6 +3,7 @@ package io.vecraft.journal.archive.format;
 import com.google.protobuf.ByteString;
 import io.vecraft.journal.clock.Stamp;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,6 +26,11 @@ public record Base(String id, long from, List<Long> snapshots, Map<Integer, Part
   private static final String PARTITION = "partition.";
   private static final String SNAPSHOT = "snapshot.";
   private static final String OBJECT = ".object.";
+  private static final String LEFT_OUT = "left-out.";
+  private static final String LINEAGE = "lineage.";
+
+  /** A shard of a collection. */
+  public record Shard(long collectionId, int number) {}
 
   /**
    * What it has of a partition.
@@ -33,10 +39,21 @@ public record Base(String id, long from, List<Long> snapshots, Map<Integer, Part
    * @param last offset
    * @param total sum of all records up to the last, those included that were left out
    * @param objects sparse log objects, each beginning where the one before ends
+   * @param leftOut how many operations on each shard were left out; a shard without any has no
+   *     entry
+   * @param lineage objects that existed when the base was written; a base need not name them
    */
-  public record Part(long first, long last, RecordSum total, List<LogName> objects) {
+  public record Part(
+      long first,
+      long last,
+      RecordSum total,
+      List<LogName> objects,
+      Map<Shard, Long> leftOut,
+      List<LogName> lineage) {
     public Part {
       objects = List.copyOf(objects);
+      leftOut = Map.copyOf(leftOut);
+      lineage = List.copyOf(lineage);
       long due = first;
       for (LogName object : objects) {
         if (object.first() != due) {
@@ -81,6 +98,17 @@ public record Base(String id, long from, List<Long> snapshots, Map<Integer, Part
           for (int i = 0; i < part.objects().size(); i++) {
             values.put(PARTITION + partition + OBJECT + i, part.objects().get(i).toString());
           }
+          var leftOut = new TreeMap<String, String>();
+          part.leftOut()
+              .forEach((shard, operations) ->
+                  leftOut.put(
+                      "%s%d.%d.%d"
+                          .formatted(LEFT_OUT, partition, shard.collectionId(), shard.number()),
+                      Long.toString(operations)));
+          values.putAll(leftOut);
+          for (int i = 0; i < part.lineage().size(); i++) {
+            values.put(LINEAGE + partition + OBJECT + i, part.lineage().get(i).toString());
+          }
         });
     return TextObject.write(values);
   }
@@ -103,7 +131,8 @@ public record Base(String id, long from, List<Long> snapshots, Map<Integer, Part
     try {
       for (String key : values.keySet()) {
         if (key.startsWith(PARTITION) && !key.contains(OBJECT)) {
-          parts.put(Integer.parseInt(key.substring(PARTITION.length())), part(values, key));
+          int partition = Integer.parseInt(key.substring(PARTITION.length()));
+          parts.put(partition, part(path, values, partition));
         }
       }
     } catch (IllegalArgumentException e) {
@@ -112,7 +141,7 @@ public record Base(String id, long from, List<Long> snapshots, Map<Integer, Part
     return new Base(id, TextObject.number(path, values, "from"), snapshots, parts);
   }
 
-  private static Part part(Map<String, String> values, String key) {
+  private static List<LogName> names(Map<String, String> values, String key) {
     var objects = new ArrayList<LogName>();
     for (int i = 0; values.containsKey(key + OBJECT + i); i++) {
       String name = values.getOrDefault(key + OBJECT + i, "");
@@ -121,6 +150,12 @@ public record Base(String id, long from, List<Long> snapshots, Map<Integer, Part
               .orElseThrow(
                   () -> new IllegalArgumentException("\"" + name + "\" is no log object")));
     }
+    return objects;
+  }
+
+  private static Part part(String path, Map<String, String> values, int partition) {
+    String key = PARTITION + partition;
+    List<LogName> objects = names(values, key);
     if (objects.isEmpty()) {
       throw new IllegalArgumentException("\"" + key + "\" has no objects");
     }
@@ -129,6 +164,21 @@ public record Base(String id, long from, List<Long> snapshots, Map<Integer, Part
         objects.getFirst().first(),
         objects.getLast().last(),
         RecordSum.of(ByteString.copyFrom(total)),
-        objects);
+        objects,
+        leftOut(path, values, LEFT_OUT + partition + "."),
+        names(values, LINEAGE + partition));
+  }
+
+  private static Map<Shard, Long> leftOut(String path, Map<String, String> values, String prefix) {
+    var leftOut = new HashMap<Shard, Long>();
+    for (String key : values.keySet()) {
+      if (key.startsWith(prefix)) {
+        String[] shard = key.substring(prefix.length()).split("\\.", 2);
+        leftOut.put(
+            new Shard(Long.parseLong(shard[0]), Integer.parseInt(shard[1])),
+            TextObject.number(path, values, key));
+      }
+    }
+    return leftOut;
   }
 }

@@ -39,8 +39,13 @@ public final class EmptyRecords {
   static List<Record> between(long first, Record next) {
     var records = new ArrayList<Record>();
     for (long offset = first; offset < next.getOffset(); offset++) {
-      records.add(of(offset, next.getStamp() - (next.getOffset() - offset) * STEP));
+      records.add(before(next, offset));
     }
     return records;
+  }
+
+  /** The empty record at an offset, if all records from there up to another one are empty. */
+  public static Record before(Record next, long offset) {
+    return of(offset, next.getStamp() - (next.getOffset() - offset) * STEP);
   }
 }

@@ -40,9 +40,17 @@ public record PartitionSettings(
   /** The settings of this program, with a memory of {@code dedupBytes} for request ids. */
   public static PartitionSettings of(
       int partition, Partitions partitions, Duration dedupWindow, long dedupBytes) {
-    int entries =
-        (int) Math.clamp(dedupBytes / DedupTable.BYTES_PER_ENTRY, 1, Integer.MAX_VALUE / 16);
     return new PartitionSettings(
-        partition, partitions, dedupWindow, entries, FeatureLevels.SUPPORTED);
+        partition, partitions, dedupWindow, dedupEntries(dedupBytes), FeatureLevels.SUPPORTED);
+  }
+
+  /** How many request ids fit into a memory limit. */
+  public static int dedupEntries(long bytes) {
+    return (int) Math.clamp(bytes / DedupTable.BYTES_PER_ENTRY, 1, Integer.MAX_VALUE / 16);
+  }
+
+  /** The largest memory limit into which no more than so many request ids fit. */
+  public static long dedupBytes(int entries) {
+    return (entries + 1L) * DedupTable.BYTES_PER_ENTRY - 1;
   }
 }

@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -53,6 +54,7 @@ final class ReplicaMachine extends BaseStateMachine {
   private volatile Optional<DirectorySync> directory = Optional.empty();
   private volatile Optional<RaftServer.Division> division = Optional.empty();
   private volatile boolean closing;
+  private volatile long nextWarningNanos = System.nanoTime();
 
   /** Of the applying thread: how far Ratis may purge, as it knows. */
   private long reported;
@@ -119,24 +121,35 @@ final class ReplicaMachine extends BaseStateMachine {
           try {
             fetched.complete(fetch(leader, firstAvailable));
           } catch (IOException | RuntimeException e) {
-            log.warn(
-                "{}: cannot copy the files of {}",
-                replica.name(),
-                leader.getId().toStringUtf8(),
-                e);
+            warnOfFailedFetch(leader, e);
             fetched.completeExceptionally(e);
           }
         });
     return fetched;
   }
 
+  /** Once a minute: the leader asks again several times a second. */
+  private void warnOfFailedFetch(RaftPeerProto leader, Exception cause) {
+    long now = System.nanoTime();
+    if (now - nextWarningNanos >= 0) {
+      nextWarningNanos = now + TimeUnit.MINUTES.toNanos(1);
+      log.warn(
+          "{}: cannot copy the files of {}; this replica stays out of service until a retry succeeds",
+          replica.name(),
+          leader.getId().toStringUtf8(),
+          cause);
+    }
+  }
+
   private TermIndex fetch(RaftPeerProto leader, TermIndex firstAvailable) throws IOException {
     RaftMember from = RaftMember.of(leader.getId().toStringUtf8(), leader.getAddress());
-    log.info(
-        "{}: entries before {} are purged at {}; copying its files",
-        replica.name(),
-        firstAvailable.getIndex(),
-        from.id());
+    if (System.nanoTime() - nextWarningNanos >= 0) {
+      log.info(
+          "{}: entries before {} are purged at {}; copying its files",
+          replica.name(),
+          firstAvailable.getIndex(),
+          from.id());
+    }
     AppliedPosition position = replica.fetch(from);
     if (position.getIndex() + 1 < firstAvailable.getIndex()) {
       throw new IOException("the copied files end at entry " + position.getIndex());

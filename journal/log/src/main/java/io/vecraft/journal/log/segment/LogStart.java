@@ -77,7 +77,8 @@ record LogStart(long firstOffset, int previousCrc) {
     return offset(segment).filter(first -> first < firstOffset).isPresent();
   }
 
-  private static Optional<Long> offset(Path segment) {
+  /** The first offset of a segment, by its name. */
+  static Optional<Long> offset(Path segment) {
     String name = String.valueOf(segment.getFileName());
     int end = name.indexOf('.');
     try {

@@ -12,6 +12,6 @@ public interface ArchiveProgress {
   /** Age of the oldest write that may be missing, by partition that the node leads. */
   Map<Integer, Duration> lags();
 
-  /** Why the last upload failed; empty if it did not. */
+  /** Why the last upload failed, and which gap prevents a restore; empty if neither applies. */
   Optional<String> problem();
 }

@@ -8,7 +8,6 @@ import io.vecraft.journal.log.raft.RaftMember;
 import io.vecraft.proto.journal.DescribeReplicasRequest;
 import io.vecraft.proto.journal.DescribeReplicasResponse;
 import io.vecraft.proto.journal.JournalAdminServiceGrpc;
-import io.vecraft.proto.journal.PartitionNeed;
 import io.vecraft.proto.journal.PartitionReplicas;
 import io.vecraft.proto.journal.ReplaceReplicaRequest;
 import io.vecraft.proto.journal.ReplaceReplicaResponse;
@@ -16,14 +15,12 @@ import io.vecraft.proto.journal.TransferLeadershipRequest;
 import io.vecraft.proto.journal.TransferLeadershipResponse;
 import io.vecraft.proto.journal.TruncateRequest;
 import io.vecraft.proto.journal.TruncateResponse;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.IntToLongFunction;
 import java.util.function.Supplier;
-import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,36 +31,30 @@ public final class GrpcJournalAdmin extends JournalAdminServiceGrpc.JournalAdmin
 
   private final String replica;
   private final ReplicaAdmin admin;
-  private final Supplier<Set<Integer>> partitions;
+  private final JournalServer journal;
   private final IntToLongFunction epochs;
-  private final ToIntFunction<List<PartitionNeed>> truncate;
 
   /**
    * A service over the replicas of a node.
    *
    * @param replica id of the node's own replicas
-   * @param partitions that are here now
    * @param epochs up to which of a partition's own nodes this node has done what SYSTEM says
-   * @param truncate removes old segments below what is needed; returns how many
    */
-  public GrpcJournalAdmin(
-      String replica,
-      ReplicaAdmin admin,
-      Supplier<Set<Integer>> partitions,
-      IntToLongFunction epochs,
-      ToIntFunction<List<PartitionNeed>> truncate) {
+  public GrpcJournalAdmin(String replica, JournalServer journal, IntToLongFunction epochs) {
     this.replica = replica;
-    this.admin = admin;
-    this.partitions = partitions;
+    this.admin = journal.admin();
+    this.journal = journal;
     this.epochs = epochs;
-    this.truncate = truncate;
   }
 
   @Override
   public void describe(
       DescribeReplicasRequest request, StreamObserver<DescribeReplicasResponse> observer) {
-    var answer = DescribeReplicasResponse.newBuilder().setReplica(replica);
-    for (int partition : partitions.get()) {
+    var answer =
+        DescribeReplicasResponse.newBuilder()
+            .setReplica(replica)
+            .setDiskNearlyFull(journal.space().isNearlyFull());
+    for (int partition : journal.partitions()) {
       try {
         answer.addPartitions(describe(partition));
       } catch (VecraftException e) {
@@ -108,7 +99,7 @@ public final class GrpcJournalAdmin extends JournalAdminServiceGrpc.JournalAdmin
   public void truncate(TruncateRequest request, StreamObserver<TruncateResponse> observer) {
     int removed;
     try {
-      removed = truncate.applyAsInt(request.getNeedsList());
+      removed = journal.truncate(request.getNeedsList());
     } catch (RuntimeException e) {
       observer.onError(WireErrors.toGrpc(error(e)));
       return;

@@ -5,6 +5,7 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.clock.StampClock;
 import io.vecraft.journal.log.PartitionLog;
 import io.vecraft.journal.log.segment.FileAccess;
+import io.vecraft.journal.log.segment.PartitionRepair;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -52,6 +53,7 @@ record JournalOpener(JournalConfig config, StampClock clock, FileAccess files) {
     var opened = new ArrayList<Partition>();
     var logs = new ArrayList<LogOpener>(1);
     try {
+      PartitionRepair.complete(files, config.directory());
       LogOpener opener = kind.get();
       logs.add(opener);
       ClusterIdentity identity = identity(opener);

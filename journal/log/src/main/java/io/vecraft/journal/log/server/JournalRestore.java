@@ -17,7 +17,10 @@ import io.vecraft.proto.journal.PullResponse;
 import io.vecraft.proto.journal.Record;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongConsumer;
 
 /**
@@ -34,10 +37,15 @@ public final class JournalRestore {
   private final ClusterIdentity identity;
   private final JournalApi source;
   private final LongConsumer written;
-  private final FileAccess files = new DiskFiles();
+  private final FileAccess files;
 
   private JournalRestore(
-      JournalConfig config, ClusterIdentity identity, JournalApi source, LongConsumer written) {
+      JournalConfig config,
+      ClusterIdentity identity,
+      JournalApi source,
+      LongConsumer written,
+      FileAccess files) {
+    this.files = files;
     this.config = config;
     this.identity = identity;
     this.source = source;
@@ -60,7 +68,17 @@ public final class JournalRestore {
       JournalApi source,
       long floor,
       LongConsumer written) {
-    var restore = new JournalRestore(config, identity, source, written);
+    write(config, identity, source, floor, written, new DiskFiles());
+  }
+
+  static void write(
+      JournalConfig config,
+      ClusterIdentity identity,
+      JournalApi source,
+      long floor,
+      LongConsumer written,
+      FileAccess files) {
+    var restore = new JournalRestore(config, identity, source, written, files);
     try {
       restore.files.makeDirectories(config.directory());
       try (FileClockBound bound = FileClockBound.open(config.directory())) {
@@ -73,7 +91,9 @@ public final class JournalRestore {
       }
       identity.write(restore.files, config.directory());
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot write to " + config.directory(), e);
+      throw cannotWrite(config.directory(), e);
+    } catch (UncheckedIOException e) {
+      throw cannotWrite(config.directory(), Objects.requireNonNull(e.getCause()));
     }
   }
 
@@ -87,8 +107,17 @@ public final class JournalRestore {
    */
   public static void writeReplicas(
       JournalConfig config, ReplicaConfig replica, JournalApi source, LongConsumer written) {
+    writeReplicas(config, replica, source, written, new DiskFiles());
+  }
+
+  static void writeReplicas(
+      JournalConfig config,
+      ReplicaConfig replica,
+      JournalApi source,
+      LongConsumer written,
+      FileAccess files) {
     ClusterIdentity identity = replica.cluster();
-    var restore = new JournalRestore(config, identity, source, written);
+    var restore = new JournalRestore(config, identity, source, written, files);
     RaftConfig raft =
         RaftConfig.defaults(
             replica.self(), replica.members(), identity.clusterId(), RaftLogs.consensus(config));
@@ -109,8 +138,24 @@ public final class JournalRestore {
       held.write(restore.files, config.directory());
       identity.write(restore.files, config.directory());
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot write to " + config.directory(), e);
+      throw cannotWrite(config.directory(), e);
+    } catch (UncheckedIOException e) {
+      throw cannotWrite(config.directory(), Objects.requireNonNull(e.getCause()));
     }
+  }
+
+  /** The failure of a restore to write to a directory, with its cause and the remedy. */
+  public static UncheckedIOException cannotWrite(Path directory, IOException cause) {
+    // The message of an exception about a file may be no more than its name.
+    String why =
+        cause instanceof FileSystemException file && file.getReason() == null
+            ? cause.toString()
+            : String.valueOf(cause.getMessage());
+    return new UncheckedIOException(
+        ("cannot write to %s: %s. The restore needs a writable disk with space for the whole"
+                + " journal: free space or use a larger disk, then start it again")
+            .formatted(directory, why),
+        cause);
   }
 
   /** Continues after the last record that is there; returns the state after the last one. */
@@ -119,7 +164,7 @@ public final class JournalRestore {
     if (partition.getFirstOffset() > 1) {
       throw new VecraftException(
           ErrorCode.SNAPSHOT_EXPIRED,
-          "partition %d can be restored from record %d on only: the earlier ones were removed from the journal before they were archived"
+          "partition %d can be restored from record %d on only: the source lacks the earlier ones"
               .formatted(number, partition.getFirstOffset()));
     }
     SegmentStore.Opened opened =
@@ -127,7 +172,9 @@ public final class JournalRestore {
             config.segments(number, identity),
             config.partition(number, identity),
             files,
-            (what, cause) -> {},
+            (what, cause) -> {
+              throw new UncheckedIOException(what, new IOException(cause.getMessage(), cause));
+            },
             MachineTime.SYSTEM);
     PartitionState state = opened.state();
     try (SegmentStore store = opened.store()) {

@@ -467,6 +467,11 @@ public final class JournalServer implements JournalApi, AutoCloseable {
     return oldSegments.remove(held);
   }
 
+  /** How long request ids are remembered. */
+  public Duration dedupWindow() {
+    return config.dedupWindow();
+  }
+
   /** What the journal takes of its disk. */
   public JournalSpace space() {
     return admission.space();

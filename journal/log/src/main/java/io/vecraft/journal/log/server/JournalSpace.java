@@ -13,6 +13,8 @@ import java.util.Optional;
  */
 public record JournalSpace(long segments, long logs, long free, long reserve, long max) {
 
+  private static final int NEARLY_FULL_PERCENT = 85;
+
   /** What the journal takes. */
   public long used() {
     return segments + logs;
@@ -24,6 +26,11 @@ public record JournalSpace(long segments, long logs, long free, long reserve, lo
    */
   public long limit() {
     return Math.max(0, used() + Math.min(max - segments, free - reserve));
+  }
+
+  /** Whether writes are refused, or will be soon. */
+  boolean isNearlyFull() {
+    return excess(NEARLY_FULL_PERCENT) > 0;
   }
 
   /** By how much the journal exceeds a share of its limit; 100 percent are never exceeded. */

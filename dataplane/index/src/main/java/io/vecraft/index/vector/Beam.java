@@ -1,0 +1,147 @@
+package io.vecraft.index.vector;
+
+import static java.lang.foreign.ValueLayout.JAVA_FLOAT_UNALIGNED;
+import static java.lang.foreign.ValueLayout.JAVA_INT_UNALIGNED;
+
+import io.vecraft.index.memory.AllMemory;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteOrder;
+import jdk.incubator.vector.IntVector;
+import jdk.incubator.vector.VectorSpecies;
+
+/**
+ * The nodes with the nearest estimates of a search. Scratch space of one search at a time.
+ *
+ * <p>Invariants: estimates ascend, a node has one place at most, and all places before {@link
+ * #next} are expanded. An expanded node is stored as -1, and so is a free place, whose estimate is
+ * infinite. The native kernel changes both arrays too, eight places at a time: so the invariants
+ * hold up to the next multiple of eight, though no node beyond the width is returned.
+ */
+final class Beam {
+  /** An offer takes time in proportion to the width; beyond this a walk without codes is faster. */
+  static final int WIDTH_MAX = 512;
+
+  private static final VectorSpecies<Integer> INTS = IntVector.SPECIES_PREFERRED;
+
+  /** Places after the last that a vector may cover. */
+  private static final int PADDING = 16;
+
+  private static final int ARRAY_BYTES = (WIDTH_MAX + PADDING) * Integer.BYTES;
+
+  private final MemorySegment memory = Arena.ofAuto().allocate(2L * ARRAY_BYTES, 64);
+  private final long keys = memory.address();
+  private int width;
+  private int next;
+
+  /** Empties the beam and sets how many nodes it keeps. */
+  void reset(int places) {
+    width = 0;
+    next = 0;
+    widen(places);
+  }
+
+  /** Adds free places to a beam whose nodes are all expanded. */
+  void widen(int places) {
+    if (places <= width || places > WIDTH_MAX) {
+      throw new IllegalArgumentException(
+          "places: %d is not in %d..%d".formatted(places, width + 1, WIDTH_MAX));
+    }
+    assert peek() < 0;
+    for (int place = width; place < places + PADDING; place++) {
+      set(place, Float.POSITIVE_INFINITY, -1);
+    }
+    width = places;
+    next = places;
+  }
+
+  int width() {
+    return width;
+  }
+
+  /** The estimate that a node has to be below, infinite while there is room. */
+  float bound() {
+    return key(width - 1);
+  }
+
+  /** Offers a node that was not expanded; one that is present keeps its nearer estimate. */
+  void offer(float estimate, int node) {
+    if (!(estimate < bound())) {
+      return;
+    }
+    int place = placeOf(node);
+    if (estimate >= key(place)) {
+      return;
+    }
+    for (; place > 0 && key(place - 1) > estimate; place--) {
+      set(place, key(place - 1), node(place - 1));
+    }
+    set(place, estimate, node);
+    next = Math.min(next, place);
+  }
+
+  /** The place of a node, else the last. */
+  private int placeOf(int node) {
+    for (int from = 0; from < places(); from += INTS.length()) {
+      int lane =
+          IntVector.fromMemorySegment(
+                  INTS, AllMemory.SEGMENT, nodes() + 4L * from, ByteOrder.nativeOrder())
+              .eq(node)
+              .firstTrue();
+      if (lane < INTS.length()) {
+        return from + lane;
+      }
+    }
+    return places() - 1;
+  }
+
+  private int places() {
+    return (width + 7) & -8;
+  }
+
+  /** The nearest node that is not expanded, or -1. */
+  int peek() {
+    return next < width ? node(next) : -1;
+  }
+
+  /** The estimate of the node that {@link #peek} returns. */
+  float peekEstimate() {
+    return key(next);
+  }
+
+  /** Marks the node that {@link #peek} returns as expanded. */
+  void expand() {
+    AllMemory.SEGMENT.set(JAVA_INT_UNALIGNED, nodes() + 4L * next, -1);
+    do {
+      next++;
+    } while (next < width && node(next) < 0);
+  }
+
+  /** The address of the estimates. */
+  long keys() {
+    return keys;
+  }
+
+  /** The address of the nodes. */
+  long nodes() {
+    return keys + ARRAY_BYTES;
+  }
+
+  /** Sets the first place that is not expanded, after the native kernel has added nodes. */
+  void resumeAt(int place) {
+    next = place;
+  }
+
+  private float key(int place) {
+    return AllMemory.SEGMENT.get(JAVA_FLOAT_UNALIGNED, keys + 4L * place);
+  }
+
+  private int node(int place) {
+    return AllMemory.SEGMENT.get(JAVA_INT_UNALIGNED, nodes() + 4L * place);
+  }
+
+  private void set(int place, float key, int node) {
+    AllMemory.SEGMENT.set(JAVA_FLOAT_UNALIGNED, keys + 4L * place, key);
+    AllMemory.SEGMENT.set(JAVA_INT_UNALIGNED, nodes() + 4L * place, node);
+  }
+}

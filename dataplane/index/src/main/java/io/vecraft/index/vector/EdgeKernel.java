@@ -1,0 +1,40 @@
+package io.vecraft.index.vector;
+
+/**
+ * The inner loop of {@link EdgeWalk}. All implementations compute the same bits, so results do not
+ * depend on which one a process has. Scratch space of one thread at a time.
+ */
+sealed interface EdgeKernel permits JavaEdgeKernel, NativeEdgeKernel {
+  /**
+   * The fastest one of this platform.
+   *
+   * @param estimates receives the results of {@link #estimate}, by slot
+   */
+  static EdgeKernel of(QueryTable table, float[] estimates) {
+    return NativeEdgeKernel.isAvailable()
+        ? new NativeEdgeKernel(table, estimates)
+        : new JavaEdgeKernel(table, estimates);
+  }
+
+  /**
+   * Computes {@code score + share * add + scale * x} for each slot of a block of {@link EdgeCodes},
+   * where {@code x} is the table's sum for the slot's code.
+   *
+   * @param block address
+   * @param next address of the block that is likely to follow
+   * @return a bit for each slot whose estimate is less than {@code below}
+   */
+  int estimate(long block, long next, float share, float score, float below);
+
+  /**
+   * Offers neighbours of the block that was estimated last to a beam, in the order of their slots.
+   *
+   * @param slots a bit for each that is offered, unless it is free
+   * @param marks by node, not empty: those with {@code epoch} were visited, and those beyond it
+   *     were appended during the search; neither are offered
+   */
+  void offer(long block, int slots, byte[] marks, byte epoch, Beam beam);
+
+  /** Starts to load readable memory into the processor's cache. */
+  void prefetch(long address, int bytes);
+}

@@ -1,0 +1,40 @@
+package io.vecraft.index.vector;
+
+/** Writes the {@link EdgeCodes} of linked nodes. Scratch space of one thread at a time. */
+final class EdgeWriter {
+  private final Graph graph;
+  private final EdgeCodes codes;
+  private final float[] own;
+  private final float[] other;
+  private final int[] links;
+
+  EdgeWriter(Graph graph, EdgeCodes codes) {
+    this.graph = graph;
+    this.codes = codes;
+    this.own = new float[codes.length()];
+    this.other = new float[codes.length()];
+    this.links = new int[graph.width(0)];
+  }
+
+  /**
+   * Writes codes for a node that is linked, and codes of it for its neighbours.
+   *
+   * @param near its links, then others, nearest first
+   * @param count of them that are used
+   */
+  void join(int ordinal, int[] near, int count) {
+    codes.rotated(ordinal, own);
+    for (int i = 0; i < count; i++) {
+      codes.rotated(near[i], other);
+      put(ordinal, near[i], own, other);
+      put(near[i], ordinal, other, own);
+    }
+    codes.complete(ordinal, own);
+  }
+
+  private void put(int node, int neighbour, float[] from, float[] to) {
+    synchronized (graph.lock(node)) {
+      codes.put(node, neighbour, from, to, links, graph.links(0, node, links));
+    }
+  }
+}

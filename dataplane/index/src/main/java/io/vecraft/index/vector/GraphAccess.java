@@ -1,0 +1,125 @@
+package io.vecraft.index.vector;
+
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * What searches and links of a graph use with one {@link Layout}. Another layout replaces it as a
+ * whole, while the graph stays. Thread-safe.
+ */
+final class GraphAccess implements AutoCloseable {
+  /** A search with codes begins at the best node above this level. */
+  private static final int FIRST_LEVEL = 1;
+
+  private final Graph graph;
+  private final Optional<EdgeCodes> codes;
+  private final GraphWalk walk;
+  private final ScratchPool scratches;
+
+  /** Nodes below may have been linked without codes. */
+  private final int uncoded;
+
+  private final AtomicInteger nextUncoded = new AtomicInteger();
+
+  /** Of the nodes below {@link #uncoded} those that have no codes yet. */
+  private final AtomicInteger withoutCodes;
+
+  /**
+   * Access to a graph.
+   *
+   * @param size vectors that exist: codes are not stored, and no other layout has them
+   */
+  GraphAccess(
+      VectorIndexConfig config,
+      Graph graph,
+      FloatEncoding exact,
+      VectorEncoding encoding,
+      int size) {
+    this.graph = graph;
+    this.codes =
+        config.layout() == Layout.FAST && EdgeCodes.fit(config)
+            ? Optional.of(new EdgeCodes(config, exact))
+            : Optional.empty();
+    this.walk = new GraphWalk(graph, config.m(), config.efConstruction());
+    this.scratches = new ScratchPool(() -> new Scratch(encoding, exact, graph, codes, this));
+    ensure(size);
+    this.uncoded = codes.isPresent() ? size : 0;
+    this.withoutCodes = new AtomicInteger(uncoded);
+  }
+
+  /** Makes room for nodes below {@code size}. */
+  void ensure(int size) {
+    codes.ifPresent(c -> c.ensure(size));
+  }
+
+  /**
+   * Scratch space, which belongs to this access.
+   *
+   * @throws IllegalStateException once it is closed
+   */
+  Scratch borrow() {
+    return scratches.borrow();
+  }
+
+  void giveBack(Scratch scratch) {
+    scratches.giveBack(scratch);
+  }
+
+  /** Links a node that no other thread is linking. */
+  void insert(Scratch scratch, int ordinal, int size) {
+    walk.insert(scratch, ordinal, size);
+  }
+
+  /**
+   * Collects in the pool what is nearest to the query, by codes once all nodes have them.
+   *
+   * @param visitMax vectors after which a walk without codes gives up
+   * @return whether it came to its end
+   */
+  boolean nearest(
+      Scratch scratch,
+      float[] query,
+      int size,
+      int k,
+      int ef,
+      OrdinalFilter filter,
+      long visitMax) {
+    if (scratch.edges.isPresent() && withoutCodes.get() == 0 && graph.entry() != Graph.NO_NODE) {
+      int start = walk.descend(scratch, size, FIRST_LEVEL);
+      if (scratch.edges.get().nearest(query, start, size, k, ef, filter)) {
+        return true;
+      }
+    }
+    return walk.nearest(scratch, size, k, ef, filter, visitMax);
+  }
+
+  /** Writes the codes of a vector, if it is a node and the layout has codes. */
+  void encode(Scratch scratch, int ordinal, int size) {
+    if (codes.isPresent() && graph.isNode(ordinal)) {
+      walk.encode(scratch, ordinal, size);
+    }
+  }
+
+  /** Writes the codes of the next node that was linked without; false if none is left. */
+  boolean encodeNext(Scratch scratch, int size) {
+    int ordinal = nextUncoded.get();
+    if (ordinal >= uncoded || !nextUncoded.compareAndSet(ordinal, ordinal + 1)) {
+      return ordinal < uncoded;
+    }
+    // What is linked from now on gets its codes then.
+    encode(scratch, ordinal, size);
+    withoutCodes.decrementAndGet();
+    return true;
+  }
+
+  long offHeapBytes() {
+    return codes.map(EdgeCodes::offHeapBytes).orElse(0L);
+  }
+
+  /** Waits until it is no longer in use, and frees its memory. */
+  @Override
+  public void close() {
+    scratches.close();
+    codes.ifPresent(EdgeCodes::close);
+  }
+}

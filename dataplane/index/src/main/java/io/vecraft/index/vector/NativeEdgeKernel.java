@@ -1,0 +1,157 @@
+package io.vecraft.index.vector;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_FLOAT;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.SymbolLookup;
+import java.lang.invoke.MethodHandle;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The kernel of {@code src/main/c}, loaded once when the first index needs it. {@code
+ * -Dvecraft.native=false} turns it off.
+ */
+final class NativeEdgeKernel implements EdgeKernel {
+  private static final Logger LOG = LoggerFactory.getLogger(NativeEdgeKernel.class);
+  private static final Optional<SymbolLookup> LIBRARY = load();
+
+  private final QueryTable table;
+  private final MemorySegment estimates;
+
+  NativeEdgeKernel(QueryTable table, float[] estimates) {
+    this.table = table;
+    // Checks the length, which the library cannot.
+    this.estimates = MemorySegment.ofArray(estimates).asSlice(0, EdgeCodes.SLOTS * Float.BYTES);
+  }
+
+  static boolean isAvailable() {
+    return LIBRARY.isPresent();
+  }
+
+  private static Optional<SymbolLookup> load() {
+    if (System.getProperty("vecraft.native", "true").equalsIgnoreCase("false")) {
+      return without("vecraft.native is false");
+    }
+    String platform =
+        System.getProperty("os.name").toLowerCase(Locale.ROOT)
+            + "-"
+            + System.getProperty("os.arch");
+    try (InputStream packed =
+        NativeEdgeKernel.class.getResourceAsStream("edge-kernel-" + platform + ".so")) {
+      if (packed == null) {
+        return without("this build has no native kernel for " + platform);
+      }
+      SymbolLookup library = unpack(packed);
+      MethodHandle supported = link(library, "vecraft_supported", FunctionDescriptor.of(JAVA_INT));
+      return (int) supported.invokeExact() != 0
+          ? Optional.of(library)
+          : without("the processor lacks AVX2 or FMA");
+    } catch (Throwable e) {
+      return without("the native kernel cannot be loaded from java.io.tmpdir: " + e);
+    }
+  }
+
+  private static Optional<SymbolLookup> without(String reason) {
+    LOG.info("the fast layout uses its slower Java kernel: {}", reason);
+    return Optional.empty();
+  }
+
+  private static SymbolLookup unpack(InputStream packed) throws IOException {
+    Path file = Files.createTempFile("vecraft-kernel-", ".so");
+    try {
+      Files.write(file, packed.readAllBytes());
+      return SymbolLookup.libraryLookup(file, Arena.global());
+    } finally {
+      Files.delete(file);
+    }
+  }
+
+  private static MethodHandle link(SymbolLookup library, String name, FunctionDescriptor type) {
+    return Linker.nativeLinker()
+        .downcallHandle(library.findOrThrow(name), type, Linker.Option.critical(true));
+  }
+
+  /** Constants, so that the compiler makes direct calls of them. */
+  private static final class Functions {
+    static final MethodHandle PREFETCH =
+        link(
+            LIBRARY.orElseThrow(),
+            "vecraft_prefetch",
+            FunctionDescriptor.ofVoid(JAVA_LONG, JAVA_INT));
+    static final MethodHandle ESTIMATE =
+        link(
+            LIBRARY.orElseThrow(),
+            "vecraft_estimate",
+            FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_INT, JAVA_FLOAT, JAVA_FLOAT)
+                .appendArgumentLayouts(JAVA_LONG, JAVA_LONG, JAVA_FLOAT, JAVA_FLOAT, JAVA_FLOAT)
+                .appendArgumentLayouts(ADDRESS));
+    static final MethodHandle OFFER =
+        link(
+            LIBRARY.orElseThrow(),
+            "vecraft_offer",
+            FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_INT)
+                .appendArgumentLayouts(ADDRESS, ADDRESS, JAVA_INT, JAVA_INT));
+  }
+
+  @Override
+  public int estimate(long block, long next, float share, float score, float below) {
+    try {
+      return (int)
+          Functions.ESTIMATE.invokeExact(
+              table.address(),
+              table.bytes(),
+              table.unit(),
+              table.offset(),
+              block,
+              next,
+              share,
+              score,
+              below,
+              estimates);
+    } catch (Throwable e) {
+      throw new IllegalStateException("the native kernel failed", e);
+    }
+  }
+
+  @Override
+  public void offer(long block, int slots, byte[] marks, byte epoch, Beam beam) {
+    try {
+      beam.resumeAt(
+          (int)
+              Functions.OFFER.invokeExact(
+                  beam.keys(),
+                  beam.nodes(),
+                  beam.width(),
+                  block,
+                  slots,
+                  estimates,
+                  MemorySegment.ofArray(marks),
+                  marks.length,
+                  (int) epoch));
+    } catch (Throwable e) {
+      throw new IllegalStateException("the native kernel failed", e);
+    }
+  }
+
+  @Override
+  public void prefetch(long address, int bytes) {
+    try {
+      Functions.PREFETCH.invokeExact(address, bytes);
+    } catch (Throwable e) {
+      throw new IllegalStateException("the native kernel failed", e);
+    }
+  }
+}

@@ -1,0 +1,127 @@
+package io.vecraft.index.vector;
+
+import static java.lang.foreign.ValueLayout.JAVA_FLOAT;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The kernel of this platform, compared with the Java kernel and with a model of the beam. */
+class EdgeKernelTest {
+  private static final float[] ODD = {
+    0, -0f, Float.NaN, Float.POSITIVE_INFINITY, Float.NEGATIVE_INFINITY, Float.MAX_VALUE
+  };
+
+  private final Random random = TestVectors.random("kernel");
+  private final float[] estimates = new float[EdgeCodes.SLOTS];
+
+  /** Else a kernel that fails to compile or to load would go unnoticed. */
+  @Test
+  void aMachineThatCanBuildAndRunTheNativeKernelUsesIt() throws IOException {
+    Path cpu = Path.of("/proc/cpuinfo");
+    boolean able =
+        Files.isExecutable(Path.of("/usr/bin/cc"))
+            && Files.isReadable(cpu)
+            && Files.readString(cpu).contains(" avx2 ");
+    assertThat(NativeEdgeKernel.isAvailable() || !able).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {64, 384, 2048, 2112, 65_536})
+  void estimatesHaveTheSameBits(int length) {
+    var table = new QueryTable(length);
+    float[] expected = new float[EdgeCodes.SLOTS];
+    EdgeKernel java = new JavaEdgeKernel(table, expected);
+    EdgeKernel kernel = EdgeKernel.of(table, estimates);
+    byte[] bytes = new byte[EdgeCodes.CODES + table.bytes()];
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment block = arena.allocate(bytes.length, 64);
+      for (int round = 0; round < 20; round++) {
+        float[] query = TestVectors.gaussian(random, length);
+        random.nextBytes(bytes);
+        if (round == 0) {
+          // The largest sums.
+          Arrays.fill(query, 1);
+          Arrays.fill(bytes, (byte) -1);
+        }
+        assertThat(table.set(query)).isTrue();
+        block.copyFrom(MemorySegment.ofArray(bytes));
+        for (int at = EdgeCodes.ADDS; at < EdgeCodes.CODES; at += Float.BYTES) {
+          block.set(JAVA_FLOAT, at, oddOr((float) random.nextGaussian()));
+        }
+        long at = block.address();
+        assertThat(kernel.estimate(at, at, 0.7f, 0.3f, 1))
+            .isEqualTo(java.estimate(at, at, 0.7f, 0.3f, 1));
+        assertThat(estimates).isEqualTo(expected);
+      }
+    }
+  }
+
+  private float oddOr(float usual) {
+    return random.nextInt(20) == 0 ? ODD[random.nextInt(ODD.length)] : usual;
+  }
+
+  /** The node is -1 once it is expanded. */
+  private record Entry(float estimate, int node) {}
+
+  /** With equal estimates, repeated nodes, free slots, and both kernels on one beam. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 7, 8, 9, 33, 100, Beam.WIDTH_MAX})
+  void aBeamKeepsTheNearestEstimateOfEachNode(int width) {
+    var table = new QueryTable(64);
+    var kernels = List.of(EdgeKernel.of(table, estimates), new JavaEdgeKernel(table, estimates));
+    var beam = new Beam();
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment block = arena.allocate(EdgeCodes.CODES, 64);
+      for (int round = 0; round < 2 + 500 / width; round++) {
+        byte epoch = (byte) (round % 2 == 0 ? 1 : -3);
+        byte[] marks = new byte[3 * width + 10];
+        List<Entry> model = new ArrayList<>();
+        beam.reset(width);
+        while (true) {
+          int slots = random.nextInt();
+          for (int slot = 0; slot < EdgeCodes.SLOTS; slot++) {
+            int node = random.nextInt(-1, marks.length + 2);
+            block.setAtIndex(JAVA_INT, slot, node + 1);
+            estimates[slot] = oddOr(random.nextInt(-5, 200));
+            if ((slots >> slot & 1) != 0 && node >= 0 && node < marks.length && marks[node] == 0) {
+              offer(model, new Entry(estimates[slot] + 0f, node), width);
+            }
+          }
+          kernels.get(random.nextInt(2)).offer(block.address(), slots, marks, epoch, beam);
+          Entry next = model.stream().filter(e -> e.node >= 0).findFirst().orElse(new Entry(0, -1));
+          assertThat(beam.peek()).isEqualTo(next.node);
+          if (next.node < 0) {
+            break;
+          }
+          assertThat(beam.peekEstimate() + 0f).isEqualTo(next.estimate);
+          beam.expand();
+          marks[next.node] = epoch;
+          model.set(model.indexOf(next), new Entry(next.estimate, -1));
+        }
+      }
+    }
+  }
+
+  private static void offer(List<Entry> model, Entry entry, int width) {
+    if (entry.estimate < Float.POSITIVE_INFINITY
+        && model.stream().noneMatch(e -> e.node == entry.node && e.estimate <= entry.estimate)) {
+      model.removeIf(e -> e.node == entry.node);
+      model.add(entry);
+      model.sort(Comparator.comparing(Entry::estimate));
+      model.subList(Math.min(width, model.size()), model.size()).clear();
+    }
+  }
+}

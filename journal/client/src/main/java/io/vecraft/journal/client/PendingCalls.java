@@ -1,0 +1,67 @@
+package io.vecraft.journal.client;
+
+import io.opentelemetry.context.Context;
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.JournalApi;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
+
+/**
+ * The calls of one request that have outlasted an attempt. The next attempt at the same node waits
+ * for the same call. A hung node thus costs one attempt before another is tried, and a node with a
+ * slow disk still completes the request.
+ *
+ * <p>Never shared between requests: the answer to a barrier must not be older than its caller. For
+ * one attempt at a time.
+ *
+ * @param <Q> the request
+ * @param <A> the answer
+ */
+final class PendingCalls<Q, A> {
+  /** How long an attempt waits for one node. */
+  static final Duration ATTEMPT = Duration.ofSeconds(2);
+
+  private static final Executor THREADS = Thread::startVirtualThread;
+
+  private final BiFunction<JournalApi, Q, CompletableFuture<A>> method;
+  private final ErrorCode ifLate;
+  private final Map<JournalApi, Call<Q, A>> pending = new ConcurrentHashMap<>();
+
+  private record Call<Q, A>(Q request, CompletableFuture<A> answer) {}
+
+  /** Calls of a method; an attempt without an answer fails with {@code ifLate}. */
+  PendingCalls(BiFunction<JournalApi, Q, CompletableFuture<A>> method, ErrorCode ifLate) {
+    this.method = method;
+    this.ifLate = ifLate;
+  }
+
+  /** Sends the request, unless the last attempt at this node has sent it and got no answer. */
+  CompletableFuture<A> attempt(JournalApi node, Q request) {
+    Call<Q, A> earlier = pending.remove(node);
+    Call<Q, A> call =
+        earlier != null && earlier.request().equals(request)
+            ? earlier
+            : new Call<>(request, method.apply(node, request));
+    return call.answer()
+        .copy()
+        .orTimeout(ATTEMPT.toMillis(), TimeUnit.MILLISECONDS)
+        // Asynchronous, or the caller would continue on the timer's thread.
+        .exceptionallyComposeAsync(
+            failure -> {
+              if (!(failure instanceof TimeoutException)) {
+                return CompletableFuture.failedFuture(failure);
+              }
+              pending.put(node, call);
+              return CompletableFuture.failedFuture(
+                  new VecraftException(ifLate, "the journal did not answer in time"));
+            },
+            Context.current().wrap(THREADS));
+  }
+}
