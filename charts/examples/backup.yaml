@@ -40,7 +40,7 @@ spec:
                 - name: JOB
                   valueFrom:
                     fieldRef: {fieldPath: "metadata.labels['batch.kubernetes.io/job-name']"}
-                # With gateway.tls: https, and VECRAFT_CA_CERT with ca.crt of the Secret small-gateway-public.
+                # With gateway.tls: https, and VECRAFT_CA_CERT with ca.crt of the ConfigMap small-gateway-ca.
                 - name: VECRAFT_ENDPOINT
                   value: http://small-gateway:8750
                 - name: VECRAFT_API_KEY

@@ -130,7 +130,7 @@ spec:
                   layout:
                     default: "compact"
                     description: "Layout of the graph: compact, or fast, which takes\
-                      \ more memory; cannot be changed."
+                      \ more memory."
                     enum:
                     - "compact"
                     - "fast"
@@ -146,9 +146,6 @@ spec:
                 - fieldPath: ".m"
                   message: "m cannot be changed"
                   rule: "self.m == oldSelf.m"
-                - fieldPath: ".layout"
-                  message: "layout cannot be changed"
-                  rule: "self.layout == oldSelf.layout"
               name:
                 description: "Name of the collection; that of the resource when absent."
                 type: "string"

@@ -80,8 +80,8 @@ spec:
                     minimum: 1.0
                     type: "integer"
                   serviceAccount:
-                    description: "Service account of the journal's Pods, if that gives\
-                      \ access to the bucket."
+                    description: "Service account of the journal and storage Pods,\
+                      \ if that gives access to the bucket."
                     type: "string"
                   url:
                     description: "s3://BUCKET/PREFIX?region=REGION, and &endpoint=URL\

@@ -135,8 +135,8 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: Writes to {{ $labels.namespace }}/{{ $labels.app_kubernetes_io_instance }} are refused, because the journal disk of {{ $labels.pod }} is full
-          description: Reads continue. Enlarge journal.volume.size; writes are accepted again as soon as there is space.
+          summary: Journal node {{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.app_kubernetes_io_instance }} refuses writes, because its disk is full
+          description: Reads continue, and so do writes while a majority of the journal nodes has space. Enlarge journal.volume.size; the node accepts writes again as soon as there is space.
       - alert: VecraftArchiveBehind
         expr: >-
           max by (namespace, app_kubernetes_io_instance, partition)
@@ -146,6 +146,15 @@ groups:
         annotations:
           summary: The archive of {{ $labels.namespace }}/{{ $labels.app_kubernetes_io_instance }} is {{ $value | humanizeDuration }} behind
           description: Writes to partition {{ $labels.partition }} continue, but would be lost with the cluster. The logs of its journal leader name the reason.
+      - alert: VecraftArchiveGap
+        expr: >-
+          max by (namespace, app_kubernetes_io_instance)
+          (vecraft_archive_gap) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The archive of {{ $labels.namespace }}/{{ $labels.app_kubernetes_io_instance }} has a gap, and the newest data cannot be restored
+          description: The condition ArchiveReady and GET /v1/archive name the missing records, the collections and the remedy.
       - alert: VecraftArchiveNotCleaned
         expr: >-
           max by (namespace, app_kubernetes_io_instance, pod)

@@ -67,6 +67,8 @@ spec:
         - "--data=/var/lib/vecraft"
         - "--listen=0.0.0.0:9000"
         - "--advertise=$(POD_NAME).safe-storage.data.svc.cluster.local:9000"
+        - "--archive=s3://backups/safe?region=eu-west-1"
+        - "--archive-credentials=/etc/vecraft/archive"
         env:
         - name: "POD_NAME"
           valueFrom:
@@ -134,6 +136,9 @@ spec:
         volumeMounts:
         - mountPath: "/var/lib/vecraft"
           name: "data"
+        - mountPath: "/etc/vecraft/archive"
+          name: "archive"
+          readOnly: true
         - mountPath: "/etc/vecraft/tls"
           name: "tls"
           readOnly: true
@@ -148,6 +153,7 @@ spec:
         runAsUser: 65532
         seccompProfile:
           type: "RuntimeDefault"
+      serviceAccountName: "backup"
       terminationGracePeriodSeconds: 60
       topologySpreadConstraints:
       - labelSelector:
@@ -159,6 +165,11 @@ spec:
         topologyKey: "topology.kubernetes.io/zone"
         whenUnsatisfiable: "ScheduleAnyway"
       volumes:
+      - name: "archive"
+        secret:
+          defaultMode: 288
+          optional: true
+          secretName: "archive"
       - name: "tls"
         secret:
           defaultMode: 288

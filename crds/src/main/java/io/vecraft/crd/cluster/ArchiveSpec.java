@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param url of a bucket and a prefix
  * @param credentialsSecret name of a Secret with {@code accessKeyId} and {@code secretAccessKey}
- * @param serviceAccount of the journal's Pods, for a workload identity
+ * @param serviceAccount of the journal and storage Pods, for a workload identity
  * @param intervalSeconds between two uploads
  * @param windowSeconds how long every moment is kept; null: as the journal nodes do by default
  */
@@ -29,7 +29,7 @@ public record ArchiveSpec(
     @JsonPropertyDescription("Secret with accessKeyId and secretAccessKey; may be replaced.")
         @Nullable String credentialsSecret,
     @JsonPropertyDescription(
-            "Service account of the journal's Pods, if that gives access to the bucket.")
+            "Service account of the journal and storage Pods, if that gives access to the bucket.")
         @Nullable String serviceAccount,
     @Default("10") @Min(1) @Max(300) @JsonPropertyDescription("Seconds between two uploads.")
         int intervalSeconds,

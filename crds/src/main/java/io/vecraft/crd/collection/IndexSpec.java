@@ -15,10 +15,6 @@ import io.fabric8.generator.annotation.ValidationRule;
  * @param layout of the graph in memory
  */
 @ValidationRule(value = "self.m == oldSelf.m", message = "m cannot be changed", fieldPath = ".m")
-@ValidationRule(
-    value = "self.layout == oldSelf.layout",
-    message = "layout cannot be changed",
-    fieldPath = ".layout")
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record IndexSpec(
     @Default("16")
@@ -32,8 +28,7 @@ public record IndexSpec(
         @JsonPropertyDescription("Candidates examined when a vector is inserted into the graph.")
         int efConstruction,
     @Default("compact")
-        @JsonPropertyDescription(
-            "Layout of the graph: compact, or fast, which takes more memory; cannot be changed.")
+        @JsonPropertyDescription("Layout of the graph: compact, or fast, which takes more memory.")
         Layout layout) {
   private static final int NEIGHBOURS = 16;
   private static final int EFFORT = 100;

@@ -137,7 +137,9 @@ final class JournalReplicas {
       LOG.info("the journal's replicas are not all in their places yet: {}", open);
     }
     if (inControl.getAsBoolean()) {
-      lead(led, wanted, present, settled, offsets);
+      Map<String, DescribeReplicasResponse> byReplica = new TreeMap<>();
+      told.values().forEach(node -> byReplica.put(node.getReplica(), node));
+      lead(led, wanted, byReplica, settled, offsets);
     }
     Map<Integer, Set<String>> agreed = new TreeMap<>();
     led.forEach((partition, one) -> {
@@ -171,13 +173,13 @@ final class JournalReplicas {
    * Makes at most one node lead in the place of another, among those that have the same partitions.
    *
    * @param wanted the members of each partition, by the ids of their replicas
-   * @param present ids of the replicas whose nodes answer
+   * @param present the nodes that answer, by the ids of their replicas
    * @param settled whether all are in their places
    */
   private void lead(
       Map<Integer, Led> led,
       Map<Integer, Map<String, JournalMember>> wanted,
-      Set<String> present,
+      Map<String, DescribeReplicasResponse> present,
       boolean settled,
       Map<String, Long> offsets) {
     Map<Integer, String> now = new TreeMap<>();
@@ -185,7 +187,7 @@ final class JournalReplicas {
     led.forEach((partition, one) -> {
       Map<String, JournalMember> members = Objects.requireNonNull(wanted.get(partition));
       JournalMember member = members.get(one.replica);
-      if (member != null && present.contains(one.replica)) {
+      if (member != null && present.containsKey(one.replica)) {
         now.put(partition, member.getName());
         byMembers
             .computeIfAbsent(members, unused -> new TreeMap<>())
@@ -199,13 +201,18 @@ final class JournalReplicas {
     boolean calm = settled && System.nanoTime() - leadingSince >= CALM_NANOS;
     byMembers.forEach((members, leading) -> {
       Set<String> nodes = new HashSet<>();
+      Set<String> full = new HashSet<>();
       members.forEach((id, member) -> {
-        if (present.contains(id)) {
+        DescribeReplicasResponse node = present.get(id);
+        if (node != null) {
           nodes.add(member.getName());
+          if (node.getDiskNearlyFull()) {
+            full.add(member.getName());
+          }
         }
       });
       boolean whole = nodes.size() == members.size();
-      LeadershipPlan.of(leading, nodes, offsets, maxClockOffset, calm && whole)
+      LeadershipPlan.of(leading, nodes, full, offsets, maxClockOffset, calm && whole)
           .ifPresent(move -> transfer(Objects.requireNonNull(led.get(move.partition())), move));
     });
   }

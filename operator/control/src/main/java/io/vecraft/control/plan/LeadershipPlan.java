@@ -16,10 +16,12 @@ import java.util.TreeSet;
  *
  * <ol>
  *   <li>a node whose machine clock is wrong leads none
+ *   <li>a node whose disk is nearly full leads none, if a majority has space. Without that majority
+ *       nothing can be committed, and a leader with a full disk reports the cause
  *   <li>while all is calm, none leads two partitions more than another
  * </ol>
  *
- * <p>In both, the one that leads the fewest gets it, among those whose clocks are not wrong.
+ * <p>Of the nodes that may lead, the one with the fewest partitions gets it.
  */
 public final class LeadershipPlan {
   private LeadershipPlan() {}
@@ -38,6 +40,7 @@ public final class LeadershipPlan {
    *
    * @param leaders names of the nodes that lead, by partition
    * @param nodes names of the nodes that are there
+   * @param full those of them whose disks are nearly full
    * @param offsets milliseconds of the nodes' machine clocks against any one clock, as far as known
    * @param maxOffset how far a clock may be from the others for its node to lead
    * @param calm whether leaders may move only to be spread
@@ -45,12 +48,22 @@ public final class LeadershipPlan {
   public static Optional<Move> of(
       Map<Integer, String> leaders,
       Set<String> nodes,
+      Set<String> full,
       Map<String, Long> offsets,
       Duration maxOffset,
       boolean calm) {
-    Set<String> wrong = wrongClocks(nodes, offsets, maxOffset.toMillis());
+    Map<String, String> unfit = new TreeMap<>();
+    if (2 * full.size() < nodes.size()) {
+      full.forEach(node -> unfit.put(node, "the disk of " + node + " is nearly full"));
+    }
+    for (String node : wrongClocks(nodes, offsets, maxOffset.toMillis())) {
+      unfit.put(
+          node,
+          "the clock of %s is more than %d ms from those of the others"
+              .formatted(node, maxOffset.toMillis()));
+    }
     Map<String, Integer> led = new TreeMap<>();
-    nodes.stream().filter(node -> !wrong.contains(node)).forEach(node -> led.put(node, 0));
+    nodes.stream().filter(node -> !unfit.containsKey(node)).forEach(node -> led.put(node, 0));
     leaders.values().forEach(node -> led.computeIfPresent(node, (unused, count) -> count + 1));
     if (led.isEmpty()) {
       return Optional.empty();
@@ -58,14 +71,9 @@ public final class LeadershipPlan {
     Comparator<Map.Entry<String, Integer>> byCount = Map.Entry.comparingByValue();
     Map.Entry<String, Integer> least = led.entrySet().stream().min(byCount).orElseThrow();
     for (Map.Entry<Integer, String> one : new TreeMap<>(leaders).entrySet()) {
-      if (wrong.contains(one.getValue())) {
-        return Optional.of(
-            new Move(
-                one.getKey(),
-                one.getValue(),
-                least.getKey(),
-                "the clock of %s is more than %d ms from those of the others"
-                    .formatted(one.getValue(), maxOffset.toMillis())));
+      String reason = unfit.get(one.getValue());
+      if (reason != null) {
+        return Optional.of(new Move(one.getKey(), one.getValue(), least.getKey(), reason));
       }
     }
     Map.Entry<String, Integer> most = led.entrySet().stream().max(byCount).orElseThrow();

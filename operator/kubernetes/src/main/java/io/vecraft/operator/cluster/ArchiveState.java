@@ -7,12 +7,23 @@ import java.util.Optional;
 /**
  * How far the journal of a cluster is archived.
  *
- * @param behind whether writes have been missing for too long
+ * @param reason of the condition {@code ArchiveReady}
  * @param message for people. It has no figure that changes all the time, because each change of a
  *     status is written
  */
-record ArchiveState(boolean behind, String message) {
+record ArchiveState(String reason, String message) {
+  static final String ARCHIVING = "Archiving";
+  static final String BEHIND = "Behind";
+  static final String GAP = "Gap";
+
   private static final long BEHIND_MS = 60_000;
+
+  /** Begins the last part of {@code archive_problem} while a gap prevents a restore. */
+  private static final String GAP_PREFIX = "the archive has a gap: ";
+
+  boolean isReady() {
+    return reason.equals(ARCHIVING);
+  }
 
   /**
    * From a response of the gateways.
@@ -24,14 +35,25 @@ record ArchiveState(boolean behind, String message) {
     return cluster
         .path("journal_nodes")
         .valueStream()
+        .map(node -> node.path("archive_problem").asText())
+        .filter(problem -> problem.contains(GAP_PREFIX))
+        .findFirst()
+        .map(problem -> new ArchiveState(GAP, problem.substring(problem.indexOf(GAP_PREFIX))))
+        .or(() -> ofLag(cluster));
+  }
+
+  private static Optional<ArchiveState> ofLag(JsonNode cluster) {
+    return cluster
+        .path("journal_nodes")
+        .valueStream()
         .filter(node -> node.has("archive_lag_ms"))
         .max(Comparator.comparingLong(node -> node.path("archive_lag_ms").asLong()))
         .map(node ->
             node.path("archive_lag_ms").asLong() > BEHIND_MS
                 ? new ArchiveState(
-                    true,
+                    BEHIND,
                     "writes of more than a minute are missing in the archive; the log of Pod %s says why"
                         .formatted(node.path("name").asText()))
-                : new ArchiveState(false, "the archive has all writes but the newest"));
+                : new ArchiveState(ARCHIVING, "the archive has all writes but the newest"));
   }
 }

@@ -231,6 +231,8 @@ final class ClusterObjects {
     StorageSpec wanted = planned.set().spec();
     StoragePlan plan = planned.plan();
     String self = "$(POD_NAME)." + names.dns(names.of(part));
+    JournalArchive archive = JournalArchive.of(spec).withoutRestore();
+    List<String> pooled = part instanceof Pool pool ? List.of("--pool=" + pool.name()) : List.of();
     var process =
         new PodProcess(
             part,
@@ -242,11 +244,13 @@ final class ClusterObjects {
                     "--data=" + PodParts.DATA,
                     "--listen=0.0.0.0:" + Ports.INTERNAL,
                     "--advertise=" + self + ":" + Ports.INTERNAL),
-                part instanceof Pool pool ? List.of("--pool=" + pool.name()) : List.of()),
+                PodParts.concat(pooled, archive.readingArguments())),
             STORAGE_HEAP,
             List.of(PodParts.port("internal", Ports.INTERNAL)),
-            List.of(PodParts.mount(PodParts.DATA_VOLUME, PodParts.DATA, false)),
-            List.of(),
+            PodParts.concat(
+                List.of(PodParts.mount(PodParts.DATA_VOLUME, PodParts.DATA, false)),
+                archive.mounts()),
+            archive.volumes(),
             wanted.resources(),
             wanted.pods());
     StatefulSet set =
@@ -256,7 +260,7 @@ final class ClusterObjects {
             plan.replicas(),
             wanted.volume(),
             spec.deletionPolicy(),
-            process.template(names, spec));
+            archive.withAccount(process.template(names, spec)));
     return Stream.concat(
         Stream.of(
             Networks.headless(names, part, Networks.port("internal", Ports.INTERNAL)),

@@ -313,7 +313,7 @@ final class ClusterReport {
 
   private static void archive(Optional<ArchiveState> archive, Conditions areas) {
     archive.ifPresentOrElse(
-        a -> areas.add(ARCHIVE, !a.behind(), a.behind() ? "Behind" : "Archiving", a.message()),
+        a -> areas.add(ARCHIVE, a.isReady(), a.reason(), a.message()),
         () ->
             areas.add(
                 ARCHIVE,
@@ -412,7 +412,8 @@ final class ClusterReport {
     } else if (!p.rolled) {
       return new Area(false, ROLLING, count + ", not all of them with the new settings");
     } else if (p.present > p.wanted) {
-      return new Area(false, "Scaling", count + ", more of them than wanted");
+      return new Area(
+          false, "Scaling", count + ", and %d more to stop".formatted(p.present - p.wanted));
     }
     return new Area(true, "Ready", count);
   }

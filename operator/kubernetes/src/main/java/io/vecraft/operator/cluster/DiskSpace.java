@@ -2,6 +2,7 @@ package io.vecraft.operator.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -42,7 +43,7 @@ record DiskSpace(Level level, String message) {
       if (refuses) {
         return Level.FULL;
       }
-      long percent = limit <= 0 ? 0 : used * 100 / limit;
+      long percent = limit <= 0 ? (used > 0 ? 100 : 0) : used * 100 / limit;
       return percent >= Level.NEARLY_FULL.percent
           ? Level.NEARLY_FULL
           : percent >= Level.FILLING.percent ? Level.FILLING : Level.ENOUGH;
@@ -85,7 +86,7 @@ record DiskSpace(Level level, String message) {
                     node.path("name").asText(),
                     node.path("disk_used_bytes").asLong(),
                     node.path("disk_limit_bytes").asLong(),
-                    node.has("disk_problem"),
+                    node.has("disk_problem") && !othersLead(cluster, node.path("name").asText()),
                     journalField(node.path("name").asText(), names)));
     Stream<Disk> storage =
         cluster
@@ -106,6 +107,13 @@ record DiskSpace(Level level, String message) {
     return Stream.concat(journal, storage)
         .max(Comparator.comparing(Disk::level).thenComparing(Disk::node, Comparator.reverseOrder()))
         .map(Disk::report);
+  }
+
+  /** Whether writes continue without a node: a majority has space, and it leads nothing. */
+  private static boolean othersLead(JsonNode cluster, String node) {
+    List<String> leaders = cluster.path("partitions").findValuesAsText("leader");
+    JsonNode nodes = cluster.path("journal_nodes");
+    return nodes.size() > 2 * nodes.findValues("disk_problem").size() && !leaders.contains(node);
   }
 
   private static String journalField(String pod, ClusterNames names) {

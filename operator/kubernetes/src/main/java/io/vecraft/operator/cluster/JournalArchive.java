@@ -15,8 +15,8 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 
 /**
- * What a journal node's Pod needs for the archive that it writes, and for the one that a new
- * cluster is restored from.
+ * What the Pods of journal nodes need for the archive that they write, and for the one that a new
+ * cluster is restored from. Storage nodes read the archive when they have lost shards.
  *
  * <p>The Secrets may be missing: the node reads them for each request once they exist, and a
  * restored cluster does not need them any more.
@@ -49,10 +49,20 @@ record JournalArchive(Optional<ArchiveSpec> archive, Optional<RestoreSpec> resto
       arguments.add("--restore-to=" + spec.to());
       Optional.ofNullable(spec.cluster()).ifPresent(id -> arguments.add("--restore-cluster=" + id));
     });
-    secrets()
-        .keySet()
-        .forEach(name -> arguments.add("--%s-credentials=%s%s".formatted(name, DIRECTORY, name)));
+    arguments.addAll(credentials());
     return List.copyOf(arguments);
+  }
+
+  /** For nodes that only read the archive. */
+  List<String> readingArguments() {
+    return PodParts.concat(
+        archive.stream().map(spec -> "--archive=" + spec.url()).toList(), credentials());
+  }
+
+  private List<String> credentials() {
+    return secrets().keySet().stream()
+        .map(name -> "--%s-credentials=%s%s".formatted(name, DIRECTORY, name))
+        .toList();
   }
 
   List<VolumeMount> mounts() {

@@ -93,9 +93,6 @@ final class CollectionPlan {
     if (!index.path("quantization").asText().equals(spec.vector().encoding().quantization())) {
       return Optional.of("the encoding");
     }
-    if (!index.path("layout").asText(Layout.COMPACT.text()).equals(spec.index().layout().text())) {
-      return Optional.of("index.layout");
-    }
     Optional<String> embedding = EmbeddingPlan.difference(spec.texts(), is.path("embedding"));
     if (embedding.isPresent()) {
       return embedding;
@@ -130,8 +127,13 @@ final class CollectionPlan {
     if (is.path("time_travel_window_s").asLong() != spec.timeTravelWindowSeconds()) {
       change.put("time_travel_window_s", spec.timeTravelWindowSeconds());
     }
-    if (is.path("index").path("ef_construction").asInt() != spec.index().efConstruction()) {
-      change.putObject("index").put("ef_construction", spec.index().efConstruction());
+    JsonNode index = is.path("index");
+    if (index.path("ef_construction").asInt() != spec.index().efConstruction()) {
+      change.withObject("/index").put("ef_construction", spec.index().efConstruction());
+    }
+    String layout = spec.index().layout().text();
+    if (!index.path("layout").asText(Layout.COMPACT.text()).equals(layout)) {
+      change.withObject("/index").put("layout", layout);
     }
     return change;
   }

@@ -102,15 +102,7 @@ public final class CollectionReconciler implements Reconciler<Collection>, Clean
       }
     } catch (GatewayException e) {
       LOG.info("collection {}: {}", resource.collectionName(), e.getMessage());
-      if (e.isBackPressure()) {
-        report.refused("WritesRefused", "the cluster accepts no writes now: " + e.getMessage());
-      } else if (e.isTransient()) {
-        report.unreachable(String.valueOf(e.getMessage()));
-      } else if (e.field().equals("pool") && resource.ownStorage().isPresent()) {
-        report.waiting("its dedicated storage nodes are not ready yet: " + e.getMessage());
-      } else {
-        report.refused("Refused", String.valueOf(e.getMessage()));
-      }
+      report.failed(e);
     }
     if (shutdown.hasBegun()) {
       return UpdateControl.noUpdate();

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.crd.collection.Collection;
 import io.vecraft.crd.collection.CollectionStatus;
 import io.vecraft.crd.common.ConditionStatus;
+import io.vecraft.operator.engine.GatewayException;
 import io.vecraft.operator.status.Conditions;
 import java.time.Clock;
 import java.util.List;
@@ -29,6 +30,19 @@ final class CollectionReport {
             before.map(CollectionStatus::conditions).orElse(List.of()),
             resource.getMetadata().getGeneration(),
             clock);
+  }
+
+  /** A call to the gateways has failed. */
+  void failed(GatewayException e) {
+    if (e.isBackPressure()) {
+      refused("WritesRefused", "the cluster accepts no writes now: " + e.getMessage());
+    } else if (e.isTransient()) {
+      unreachable(String.valueOf(e.getMessage()));
+    } else if (e.field().equals("pool") && resource.ownStorage().isPresent()) {
+      waiting("its dedicated storage nodes are not ready yet: " + e.getMessage());
+    } else {
+      refused("Refused", String.valueOf(e.getMessage()));
+    }
   }
 
   /** The cluster did not respond: the state of the collection is unknown. */

@@ -15,7 +15,8 @@ import java.util.List;
  * </ol>
  *
  * A replacement needs a majority of ready members without the lost one. A member that is only away
- * reports nothing and stays. One member is replaced at a time; an etcd of one member never is.
+ * reports nothing and stays. One member is replaced at a time; an etcd of one member never is. When
+ * every member reports that it has no data, nothing is left to contradict: they create a new etcd.
  */
 public final class MemberPlan {
   private MemberPlan() {}
@@ -48,6 +49,9 @@ public final class MemberPlan {
    * @param pods existing Pods
    */
   public static Decision of(MemberStart start, int replicas, List<MemberPod> pods) {
+    if (start instanceof MemberStart.Refuse && areAllRefused(replicas, pods)) {
+      return new Start(new MemberStart.Create());
+    }
     return switch (start) {
       case MemberStart.Create() ->
           isComplete(replicas, pods)
@@ -66,6 +70,11 @@ public final class MemberPlan {
               ? new Start(new MemberStart.Refuse())
               : new Nothing();
     };
+  }
+
+  private static boolean areAllRefused(int replicas, List<MemberPod> pods) {
+    return replicas > 1
+        && pods.stream().filter(pod -> pod.state() == MemberPod.State.REFUSED).count() == replicas;
   }
 
   private static boolean isComplete(int replicas, List<MemberPod> pods) {

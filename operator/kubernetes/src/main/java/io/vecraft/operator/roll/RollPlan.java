@@ -79,7 +79,7 @@ public final class RollPlan {
       for (PodState pod : set.old().stream().filter(p -> !p.ready()).toList()) {
         Optional<Wait> wait = unready(pod, set, sets);
         if (wait.isEmpty()) {
-          return new Replace(pod.name(), "it is not ready and has an old revision");
+          return new Replace(pod.name(), "it is not ready with the previous settings");
         }
         waiting = waiting.or(() -> wait);
       }
@@ -139,6 +139,6 @@ public final class RollPlan {
         return new Wait(gate.name(), closed.get());
       }
     }
-    return new Replace(next.name(), "it has an old revision, and all gates are open");
+    return new Replace(next.name(), "it has the previous settings and can restart safely");
   }
 }

@@ -3,6 +3,7 @@ package io.vecraft.operator.snapshot;
 import io.vecraft.crd.snapshot.ScheduleSpec;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -83,9 +84,18 @@ record SchedulePlan(
         times
             .last(now.minus(PATIENCE))
             .filter(time -> time.isAfter(created))
+            .or(() -> overdueFirstRun(spec, created, now))
             .filter(time ->
                 runs.stream()
                     .noneMatch(run -> run.state() != State.PENDING && !run.time().isBefore(time))));
+  }
+
+  /** The time of an immediate run as its name has it, once its snapshot should exist. */
+  private static Optional<Instant> overdueFirstRun(
+      ScheduleSpec spec, Instant created, Instant now) {
+    return spec.immediate() && !now.isBefore(created.plus(PATIENCE))
+        ? Optional.of(created.truncatedTo(ChronoUnit.MINUTES))
+        : Optional.empty();
   }
 
   /**

@@ -30,6 +30,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -96,7 +97,7 @@ public final class ScheduleReconciler implements Reconciler<VecraftSnapshotSched
       plan.tooMany().forEach(name -> delete(resource, name, context));
       last = plan.due().map(Instant::toString).or(() -> before.flatMap(ScheduleStatus::lastRun));
       next = plan.next();
-      report(conditions, resource.getSpec().suspend(), plan);
+      report(conditions, resource.getSpec().suspend(), plan, failure(context));
     } catch (IllegalArgumentException e) {
       conditions.add(READY, false, "Refused", String.valueOf(e.getMessage()));
     }
@@ -118,12 +119,31 @@ public final class ScheduleReconciler implements Reconciler<VecraftSnapshotSched
     return control;
   }
 
-  private static void report(Conditions conditions, boolean suspended, SchedulePlan plan) {
+  /** Why the last attempt to create the snapshot of the newest run has failed. */
+  private static Optional<String> failure(Context<VecraftSnapshotSchedule> context) {
+    return context
+        .getSecondaryResourcesAsStream(VecraftSnapshot.class)
+        .max(Comparator.comparing(ScheduleReconciler::time))
+        .filter(snapshot -> state(snapshot) == State.PENDING)
+        .flatMap(snapshot ->
+            Optional.ofNullable(snapshot.getStatus())
+                .flatMap((SnapshotStatus status) -> status.condition(SnapshotReport.READY))
+                .map(ready ->
+                    "VecraftSnapshot %s is not ready: %s"
+                        .formatted(snapshot.getMetadata().getName(), ready.message())));
+  }
+
+  private static void report(
+      Conditions conditions, boolean suspended, SchedulePlan plan, Optional<String> failure) {
     conditions.add(
         READY,
         true,
         suspended ? "Suspended" : "Scheduled",
         suspended ? "no run begins while suspend is true" : "runs begin when they are due");
+    if (plan.missing().isEmpty() && failure.isPresent()) {
+      conditions.add(LATE, false, "Retrying", failure.get());
+      return;
+    }
     conditions.add(
         LATE,
         plan.missing().isPresent(),

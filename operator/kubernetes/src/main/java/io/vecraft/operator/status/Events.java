@@ -32,15 +32,18 @@ public final class Events {
   /** Reasons of conditions that a person should look at; others are steps on the way. */
   private static final Set<String> PROBLEMS =
       Set.of(
+          "Behind",
           "Conflict",
           "Damaged",
           "DiskFilling",
           "DiskNearlyFull",
           "Failed",
+          "Gap",
           "Missing",
           "NoLeader",
           "Owned",
           "Refused",
+          "ReplacingMember",
           "SnapshotMissing",
           "Unreachable",
           "VolumeTooSmall",

@@ -17,9 +17,22 @@ class ArchiveStateTest {
     assertThat(of("{\"name\":\"main-journal-0\"}")).isEmpty();
     String good = "{\"name\":\"main-journal-0\",\"archive_lag_ms\":9000}";
     String bad = "{\"name\":\"main-journal-1\",\"archive_lag_ms\":90000}";
-    assertThat(of(good)).map(ArchiveState::behind).contains(false);
+    assertThat(of(good)).map(ArchiveState::isReady).contains(true);
     ArchiveState state = of(good + "," + bad).orElseThrow();
-    assertThat(state.behind()).isTrue();
+    assertThat(state.isReady()).isFalse();
+    assertThat(state.reason()).isEqualTo("Behind");
     assertThat(state.message()).contains("main-journal-1");
+  }
+
+  @Test
+  void aGapIsReportedAlthoughUploadsAreOnTime() throws JsonProcessingException {
+    String node = "{\"archive_lag_ms\":9,\"archive_problem\":\"PROBLEM\"}";
+    String gap = "the archive has a gap: records 1 to 7 of partition 3 are missing";
+    assertThat(of(node.replace("PROBLEM", "timed out"))).map(ArchiveState::isReady).contains(true);
+    ArchiveState state =
+        of("{\"archive_lag_ms\":9000}," + node.replace("PROBLEM", "timed out; " + gap))
+            .orElseThrow();
+    assertThat(state).isEqualTo(new ArchiveState("Gap", gap));
+    assertThat(state.isReady()).isFalse();
   }
 }

@@ -152,9 +152,9 @@ class ClusterReportTest {
             .unmarshal("image: v:1\narchive: {url: 's3://b/p'}", ClusterSpec.class));
     assertThat(status(NOW, Map.of()).condition("ArchiveReady").orElseThrow().reason())
         .isEqualTo("NotReported");
-    archive = Optional.of(new ArchiveState(false, "all but the newest"));
+    archive = Optional.of(new ArchiveState(ArchiveState.ARCHIVING, "all but the newest"));
     assertThat(status(NOW, Map.of()).condition("ArchiveReady").orElseThrow().holds()).isTrue();
-    archive = Optional.of(new ArchiveState(true, "writes are missing"));
+    archive = Optional.of(new ArchiveState(ArchiveState.BEHIND, "writes are missing"));
     assertThat(status(NOW, Map.of()).condition("ArchiveReady").orElseThrow().reason())
         .isEqualTo("Behind");
     assertThat(ready().holds()).isTrue();

@@ -70,4 +70,19 @@ class DiskSpaceTest {
     String old = "{\"nodes\":[{\"name\":\"main-storage-0\",\"resources\":[]}]}";
     assertThat(DiskSpace.of(new ObjectMapper().readTree(old), NAMES)).isEmpty();
   }
+
+  @ParameterizedTest
+  @CsvSource({"a, FULL", "b, NEARLY_FULL"})
+  void oneFullDiskOfThreeRefusesWritesOnlyWhileItsNodeLeads(String leader, Level level)
+      throws JsonProcessingException {
+    String nodes =
+        String.join(
+            ",",
+            journal("a", 100, ",\"disk_problem\":\"no space\""),
+            journal("b", 1, ""),
+            journal("c", 1, ""));
+    String cluster =
+        "{\"journal_nodes\":[%s],\"partitions\":[{\"leader\":\"%s\"}]}".formatted(nodes, leader);
+    assertThat(of(cluster).level()).isEqualTo(level);
+  }
 }

@@ -54,16 +54,14 @@ class CollectionPlanTest {
   }
 
   @Test
-  void theLayoutOfTheGraphIsChosenAtTheCreation() throws Exception {
+  void theLayoutOfTheGraphCanChange() throws Exception {
     String fast = ", index: {layout: fast}";
     assertThat(CollectionPlan.of(spec(fast), OWNER, "shared", Optional.empty()).toString())
         .contains("\"layout\":\"fast\"");
-    assertThat(plan(fast, PRESENT))
-        .isInstanceOfSatisfying(
-            CollectionPlan.Refuse.class,
-            refuse -> assertThat(refuse.message()).contains("index.layout"));
+    assertThat(plan(fast, PRESENT).toString()).contains("{\"index\":{\"layout\":\"fast\"}}");
     String present = PRESENT.replace("\"none\"}", "\"none\",\"layout\":\"fast\"}");
     assertThat(plan(fast, present)).isEqualTo(new CollectionPlan.Nothing());
+    assertThat(plan("", present).toString()).contains("{\"index\":{\"layout\":\"compact\"}}");
   }
 
   @Test

@@ -90,4 +90,14 @@ class MemberPlanTest {
     assertThat(plan(CREATE, 1, empty("a"))).isEqualTo(new Nothing());
     assertThat(plan(REFUSE, 1, refused("a"))).isEqualTo(new Nothing());
   }
+
+  @Test
+  void aNewEtcdIsCreatedOnlyWhenEveryMemberHasLostItsData() {
+    MemberPod a = refused("a");
+    MemberPod b = refused("b");
+    assertThat(plan(REFUSE, 3, a, b, refused("c"))).isEqualTo(new Start(CREATE));
+    assertThat(plan(CREATE, 3, a, b, refused("c"))).isEqualTo(new Nothing());
+    assertThat(plan(REFUSE, 3, a, b, away("c"))).isEqualTo(new Nothing());
+    assertThat(plan(REFUSE, 3, a, b)).isEqualTo(new Nothing());
+  }
 }

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /**
@@ -70,6 +71,23 @@ final class ClusterLoad {
     var load = new ClusterLoad(workload, servers.getFirst(), Optional.of(key));
     Thread.ofPlatform().name("load").start(load.running);
     return load;
+  }
+
+  /** Keeps reading what the final check needs of the journal, for a cluster that cuts it. */
+  void followJournal() {
+    Thread.ofVirtual()
+        .name("timestamps")
+        .start(() -> {
+          while (!running.isDone()) {
+            try {
+              workload.readStamps();
+            } catch (IOException | AssertionError e) {
+              // Repeated in the next round; the final check fails if one stays unknown.
+              System.out.println("Timestamps were not read: " + e);
+            }
+            LockSupport.parkNanos(DEADLINE.toNanos());
+          }
+        });
   }
 
   /** What the clients write to. */

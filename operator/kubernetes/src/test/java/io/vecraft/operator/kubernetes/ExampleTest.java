@@ -94,6 +94,7 @@ class ExampleTest {
                   .endMetadata()
                   .build())
           .create();
+      var faults = new SmallClusterFaults(node, NAMESPACE);
       long began = System.nanoTime();
       List<HasMetadata> example =
           client
@@ -111,6 +112,7 @@ class ExampleTest {
       changeByResource();
       nothingIsWritten();
       podsAreReplaced();
+      faultsAreHealed(faults);
       aBadSpecificationIsHealedByAGoodOne();
       queryProcessorsAreScaled();
       aPartitionIsAdded();
@@ -319,7 +321,7 @@ class ExampleTest {
     String storage = uid("small-storage-0");
     long began = System.nanoTime();
     change(spec -> {
-      ((ObjectNode) spec.path("journal").path("resources").path("limits")).put("memory", "700Mi");
+      ((ObjectNode) spec.path("journal").path("resources").path("limits")).put("memory", "1Gi");
       ((ObjectNode) spec.path("storage").path("resources").path("limits")).put("memory", "800Mi");
       return spec;
     });
@@ -329,6 +331,20 @@ class ExampleTest {
     awaitSettled("the cluster is Ready with other Pods");
     say("journal and storage replaced and Ready after %d s", began);
     assertThat(uid("small-etcd-0")).isEqualTo(etcd);
+  }
+
+  private void faultsAreHealed(SmallClusterFaults faults) throws Exception {
+    long began = System.nanoTime();
+    try (var gateway = gateway()) {
+      await("the gateway reaches the new Pods", () -> faults.isReadable(gateway));
+      faults.theJournalDiskIsFullUntilItGrows(gateway);
+      faults.theStorageNodeLosesItsVolume(gateway);
+      faults.theFirstKeyIsReplaced(gateway);
+    }
+    try (var gateway = gateway()) {
+      await("the new key is accepted", () -> faults.isReadable(gateway));
+    }
+    say("a full disk, a lost volume and another first key: %d s", began);
   }
 
   private void aBadSpecificationIsHealedByAGoodOne() {
@@ -402,15 +418,7 @@ class ExampleTest {
                 .filter(c ->
                     c.reason().equals("Failed") && c.message().contains("allowVolumeExpansion"))
                 .isPresent());
-    client
-        .storage()
-        .v1()
-        .storageClasses()
-        .withName("local-path")
-        .edit(c -> {
-          c.setAllowVolumeExpansion(true);
-          return c;
-        });
+    LimitedVolume.allowExpansion(client);
     awaitSettled("the volume grows once its class allows it");
     PersistentVolumeClaim claim =
         client
@@ -442,7 +450,8 @@ class ExampleTest {
   }
 
   private void controlGoesBackToItsDeployment() {
-    assertThat(control().reason()).isEqualTo("Leads");
+    // The only etcd member has just restarted, which may outlast the lease of the leadership.
+    await("the operator controls again", () -> control().reason().equals("Leads"));
     assertThat(podsOfControl()).isEmpty();
     long began = System.nanoTime();
     controlIsHostedBy("Deployment");

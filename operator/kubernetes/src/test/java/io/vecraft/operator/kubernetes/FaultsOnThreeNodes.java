@@ -5,20 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.dsl.base.PatchContext;
-import io.fabric8.kubernetes.client.dsl.base.PatchType;
-import io.vecraft.crd.collection.Collection;
 import io.vecraft.e2e.http.Rest;
-import java.io.ByteArrayInputStream;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -50,10 +43,15 @@ class FaultsOnThreeNodes implements TellWhy.Teller {
   /** How long the API server is unreachable. */
   private static final long AWAY_SECONDS = 30;
 
+  /** More than the consensus logs keep for a member that is away. */
+  private static final int WRITTEN_MIB = 48;
+
   private ThreeNodes nodes;
   private KubernetesClient client;
   private LiveCluster cluster;
+  private ClusterKeys keys;
   private ClusterLoad load;
+  private LargeCollection large;
 
   @BeforeAll
   void start() throws Exception {
@@ -61,10 +59,15 @@ class FaultsOnThreeNodes implements TellWhy.Teller {
     client = nodes.client();
     long began = System.nanoTime();
     cluster = LiveCluster.make(client, NAMESPACE);
+    GatewayCertificate.install(client, NAMESPACE, nodes.endpoints().getFirst().getHost());
     await("a port for clients", cluster::openNodePort);
     cluster.awaitSettled("the cluster");
     System.out.printf("Ready on three nodes %d s after it was applied%n", since(began));
-    load = ClusterLoad.start(nodes.endpoints(), cluster.key());
+    keys = new ClusterKeys(client, cluster);
+    // Not with the first key, which is replaced.
+    load = ClusterLoad.start(nodes.endpoints(), keys.create(nodes.endpoints().getFirst(), "load"));
+    load.followJournal();
+    large = new LargeCollection(load);
     awaitWhole("replicas of the collections", Set.of());
     load.awaitAnswers();
   }
@@ -98,6 +101,148 @@ class FaultsOnThreeNodes implements TellWhy.Teller {
     load.awaitReplicas(what, SHARD_REPLICAS, without);
   }
 
+  @Test
+  @Order(1)
+  void aJournalDiskFillsUpAndGrows() throws Exception {
+    // The disk is in memory: on the node that is never killed.
+    String pod = journalOn("n1");
+    LimitedVolume disk =
+        LimitedVolume.make(command -> nodes.exec("n1", command), client, NAMESPACE, "n1", pod);
+    load.during("a journal node gets a small disk", () -> loseVolume(pod));
+    try (Rest rest = load.rest()) {
+      disk.fill(rest.get("/v1/cluster").ok(), 75);
+      awaitCondition("DiskSpace", "DiskFilling", pod);
+      disk.fill(rest.get("/v1/cluster").ok(), 90);
+      awaitCondition("DiskSpace", "DiskNearlyFull", pod);
+      await(
+          "other nodes lead",
+          () -> !rest.get("/v1/journal").ok().findValuesAsText("leader").contains(pod));
+      load.during(
+          "a journal disk is full until it is enlarged",
+          () -> {
+            disk.fill(rest.get("/v1/cluster").ok(), 110);
+            await(
+                "the disk is full",
+                () -> rest.get("/v1/cluster").ok().findValue("disk_problem") != null);
+            large.write(1);
+            load.awaitAnswers();
+            LimitedVolume.allowExpansion(client);
+            cluster.change(
+                spec -> ((ObjectNode) spec.path("journal").path("volume")).put("size", "2Gi"));
+            disk.grow();
+            cluster.awaitSettled("the cluster with a larger disk");
+          });
+    }
+  }
+
+  private void awaitCondition(String type, String reason, String about) {
+    await(
+        type + " has the reason " + reason,
+        () -> cluster.condition(type, reason).filter(text -> text.contains(about)).isPresent());
+  }
+
+  @Test
+  @Order(2)
+  void theFirstKeyIsReplaced() throws Exception {
+    load.during("the first key is replaced", () -> keys.replaceFirst(nodes.endpoints()));
+    keys.checkNewKeyAtAnotherGateway();
+  }
+
+  @Test
+  @Order(3)
+  void aNodeIsAwayForLongerThanTheJournalIsKept() throws Exception {
+    String away = nodes.agents().stream().filter(this::canBeLost).findFirst().orElseThrow();
+    Set<String> on = Set.copyOf(cluster.podsOn(away));
+    String journal = journalOn(away);
+    load.during(
+        "a node is away until the journal is cut behind it",
+        () -> {
+          nodes.kill(away);
+          // Once a write has succeeded without the node, it has less than the leader.
+          large.write(1);
+          var had = new AtomicLong();
+          await(
+              "the end of the partition",
+              () -> {
+                had.set(large.partition().path("last_offset").asLong());
+                return had.get() > 0;
+              });
+          large.write(WRITTEN_MIB);
+          awaitWhole("replicas are elsewhere", on);
+          await(
+              "the journal is cut after offset " + had,
+              () -> large.partition().path("first_offset").asLong() > had.get());
+          System.out.printf("It has less than %s records of %s%n", had, large.partition());
+        });
+    load.during(
+        "it returns to a journal that was cut",
+        () -> {
+          bringBack(away);
+          awaitCopiedFiles(journal);
+        });
+  }
+
+  private String journalOn(String node) {
+    return cluster.podsOn(node).stream()
+        .filter(pod -> pod.startsWith("main-journal-"))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private void awaitCopiedFiles(String journal) {
+    await(journal + " copies files", () -> cluster.log(journal).contains("copying its files"));
+    large.awaitReplica(journal);
+  }
+
+  @Test
+  @Order(4)
+  void nodesThatHoldDataLoseTheirVolumes() throws Exception {
+    JsonNode partition = large.partition();
+    assertThat(partition.path("first_offset").asLong()).as("the journal is cut").isGreaterThan(1);
+    String leader = partition.path("leader").asText();
+    load.during(
+        "the journal node that leads loses its volume",
+        () -> {
+          loseVolume(leader);
+          awaitCopiedFiles(leader);
+        });
+    load.during("a storage node loses its volume", () -> loseVolume("main-storage-1"));
+    load.during("an etcd member loses its volume", () -> loseVolume("main-etcd-2"));
+  }
+
+  @Test
+  @Order(5)
+  void etcdLosesAllItsVolumes() throws Exception {
+    load.during(
+        "all etcd members lose their volumes",
+        () -> {
+          cluster.loseEtcd();
+          awaitWhole("all replicas", Set.of());
+        });
+  }
+
+  private void loseVolume(String pod) {
+    cluster.loseVolume(pod);
+    awaitWhole("all replicas", Set.of());
+  }
+
+  @Test
+  @Order(6)
+  void eachNodeIsDrained() throws Exception {
+    for (String node : List.of("n1", "n2", "n3")) {
+      load.during(
+          "node " + node + " is drained and returns",
+          () -> {
+            System.out.println("On the node that is drained: " + cluster.podsOn(node));
+            nodes.drain(node);
+            load.awaitAnswers();
+            nodes.kubectl("uncordon", node);
+            cluster.awaitSettled("the cluster with the node");
+            awaitWhole("all replicas", Set.of());
+          });
+    }
+  }
+
   /** Nobody has time to say goodbye. */
   private void kill(String pod) {
     String uid = cluster.uid(pod);
@@ -109,7 +254,7 @@ class FaultsOnThreeNodes implements TellWhy.Teller {
   }
 
   @Test
-  @Order(1)
+  @Order(7)
   void podsOfEveryRoleAreKilled() throws Exception {
     load.during("an etcd member is killed", () -> kill("main-etcd-1"));
     try (Rest rest = load.rest()) {
@@ -124,70 +269,7 @@ class FaultsOnThreeNodes implements TellWhy.Teller {
   }
 
   @Test
-  @Order(2)
-  void theApiServerIsAway() throws Exception {
-    load.during(
-        "the API server is away",
-        () -> {
-          nodes.cutApiServer(true);
-          try {
-            assertThat(nodes.apiServerAnswers()).isFalse();
-            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(AWAY_SECONDS));
-            load.awaitAnswers();
-            assertThat(nodes.apiServerAnswers()).isFalse();
-          } finally {
-            nodes.cutApiServer(false);
-          }
-          await("the API server is back", nodes::apiServerAnswers);
-          cluster.awaitSettled("the cluster after the API server came back");
-        });
-  }
-
-  @Test
-  @Order(3)
-  void certificatesAreRenewed() throws Exception {
-    load.during(
-        "all certificates are renewed",
-        () -> {
-          var shown = new ShownByPods(client, NAMESPACE, "main");
-          List<String> components =
-              List.of("etcd", "journal", "storage", "query", "gateway", "control");
-          for (String component : components) {
-            client
-                .secrets()
-                .inNamespace(NAMESPACE)
-                .withName("main-" + component + "-certificate")
-                .delete();
-          }
-          for (String component : components) {
-            await("a certificate for " + component, () -> cluster.hasCertificate(component));
-          }
-          await("a storage node shows it", () -> shown.isCurrent("storage", 0));
-          await("a journal node shows it", () -> shown.isCurrent("journal", 0));
-          cluster.awaitSettled("the cluster with new certificates");
-        });
-  }
-
-  @Test
-  @Order(4)
-  void theAuthorityIsReplaced() throws Exception {
-    load.during(
-        "the authority of all certificates is replaced",
-        () -> {
-          var authority = new ReplacedAuthority(client, NAMESPACE, "main");
-          cluster.change(spec ->
-              ((ObjectNode) spec)
-                  .withObject("/certificates")
-                  .put("authoritySerial", 1)
-                  .put("authoritySpreadSeconds", SPREAD_SECONDS));
-          authority.await(load::awaitAnswers);
-          authority.check();
-          cluster.awaitSettled("the cluster with another authority");
-        });
-  }
-
-  @Test
-  @Order(5)
+  @Order(8)
   void aBadImageIsHealedByAGoodOneAlsoWhenTheOperatorIsKilled() throws Exception {
     nodes.tagImage("vecraft:dev", "vecraft:next");
     load.during(
@@ -212,7 +294,7 @@ class FaultsOnThreeNodes implements TellWhy.Teller {
           cluster.change(spec -> {
             ((ObjectNode) spec).put("image", "vecraft:next");
             ((ObjectNode) spec.path("journal").path("resources").path("limits"))
-                .put("memory", "520Mi");
+                .put("memory", "776Mi");
           });
           await(
               "the first journal node is replaced",
@@ -231,7 +313,70 @@ class FaultsOnThreeNodes implements TellWhy.Teller {
   }
 
   @Test
-  @Order(6)
+  @Order(9)
+  void theApiServerIsAway() throws Exception {
+    load.during(
+        "the API server is away",
+        () -> {
+          nodes.cutApiServer(true);
+          try {
+            assertThat(nodes.apiServerAnswers()).isFalse();
+            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(AWAY_SECONDS));
+            load.awaitAnswers();
+            assertThat(nodes.apiServerAnswers()).isFalse();
+          } finally {
+            nodes.cutApiServer(false);
+          }
+          await("the API server is back", nodes::apiServerAnswers);
+          cluster.awaitSettled("the cluster after the API server came back");
+        });
+  }
+
+  @Test
+  @Order(10)
+  void certificatesAreRenewed() throws Exception {
+    load.during(
+        "all certificates are renewed",
+        () -> {
+          var shown = new ShownByPods(client, NAMESPACE, "main");
+          List<String> components =
+              List.of("etcd", "journal", "storage", "query", "gateway", "control");
+          for (String component : components) {
+            client
+                .secrets()
+                .inNamespace(NAMESPACE)
+                .withName("main-" + component + "-certificate")
+                .delete();
+          }
+          for (String component : components) {
+            await("a certificate for " + component, () -> cluster.hasCertificate(component));
+          }
+          await("a storage node shows it", () -> shown.isCurrent("storage", 0));
+          await("a journal node shows it", () -> shown.isCurrent("journal", 0));
+          cluster.awaitSettled("the cluster with new certificates");
+        });
+  }
+
+  @Test
+  @Order(11)
+  void theAuthorityIsReplaced() throws Exception {
+    load.during(
+        "the authority of all certificates is replaced",
+        () -> {
+          var authority = new ReplacedAuthority(client, NAMESPACE, "main");
+          cluster.change(spec ->
+              ((ObjectNode) spec)
+                  .withObject("/certificates")
+                  .put("authoritySerial", 1)
+                  .put("authoritySpreadSeconds", SPREAD_SECONDS));
+          authority.await(load::awaitAnswers);
+          authority.check();
+          cluster.awaitSettled("the cluster with another authority");
+        });
+  }
+
+  @Test
+  @Order(12)
   void rolesAreScaled() throws Exception {
     load.during(
         "one more of query, gateway and storage",
@@ -255,7 +400,7 @@ class FaultsOnThreeNodes implements TellWhy.Teller {
   }
 
   @Test
-  @Order(7)
+  @Order(13)
   void aPartitionIsAdded() throws Exception {
     load.during(
         "a partition is added",
@@ -287,14 +432,14 @@ class FaultsOnThreeNodes implements TellWhy.Teller {
   }
 
   @Test
-  @Order(8)
+  @Order(14)
   void aNodeIsLostAndComesBack() throws Exception {
     loseNode("a node is lost", "the node comes back");
   }
 
   /** The operator that has control is on some node, perhaps on the one that is lost. */
   @Test
-  @Order(9)
+  @Order(15)
   void theOperatorThatControlsIsKilledAndANodeIsLost() throws Exception {
     load.during(
         "control goes to the operator",
@@ -346,14 +491,14 @@ class FaultsOnThreeNodes implements TellWhy.Teller {
           await("the node is not ready", () -> !nodes.ready(lost));
           System.out.printf("Not ready %s s after it was lost%n", since(began));
         });
-    load.during(
-        back,
-        () -> {
-          nodes.start(lost);
-          await("the node is ready", () -> nodes.ready(lost));
-          cluster.awaitSettled("the cluster with the node");
-          awaitWhole("all replicas", Set.of());
-        });
+    load.during(back, () -> bringBack(lost));
+  }
+
+  private void bringBack(String node) {
+    nodes.start(node);
+    await("the node is ready", () -> nodes.ready(node));
+    cluster.awaitSettled("the cluster with the node");
+    awaitWhole("all replicas", Set.of());
   }
 
   /** Majorities stay, and two storage nodes. */
@@ -369,153 +514,11 @@ class FaultsOnThreeNodes implements TellWhy.Teller {
   }
 
   @Test
-  @Order(10)
+  @Order(16)
   void aCollectionIsMadeChangedAndDroppedByItsResource() throws Exception {
-    String path = "/v1/collections/notes";
     load.during(
         "a collection is made, changed and dropped by its resource",
-        () -> {
-          client
-              .load(
-                  new ByteArrayInputStream(
-                      """
-                      apiVersion: vecraft.io/v1alpha1
-                      kind: Collection
-                      metadata: {name: notes, namespace: %s}
-                      spec:
-                        cluster: main
-                        vector: {dimension: 2}
-                        shards: 2
-                        deletionPolicy: Delete
-                      """
-                          .formatted(NAMESPACE)
-                          .getBytes(StandardCharsets.UTF_8)))
-              .create();
-          await("the collection is Ready", () -> collectionIs(true));
-          try (Rest rest = load.rest()) {
-            rest.send(
-                    "POST",
-                    path + "/vectors",
-                    "",
-                    "{\"vectors\":[{\"id\":\"a\",\"vector\":[1,2]},{\"id\":\"b\",\"vector\":[2,1]}]}")
-                .ok();
-            patch(Collection.class, "notes", "{\"schema\":{\"year\":\"integer\"},\"replicas\":3}");
-            await(
-                "the collection is as its resource was changed",
-                () -> {
-                  JsonNode told = rest.get(path).ok();
-                  return told.at("/schema/year").asText().equals("integer")
-                      && told.at("/shard_states/0/replicas").size() == 3
-                      && told.at("/shard_states/1/replicas").size() == 3
-                      && collectionIs(true);
-                });
-            JsonNode count =
-                rest.send("POST", path + "/vectors/count", "", "{\"consistency_level\":\"strong\"}")
-                    .ok();
-            assertThat(count.path("count").asInt()).as("%s", count).isEqualTo(2);
-            client.resources(Collection.class).inNamespace(NAMESPACE).withName("notes").delete();
-            await("the collection is dropped", () -> collectionIs(false));
-            assertThat(rest.get(path).code()).isEqualTo("collection_not_found");
-          }
-        });
-  }
-
-  /** Whether its resource is Ready, as it stands; or is gone. */
-  private boolean collectionIs(boolean ready) {
-    Collection now =
-        client.resources(Collection.class).inNamespace(NAMESPACE).withName("notes").get();
-    return now == null
-        ? !ready
-        : ready
-            && now.getStatus() != null
-            && now.getStatus()
-                .condition("Ready")
-                .filter(c -> c.holds())
-                .filter(c -> c.observedGeneration() == now.getMetadata().getGeneration())
-                .isPresent();
-  }
-
-  private void patch(Class<? extends HasMetadata> kind, String name, String spec) {
-    client
-        .resources(kind)
-        .inNamespace(NAMESPACE)
-        .withName(name)
-        .patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\":%s}".formatted(spec));
-  }
-
-  @Test
-  @Order(11)
-  void nodesThatHoldDataLoseTheirVolumes() throws Exception {
-    load.during("a journal node loses its volume", () -> loseVolume("main-journal-0"));
-    load.during("a storage node loses its volume", () -> loseVolume("main-storage-1"));
-    load.during("an etcd member loses its volume", () -> loseVolume("main-etcd-2"));
-    load.during(
-        "all etcd members lose their volumes",
-        () -> {
-          cluster.loseEtcd();
-          awaitWhole("all replicas", Set.of());
-        });
-  }
-
-  private void loseVolume(String pod) {
-    cluster.loseVolume(pod);
-    awaitWhole("all replicas", Set.of());
-  }
-
-  @Test
-  @Order(12)
-  void eachNodeIsDrained() throws Exception {
-    for (String node : List.of("n1", "n2", "n3")) {
-      load.during(
-          "node " + node + " is drained and returns",
-          () -> {
-            System.out.println("On the node that is drained: " + cluster.podsOn(node));
-            nodes.drain(node);
-            load.awaitAnswers();
-            nodes.kubectl("uncordon", node);
-            cluster.awaitSettled("the cluster with the node");
-            awaitWhole("all replicas", Set.of());
-          });
-    }
-  }
-
-  @Test
-  @Order(13)
-  void aJournalDiskFillsUpAndGrows() throws Exception {
-    String pod = "main-journal-1";
-    LimitedVolume disk = LimitedVolume.make(nodes, client, NAMESPACE, cluster.node(pod), pod);
-    load.during("a journal node gets a small disk", () -> loseVolume(pod));
-    try (Rest rest = load.rest()) {
-      disk.fill(rest, 75);
-      awaitCondition("DiskSpace", "DiskFilling", pod);
-      disk.fill(rest, 90);
-      awaitCondition("DiskSpace", "DiskNearlyFull", pod);
-      load.during(
-          "a journal disk is full until it is enlarged",
-          () -> {
-            disk.fill(rest, 110);
-            awaitCondition("Ready", "WritesRefused", pod);
-            client
-                .storage()
-                .v1()
-                .storageClasses()
-                .withName("local-path")
-                .edit(c -> {
-                  c.setAllowVolumeExpansion(true);
-                  return c;
-                });
-            cluster.change(
-                spec -> ((ObjectNode) spec.path("journal").path("volume")).put("size", "2Gi"));
-            disk.grow();
-            cluster.awaitSettled("the cluster with a larger disk");
-          });
-    }
-  }
-
-  private void awaitCondition(String type, String reason, String about) {
-    await(
-        type + " has the reason " + reason,
-        () -> cluster.condition(type, reason).filter(text -> text.contains(about)).isPresent());
+        () -> new CollectionLifecycle(client, NAMESPACE).run(load));
   }
 
   @Test
@@ -523,22 +526,5 @@ class FaultsOnThreeNodes implements TellWhy.Teller {
   void whatTheClientsWereToldIsWhatWasPromised() throws Exception {
     awaitWhole("all replicas", Set.of());
     load.end(SHARD_REPLICAS);
-  }
-
-  /** Last, because the clients of the other tests have the first one. */
-  @Test
-  @Order(100)
-  void theFirstKeyIsReplaced() throws Exception {
-    String old = cluster.key();
-    client.secrets().inNamespace(NAMESPACE).withName("main-bootstrap-key").delete();
-    await("another key", () -> !cluster.key().equals(old));
-    for (URI gateway : nodes.endpoints()) {
-      try (var before = new Rest(gateway, Optional.of(old));
-          var after = new Rest(gateway, Optional.of(cluster.key()))) {
-        await("the new key holds", () -> after.get("/v1/collections").status() == 200);
-        await("the old key is refused", () -> before.get("/v1/collections").status() == 401);
-      }
-    }
-    cluster.awaitSettled("the cluster with another key");
   }
 }

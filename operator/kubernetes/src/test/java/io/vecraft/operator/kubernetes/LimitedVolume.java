@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.vecraft.e2e.http.Rest;
 import java.io.IOException;
 import java.util.Map;
 
@@ -14,27 +13,33 @@ import java.util.Map;
  */
 final class LimitedVolume {
   private static final String MOUNT = "/var/lib/small-disk";
-  private static final long MIB = 1 << 20;
+  private static final long BLOCK = 16 << 10;
 
-  private final ThreeNodes nodes;
-  private final String node;
+  /** The default of {@code --disk-reserve-bytes}. */
+  private static final long RESERVE = 256 << 20;
+
+  private final Shell shell;
   private final String pod;
 
-  private LimitedVolume(ThreeNodes nodes, String node, String pod) {
-    this.nodes = nodes;
-    this.node = node;
+  /** Runs commands on the node that has the disk. */
+  interface Shell {
+    void exec(String... command) throws IOException, InterruptedException;
+  }
+
+  private LimitedVolume(Shell shell, String pod) {
+    this.shell = shell;
     this.pod = pod;
   }
 
-  /** Makes the disk; the next claim of the Pod gets it. */
+  /** Makes the disk; the next claim of the Pod gets it, if that is for 2 GiB or less. */
   static LimitedVolume make(
-      ThreeNodes nodes, KubernetesClient client, String namespace, String node, String pod)
+      Shell shell, KubernetesClient client, String namespace, String node, String pod)
       throws IOException, InterruptedException {
     String data = MOUNT + "/data";
-    nodes.exec(node, "mkdir", "-p", MOUNT);
-    nodes.exec(node, "mount", "-t", "tmpfs", "-o", "size=1024m", "small", MOUNT);
-    nodes.exec(node, "mkdir", data);
-    nodes.exec(node, "chmod", "777", data);
+    shell.exec("mkdir", "-p", MOUNT);
+    shell.exec("mount", "-t", "tmpfs", "-o", "size=1024m", "small", MOUNT);
+    shell.exec("mkdir", data);
+    shell.exec("chmod", "777", data);
     client
         .resource(
             new PersistentVolumeBuilder()
@@ -42,7 +47,7 @@ final class LimitedVolume {
                 .withName("small-disk")
                 .endMetadata()
                 .withNewSpec()
-                .withCapacity(Map.of("storage", new Quantity("1Gi")))
+                .withCapacity(Map.of("storage", new Quantity("2Gi")))
                 .withAccessModes("ReadWriteOnce")
                 .withPersistentVolumeReclaimPolicy("Retain")
                 .withStorageClassName("local-path")
@@ -67,22 +72,26 @@ final class LimitedVolume {
                 .endSpec()
                 .build())
         .create();
-    return new LimitedVolume(nodes, node, pod);
+    return new LimitedVolume(shell, pod);
   }
 
-  /** Fills it with other files until the journal uses a share of what it may take. */
-  void fill(Rest rest, int percent) throws IOException, InterruptedException {
-    for (JsonNode one : rest.get("/v1/cluster").ok().path("journal_nodes")) {
+  /**
+   * Fills it with other files until the journal uses a share of what it may take.
+   *
+   * @param cluster response to {@code GET /v1/cluster}
+   */
+  void fill(JsonNode cluster, int percent) throws IOException, InterruptedException {
+    for (JsonNode one : cluster.path("journal_nodes")) {
       if (one.path("name").asText().equals(pod)) {
         long limit = one.path("disk_used_bytes").asLong() * 100 / percent;
-        long mib = Math.max(1, (one.path("disk_limit_bytes").asLong() - limit) / MIB);
-        nodes.exec(
-            node,
+        long room =
+            one.path("disk_used_bytes").asLong() + one.path("disk_free_bytes").asLong() - RESERVE;
+        shell.exec(
             "dd",
             "if=/dev/zero",
             "of=" + MOUNT + "/fill-" + percent,
-            "bs=1M",
-            "count=" + mib);
+            "bs=" + BLOCK,
+            "count=" + Math.max(1, (room - limit) / BLOCK));
         return;
       }
     }
@@ -91,6 +100,19 @@ final class LimitedVolume {
 
   /** As a driver enlarges a volume. */
   void grow() throws IOException, InterruptedException {
-    nodes.exec(node, "mount", "-o", "remount,size=2048m", MOUNT);
+    shell.exec("mount", "-o", "remount,size=2048m", MOUNT);
+  }
+
+  /** Lets the claims of the default class be enlarged. */
+  static void allowExpansion(KubernetesClient client) {
+    client
+        .storage()
+        .v1()
+        .storageClasses()
+        .withName("local-path")
+        .edit(c -> {
+          c.setAllowVolumeExpansion(true);
+          return c;
+        });
   }
 }

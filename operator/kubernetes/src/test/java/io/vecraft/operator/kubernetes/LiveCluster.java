@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.fabric8.kubernetes.api.model.DeletionPropagation;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -29,18 +28,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** A cluster called {@code main} in a dedicated namespace, as its users and Kubernetes see it. */
+/** A cluster in a dedicated namespace, as its users and Kubernetes see it. */
 final class LiveCluster {
-  private static final String NAME = "main";
   private static final String OPERATORS = "vecraft-system";
   private static final int OPERATOR_REPLICAS = 2;
 
   private final KubernetesClient client;
   private final String namespace;
+  private final String name;
 
-  private LiveCluster(KubernetesClient client, String namespace) {
+  LiveCluster(KubernetesClient client, String namespace, String name) {
     this.client = client;
     this.namespace = namespace;
+    this.name = name;
   }
 
   /** Installs two operators, of which one works, and applies {@code faults/cluster.yaml}. */
@@ -54,7 +54,7 @@ final class LiveCluster {
     return apply(client, namespace, "faults/cluster.yaml");
   }
 
-  /** Applies the cluster of a file in a new namespace; an operator is installed. */
+  /** Applies the cluster {@code main} of a file in a new namespace; an operator is installed. */
   static LiveCluster apply(KubernetesClient client, String namespace, String file)
       throws IOException {
     client
@@ -70,7 +70,7 @@ final class LiveCluster {
         .load(Files.newInputStream(Path.of("src/test/resources").resolve(file)))
         .inNamespace(namespace)
         .serverSideApply();
-    return new LiveCluster(client, namespace);
+    return new LiveCluster(client, namespace, "main");
   }
 
   String namespace() {
@@ -78,7 +78,7 @@ final class LiveCluster {
   }
 
   VecraftCluster resource() {
-    return client.resources(VecraftCluster.class).inNamespace(namespace).withName(NAME).get();
+    return client.resources(VecraftCluster.class).inNamespace(namespace).withName(name).get();
   }
 
   /** Gives the Service of the gateways the port that the nodes show outside. */
@@ -86,7 +86,7 @@ final class LiveCluster {
     client
         .services()
         .inNamespace(namespace)
-        .withName(NAME + "-gateway")
+        .withName(name + "-gateway")
         .patch(
             PatchContext.of(PatchType.STRATEGIC_MERGE),
             "{\"spec\":{\"ports\":[{\"port\":8750,\"nodePort\":%d}]}}"
@@ -96,7 +96,7 @@ final class LiveCluster {
 
   /** The first key. */
   String key() {
-    Secret secret = client.secrets().inNamespace(namespace).withName(NAME + "-bootstrap-key").get();
+    Secret secret = client.secrets().inNamespace(namespace).withName(name + "-bootstrap-key").get();
     return new String(
         Base64.getDecoder().decode(secret.getData().get("key")), StandardCharsets.UTF_8);
   }
@@ -129,7 +129,7 @@ final class LiveCluster {
     return client
             .secrets()
             .inNamespace(namespace)
-            .withName(NAME + "-" + component + "-certificate")
+            .withName(name + "-" + component + "-certificate")
             .get()
         != null;
   }
@@ -165,7 +165,7 @@ final class LiveCluster {
     return client
         .pods()
         .inNamespace(namespace)
-        .withLabel("app.kubernetes.io/instance", NAME)
+        .withLabel("app.kubernetes.io/instance", name)
         .list()
         .getItems();
   }
@@ -196,11 +196,6 @@ final class LiveCluster {
         .orElse("");
   }
 
-  /** Name of the node that a Pod runs on. */
-  String node(String pod) {
-    return client.pods().inNamespace(namespace).withName(pod).get().getSpec().getNodeName();
-  }
-
   /** Deletes the data of all etcd members; the operator creates a new etcd. */
   void loseEtcd() {
     List<String> pods = pods("etcd");
@@ -210,13 +205,8 @@ final class LiveCluster {
         .inNamespace(namespace)
         .withLabel("app.kubernetes.io/component", "etcd")
         .delete();
-    client
-        .apps()
-        .statefulSets()
-        .inNamespace(namespace)
-        .withName(NAME + "-etcd")
-        .withPropagationPolicy(DeletionPropagation.FOREGROUND)
-        .delete();
+    pods.forEach(
+        pod -> client.pods().inNamespace(namespace).withName(pod).withGracePeriod(0).delete());
     await(
         "other members",
         () -> pods("etcd").equals(pods) && pods.stream().map(this::uid).noneMatch(lost::contains));

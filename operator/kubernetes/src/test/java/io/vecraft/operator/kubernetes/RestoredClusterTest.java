@@ -9,10 +9,14 @@ import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.dsl.PodResource;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.vecraft.crd.cluster.VecraftCluster;
 import io.vecraft.crd.collection.Collection;
 import io.vecraft.crd.common.ConditionState;
 import io.vecraft.crd.snapshot.VecraftSnapshot;
+import io.vecraft.crd.snapshot.VecraftSnapshotSchedule;
 import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.io.IOException;
@@ -29,7 +33,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * The example cluster archives its journal in S3, is deleted with its volumes, and is created again
- * with the data of a snapshot. The resource of its collection stays, and is Ready again.
+ * with the data of a snapshot. The resource of its collection stays, and is Ready again. The
+ * credentials of the archive are wrong at first.
  */
 @Tag("kubernetes")
 @ExtendWith(OneNode.Given.class)
@@ -59,18 +64,7 @@ class RestoredClusterTest {
           .resource(
               new NamespaceBuilder().withNewMetadata().withName(NAMESPACE).endMetadata().build())
           .create();
-      client
-          .resource(
-              new SecretBuilder()
-                  .withNewMetadata()
-                  .withName("archive")
-                  .withNamespace(NAMESPACE)
-                  .endMetadata()
-                  .withStringData(
-                      Map.of(
-                          "accessKeyId", "vecraft-test", "secretAccessKey", "vecraft-test-secret"))
-                  .build())
-          .create();
+      client.resource(credentials("wrong")).create();
 
       apply("archive", PLACE);
       String written;
@@ -134,7 +128,10 @@ class RestoredClusterTest {
     client.resourceList(job).withPropagationPolicy(DeletionPropagation.BACKGROUND).delete();
   }
 
-  /** Creates the snapshot "before", and a schedule that begins at once. */
+  /**
+   * Creates the snapshot "before", and a schedule that begins at once. Both fail until the Secret
+   * is corrected.
+   */
   private VecraftSnapshot snapshots() {
     String resources =
         """
@@ -152,6 +149,16 @@ class RestoredClusterTest {
         .load(new ByteArrayInputStream(resources.getBytes(StandardCharsets.UTF_8)))
         .inNamespace(NAMESPACE)
         .serverSideApply();
+    await(
+        "the schedule reports the refused credentials",
+        () -> late().message().contains("status 403"));
+    String process = journalContainer();
+    client.resource(credentials("vecraft-test-secret")).update();
+    // The kubelet refreshes a mounted Secret when its Pod changes, else only every minute or so.
+    journal()
+        .patch(
+            PatchContext.of(PatchType.JSON_MERGE),
+            "{\"metadata\": {\"annotations\": {\"test\": \"refresh\"}}}");
     var all = client.resources(VecraftSnapshot.class).inNamespace(NAMESPACE);
     await(
         "both snapshots are Ready",
@@ -161,7 +168,35 @@ class RestoredClusterTest {
                         s.getStatus().condition("Ready").filter(ConditionState::holds).isPresent())
                     .count()
                 == 2);
+    await("the schedule is on time", () -> late().reason().equals("OnTime"));
+    assertThat(journalContainer()).as("healed without a restart").isEqualTo(process);
     return all.withName("before").get();
+  }
+
+  private static Secret credentials(String secret) {
+    return new SecretBuilder()
+        .withNewMetadata()
+        .withName("archive")
+        .withNamespace(NAMESPACE)
+        .endMetadata()
+        .withStringData(Map.of("accessKeyId", "vecraft-test", "secretAccessKey", secret))
+        .build();
+  }
+
+  private ConditionState late() {
+    var schedules = client.resources(VecraftSnapshotSchedule.class).inNamespace(NAMESPACE);
+    return schedules.withName("yearly").get().getStatus().conditions().stream()
+        .filter(condition -> condition.type().equals("Late"))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private PodResource journal() {
+    return client.pods().inNamespace(NAMESPACE).withName("small-journal-0");
+  }
+
+  private String journalContainer() {
+    return journal().get().getStatus().getContainerStatuses().getFirst().getContainerID();
   }
 
   private void startStore() throws IOException, InterruptedException {

@@ -14,9 +14,13 @@ import java.util.Set;
 
 /** What people and programs are told of the example besides conditions. */
 final class Tellings {
-  /** Served with {@code spec.archive}, which the example does not have; PastServerTest reads it. */
+  /** Served with {@code spec.archive}, which the example lacks; GapRestoreTest reads them. */
   private static final Set<String> OF_ARCHIVES =
-      Set.of("vecraft_archive_lag_seconds", "vecraft_archive_cleaning_failures");
+      Set.of(
+          "vecraft_archive_lag_seconds",
+          "vecraft_archive_cleaning_failures",
+          "vecraft_archive_gap",
+          "vecraft_archive_bytes_total");
 
   private final KubernetesClient client;
   private final String namespace;

@@ -90,7 +90,7 @@ final class ThreeNodes implements AutoCloseable {
   /** Where clients outside find what listens on {@link #NODE_PORT}: the first two nodes. */
   List<URI> endpoints() {
     return List.of(server, second).stream()
-        .map(node -> URI.create("http://" + node.getHost() + ":" + node.getMappedPort(NODE_PORT)))
+        .map(node -> URI.create("https://" + node.getHost() + ":" + node.getMappedPort(NODE_PORT)))
         .toList();
   }
 

@@ -27,6 +27,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Snapshots and schedules, with an API server and gateways that keep what they are sent. */
 class SnapshotReconcilersTest {
@@ -246,5 +248,46 @@ class SnapshotReconcilersTest {
           assertThat(ready.message()).contains("every sunday");
         });
     assertThat(created()).isEmpty();
+  }
+
+  private ConditionState late(VecraftSnapshotSchedule schedule, Instant time) {
+    return pass(schedule, time).conditions().stream()
+        .filter(condition -> condition.type().equals("Late"))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aScheduleIsLateWhileARunHasNoSnapshot(boolean immediate) throws IOException {
+    VecraftSnapshotSchedule schedule =
+        resource(
+            VecraftSnapshotSchedule.class,
+            ", creationTimestamp: \"%s\"".formatted(immediate ? NOW : NOW.minusSeconds(3_600)),
+            ", schedule: 0 3 * * 0, immediate: " + immediate);
+    assertThat(late(schedule, NOW).reason()).isEqualTo("OnTime");
+    String name = created().getFirst();
+    var serialization = new KubernetesSerialization();
+    VecraftSnapshot snapshot = resource(VecraftSnapshot.class, "", "");
+    failure = 503;
+    pass(snapshot, NOW);
+    ObjectNode stored = (ObjectNode) kubernetes.find("/vecraftsnapshots/" + name).getFirst();
+    stored.set("status", JSON.readTree(serialization.asJson(snapshot.getStatus())));
+    kubernetes.put(RESOURCES + "vecraftsnapshots/" + name, stored.toString());
+
+    ConditionState retrying = late(schedule, NOW.plusSeconds(60));
+    assertThat(retrying.holds()).isFalse();
+    assertThat(retrying.reason()).isEqualTo("Retrying");
+    assertThat(retrying.message()).contains(name, "told by the gateway");
+
+    Instant later = NOW.plus(SchedulePlan.PATIENCE);
+    ConditionState missing = late(schedule, later);
+    assertThat(missing.holds()).isTrue();
+    assertThat(missing.reason()).isEqualTo("SnapshotMissing");
+    assertThat(missing.message()).contains("2026-12-06T03:00:00Z");
+
+    ready(name);
+    assertThat(late(schedule, later).holds()).isFalse();
+    assertThat(late(schedule, later).reason()).isEqualTo("OnTime");
   }
 }
