@@ -31,10 +31,15 @@ final class KilledServer implements AutoCloseable {
 
   /** Starts a process; it is not waited for. */
   static KilledServer launch(Path data, long checkpointIntervalMs) throws IOException {
+    String interval = Long.toString(checkpointIntervalMs);
+    return launch(data, List.of("--replicas", "2", "--checkpoint-interval-ms", interval));
+  }
+
+  /** The same with any options of {@code vecraft standalone}. */
+  static KilledServer launch(Path data, List<String> options) throws IOException {
     var command = new ArrayList<>(Program.command("512m"));
-    command.add("standalone");
-    command.addAll(List.of("--data", data.toString(), "--port", "0", "--replicas", "2"));
-    command.addAll(List.of("--checkpoint-interval-ms", Long.toString(checkpointIntervalMs)));
+    command.addAll(List.of("standalone", "--data", data.toString(), "--port", "0"));
+    command.addAll(options);
     Process process =
         new ProcessBuilder(command)
             .redirectError(ProcessBuilder.Redirect.appendTo(log(data).toFile()))

@@ -65,11 +65,12 @@ final class GrpcHistoryClient implements HistoryClient {
     var headers = new Metadata();
     headers.put(text("x-timeout-ms"), Long.toString(deadline.toMillis()));
     apiKey.ifPresent(key -> headers.put(text("authorization"), "Bearer " + key));
-    channel =
-        ManagedChannelBuilder.forAddress(server.getHost(), server.getPort())
-            .usePlaintext()
-            .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
-            .build();
+    ManagedChannelBuilder<?> builder =
+        ManagedChannelBuilder.forAddress(server.getHost(), server.getPort());
+    if (!"https".equals(server.getScheme())) {
+      builder.usePlaintext();
+    }
+    channel = builder.intercept(MetadataUtils.newAttachHeadersInterceptor(headers)).build();
   }
 
   private static Metadata.Key<String> text(String name) {

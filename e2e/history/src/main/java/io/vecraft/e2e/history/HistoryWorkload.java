@@ -212,6 +212,13 @@ public final class HistoryWorkload {
         : new PatientClient(name, counted, manner.patience(), failed::add);
   }
 
+  /** Reads what {@link #history} needs of the journal so far; that part may then be cut. */
+  public void readStamps() throws IOException {
+    try (var rest = new RestHistoryClient(servers.getFirst(), apiKey)) {
+      recorder.readStamps(rest);
+    }
+  }
+
   /** What was recorded, with what was left open asked again. */
   public List<Op> history() throws IOException {
     try (var rest = new RestHistoryClient(servers.getFirst(), apiKey)) {

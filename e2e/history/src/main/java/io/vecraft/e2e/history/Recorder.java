@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 
@@ -25,6 +26,7 @@ final class Recorder {
 
   private final ConcurrentLinkedQueue<Written> writes = new ConcurrentLinkedQueue<>();
   private final ConcurrentLinkedQueue<Read> reads = new ConcurrentLinkedQueue<>();
+  private final Map<String, Long> stamps = new ConcurrentHashMap<>();
   private final long start = System.nanoTime();
 
   /**
@@ -66,6 +68,24 @@ final class Recorder {
     reads.add(new Read(session, invoked, returned, look, seen));
   }
 
+  /** Reads the timestamps of writes without effect, which only the journal has. */
+  void readStamps(RestHistoryClient rest) throws IOException {
+    for (Written write : writes) {
+      if (write.told() instanceof Told.NoEffect) {
+        stampOf(write, rest);
+      }
+    }
+  }
+
+  private long stampOf(Written write, RestHistoryClient rest) throws IOException {
+    Long stamp = stamps.get(write.requestId());
+    if (stamp == null) {
+      stamp = rest.stampOf(write.requestId());
+      stamps.put(write.requestId(), stamp);
+    }
+    return stamp;
+  }
+
   /**
    * The history. What was left open is asked again under its request id, and the stamps that
    * answers did not tell are read from the journal, so that every write has its place.
@@ -86,8 +106,7 @@ final class Recorder {
           switch (told) {
             case Told.Done(List<Part> p, String token) -> p;
             case Told.NoEffect(String token) ->
-                Collections.nCopies(
-                    write.changes().size(), new Part(rest.stampOf(write.requestId()), false));
+                Collections.nCopies(write.changes().size(), new Part(stampOf(write, rest), false));
             case Told.Unknown(String why) -> throw new IllegalStateException();
           };
       add(ops, write, parts);

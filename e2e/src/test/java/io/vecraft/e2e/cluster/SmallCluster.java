@@ -1,0 +1,59 @@
+package io.vecraft.e2e.cluster;
+
+import io.vecraft.e2e.http.Rest;
+import io.vecraft.e2e.program.Program;
+import io.vecraft.program.local.ClusterShape;
+import io.vecraft.program.local.LocalCluster;
+import io.vecraft.program.local.LocalProcess;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A cluster of processes with three journal nodes, two storage nodes and two data partitions. */
+final class SmallCluster {
+  static final Duration PATIENCE = Duration.ofMinutes(4);
+
+  private SmallCluster() {}
+
+  /** What is done with a cluster. */
+  interface Action {
+    void run(LocalCluster cluster, Rest rest) throws IOException;
+  }
+
+  /**
+   * Creates one in a new directory, and ends it after the action.
+   *
+   * @param environment of all processes, as {@code NAME=VALUE}
+   */
+  static void run(Path directory, List<String> environment, Action action) throws IOException {
+    var shape = new ClusterShape(3, 2, 1, 1, 1, 2, 3, 2, 0, "192m", 1_000, false);
+    var command = new ArrayList<>(List.of("env"));
+    command.addAll(environment);
+    command.addAll(Program.command("192m"));
+    LocalCluster cluster = LocalCluster.create(directory, shape, command, Program.etcd());
+    try {
+      cluster.start();
+      for (LocalProcess process : cluster.processes()) {
+        cluster.awaitReady(process.name(), PATIENCE);
+      }
+      try (var rest = new Rest(URI.create(cluster.endpoints().getFirst()))) {
+        action.run(cluster, rest);
+      }
+    } catch (IOException | RuntimeException | Error e) {
+      for (LocalProcess process : cluster.processes()) {
+        System.out.println("== " + process.name() + "\n" + cluster.logEnd(process.name()));
+      }
+      throw e;
+    } finally {
+      cluster.down();
+    }
+  }
+
+  /** The processes of a role. */
+  static List<LocalProcess> processes(LocalCluster cluster, String role) {
+    return cluster.processes().stream().filter(process -> process.role().equals(role)).toList();
+  }
+}
