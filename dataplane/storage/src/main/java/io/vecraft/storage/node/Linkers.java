@@ -7,14 +7,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Supplier;
 
-/**
- * Threads that put waiting vectors of all shards into their graphs. One begins at once; the others
- * join if work is left after a moment, so that a small batch leaves their cores to searches.
- */
+/** Threads that put waiting vectors of all shards into their graphs. */
 final class Linkers implements AutoCloseable {
   private static final int VECTORS_PER_TURN = 32;
   private static final long IDLE_MS = 1_000;
-  private static final long JOIN_MS = 50;
 
   private final Supplier<Collection<ShardReplica>> replicas;
   private final List<Thread> threads = new ArrayList<>();
@@ -28,8 +24,7 @@ final class Linkers implements AutoCloseable {
   Linkers(int count, Supplier<Collection<ShardReplica>> replicas) {
     this.replicas = replicas;
     for (int i = 0; i < count; i++) {
-      long delayMs = i == 0 ? 0 : JOIN_MS;
-      threads.add(Thread.ofPlatform().name("linker-" + i).daemon().unstarted(() -> run(delayMs)));
+      threads.add(Thread.ofPlatform().name("linker-" + i).daemon().unstarted(this::run));
     }
   }
 
@@ -45,7 +40,7 @@ final class Linkers implements AutoCloseable {
     }
   }
 
-  private void run(long delayMs) {
+  private void run() {
     while (!closed) {
       long now;
       synchronized (signal) {
@@ -55,7 +50,7 @@ final class Linkers implements AutoCloseable {
       for (ShardReplica replica : replicas.get()) {
         worked |= turn(replica);
       }
-      if (!worked && !awaitAfter(now, delayMs)) {
+      if (!worked && !awaitAfter(now)) {
         return;
       }
     }
@@ -82,19 +77,16 @@ final class Linkers implements AutoCloseable {
     }
   }
 
-  private boolean awaitAfter(long seen, long delayMs) {
-    try {
-      synchronized (signal) {
+  private boolean awaitAfter(long seen) {
+    synchronized (signal) {
+      try {
         if (announced == seen && !closed) {
           signal.wait(IDLE_MS);
         }
+        return true;
+      } catch (InterruptedException e) {
+        return false;
       }
-      if (delayMs > 0 && !closed) {
-        Thread.sleep(delayMs);
-      }
-      return true;
-    } catch (InterruptedException e) {
-      return false;
     }
   }
 
