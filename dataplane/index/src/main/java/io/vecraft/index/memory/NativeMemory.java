@@ -54,6 +54,11 @@ final class NativeMemory {
         .orElseGet(() -> allocateAlone(arena, bytes));
   }
 
+  /** Memory in a mapping of its own, for {@link FileBacking}; empty where that is not supported. */
+  static Optional<MemorySegment> allocateReplaceable(Arena arena, long bytes) {
+    return CALLS.filter(Calls::linux).flatMap(calls -> calls.map(arena, bytes));
+  }
+
   private static MemorySegment allocateAlone(Arena arena, long bytes) {
     return CALLS
         .flatMap(calls -> calls.map(arena, bytes))

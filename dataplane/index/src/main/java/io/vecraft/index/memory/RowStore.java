@@ -11,9 +11,13 @@ import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Rows of a fixed number of bytes outside the heap, zero until written, that grow without moving.
@@ -70,6 +74,14 @@ public final class RowStore implements AutoCloseable {
   private final List<Stored> stored = new ArrayList<>();
   private Optional<Path> storedIn = Optional.empty();
 
+  /** Checksums of the files that replaced the memory of chunks, by chunk. */
+  private final Map<Integer, Integer> released = new HashMap<>();
+
+  /** Chunks whose memory a file can replace. */
+  private final Set<Integer> replaceable = ConcurrentHashMap.newKeySet();
+
+  private volatile boolean rarelyRead;
+
   /** What the last write stored of a chunk. */
   private record Stored(StoredFile file, long rows) {}
 
@@ -125,6 +137,11 @@ public final class RowStore implements AutoCloseable {
     }
   }
 
+  /** The rows in the files that {@link #write} returned. */
+  public static long rowsIn(RowFormat format, List<StoredFile> files) {
+    return files.stream().mapToLong(f -> RowFile.dataBytes(f.length()) / format.rowBytes()).sum();
+  }
+
   private void map(Path directory, List<StoredFile> files, long rows) throws IOException {
     long perChunk = mask + 1;
     MemorySegment[] segments = new MemorySegment[files.size()];
@@ -157,6 +174,19 @@ public final class RowStore implements AutoCloseable {
   /** The shape of the rows. */
   public RowFormat format() {
     return format;
+  }
+
+  /**
+   * On Linux, has the memory of later chunks replaced by mappings of their files once they are full
+   * and stored, as after {@link #open}.
+   *
+   * @throws IllegalStateException unless the rows are append-only
+   */
+  public void releaseWhenStored() {
+    if (!format.appendOnly()) {
+      throw new IllegalStateException("rows of %s may change".formatted(format.name()));
+    }
+    rarelyRead = true;
   }
 
   /** Rows that exist; never less than before. */
@@ -200,7 +230,15 @@ public final class RowStore implements AutoCloseable {
 
   private MemorySegment allocate(int chunk) {
     long rows = Math.min(mask + 1, rowsMax - ((long) chunk << shift));
-    MemorySegment memory = NativeMemory.allocate(arena, rows * rowBytes);
+    // Not the first chunk: many small stores would use up the mappings of the process.
+    Optional<MemorySegment> alone =
+        rarelyRead && chunk > 0
+            ? NativeMemory.allocateReplaceable(arena, rows * rowBytes)
+            : Optional.empty();
+    if (alone.isPresent()) {
+      replaceable.add(chunk);
+    }
+    MemorySegment memory = alone.orElseGet(() -> NativeMemory.allocate(arena, rows * rowBytes));
     if (chunk > 0) {
       NativeMemory.useHugePages(memory);
     }
@@ -377,6 +415,9 @@ public final class RowStore implements AutoCloseable {
           continue;
         }
         Stored now = new Stored(writeChunk(directory, generation, first, count, editor), count);
+        if (count == mask + 1) {
+          release(chunk, directory, now.file());
+        }
         if (chunk < stored.size()) {
           stored.set(chunk, now);
         } else {
@@ -384,6 +425,17 @@ public final class RowStore implements AutoCloseable {
         }
       }
       return stored.stream().map(Stored::file).toList();
+    }
+  }
+
+  private void release(int chunk, Path directory, StoredFile file) {
+    Path path = directory.resolve(file.name());
+    if (replaceable.remove(chunk)) {
+      released.put(chunk, file.checksum());
+      FileBacking.replace(chunks[chunk], path);
+    } else if (released.getOrDefault(chunk, file.checksum()) != file.checksum()) {
+      throw new DamagedBlockException(
+          path, DamagedBlockException.WHOLE_FILE, "it is a copy of a damaged file");
     }
   }
 

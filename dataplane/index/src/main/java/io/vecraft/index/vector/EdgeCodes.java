@@ -3,11 +3,15 @@ package io.vecraft.index.vector;
 import io.vecraft.index.memory.AllMemory;
 import io.vecraft.index.memory.RowFormat;
 import io.vecraft.index.memory.RowStore;
+import io.vecraft.index.memory.StoredFile;
+import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.VectorMask;
 import jdk.incubator.vector.VectorOperators;
@@ -20,8 +24,7 @@ import jdk.incubator.vector.VectorSpecies;
  * without reading their vectors.
  *
  * <p>Neighbours are the links of the node on level 0 and, in the slots that are left, the nearest
- * others that were met. A code depends on its two vectors only, so it never becomes outdated. Codes
- * are derived from the vectors and links, and are not stored in checkpoints.
+ * others that were met. A code depends on its two vectors only, so it never becomes outdated.
  *
  * <p>Rows are read without a lock while they change, as the lists of {@link Graph} are: a reader
  * may take the code of one neighbour for that of another, which is a wrong estimate and no more. A
@@ -43,6 +46,9 @@ final class EdgeCodes implements AutoCloseable {
 
   static final int HEAD_BYTES = 64;
 
+  /** Of rows and rotation, in the names of files. Codes of another version are recreated. */
+  private static final int VERSION = 1;
+
   private static final int COMPLETE = Float.BYTES;
   private static final int ROW_BYTES_MAX = 1 << 20;
   private static final VectorSpecies<Float> FLOATS = FloatVector.SPECIES_PREFERRED;
@@ -59,16 +65,44 @@ final class EdgeCodes implements AutoCloseable {
   private final RowStore rows;
   private final int blocks;
   private final int blockBytes;
+  private final int opened;
 
   EdgeCodes(VectorIndexConfig config, FloatEncoding vectors) {
+    this(config, vectors, RowStore.create(format(config)));
+  }
+
+  private EdgeCodes(VectorIndexConfig config, FloatEncoding vectors, RowStore rows) {
     this.metric = config.metric();
     this.dimension = config.dimension();
     this.vectors = vectors;
     this.rotation = new Rotation(dimension);
     this.blocks = blocks(config);
     this.blockBytes = blockBytes(config);
-    this.rows =
-        RowStore.create(new RowFormat("edge-codes", HEAD_BYTES + blocks * blockBytes, false));
+    this.rows = rows;
+    this.opened = (int) rows.capacity();
+  }
+
+  /** Maps the codes of a checkpoint, which may have none. */
+  static EdgeCodes open(VectorIndexConfig config, FloatEncoding vectors, IndexFiles files)
+      throws IOException {
+    RowFormat format = format(config);
+    long nodes = RowStore.rowsIn(format, files.of(format.name()));
+    return new EdgeCodes(config, vectors, files.open(format, nodes));
+  }
+
+  private static RowFormat format(VectorIndexConfig config) {
+    String signs = Integer.toHexString(new Rotation(config.dimension()).fingerprint());
+    return new RowFormat("edges-" + VERSION + "-" + signs, (int) bytes(config), false);
+  }
+
+  /** The prefix of its files. */
+  String name() {
+    return rows.format().name();
+  }
+
+  /** Nodes whose rows came from a checkpoint. */
+  int opened() {
+    return opened;
   }
 
   /** Whether rows of that shape can be kept. */
@@ -162,6 +196,7 @@ final class EdgeCodes implements AutoCloseable {
     AllMemory.SEGMENT.set(FLOAT, row, squared > 0 ? Math.min(1 / squared, Float.MAX_VALUE) : 0);
     VarHandle.releaseFence();
     AllMemory.SEGMENT.set(INT, row + COMPLETE, 1);
+    rows.changed(node);
   }
 
   /** A stored vector as the metric compares it, rotated. */
@@ -205,6 +240,7 @@ final class EdgeCodes implements AutoCloseable {
       }
     }
     write(row, slot, neighbour, edge, from, to);
+    rows.changed(node);
   }
 
   /** The slot of the farthest neighbour that is not linked, or -1. */
@@ -309,6 +345,50 @@ final class EdgeCodes implements AutoCloseable {
           ? new Edge(add, scale)
           : new Edge(Float.NEGATIVE_INFINITY, 0);
     }
+  }
+
+  /** Stores the codes among the first {@code nodes}, while others are being written. */
+  List<StoredFile> checkpoint(Path directory, long generation, int nodes, Graph graph)
+      throws IOException {
+    return rows.write(
+        directory,
+        generation,
+        nodes,
+        (copy, first, count) -> {
+          boolean edited = false;
+          for (int i = 0; i < count; i++) {
+            int node = (int) first + i;
+            long at = (long) i * rowBytes();
+            // A torn row would give wrong estimates permanently.
+            synchronized (graph.lock(node)) {
+              MemorySegment.copy(AllMemory.SEGMENT, row(node), copy, at, rowBytes());
+            }
+            edited |= disableFrom(nodes, node, copy, at);
+          }
+          return edited;
+        });
+  }
+
+  /**
+   * Makes the slots of neighbours from an ordinal on lead to the node itself, infinitely far away:
+   * free slots have to be the last ones. Such a slot is the first to be reused.
+   */
+  private boolean disableFrom(int ordinal, int node, MemorySegment copy, long row) {
+    boolean edited = false;
+    for (int slot = 0; slot < slots(); slot++) {
+      long at = address(row, slot);
+      if (copy.get(INT, at) > ordinal) {
+        copy.set(INT, at, node + 1);
+        copy.set(FLOAT, at + ADDS, Float.POSITIVE_INFINITY);
+        copy.set(FLOAT, at + SCALES, Float.MAX_VALUE);
+        edited = true;
+      }
+    }
+    return edited;
+  }
+
+  void verifyAll() {
+    rows.verifyAll();
   }
 
   long offHeapBytes() {

@@ -32,6 +32,30 @@ final class EdgeWriter {
     codes.complete(ordinal, own);
   }
 
+  /**
+   * Writes the codes of a node's links to nodes from an ordinal on. Those need not link back, so
+   * their own {@link #join} may leave the node out.
+   *
+   * @param buffer for the links
+   */
+  void addLinksFrom(int ordinal, int node, int[] buffer) {
+    int count;
+    synchronized (graph.lock(node)) {
+      count = graph.links(0, node, buffer);
+    }
+    boolean rotated = false;
+    for (int i = 0; i < count; i++) {
+      if (buffer[i] >= ordinal) {
+        if (!rotated) {
+          codes.rotated(node, own);
+          rotated = true;
+        }
+        codes.rotated(buffer[i], other);
+        put(node, buffer[i], own, other);
+      }
+    }
+  }
+
   private void put(int node, int neighbour, float[] from, float[] to) {
     synchronized (graph.lock(node)) {
       codes.put(node, neighbour, from, to, links, graph.links(0, node, links));

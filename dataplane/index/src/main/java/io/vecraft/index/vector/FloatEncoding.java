@@ -33,6 +33,10 @@ final class FloatEncoding implements VectorEncoding {
     this.metric = config.metric();
     this.vectors = vectors;
     this.norms = norms;
+    if (config.quantization() != Quantization.NONE && config.layout() == Layout.COMPACT) {
+      // A search reads only those of its last candidates.
+      vectors.releaseWhenStored();
+    }
   }
 
   static FloatEncoding create(VectorIndexConfig config) {

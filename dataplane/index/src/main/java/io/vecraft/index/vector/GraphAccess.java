@@ -1,5 +1,10 @@
 package io.vecraft.index.vector;
 
+import io.vecraft.index.memory.StoredFile;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -13,38 +18,54 @@ final class GraphAccess implements AutoCloseable {
 
   private final Graph graph;
   private final Optional<EdgeCodes> codes;
+  private final Optional<StoredEdgeCodes> stored;
   private final GraphWalk walk;
   private final ScratchPool scratches;
 
-  /** Nodes below may have been linked without codes. */
+  /** Nodes below may lack codes. */
   private final int uncoded;
 
   private final AtomicInteger nextUncoded = new AtomicInteger();
 
-  /** Of the nodes below {@link #uncoded} those that have no codes yet. */
+  /** Of the nodes below {@link #uncoded} those that are not encoded yet. */
   private final AtomicInteger withoutCodes;
 
   /**
    * Access to a graph.
    *
-   * @param size vectors that exist: codes are not stored, and no other layout has them
+   * @param size vectors that exist
+   * @param checkpoint that the graph was opened from; it may have codes
+   * @throws UncheckedIOException if those cannot be opened
    */
   GraphAccess(
       VectorIndexConfig config,
       Graph graph,
       FloatEncoding exact,
       VectorEncoding encoding,
-      int size) {
+      int size,
+      Optional<IndexFiles> checkpoint) {
     this.graph = graph;
     this.codes =
         config.layout() == Layout.FAST && EdgeCodes.fit(config)
-            ? Optional.of(new EdgeCodes(config, exact))
+            ? Optional.of(codes(config, exact, checkpoint))
             : Optional.empty();
+    this.stored = codes.map(c -> new StoredEdgeCodes(graph, c, checkpoint));
     this.walk = new GraphWalk(graph, config.m(), config.efConstruction());
     this.scratches = new ScratchPool(() -> new Scratch(encoding, exact, graph, codes, this));
     ensure(size);
-    this.uncoded = codes.isPresent() ? size : 0;
+    this.uncoded = codes.isPresent() && codes.get().opened() < size ? size : 0;
     this.withoutCodes = new AtomicInteger(uncoded);
+  }
+
+  private static EdgeCodes codes(
+      VectorIndexConfig config, FloatEncoding exact, Optional<IndexFiles> checkpoint) {
+    try {
+      return checkpoint.isPresent()
+          ? EdgeCodes.open(config, exact, checkpoint.get())
+          : new EdgeCodes(config, exact);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Makes room for nodes below {@code size}. */
@@ -100,16 +121,40 @@ final class GraphAccess implements AutoCloseable {
     }
   }
 
-  /** Writes the codes of the next node that was linked without; false if none is left. */
+  /** Writes the codes that the next node lacks; false if none is left. */
   boolean encodeNext(Scratch scratch, int size) {
     int ordinal = nextUncoded.get();
     if (ordinal >= uncoded || !nextUncoded.compareAndSet(ordinal, ordinal + 1)) {
       return ordinal < uncoded;
     }
-    // What is linked from now on gets its codes then.
-    encode(scratch, ordinal, size);
+    int opened = codes.orElseThrow().opened();
+    if (ordinal >= opened) {
+      // What is linked from now on gets its codes then.
+      encode(scratch, ordinal, size);
+    } else if (graph.isNode(ordinal)) {
+      scratch.edgeWriter.orElseThrow().addLinksFrom(opened, ordinal, scratch.links);
+    }
     withoutCodes.decrementAndGet();
     return true;
+  }
+
+  /** Nodes whose codes a checkpoint would add; not concurrently with one. */
+  int unstored(int size) {
+    return withoutCodes.get() == 0 ? stored.map(s -> s.due(size)).orElse(0) : 0;
+  }
+
+  /** The files of codes for a checkpoint of {@code count} vectors; one call at a time. */
+  List<StoredFile> checkpoint(Path directory, long generation, int count) throws IOException {
+    if (stored.isEmpty()) {
+      return List.of();
+    }
+    return withoutCodes.get() == 0
+        ? stored.get().write(directory, generation, count)
+        : stored.get().existing(directory, count);
+  }
+
+  void verifyAll() {
+    codes.ifPresent(EdgeCodes::verifyAll);
   }
 
   long offHeapBytes() {

@@ -1,5 +1,6 @@
 package io.vecraft.index.vector;
 
+import java.util.Arrays;
 import java.util.SplittableRandom;
 import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.VectorShuffle;
@@ -63,6 +64,11 @@ final class Rotation {
   /** Numbers of a rotated vector of {@code dimension} numbers. */
   static int length(int dimension) {
     return (dimension + PADDING - 1) / PADDING * PADDING;
+  }
+
+  /** Identifies the signs, which another version of the JDK might draw differently. */
+  int fingerprint() {
+    return Arrays.deepHashCode(signs);
   }
 
   private int first(int round) {

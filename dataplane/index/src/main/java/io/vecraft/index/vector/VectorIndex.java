@@ -4,6 +4,7 @@ import io.vecraft.index.memory.DamagedBlockException;
 import io.vecraft.index.memory.StoredFile;
 import io.vecraft.index.vector.IndexHeader.CopiesKnown;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.invoke.VarHandle;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -51,20 +52,24 @@ public final class VectorIndex implements AutoCloseable {
   /** All vectors below are linked. */
   private volatile int linkedBelow;
 
+  /** Vectors that were linked when the last checkpoint began. */
+  private volatile int storedLinked;
+
   private VectorIndex(
       VectorIndexConfig config,
       FloatEncoding exact,
       VectorEncoding encoding,
       Graph graph,
       Copies copies,
-      int size) {
+      int size,
+      Optional<IndexFiles> checkpoint) {
     this.config = config;
     this.exact = exact;
     this.encoding = encoding;
     this.graph = graph;
     this.copies = copies;
     this.size = size;
-    this.access = new GraphAccess(config, graph, exact, encoding, size);
+    this.access = new GraphAccess(config, graph, exact, encoding, size, checkpoint);
   }
 
   /** An empty index. */
@@ -76,7 +81,8 @@ public final class VectorIndex implements AutoCloseable {
           case LVQ8 -> Lvq8Encoding.create(config, exact);
         };
     Graph graph = Graph.create(config.m());
-    return new VectorIndex(config, exact, encoding, graph, Copies.create(graph, encoding), 0);
+    return new VectorIndex(
+        config, exact, encoding, graph, Copies.create(graph, encoding), 0, Optional.empty());
   }
 
   /**
@@ -109,7 +115,9 @@ public final class VectorIndex implements AutoCloseable {
       opened.add(graph);
       Copies copies = Copies.open(graph, encoding, index, count, header.copies());
       opened.add(copies);
-      VectorIndex opening = new VectorIndex(config, exact, encoding, graph, copies, count);
+      VectorIndex opening =
+          new VectorIndex(config, exact, encoding, graph, copies, count, Optional.of(index));
+      opened.add(opening.access);
       opening.countLinked();
       if (graph.entry() == Graph.NO_NODE) {
         // The first nodes were linked between the choice of the entry and the cut of the states.
@@ -119,6 +127,9 @@ public final class VectorIndex implements AutoCloseable {
     } catch (IOException | RuntimeException e) {
       for (AutoCloseable part : opened) {
         closeQuietly(part, e);
+      }
+      if (e instanceof UncheckedIOException unchecked) {
+        throw unchecked.getCause();
       }
       throw e;
     }
@@ -142,6 +153,7 @@ public final class VectorIndex implements AutoCloseable {
       missing++;
     }
     linked.set(size - missing);
+    storedLinked = size - missing;
     linkedBelow = first;
   }
 
@@ -162,7 +174,7 @@ public final class VectorIndex implements AutoCloseable {
       }
       GraphAccess before = access;
       config = config.with(wanted);
-      access = new GraphAccess(config, graph, exact, encoding, size);
+      access = new GraphAccess(config, graph, exact, encoding, size, Optional.empty());
       // A scan may take long, and the caller has records to apply.
       replaced.removeIf(closing -> !closing.isAlive());
       replaced.add(Thread.ofVirtual().name("replaced-layout").start(before::close));
@@ -301,8 +313,8 @@ public final class VectorIndex implements AutoCloseable {
   }
 
   /**
-   * Writes the codes of the next vector that has none, for {@link Layout#FAST}: after a start or a
-   * change of the layout. Until all have them, searches do without. Runs beside everything else.
+   * Writes the codes that the next vector lacks, for {@link Layout#FAST}: after a start or a change
+   * of the layout. Until all have them, searches do without. Runs beside everything else.
    *
    * @return false if none is left
    */
@@ -492,13 +504,15 @@ public final class VectorIndex implements AutoCloseable {
       throws IOException {
     Objects.checkFromToIndex(0, count, size);
     synchronized (checkpointLock) {
+      int linkedBefore = linked.get();
+      // Before the graph: a code is dropped only after its link, so no stored link lacks one.
+      List<StoredFile> files = new ArrayList<>(checkpointCodes(directory, generation, count));
       int entry = graph.entryBelow(count);
       int upperRows = graph.upperRows(count);
       Optional<IndexHeader.Mean> mean =
           encoding instanceof Lvq8Encoding codes
               ? codes.mean().map(IndexHeader.Mean::new)
               : Optional.empty();
-      List<StoredFile> files = new ArrayList<>();
       files.addAll(graph.checkpoint(directory, generation, count, upperRows));
       // After the states of the graph: they say how its numbers are meant.
       CopiesKnown known = copies.known();
@@ -509,7 +523,30 @@ public final class VectorIndex implements AutoCloseable {
       }
       IndexHeader header = new IndexHeader(config, count, upperRows, entry, mean, known);
       files.addAll(header.write(directory, generation));
+      storedLinked = linkedBefore;
       return files;
+    }
+  }
+
+  private List<StoredFile> checkpointCodes(Path directory, long generation, int count)
+      throws IOException {
+    Scratch scratch = borrow();
+    try {
+      return scratch.access.checkpoint(directory, generation, count);
+    } finally {
+      giveBack(scratch);
+    }
+  }
+
+  /** Nodes that a checkpoint would save from being linked or encoded again after a start. */
+  public int unstoredNodes() {
+    synchronized (checkpointLock) {
+      Scratch scratch = borrow();
+      try {
+        return Math.max(linked.get() - storedLinked, scratch.access.unstored(size));
+      } finally {
+        giveBack(scratch);
+      }
     }
   }
 
@@ -525,6 +562,12 @@ public final class VectorIndex implements AutoCloseable {
     }
     graph.verifyAll();
     copies.verifyAll();
+    Scratch scratch = borrow();
+    try {
+      scratch.access.verifyAll();
+    } finally {
+      giveBack(scratch);
+    }
   }
 
   @Override
