@@ -1,6 +1,7 @@
 package io.vecraft.storage.node;
 
 import io.vecraft.index.memory.DamagedBlockException;
+import io.vecraft.index.vector.VectorIndex;
 import io.vecraft.proto.journal.StatusResponse;
 import io.vecraft.storage.checkpoint.Manifest;
 import io.vecraft.storage.checkpoint.OpenCheckpoint;
@@ -20,6 +21,9 @@ import org.slf4j.LoggerFactory;
 final class CheckpointFiles {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointFiles.class);
 
+  /** Nodes of the graph that justify a checkpoint without new records: seconds of work. */
+  private static final int UNSTORED_NODES_MAX = 10_000;
+
   private final ShardDirectory directory;
   private final String cluster;
   private final long incarnation;
@@ -29,6 +33,9 @@ final class CheckpointFiles {
   private volatile Optional<Manifest> previous;
   private long generation;
   private boolean removed;
+
+  /** Whether a checkpoint was begun: the next one reuses the files of one that failed. */
+  private boolean begun;
 
   CheckpointFiles(
       ShardDirectory directory,
@@ -69,14 +76,17 @@ final class CheckpointFiles {
             && current.get().contents().compacted().equals(now.cut().compacted())
             && current.get().partition() == now.partition()
             && current.get().offsets().equals(now.offsets())
-            && current.get().contents().indexed() == state.indexed();
+            && current.get().contents().indexed() == state.indexed()
+            && state.vectors().index().map(VectorIndex::unstoredNodes).orElse(0)
+                < UNSTORED_NODES_MAX;
     if (same || now.stamp() == 0) {
       return;
     }
     directory.create();
-    if (current.isEmpty()) {
+    if (current.isEmpty() && !begun) {
       directory.removeAllBut(Optional.empty(), Optional.empty());
     }
+    begun = true;
     generation++;
     ShardContents contents = now.cut().write(directory.path(), generation);
     Manifest manifest =

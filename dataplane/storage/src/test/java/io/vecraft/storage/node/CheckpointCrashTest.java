@@ -3,6 +3,7 @@ package io.vecraft.storage.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.storage.checkpoint.Manifest;
 import io.vecraft.storage.checkpoint.ShardDirectory;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
@@ -116,6 +117,26 @@ class CheckpointCrashTest {
     node.scrub();
     assertThat(shard().resolveSibling("shard-0.damaged")).as(as).doesNotExist();
     assertThat(reader.stats().damage()).as(as).isEmpty();
+  }
+
+  /** As when the disk was full for a moment. */
+  @Test
+  void aFirstCheckpointThatFailedIsRepeatedWhole() throws IOException {
+    write(60);
+    var failing = new CrashingFiles(directory);
+    try (StorageNode node = open(failing.path(directory.resolve("node")))) {
+      failing.failAt(20);
+      checkpoint(node);
+      assertThat(files()).isNotEmpty().doesNotContainKey("MANIFEST");
+      failing.failAt(1_000_000);
+      checkpoint(node);
+    }
+    var stored = new ShardDirectory(directory.resolve("node"), new ShardId(collection.getId(), 0));
+    Manifest manifest = stored.load().orElseThrow();
+    stored.verify(manifest);
+    try (StorageNode again = open(directory.resolve("node"))) {
+      same(again, manifest.stamp(), "after a restart");
+    }
   }
 
   /** Steps one in five of them in a run; all with {@code -Dvecraft.test.damage=all}. */

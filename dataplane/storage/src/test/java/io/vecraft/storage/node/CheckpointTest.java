@@ -1,12 +1,14 @@
 package io.vecraft.storage.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.FilterParser;
 import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.DropCollection;
 import io.vecraft.proto.journal.Operation;
@@ -27,6 +29,7 @@ import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -177,6 +180,42 @@ class CheckpointTest {
     try (StorageNode again = open("node")) {
       same(again, journal.barrier());
       assertThat(damagedSets()).as("seed %d", seed).isEmpty();
+    }
+  }
+
+  @Test
+  void aGraphThatIsBuiltAfterTheLastWriteIsStored() {
+    int count = 10_000;
+    CollectionState large =
+        journal.create(
+            CollectionDefinition.newBuilder()
+                .setName("large")
+                .setDimension(2)
+                .setMetric("l2")
+                .setShards(1)
+                .setHnswM(4)
+                .setHnswEfConstruction(4)
+                .build());
+    for (int from = 0; from < count; from += 500) {
+      journal.append(
+          journal.partition(large, "r0"),
+          IntStream.range(from, from + 500)
+              .mapToObj(i ->
+                  journal.upsert(large, "r" + i, "{}", TestJournal.always(), i, random.nextFloat()))
+              .toList());
+    }
+    long written = journal.barrier();
+    try (StorageNode node = prepare("node")) {
+      ShardReader reader = journal.readers(node, large, written).getFirst();
+      node.checkpoint();
+      assertThat(reader.stats().vectorsNotIndexed()).isEqualTo(count);
+      node.begin();
+      await().atMost(Duration.ofMinutes(2)).until(() -> reader.stats().vectorsIndexed() == count);
+      node.checkpoint();
+    }
+    try (StorageNode again = prepare("node")) {
+      assertThat(journal.readers(again, large, written).getFirst().stats().vectorsIndexed())
+          .isEqualTo(count);
     }
   }
 
