@@ -56,6 +56,18 @@ public final class LargeImport {
    * @throws IllegalStateException when something that was acknowledged is missing
    */
   public static ObjectNode run(Plan plan, Path work, ReportOutput screen) throws IOException {
+    return measure(
+        plan, work, screen, (scratch, report) -> new LargeImport(plan, scratch, report).run());
+  }
+
+  /** A measurement with many vectors. */
+  interface Measurement {
+    void run(Path scratch, Report report) throws IOException, InterruptedException;
+  }
+
+  /** Runs one in a directory that is deleted afterwards; returns its report. */
+  static ObjectNode measure(Plan plan, Path work, ReportOutput screen, Measurement measurement)
+      throws IOException {
     Report report = new Report(screen);
     report.root().set("machine", Report.JSON.valueToTree(Machine.describe()));
     report.root().put("seed", plan.seed);
@@ -64,7 +76,7 @@ public final class LargeImport {
     Files.createDirectories(work);
     Path scratch = Files.createTempDirectory(work, "million-").toAbsolutePath();
     try {
-      new LargeImport(plan, scratch, report).run();
+      measurement.run(scratch, report);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);

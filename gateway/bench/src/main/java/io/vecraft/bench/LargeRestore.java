@@ -33,20 +33,8 @@ public final class LargeRestore {
    */
   public static ObjectNode run(LargeImport.Plan plan, Path work, ReportOutput screen)
       throws IOException {
-    Report report = new Report(screen);
-    report.root().set("machine", Report.JSON.valueToTree(Machine.describe()));
-    screen.line("Machine: " + report.root().get("machine"));
-    Files.createDirectories(work);
-    Path scratch = Files.createTempDirectory(work, "restore-").toAbsolutePath();
-    try {
-      new LargeRestore(plan, scratch).run(report);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted", e);
-    } finally {
-      WorkDirectory.delete(scratch);
-    }
-    return report.root();
+    return LargeImport.measure(
+        plan, work, screen, (scratch, report) -> new LargeRestore(plan, scratch).run(report));
   }
 
   private void run(Report report) throws IOException, InterruptedException {

@@ -165,10 +165,19 @@ final class MeasuredServer implements AutoCloseable {
 
   /** Resident memory, MiB; -1 where the system does not tell. */
   long residentMib() {
+    return statusMib("VmRSS:");
+  }
+
+  /** The same without pages of files, which the system can evict. */
+  long anonymousMib() {
+    return statusMib("RssAnon:");
+  }
+
+  private long statusMib(String field) {
     Path status = Path.of("/proc/" + process.pid() + "/status");
     try (var lines = Files.lines(status)) {
       return lines
-          .filter(l -> l.startsWith("VmRSS:"))
+          .filter(l -> l.startsWith(field))
           .findFirst()
           .map(l -> Long.parseLong(l.replaceAll("\\D", "")) >> 10)
           .orElse(-1L);

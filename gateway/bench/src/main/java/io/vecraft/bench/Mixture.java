@@ -1,6 +1,7 @@
 package io.vecraft.bench;
 
 import java.util.SplittableRandom;
+import java.util.function.Function;
 
 /**
  * A data set for measurements: a mixture of Gaussian clusters, each with a covariance of low rank,
@@ -18,6 +19,28 @@ public record Mixture(float[][] base, float[][] queries) {
   /** Makes a data set. */
   public static Mixture of(int dimension, int vectors, int queries, long seed) {
     var random = new SplittableRandom(seed);
+    Function<SplittableRandom, float[]> distribution = distribution(random, dimension);
+    float[][] base = new float[vectors][];
+    for (int i = 0; i < vectors; i++) {
+      base[i] = distribution.apply(random);
+    }
+    float[][] asked = new float[queries][];
+    for (int i = 0; i < queries; i++) {
+      asked[i] = distribution.apply(random);
+    }
+    return new Mixture(base, asked);
+  }
+
+  /** Vectors that are generated from their numbers, for sets beyond memory. Thread-safe. */
+  static NpyFile.Rows rows(int dimension, long seed) {
+    var random = new SplittableRandom(seed);
+    Function<SplittableRandom, float[]> distribution = distribution(random, dimension);
+    long first = random.nextLong();
+    return row -> distribution.apply(new SplittableRandom(first + row));
+  }
+
+  private static Function<SplittableRandom, float[]> distribution(
+      SplittableRandom random, int dimension) {
     int rank = Math.min(RANK, dimension);
     float[][] centres = new float[CLUSTERS][];
     float[][][] axes = new float[CLUSTERS][][];
@@ -28,15 +51,7 @@ public record Mixture(float[][] base, float[][] queries) {
         axes[c][r] = gaussian(random, dimension, 1.0 / Math.sqrt(rank));
       }
     }
-    float[][] base = new float[vectors][];
-    for (int i = 0; i < vectors; i++) {
-      base[i] = draw(random, centres, axes, dimension);
-    }
-    float[][] asked = new float[queries][];
-    for (int i = 0; i < queries; i++) {
-      asked[i] = draw(random, centres, axes, dimension);
-    }
-    return new Mixture(base, asked);
+    return source -> draw(source, centres, axes, dimension);
   }
 
   /** The k nearest base vectors of each query by Euclidean distance, as positions; exact. */

@@ -119,7 +119,7 @@ final class ServerPart {
   private Ingest ingest(MeasuredServer server, SetupCalls calls, String collection, DataSet set) {
     double cpu = server.cpu().toNanos() / 1e9;
     long begin = System.nanoTime();
-    send(server.port(), collection, set);
+    send(server.port(), collection, i -> set.base()[i], 0, set.base().length);
     long seen = calls.post(collection + "/vectors/count", "{}", "strong").path("count").asLong();
     double searchable = (System.nanoTime() - begin) / 1e9;
     if (seen != set.base().length) {
@@ -130,15 +130,15 @@ final class ServerPart {
     return new Ingest(searchable, linked, server.cpu().toNanos() / 1e9 - cpu);
   }
 
-  private static void send(int port, String collection, DataSet set) {
-    int batches = (set.base().length + BATCH - 1) / BATCH;
-    AtomicInteger next = new AtomicInteger();
+  /** Writes the records {@code from} to {@code to - 1}. */
+  static void send(int port, String collection, NpyFile.Rows vectors, int from, int to) {
+    AtomicInteger next = new AtomicInteger(from);
     try (var writers = Executors.newFixedThreadPool(WRITERS)) {
       List<Future<?>> running =
           IntStream.range(0, WRITERS)
               .<Future<?>>mapToObj(w ->
                   writers.submit(() -> {
-                    write(port, collection + "/vectors", set, next, batches);
+                    write(port, collection + "/vectors", vectors, next, to);
                     return w;
                   }))
               .toList();
@@ -153,13 +153,11 @@ final class ServerPart {
     }
   }
 
-  private static void write(int port, String path, DataSet set, AtomicInteger next, int batches)
-      throws IOException {
+  private static void write(
+      int port, String path, NpyFile.Rows vectors, AtomicInteger next, int end) throws IOException {
     try (RestConnection connection = new RestConnection(port, 0, new byte[0][])) {
-      for (int batch = next.getAndIncrement(); batch < batches; batch = next.getAndIncrement()) {
-        int from = batch * BATCH;
-        int to = Math.min(from + BATCH, set.base().length);
-        byte[] body = JsonVectors.records(i -> set.base()[i], from, to);
+      for (int from = next.getAndAdd(BATCH); from < end; from = next.getAndAdd(BATCH)) {
+        byte[] body = JsonVectors.records(vectors, from, Math.min(from + BATCH, end));
         connection.sendUntilTaken(RestConnection.post(path, body));
       }
     }

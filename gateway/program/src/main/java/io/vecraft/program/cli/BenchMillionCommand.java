@@ -1,6 +1,7 @@
 package io.vecraft.program.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.bench.LargeGrowth;
 import io.vecraft.bench.LargeImport;
 import io.vecraft.bench.LargeRestore;
 import java.nio.file.Files;
@@ -52,6 +53,12 @@ final class BenchMillionCommand implements Callable<Integer> {
       description = "Measure the restore from an archive instead, and the import before it.")
   boolean restore;
 
+  @Option(
+      names = "--growth",
+      description =
+          "Measure search and memory at a hundredth, a tenth and all of the vectors instead.")
+  boolean growth;
+
   @Option(names = "--json", paramLabel = "FILE", description = "Write all figures to a file.")
   Optional<Path> json = Optional.empty();
 
@@ -66,12 +73,19 @@ final class BenchMillionCommand implements Callable<Integer> {
     if (vectors < VECTORS_MIN || dimension < 2) {
       throw new UsageException("--vectors must be at least 10,000 and --dimension at least 2");
     }
+    if (restore && growth) {
+      throw new UsageException("--restore and --growth are separate measurements; choose one");
+    }
     var plan = new LargeImport.Plan(vectors, dimension, seed);
     Path directory = work.orElseGet(BenchCommand::usualWork);
-    ObjectNode report =
-        restore
-            ? LargeRestore.run(plan, directory, BenchCommand.screen(spec))
-            : LargeImport.run(plan, directory, BenchCommand.screen(spec));
+    ObjectNode report;
+    if (restore) {
+      report = LargeRestore.run(plan, directory, BenchCommand.screen(spec));
+    } else if (growth) {
+      report = LargeGrowth.run(plan, directory, BenchCommand.screen(spec));
+    } else {
+      report = LargeImport.run(plan, directory, BenchCommand.screen(spec));
+    }
     if (json.isPresent()) {
       Files.write(
           json.get(), RestClient.JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(report));

@@ -69,6 +69,28 @@ class BenchCommandTest {
   }
 
   @Test
+  void measuresAGrowingCollection() throws Exception {
+    Path json = directory.resolve("report.json");
+    assertThat(
+            Vecraft.run(
+                "bench",
+                "million",
+                "--growth",
+                "--vectors=10000",
+                "--dimension=8",
+                "--json=" + json,
+                "--work=" + directory))
+        .isZero();
+    JsonNode report = RestClient.JSON.readTree(Files.readAllBytes(json));
+    assertThat(report.path("sizes").findValuesAsText("vectors"))
+        .containsExactly("100", "1000", "10000");
+    assertThat(report.path("searches").findValues("recall"))
+        .hasSize(6)
+        .allMatch(recall -> recall.asDouble() >= 0.95);
+    assertThat(report.path("starts").findValuesAsText("vectors")).containsExactly("0", "10000");
+  }
+
+  @Test
   void comparesWithOtherLibraries() throws Exception {
     Path json = directory.resolve("report.json");
     int code =

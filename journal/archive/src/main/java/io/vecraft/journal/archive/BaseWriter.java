@@ -33,7 +33,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * account. Not thread-safe.
  */
 final class BaseWriter {
-  /** Objects of the log that a base has to replace at least. */
+  /** Objects of the log that justify a base without waiting for a day. */
   private static final int OBJECTS_MIN = 16;
 
   /** Objects without a base are deleted some time after this. */
