@@ -129,6 +129,10 @@ final class Copies implements AutoCloseable {
           }
           return ordinal;
         }
+        if (key != 0 && nodes.getInt(ordinal, 0) == key) {
+          // It was becoming a node during the checkpoint, so others may link to it.
+          return ordinal;
+        }
       }
       if (graph.isNode(node)) {
         return node;
