@@ -125,7 +125,8 @@ public final class LargeGrowth {
     String body =
         "{\"vector\":%s,\"k\":%d,\"include\":[],%s}"
             .formatted(Arrays.toString(query(query)), DataSet.K, option);
-    return calls.post(path, body, "eventual").required("results").findValuesAsText("id");
+    // After a start, an eventual read is answered from the last checkpoint.
+    return calls.post(path, body, "strong").required("results").findValuesAsText("id");
   }
 
   private Histogram latencies(MeasuredServer server, int ef, int queries) throws IOException {
