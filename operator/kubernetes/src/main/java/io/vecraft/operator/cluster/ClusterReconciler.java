@@ -23,7 +23,6 @@ import io.vecraft.crd.cluster.ManagedEtcdSpec;
 import io.vecraft.crd.cluster.VecraftCluster;
 import io.vecraft.crd.collection.Collection;
 import io.vecraft.crd.common.ConditionState;
-import io.vecraft.crd.common.ConditionStatus;
 import io.vecraft.crd.partition.JournalPartition;
 import io.vecraft.operator.apply.Labels;
 import io.vecraft.operator.apply.Refusals;
@@ -76,7 +75,7 @@ import org.slf4j.LoggerFactory;
  *   <li>Control: the operator hosts the controller where configured, also of a paused cluster
  *       ({@link ControlStep}).
  *   <li>Roll: one Pod of an old revision is replaced, if the gates are open ({@link RollStep}).
- *   <li>Report: {@link ClusterReport}, written when it has changed.
+ *   <li>Report: {@link ClusterReport}, written when it has changed, and {@link ClusterEvents}.
  *   <li>The operator's own key, once the cluster is ready ({@link OperatorKeyStep}).
  * </ol>
  *
@@ -322,19 +321,12 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
       return UpdateControl.noUpdate();
     }
     ClusterStatus status = ClusterReport.of(resource, names, observed, clock);
-    List<ConditionState> before =
-        Optional.ofNullable(resource.getStatus()).map(ClusterStatus::conditions).orElse(List.of());
     Optional<PodTrouble> trouble =
         isReady(status) ? Optional.empty() : trouble(context.getClient(), names, observed);
     if (trouble.isPresent()) {
       status = ClusterReport.of(resource, names, observed.with(trouble.get()), clock);
-      events.trouble(resource, ClusterReport.READY, before, trouble.get());
-    } else {
-      events.changed(resource, ClusterReport.READY, before, status.conditions());
     }
-    events.changed(resource, ClusterReport.PAUSED, before, status.conditions());
-    eventsOf(ClusterReport.DISK_SPACE, resource, before, status.conditions(), events);
-    eventsOf(ClusterReport.ARCHIVE, resource, before, status.conditions(), events);
+    ClusterEvents.write(resource, status, trouble, events);
     var key =
         new OperatorKeyStep(
             context.getClient(),
@@ -365,21 +357,6 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
             },
             () -> changes.propagateEvent(ResourceID.fromResource(resource)))
         .orElse(NodeReport.NONE);
-  }
-
-  /** Reports that a condition does not hold, and that it holds again. */
-  private static void eventsOf(
-      String type,
-      VecraftCluster resource,
-      List<ConditionState> before,
-      List<ConditionState> now,
-      Events events) {
-    boolean failed =
-        Stream.concat(before.stream(), now.stream())
-            .anyMatch(c -> c.type().equals(type) && c.status() == ConditionStatus.FALSE);
-    if (failed) {
-      events.changed(resource, type, before, now);
-    }
   }
 
   private static boolean isReady(ClusterStatus status) {

@@ -36,6 +36,9 @@ final class ClusterReport {
   static final String DISK_SPACE = "DiskSpace";
   static final String ARCHIVE = "ArchiveReady";
 
+  /** Reason while fewer Pods than desired are ready. */
+  static final String NOT_READY = "NotReady";
+
   /** Conditions that do not make a cluster unready. */
   private static final Set<String> NOTICES = Set.of(DISK_SPACE, ARCHIVE);
 
@@ -69,7 +72,7 @@ final class ClusterReport {
       Optional<String> leaving,
       PartitionLeaders leaders,
       List<PodGroup> journals,
-      Optional<String> storage,
+      Optional<StoragePass.Waiting> storage,
       List<PodGroup> storages,
       Optional<ControllerState> control,
       Optional<String> replaced,
@@ -257,7 +260,9 @@ final class ClusterReport {
           .add("JournalReady", areas);
     }
     if (observed.storage().isPresent()) {
-      areas.add("StorageReady", false, "Emptying", observed.storage().get());
+      StoragePass.Waiting waiting = observed.storage().get();
+      areas.add(
+          "StorageReady", false, waiting.refused() ? "DrainRefused" : "Emptying", waiting.message());
     } else {
       each(names, observed.storages(), observed).add("StorageReady", areas);
     }
@@ -408,7 +413,7 @@ final class ClusterReport {
     if (!p.seen) {
       return new Area(false, "Changing", name + " is being updated");
     } else if (p.ready < p.wanted) {
-      return new Area(false, "NotReady", count);
+      return new Area(false, NOT_READY, count);
     } else if (!p.rolled) {
       return new Area(false, ROLLING, count + ", not all of them with the new settings");
     } else if (p.present > p.wanted) {

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.DeploymentStatus;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetStatus;
+import io.vecraft.crd.cluster.ClusterStatus;
 import io.vecraft.crd.cluster.PodsStatus;
 import io.vecraft.operator.cluster.ClusterReport.Observed;
 import java.util.Collection;
@@ -25,6 +26,24 @@ final class PodCounts {
         deployment(names, Component.QUERY, observed),
         deployment(names, Component.GATEWAY, observed),
         deployment(names, Component.CONTROL, observed));
+  }
+
+  /** The desired Pods of each role in a status; an empty text for a role without Pods. */
+  static List<String> desired(ClusterStatus status) {
+    PodsStatus pods = status.pods();
+    return pods == null
+        ? List.of()
+        : List.of(
+            desired(pods.etcd()),
+            desired(pods.journal()),
+            desired(pods.storage()),
+            desired(pods.query()),
+            desired(pods.gateway()),
+            desired(pods.control()));
+  }
+
+  private static String desired(@Nullable String count) {
+    return count == null ? "" : count.substring(count.indexOf('/') + 1);
   }
 
   private static @Nullable String sets(

@@ -29,6 +29,9 @@ final class StorageOrders {
     void stay(String node) throws GatewayException;
   }
 
+  /** A drain order that has failed. */
+  private record Failure(String node, GatewayException cause) {}
+
   /**
    * For one set of storage nodes.
    *
@@ -55,8 +58,8 @@ final class StorageOrders {
       for (String node : plan.stay()) {
         nodes.stay(node);
       }
-      List<String> refused = leave(plan.leave(), leaving);
-      return with(StoragePlan.of(wanted, there, draining, leaving, set), refused);
+      List<Failure> failures = leave(plan.leave(), leaving);
+      return with(StoragePlan.of(wanted, there, draining, leaving, set), failures);
     } catch (GatewayException e) {
       return StoragePlan.unchanged(
           there, meant, "storage nodes cannot be drained: " + e.getMessage());
@@ -67,39 +70,40 @@ final class StorageOrders {
    * Drains nodes. A refusal does not affect the others; without a response, the others are skipped.
    *
    * @param leaving receives unknown nodes, which have no replicas
-   * @return refusals
+   * @return failed orders
    */
-  private List<String> leave(List<String> leave, Map<String, Long> leaving) {
-    var refused = new ArrayList<String>();
+  private List<Failure> leave(List<String> leave, Map<String, Long> leaving) {
+    var failures = new ArrayList<Failure>();
     for (String node : leave) {
       try {
         if (!nodes.leave(node)) {
           leaving.put(node, 0L);
         }
       } catch (GatewayException e) {
-        refused.add(node + " cannot be drained: " + e.getMessage());
+        failures.add(new Failure(node, e));
         if (e.isTransient()) {
           break;
         }
       }
     }
-    return refused;
+    return failures;
   }
 
-  /** Adds refusals to what the plan waits for. */
-  private static StoragePlan with(StoragePlan plan, List<String> refused) {
-    if (refused.isEmpty()) {
+  /** Adds failed orders to what the plan waits for. */
+  private static StoragePlan with(StoragePlan plan, List<Failure> failures) {
+    if (failures.isEmpty()) {
       return plan;
     }
     var waiting = new ArrayList<String>();
     plan.waiting().ifPresent(waiting::add);
-    waiting.addAll(refused);
+    failures.forEach(f -> waiting.add(f.node() + " cannot be drained: " + f.cause().getMessage()));
     return new StoragePlan(
         plan.replicas(),
         plan.leave(),
         plan.stay(),
         plan.draining(),
-        Optional.of(String.join("; ", waiting)));
+        Optional.of(String.join("; ", waiting)),
+        failures.stream().anyMatch(f -> !f.cause().isTransient()));
   }
 
   private static Set<String> union(Set<String> a, Set<String> b) {

@@ -27,6 +27,15 @@ final class StoragePass {
   private final List<StorageSet> wanted;
   private final List<Pool> left;
   private final List<String> waiting = new ArrayList<>();
+  private boolean refused;
+
+  /**
+   * What delays the desired number of nodes.
+   *
+   * @param refused whether the cluster has refused to shrink a desired set. Unused pools do not
+   *     count: their collection may not have been moved or dropped yet
+   */
+  record Waiting(String message, boolean refused) {}
 
   /** Runs a step and records its failure. */
   interface Attempt {
@@ -68,8 +77,10 @@ final class StoragePass {
   }
 
   /** What delays the desired number of nodes. */
-  Optional<String> waiting() {
-    return waiting.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", waiting));
+  Optional<Waiting> waiting() {
+    return waiting.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Waiting(String.join("; ", waiting), refused));
   }
 
   /**
@@ -83,6 +94,7 @@ final class StoragePass {
     for (StorageSet set : wanted) {
       StoragePlan plan = plan(set, leaving, attempt);
       plan.waiting().ifPresent(waiting::add);
+      refused |= plan.refused();
       planned.add(new StorageSet.Planned(set, plan));
     }
     for (Pool pool : left) {

@@ -26,13 +26,15 @@ import java.util.stream.IntStream;
  * @param stay nodes whose drain is cancelled
  * @param draining nodes that the operator drains after this pass
  * @param waiting what the plan waits for; empty when the set has the desired size
+ * @param refused whether the cluster has refused a drain, so that waiting does not help
  */
 record StoragePlan(
     int replicas,
     List<String> leave,
     List<String> stay,
     Set<String> draining,
-    Optional<String> waiting) {
+    Optional<String> waiting,
+    boolean refused) {
   /** The last part of the name of a StatefulSet's Pod. */
   private static final Pattern ORDINAL = Pattern.compile("0|[1-9][0-9]{0,5}");
 
@@ -67,12 +69,13 @@ record StoragePlan(
    * @param why reason
    */
   static StoragePlan unchanged(int there, Set<String> draining, String why) {
-    return new StoragePlan(there, List.of(), List.of(), Set.copyOf(draining), Optional.of(why));
+    return new StoragePlan(
+        there, List.of(), List.of(), Set.copyOf(draining), Optional.of(why), false);
   }
 
   /** The set has the desired size. */
   static StoragePlan settled(int wanted, Set<String> draining) {
-    return new StoragePlan(wanted, List.of(), List.of(), draining, Optional.empty());
+    return new StoragePlan(wanted, List.of(), List.of(), draining, Optional.empty(), false);
   }
 
   /**
@@ -126,6 +129,7 @@ record StoragePlan(
         List.copyOf(leave),
         stay.stream().filter(leaving::containsKey).toList(),
         Set.copyOf(remembered),
-        waiting.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", waiting)));
+        waiting.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", waiting)),
+        false);
   }
 }

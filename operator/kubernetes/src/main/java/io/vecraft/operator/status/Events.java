@@ -37,6 +37,7 @@ public final class Events {
           "Damaged",
           "DiskFilling",
           "DiskNearlyFull",
+          "DrainRefused",
           "Failed",
           "Gap",
           "Missing",

@@ -17,7 +17,9 @@ import io.vecraft.operator.cluster.ClusterReport.Observed;
 import io.vecraft.operator.cluster.ClusterReport.Step;
 import io.vecraft.operator.control.ControllerState;
 import io.vecraft.operator.roll.RollPlan;
+import io.vecraft.operator.status.Events;
 import io.vecraft.operator.status.PodTrouble;
+import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -25,6 +27,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
 class ClusterReportTest {
@@ -48,6 +52,7 @@ class ClusterReportTest {
   private PartitionLeaders leaders = new PartitionLeaders(false, Optional.empty());
   private List<PodGroup> journals = List.of(Component.JOURNAL);
   private Optional<ControllerState> control = Optional.empty();
+  private Optional<StoragePass.Waiting> drain = Optional.empty();
   private Optional<String> replaced = Optional.empty();
   private Optional<DiskSpace> disks = Optional.empty();
   private Optional<ArchiveState> archive = Optional.empty();
@@ -121,7 +126,7 @@ class ClusterReportTest {
             leaving,
             leaders,
             journals,
-            Optional.empty(),
+            drain,
             storages,
             control,
             replaced,
@@ -383,5 +388,106 @@ class ClusterReportTest {
     assertThat(ready().reason()).isEqualTo("ReplacingMember");
     assertThat(ready().message())
         .isEqualTo("main-etcd-1 has lost its data and is replaced; etcd works without it");
+  }
+
+  /** The Events of {@link ClusterEvents} for a sequence of passes. */
+  @Nested
+  class WrittenEvents {
+    private final FakeKubernetes kubernetes = new FakeKubernetes();
+
+    WrittenEvents() throws IOException {}
+
+    @AfterEach
+    void close() {
+      kubernetes.close();
+    }
+
+    /** Stores the status of a pass; returns its Events, sorted, as "type action reason". */
+    private List<String> pass() {
+      ClusterStatus status = status(NOW, Map.of());
+      ClusterEvents.write(
+          cluster, status, trouble, new Events(kubernetes.client(), Clock.systemUTC()));
+      cluster.setStatus(status);
+      var written = kubernetes.find("/events/");
+      kubernetes.remove("/events/");
+      return written.stream()
+          .map(e ->
+              String.join(
+                  " ", e.path("type").asText(), e.path("action").asText(), e.path("reason").asText()))
+          .sorted()
+          .toList();
+    }
+
+    private void journalHasReady(int ready) {
+      StatefulSet journal = set("main-journal", 3);
+      journal.getStatus().setReadyReplicas(ready);
+      put(journal);
+    }
+
+    @Test
+    void aLostPodIsOneWarning() {
+      assertThat(pass()).containsExactly("Normal Ready Ready");
+      journalHasReady(2);
+      assertThat(pass()).containsExactly("Warning Ready NotReady");
+      assertThat(pass()).isEmpty();
+      journalHasReady(3);
+      assertThat(pass()).containsExactly("Normal Ready Ready");
+    }
+
+    @Test
+    void creationIsNoWarning() {
+      sets.remove("main-journal");
+      assertThat(pass()).isEmpty();
+      journalHasReady(0);
+      assertThat(pass()).containsExactly("Normal Ready NotReady");
+      journalHasReady(1);
+      assertThat(pass()).isEmpty();
+    }
+
+    @Test
+    void aRolloutIsNoWarning() {
+      pass();
+      journalHasReady(2);
+      roll = new RollPlan.Wait("every_pod_is_ready", "Pod main-journal-2 is not ready");
+      assertThat(pass()).containsExactly("Normal Ready NotReady");
+    }
+
+    @Test
+    void anAddedPodIsNoWarning() {
+      pass();
+      Deployment query = deployment("main-query", 3);
+      query.getStatus().setReadyReplicas(2);
+      put(query);
+      assertThat(pass()).containsExactly("Normal Ready NotReady");
+    }
+
+    @Test
+    void aDrainIsAWarningOnlyIfItIsRefused() {
+      pass();
+      drain = Optional.of(new StoragePass.Waiting("main-storage-1 has 3 replicas left", false));
+      assertThat(pass()).containsExactly("Normal Ready Emptying");
+      drain = Optional.of(new StoragePass.Waiting("main-storage-1 cannot be drained", true));
+      assertThat(pass()).containsExactly("Warning Ready DrainRefused");
+      assertThat(pass()).isEmpty();
+    }
+
+    private List<String> passWith(DiskSpace.Level level) {
+      disks = Optional.of(new DiskSpace(level, "a disk is " + level));
+      return pass();
+    }
+
+    @Test
+    void eachLevelOfAFillingDiskIsOneWarning() {
+      pass();
+      assertThat(passWith(DiskSpace.Level.ENOUGH)).isEmpty();
+      assertThat(passWith(DiskSpace.Level.FILLING)).containsExactly("Warning DiskSpace DiskFilling");
+      assertThat(passWith(DiskSpace.Level.FILLING)).isEmpty();
+      assertThat(passWith(DiskSpace.Level.NEARLY_FULL))
+          .containsExactly("Warning DiskSpace DiskNearlyFull");
+      assertThat(passWith(DiskSpace.Level.FULL))
+          .containsExactly("Warning DiskSpace WritesRefused", "Warning Ready WritesRefused");
+      assertThat(passWith(DiskSpace.Level.ENOUGH))
+          .containsExactly("Normal DiskSpace Enough", "Normal Ready Ready");
+    }
   }
 }

@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
+import io.javaoperatorsdk.operator.api.reconciler.IndexedResourceCache;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
@@ -72,9 +73,28 @@ public final class FakeKubernetes implements AutoCloseable {
         .toList();
   }
 
+  /** Removes the objects whose path contains a text. */
+  public synchronized void remove(String path) {
+    objects.keySet().removeIf(key -> key.contains(path));
+  }
+
   /** The context of a pass over a resource. */
-  @SuppressWarnings("unchecked")
   public <P extends HasMetadata> Context<P> context() {
+    return context(List.of());
+  }
+
+  /** The same, with the resources that its primary cache lists. */
+  @SuppressWarnings("unchecked")
+  public <P extends HasMetadata> Context<P> context(List<P> primaries) {
+    Object cache =
+        Proxy.newProxyInstance(
+            FakeKubernetes.class.getClassLoader(),
+            new Class<?>[] {IndexedResourceCache.class},
+            (proxy, method, arguments) ->
+                switch (method.getName()) {
+                  case "list" -> primaries.stream();
+                  default -> throw new UnsupportedOperationException(method.getName());
+                });
     return (Context<P>)
         Proxy.newProxyInstance(
             FakeKubernetes.class.getClassLoader(),
@@ -84,7 +104,7 @@ public final class FakeKubernetes implements AutoCloseable {
                   case "getClient" -> client;
                   case "getSecondaryResourcesAsStream" -> cached((Class<?>) arguments[0]);
                   case "getSecondaryResource" -> cached((Class<?>) arguments[0]).findFirst();
-                  case "getPrimaryCache" -> null;
+                  case "getPrimaryCache" -> cache;
                   default -> throw new UnsupportedOperationException(method.getName());
                 });
   }

@@ -83,6 +83,7 @@ class StorageOrdersTest {
     nodes.left.put("main-storage-4", 0L);
     StoragePlan plan = give(2, 5);
     assertThat(nodes.asked).contains("leave main-storage-3", "leave main-storage-2");
+    assertThat(plan.refused()).isTrue();
     assertThat(plan.replicas()).isEqualTo(4);
     assertThat(plan.draining())
         .containsExactlyInAnyOrder("main-storage-2", "main-storage-3", "main-storage-4");
@@ -97,6 +98,7 @@ class StorageOrdersTest {
     nodes.refuse.put("leave main-storage-3", noAnswer());
     StoragePlan plan = give(2, 4);
     assertThat(nodes.asked).doesNotContain("leave main-storage-2");
+    assertThat(plan.refused()).isFalse();
     assertThat(plan.replicas()).isEqualTo(4);
     assertThat(plan.draining()).containsExactlyInAnyOrder("main-storage-2", "main-storage-3");
   }
