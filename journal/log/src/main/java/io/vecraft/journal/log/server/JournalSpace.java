@@ -1,5 +1,6 @@
 package io.vecraft.journal.log.server;
 
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -45,13 +46,19 @@ public record JournalSpace(long segments, long logs, long free, long reserve, lo
    */
   Optional<String> problem(long pending) {
     if (segments > max) {
-      return Optional.of("the journal holds %d bytes, the limit is %d".formatted(segments, max));
+      return Optional.of(
+          "the journal is full: it holds %s, the limit is %s; raise --journal-bytes-max"
+              .formatted(mib(segments), mib(max)));
     }
     if (free - pending < reserve) {
       return Optional.of(
-          "%d bytes are free on the journal's disk, of which %d are in reserve and %d will be taken by writes in progress"
-              .formatted(free, reserve, pending));
+          "the journal disk is full: %s are free, writes in progress need %s, and %s must stay free (--disk-reserve-bytes); enlarge the disk or free space on it"
+              .formatted(mib(free), mib(pending), mib(reserve)));
     }
     return Optional.empty();
+  }
+
+  private static String mib(long bytes) {
+    return String.format(Locale.ROOT, "%.1f MiB", bytes / (double) (1L << 20));
   }
 }
