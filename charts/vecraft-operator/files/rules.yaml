@@ -146,6 +146,25 @@ groups:
         annotations:
           summary: The archive of {{ $labels.namespace }}/{{ $labels.app_kubernetes_io_instance }} is {{ $value | humanizeDuration }} behind
           description: Writes to partition {{ $labels.partition }} continue, but would be lost with the cluster. The logs of its journal leader name the reason.
+      - alert: VecraftArchiveFarBehind
+        expr: >-
+          max by (namespace, app_kubernetes_io_instance, partition)
+          (vecraft_archive_lag_seconds) > 900
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The archive of {{ $labels.namespace }}/{{ $labels.app_kubernetes_io_instance }} is more than 15 minutes behind
+          description: Writes of {{ $value | humanizeDuration }} to partition {{ $labels.partition }} would be lost with the cluster. The logs of its journal leader name the reason.
+      # From the operator: needs monitoring.operator.
+      - alert: VecraftSnapshotScheduleFails
+        expr: >-
+          max by (namespace, app_kubernetes_io_instance, schedule)
+          (vecraft_operator_snapshot_schedule_failing) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Schedule {{ $labels.schedule }} of {{ $labels.namespace }}/{{ $labels.app_kubernetes_io_instance }} creates no snapshots
+          description: A run has no snapshot, or the expression is wrong. kubectl describe vecraftsnapshotschedule {{ $labels.schedule }} -n {{ $labels.namespace }} names the reason.
       - alert: VecraftArchiveGap
         expr: >-
           max by (namespace, app_kubernetes_io_instance)

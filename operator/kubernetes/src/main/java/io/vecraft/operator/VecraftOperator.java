@@ -17,6 +17,7 @@ import io.vecraft.operator.etcd.EtcdClient;
 import io.vecraft.operator.ops.OperatorOpsServer;
 import io.vecraft.operator.ops.ReconcileMetrics;
 import io.vecraft.operator.partition.PartitionReconciler;
+import io.vecraft.operator.snapshot.ScheduleMetrics;
 import io.vecraft.operator.snapshot.ScheduleReconciler;
 import io.vecraft.operator.snapshot.SnapshotReconciler;
 import io.vecraft.operator.status.Shutdown;
@@ -71,8 +72,9 @@ public final class VecraftOperator implements AutoCloseable {
         c -> configure(c, "vecraft-journal-partition", settings));
     operator.register(
         new SnapshotReconciler(clock, shutdown), c -> configure(c, "vecraft-snapshot", settings));
+    ScheduleMetrics schedules = new ScheduleMetrics().register(metrics);
     operator.register(
-        new ScheduleReconciler(clock, shutdown),
+        new ScheduleReconciler(clock, shutdown, schedules),
         c -> configure(c, "vecraft-snapshot-schedule", settings));
     OperatorOpsServer ops = OperatorOpsServer.start(settings.healthPort(), metrics);
     operator.start();

@@ -8,6 +8,7 @@ import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.LintResult;
 import com.marcnuri.helm.TemplateCommand;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import io.vecraft.operator.snapshot.ScheduleMetrics;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -138,6 +139,20 @@ class ChartTest {
       assertThat(renderedWith("monitoring: {%s: true}".formatted(one)))
           .hasSize(rendered(template -> template).size() + 1);
     }
+  }
+
+  @Test
+  void failingBackupsHaveAlerts() throws IOException {
+    JsonNode rules =
+        YAML.unmarshal(Files.readString(CHART.resolve("files/rules.yaml")), JsonNode.class);
+    String failing = new ScheduleMetrics().collect().getFirst().name;
+    assertThat(
+            rules
+                .at("/groups/0/rules")
+                .valueStream()
+                .map(r -> r.path("expr").asText() + " " + r.at("/labels/severity").asText()))
+        .anyMatch(rule -> rule.endsWith("(" + failing + ") == 1 warning"))
+        .anyMatch(rule -> rule.endsWith("(vecraft_archive_lag_seconds) > 900 critical"));
   }
 
   @Test

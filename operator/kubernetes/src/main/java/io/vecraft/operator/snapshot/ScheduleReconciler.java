@@ -45,16 +45,18 @@ import org.slf4j.LoggerFactory;
  */
 public final class ScheduleReconciler implements Reconciler<VecraftSnapshotSchedule> {
   private static final Logger LOG = LoggerFactory.getLogger(ScheduleReconciler.class);
-  private static final String READY = "Ready";
-  private static final String LATE = "Late";
+  static final String READY = "Ready";
+  static final String LATE = "Late";
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuuMMddHHmm");
 
   private final Clock clock;
   private final Shutdown shutdown;
+  private final ScheduleMetrics metrics;
 
-  public ScheduleReconciler(Clock clock, Shutdown shutdown) {
+  public ScheduleReconciler(Clock clock, Shutdown shutdown, ScheduleMetrics metrics) {
     this.clock = clock;
     this.shutdown = shutdown;
+    this.metrics = metrics;
   }
 
   @Override
@@ -79,6 +81,8 @@ public final class ScheduleReconciler implements Reconciler<VecraftSnapshotSched
   @Override
   public UpdateControl<VecraftSnapshotSchedule> reconcile(
       VecraftSnapshotSchedule resource, Context<VecraftSnapshotSchedule> context) {
+    // Not earlier: an operator that waits for the lease has not started its caches.
+    metrics.readFrom(context.getPrimaryCache());
     var events = new Events(context.getClient(), clock);
     Optional<ScheduleStatus> before = Optional.ofNullable(resource.getStatus());
     List<ConditionState> conditionsBefore =

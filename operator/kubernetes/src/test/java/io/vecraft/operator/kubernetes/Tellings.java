@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.vecraft.crd.partition.JournalPartition;
+import io.vecraft.operator.snapshot.ScheduleMetrics;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -67,6 +68,8 @@ final class Tellings {
     Set<String> served = new HashSet<>(ServedMetrics.served(client, namespace));
     assertThat(served).doesNotContainAnyElementsOf(OF_ARCHIVES);
     served.addAll(OF_ARCHIVES);
+    // Served by the operator for each schedule; SnapshotReconcilersTest reads it.
+    served.add(new ScheduleMetrics().collect().getFirst().name);
     for (String file : List.of("rules.yaml", "dashboard.json")) {
       Path path = OneNode.CHARTS.resolve("vecraft-operator/files").resolve(file);
       assertThat(ServedMetrics.used(path)).as(file).isNotEmpty().isSubsetOf(served);

@@ -44,6 +44,8 @@ class SnapshotReconcilersTest {
   private final Map<String, ObjectNode> snapshots = new TreeMap<>();
 
   private final List<String> requests = new ArrayList<>();
+  private final List<VecraftSnapshotSchedule> schedules = new ArrayList<>();
+  private final ScheduleMetrics metrics = new ScheduleMetrics();
   private int failure;
 
   SnapshotReconcilersTest() throws IOException {
@@ -184,11 +186,20 @@ class SnapshotReconcilersTest {
   }
 
   private ScheduleStatus pass(VecraftSnapshotSchedule schedule, Instant time) {
-    new ScheduleReconciler(at(time), new Shutdown())
-        .reconcile(schedule, kubernetes.context())
+    schedules.clear();
+    schedules.add(schedule);
+    new ScheduleReconciler(at(time), new Shutdown(), metrics)
+        .reconcile(schedule, kubernetes.context(schedules))
         .getResource()
         .ifPresent(changed -> schedule.setStatus(changed.getStatus()));
     return schedule.getStatus();
+  }
+
+  /** The series of the gauge that the alert reads. */
+  private List<String> failing() {
+    return metrics.collect().getFirst().samples.stream()
+        .map(sample -> sample.labelValues + " " + sample.value)
+        .toList();
   }
 
   private List<String> created() {
@@ -248,6 +259,9 @@ class SnapshotReconcilersTest {
           assertThat(ready.message()).contains("every sunday");
         });
     assertThat(created()).isEmpty();
+    assertThat(failing()).containsExactly("[data, main, weekly] 1.0");
+    schedules.clear();
+    assertThat(failing()).as("after its deletion").isEmpty();
   }
 
   private ConditionState late(VecraftSnapshotSchedule schedule, Instant time) {
@@ -279,15 +293,18 @@ class SnapshotReconcilersTest {
     assertThat(retrying.holds()).isFalse();
     assertThat(retrying.reason()).isEqualTo("Retrying");
     assertThat(retrying.message()).contains(name, "told by the gateway");
+    assertThat(failing()).containsExactly("[data, main, weekly] 0.0");
 
     Instant later = NOW.plus(SchedulePlan.PATIENCE);
     ConditionState missing = late(schedule, later);
     assertThat(missing.holds()).isTrue();
     assertThat(missing.reason()).isEqualTo("SnapshotMissing");
     assertThat(missing.message()).contains("2026-12-06T03:00:00Z");
+    assertThat(failing()).containsExactly("[data, main, weekly] 1.0");
 
     ready(name);
     assertThat(late(schedule, later).holds()).isFalse();
     assertThat(late(schedule, later).reason()).isEqualTo("OnTime");
+    assertThat(failing()).containsExactly("[data, main, weekly] 0.0");
   }
 }
