@@ -10,6 +10,8 @@ spec:
   template:
     spec:
       restartPolicy: Never
+      # For a workload identity: name the cluster's archive.serviceAccount, and remove the two AWS_ variables below.
+      # serviceAccountName: archive
       automountServiceAccountToken: false
       securityContext:
         runAsNonRoot: true

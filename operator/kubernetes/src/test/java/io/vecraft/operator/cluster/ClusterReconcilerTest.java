@@ -95,6 +95,18 @@ class ClusterReconcilerTest {
   }
 
   @Test
+  void aRestoreWithoutASecretUsesTheServiceAccountOfTheArchive() {
+    pass(
+        cluster(
+            ", archive: {url: 's3://b/new', serviceAccount: backup}, restore: {url: 's3://b/old'}"));
+    var pod = kubernetes.find(JOURNAL).getFirst().at("/spec/template/spec");
+    assertThat(pod.path("serviceAccountName").asText()).isEqualTo("backup");
+    assertThat(pod.at("/containers/0/args").toString())
+        .contains("--restore-from=s3://b/old")
+        .doesNotContain("--restore-credentials", "--archive-credentials");
+  }
+
+  @Test
   void processesOfAnEarlierReleaseGetTheirRolesFirst() throws IOException {
     kubernetes.put(
         JOURNAL,
