@@ -262,7 +262,10 @@ final class ClusterReport {
     if (observed.storage().isPresent()) {
       StoragePass.Waiting waiting = observed.storage().get();
       areas.add(
-          "StorageReady", false, waiting.refused() ? "DrainRefused" : "Emptying", waiting.message());
+          "StorageReady",
+          false,
+          waiting.refused() ? "DrainRefused" : "Emptying",
+          waiting.message());
     } else {
       each(names, observed.storages(), observed).add("StorageReady", areas);
     }

@@ -413,7 +413,10 @@ class ClusterReportTest {
       return written.stream()
           .map(e ->
               String.join(
-                  " ", e.path("type").asText(), e.path("action").asText(), e.path("reason").asText()))
+                  " ",
+                  e.path("type").asText(),
+                  e.path("action").asText(),
+                  e.path("reason").asText()))
           .sorted()
           .toList();
     }
@@ -480,7 +483,8 @@ class ClusterReportTest {
     void eachLevelOfAFillingDiskIsOneWarning() {
       pass();
       assertThat(passWith(DiskSpace.Level.ENOUGH)).isEmpty();
-      assertThat(passWith(DiskSpace.Level.FILLING)).containsExactly("Warning DiskSpace DiskFilling");
+      assertThat(passWith(DiskSpace.Level.FILLING))
+          .containsExactly("Warning DiskSpace DiskFilling");
       assertThat(passWith(DiskSpace.Level.FILLING)).isEmpty();
       assertThat(passWith(DiskSpace.Level.NEARLY_FULL))
           .containsExactly("Warning DiskSpace DiskNearlyFull");
