@@ -6,9 +6,11 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.log.partition.Decision;
 import io.vecraft.journal.log.partition.Decision.Accepted;
 import io.vecraft.journal.log.partition.PartitionState;
+import io.vecraft.journal.log.partition.RequestEntry;
 import io.vecraft.journal.log.segment.FatalError;
 import io.vecraft.journal.log.segment.SegmentStore;
 import io.vecraft.proto.journal.Append;
+import io.vecraft.proto.journal.PartitionSnapshot;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.RememberedRequest;
 import java.util.ArrayDeque;
@@ -24,9 +26,11 @@ import org.slf4j.LoggerFactory;
 /**
  * A log with one replica.
  *
- * <p>One thread takes the queued proposals, decides them, writes the accepted records and flushes
- * them with one sync; proposals that arrive while the disk is busy form the next group. Only then
- * are they shown to readers and answered.
+ * <p>A proposal is decided on the caller's thread, also while earlier ones are being synced. One
+ * thread writes the accepted records in that order and flushes them with one sync; proposals that
+ * arrive while the disk is busy form the next group. Only then are they shown to readers and
+ * answered. So the state is ahead of the disk by the proposals in flight, and a duplicate, a
+ * refusal or a barrier is answered only after all that it may depend on is durable.
  *
  * <p>The closed stamp is kept in memory only: a stamp to close at comes from the clock group, whose
  * persisted bound ensures that after a restart no stamp at or below it is given again.
@@ -39,22 +43,50 @@ public final class LocalLog implements PartitionLog {
   private final SegmentStore store;
   private final FatalError fatal;
   private final StoredLog committed;
-  private final Thread sequencer;
+  private final Thread writer;
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition queued = lock.newCondition();
 
   // Guarded by the lock.
   private final PartitionState state;
-  private final ArrayDeque<Pending> queue = new ArrayDeque<>();
-  private List<CompletableFuture<Position>> barriers = new ArrayList<>();
-  private boolean flushing;
+
+  /** Decided and not answered, in the order of the log. The first ones may be being written. */
+  private final ArrayDeque<Decided> inFlight = new ArrayDeque<>();
+
+  private boolean sealPending;
   private boolean closed;
   private boolean failed;
 
-  private record Pending(Proposal batch, long bytes, CompletableFuture<List<Decision>> answer) {}
+  /** A proposal in flight. */
+  private static final class Decided {
+    final List<Decision> decisions;
+    final long bytes;
 
-  private record Decided(Pending pending, List<Decision> decisions) {}
+    /** The state before it, if the segment is to be sealed there. */
+    final Optional<PartitionSnapshot> seal;
+
+    final CompletableFuture<List<Decision>> answer = new CompletableFuture<>();
+
+    // Guarded by the lock while it is in flight.
+    final List<CompletableFuture<Position>> barriers = new ArrayList<>();
+
+    /** After it and its barriers. */
+    Position position;
+
+    Decided(
+        List<Decision> decisions, long bytes, Optional<PartitionSnapshot> seal, Position position) {
+      this.decisions = decisions;
+      this.bytes = bytes;
+      this.seal = seal;
+      this.position = position;
+    }
+
+    void fail(VecraftException reason) {
+      answer.completeExceptionally(reason);
+      barriers.forEach(barrier -> barrier.completeExceptionally(reason));
+    }
+  }
 
   /**
    * A log on a store.
@@ -68,27 +100,51 @@ public final class LocalLog implements PartitionLog {
     this.store = opened.store();
     this.state = opened.state();
     this.fatal = fatal;
-    this.committed =
-        new StoredLog(name, store, cacheBytes, new Position(state.lastOffset(), state.closed()));
-    this.sequencer = Thread.ofPlatform().name(name).daemon().unstarted(this::run);
-    sequencer.start();
+    this.committed = new StoredLog(name, store, cacheBytes, decidedPosition());
+    this.writer = Thread.ofPlatform().name(name).daemon().unstarted(this::run);
+    writer.start();
   }
 
   @Override
   public CompletableFuture<List<Decision>> append(Proposal batch) {
     long bytes = batch.appends().stream().mapToLong(Append::getSerializedSize).sum();
-    var pending = new Pending(batch, bytes, new CompletableFuture<>());
+    Throwable failure;
     lock.lock();
     try {
       if (closed || failed) {
         return CompletableFuture.failedFuture(notRunning());
       }
-      queue.add(pending);
+      Decided decided = decide(batch, bytes);
+      inFlight.add(decided);
       queued.signal();
+      return decided.answer;
+    } catch (Throwable e) {
+      // The state is not known to be whole: no further decision is safe.
+      failed = true;
+      queued.signal();
+      failure = e;
     } finally {
       lock.unlock();
     }
-    return pending.answer;
+    fatal.die(name + " has failed", failure);
+    return CompletableFuture.failedFuture(notRunning());
+  }
+
+  private Decided decide(Proposal batch, long bytes) {
+    Optional<PartitionSnapshot> seal = Optional.empty();
+    if (!sealPending && store.due()) {
+      seal = Optional.of(state.snapshot());
+      sealPending = true;
+    }
+    var decisions = new ArrayList<Decision>(batch.appends().size());
+    for (Append append : batch.appends()) {
+      decisions.add(state.decide(append, batch.stamp()));
+    }
+    return new Decided(decisions, bytes, seal, decidedPosition());
+  }
+
+  private Position decidedPosition() {
+    return new Position(state.lastOffset(), state.closed());
   }
 
   @Override
@@ -101,14 +157,15 @@ public final class LocalLog implements PartitionLog {
         return CompletableFuture.failedFuture(notRunning());
       }
       state.closeAtLeast(closeAtLeast);
-      if (flushing) {
+      if (!inFlight.isEmpty()) {
         var answer = new CompletableFuture<Position>();
-        barriers.add(answer);
+        inFlight.getLast().position = decidedPosition();
+        inFlight.getLast().barriers.add(answer);
         return answer;
       }
       moved = state.closed() != committed.position().closed();
       if (moved) {
-        committed.moveTo(new Position(state.lastOffset(), state.closed()));
+        committed.moveTo(decidedPosition());
       }
       now = committed.position();
     } finally {
@@ -197,31 +254,42 @@ public final class LocalLog implements PartitionLog {
 
   private void run() {
     try {
-      for (List<Pending> group = take(); !group.isEmpty(); group = take()) {
+      for (List<Decided> group = nextGroup(); !group.isEmpty(); group = nextGroup()) {
         commit(group);
       }
     } catch (InterruptedException e) {
       log.warn("{} was interrupted and ends", name);
     }
-    failWaiting(notRunning());
+    List<Decided> unwritten;
+    lock.lock();
+    try {
+      failed = true;
+      unwritten = List.copyOf(inFlight);
+      inFlight.clear();
+    } finally {
+      lock.unlock();
+    }
+    unwritten.forEach(decided -> decided.fail(notRunning()));
   }
 
-  /** Waits for proposals; empty once the log is closed. */
-  private List<Pending> take() throws InterruptedException {
+  /** Waits for proposals, which stay in flight; empty once the log is closed. */
+  private List<Decided> nextGroup() throws InterruptedException {
     lock.lockInterruptibly();
     try {
-      while (queue.isEmpty() && !closed && !failed) {
+      while (inFlight.isEmpty() && !closed && !failed) {
         queued.await();
       }
       if (closed || failed) {
         return List.of();
       }
-      var group = new ArrayList<Pending>();
+      var group = new ArrayList<Decided>();
       long bytes = 0;
-      while (!queue.isEmpty()
-          && (group.isEmpty() || bytes + queue.element().bytes <= GROUP_BYTES)) {
-        bytes += queue.element().bytes;
-        group.add(queue.remove());
+      for (Decided next : inFlight) {
+        bytes += next.bytes;
+        if (!group.isEmpty() && (bytes > GROUP_BYTES || next.seal.isPresent())) {
+          break;
+        }
+        group.add(next);
       }
       return group;
     } finally {
@@ -229,76 +297,64 @@ public final class LocalLog implements PartitionLog {
     }
   }
 
-  private void commit(List<Pending> group) {
-    var decided = new ArrayList<Decided>(group.size());
+  private void commit(List<Decided> group) {
     try {
-      sealIfDue();
-      List<Accepted> accepted = decide(group, decided);
-      if (!accepted.isEmpty()) {
-        List<Record> records = accepted.stream().map(Accepted::record).toList();
-        store.append(records, accepted.stream().flatMap(a -> a.requests().stream()).toList());
-        committed.remember(records);
-      }
+      group.getFirst().seal.ifPresent(this::seal);
+      write(group);
     } catch (Throwable e) {
-      // Neither the files nor the state are known to be whole: no further decision is safe.
+      // The files are not known to be whole: no further write is safe.
       fail(group, e);
       return;
     }
-    publish(decided);
+    publish(group);
   }
 
-  private void sealIfDue() {
-    if (store.due()) {
-      lock.lock();
-      var snapshot = state.snapshot();
-      lock.unlock();
-      store.seal(snapshot);
-    }
-  }
-
-  private List<Accepted> decide(List<Pending> group, List<Decided> decided) {
-    var accepted = new ArrayList<Accepted>();
+  private void seal(PartitionSnapshot snapshot) {
+    assert snapshot.getLastOffset() == store.lastOffset()
+        : "%s seals at %d, not %d".formatted(name, store.lastOffset(), snapshot.getLastOffset());
+    store.seal(snapshot);
     lock.lock();
-    try {
-      for (Pending pending : group) {
-        var decisions = new ArrayList<Decision>(pending.batch.appends().size());
-        for (Append append : pending.batch.appends()) {
-          Decision decision = state.decide(append, pending.batch.stamp());
-          decisions.add(decision);
-          if (decision instanceof Accepted one) {
-            accepted.add(one);
-          }
-        }
-        decided.add(new Decided(pending, decisions));
-      }
-      flushing = !accepted.isEmpty();
-    } finally {
-      lock.unlock();
-    }
-    return accepted;
+    sealPending = false;
+    lock.unlock();
   }
 
-  private void publish(List<Decided> decided) {
-    List<CompletableFuture<Position>> waiting;
+  private void write(List<Decided> group) {
+    var records = new ArrayList<Record>();
+    var requests = new ArrayList<RequestEntry>();
+    for (Decided decided : group) {
+      for (Decision decision : decided.decisions) {
+        if (decision instanceof Accepted accepted) {
+          records.add(accepted.record());
+          requests.addAll(accepted.requests());
+        }
+      }
+    }
+    if (!records.isEmpty()) {
+      store.append(records, requests);
+      committed.remember(records);
+    }
+  }
+
+  private void publish(List<Decided> group) {
     Position now;
     lock.lock();
     try {
-      flushing = false;
-      now = new Position(state.lastOffset(), state.closed());
+      group.forEach(decided -> inFlight.remove());
+      now = group.getLast().position;
       assert store.lastOffset() == now.offset()
           : "%s is durable up to %d, not %d".formatted(name, store.lastOffset(), now.offset());
       committed.moveTo(now);
-      waiting = barriers;
-      barriers = new ArrayList<>();
     } finally {
       lock.unlock();
     }
     committed.announce();
-    decided.forEach(d -> d.pending.answer.complete(d.decisions));
-    waiting.forEach(b -> b.complete(now));
+    for (Decided decided : group) {
+      decided.answer.complete(decided.decisions);
+      decided.barriers.forEach(barrier -> barrier.complete(now));
+    }
   }
 
-  private void fail(List<Pending> group, Throwable cause) {
+  private void fail(List<Decided> group, Throwable cause) {
     lock.lock();
     failed = true;
     lock.unlock();
@@ -306,23 +362,8 @@ public final class LocalLog implements PartitionLog {
     var unknown =
         new VecraftException(
             ErrorCode.OUTCOME_UNKNOWN, name + " failed; what was in flight may be in the log");
-    group.forEach(p -> p.answer.completeExceptionally(unknown));
-  }
-
-  private void failWaiting(VecraftException reason) {
-    List<Pending> unread;
-    List<CompletableFuture<Position>> waiting;
-    lock.lock();
-    try {
-      unread = List.copyOf(queue);
-      queue.clear();
-      waiting = barriers;
-      barriers = new ArrayList<>();
-    } finally {
-      lock.unlock();
-    }
-    unread.forEach(p -> p.answer.completeExceptionally(reason));
-    waiting.forEach(b -> b.completeExceptionally(reason));
+    // Their barriers, and the proposals after them, fail when the thread ends.
+    group.forEach(decided -> decided.answer.completeExceptionally(unknown));
   }
 
   private VecraftException notRunning() {
@@ -342,9 +383,9 @@ public final class LocalLog implements PartitionLog {
       lock.unlock();
     }
     boolean interrupted = false;
-    while (sequencer.isAlive()) {
+    while (writer.isAlive()) {
       try {
-        sequencer.join();
+        writer.join();
       } catch (InterruptedException e) {
         interrupted = true;
       }

@@ -132,11 +132,11 @@ public final class SegmentStore implements AutoCloseable {
     }
   }
 
-  /** Whether the segment being written is due to be sealed. */
+  /** Whether the segment being written is due to be sealed. Any thread may ask. */
   public boolean due() {
     return view.active()
         .map(a ->
-            a.end() >= settings.segmentBytes()
+            a.flushedEnd() >= settings.segmentBytes()
                 || time.millis() - a.segment().header().createdMillis()
                     > settings.segmentAge().toMillis())
         .orElse(false);
