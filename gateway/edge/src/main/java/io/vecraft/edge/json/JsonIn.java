@@ -20,6 +20,7 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -67,20 +68,21 @@ public final class JsonIn implements AutoCloseable {
      */
     public Factory(int maxDepth, int maxTextBytes) {
       this.json =
-          new JsonFactoryBuilder()
-              .enable(StreamReadFeature.USE_FAST_DOUBLE_PARSER)
-              .enable(StreamReadFeature.USE_FAST_BIG_NUMBER_PARSER)
-              .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
-              // Names of metadata come from outside: interning them would fill a table for good.
-              .configure(JsonFactory.Feature.INTERN_FIELD_NAMES, false)
-              .streamReadConstraints(
-                  StreamReadConstraints.builder()
-                      .maxNestingDepth(maxDepth)
-                      .maxStringLength(maxTextBytes)
-                      .maxNameLength(4_096)
-                      .maxNumberLength(1_000)
-                      .build())
-              .build();
+          new BodyParsers(
+              new JsonFactoryBuilder()
+                  .enable(StreamReadFeature.USE_FAST_DOUBLE_PARSER)
+                  .enable(StreamReadFeature.USE_FAST_BIG_NUMBER_PARSER)
+                  .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
+                  // Names of metadata come from outside: interning them would fill a table for
+                  // good.
+                  .configure(JsonFactory.Feature.INTERN_FIELD_NAMES, false)
+                  .streamReadConstraints(
+                      StreamReadConstraints.builder()
+                          .maxNestingDepth(maxDepth)
+                          .maxStringLength(maxTextBytes)
+                          .maxNameLength(4_096)
+                          .maxNumberLength(1_000)
+                          .build()));
     }
 
     /** A reader that stands on the first token of the body. */
@@ -263,6 +265,12 @@ public final class JsonIn implements AutoCloseable {
    */
   public float[] floats(int max, BiFunction<Integer, String, VecraftException> tooMany) {
     expect(JsonToken.START_ARRAY, "an array of numbers");
+    Optional<float[]> ordinary =
+        parser instanceof BodyParsers.Utf8 bytes ? bytes.floats(max) : Optional.empty();
+    if (ordinary.isPresent()) {
+      next();
+      return ordinary.get();
+    }
     float[] values = new float[Math.min(max, FIRST_FLOATS)];
     int n = 0;
     for (JsonToken token = next(); token != JsonToken.END_ARRAY; token = next()) {
