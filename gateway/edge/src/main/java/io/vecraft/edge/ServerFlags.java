@@ -7,6 +7,8 @@ import com.linecorp.armeria.common.FlagsProvider;
  * META-INF/services}).
  */
 public final class ServerFlags implements FlagsProvider {
+  private static final String OFF = "off";
+
   @Override
   public int priority() {
     return 1;
@@ -16,5 +18,21 @@ public final class ServerFlags implements FlagsProvider {
   @Override
   public Boolean allowSemicolonInPathComponent() {
     return true;
+  }
+
+  /** The caches of paths and routes wake another thread, which costs more than they save. */
+  @Override
+  public String parsedPathCacheSpec() {
+    return OFF;
+  }
+
+  @Override
+  public String routeCacheSpec() {
+    return OFF;
+  }
+
+  @Override
+  public String routeDecoratorCacheSpec() {
+    return OFF;
   }
 }

@@ -17,12 +17,10 @@ public final class RateLimiter {
   private static final Duration IDLE = Duration.ofMinutes(1);
 
   private final long perSecond;
-  private final Cache<String, Bucket> buckets =
-      Caffeine.newBuilder().maximumSize(PRINCIPALS).expireAfterAccess(IDLE).build();
+  private final Cache<String, Bucket> buckets = buckets();
 
   private final long wrongKeysPerMinute;
-  private final Cache<InetAddress, Bucket> wrongKeys =
-      Caffeine.newBuilder().maximumSize(PRINCIPALS).expireAfterAccess(IDLE).build();
+  private final Cache<InetAddress, Bucket> wrongKeys = buckets();
 
   public RateLimiter(Limits limits) {
     perSecond = limits.get(Limit.REQUESTS_PER_SECOND);
@@ -50,6 +48,15 @@ public final class RateLimiter {
               .formatted(
                   client.getHostAddress(), wrongKeysPerMinute, Limit.WRONG_KEYS_PER_MINUTE.flag()));
     }
+  }
+
+  private static <K> Cache<K, Bucket> buckets() {
+    return Caffeine.newBuilder()
+        // Its maintenance takes less time than waking another thread for it.
+        .executor(Runnable::run)
+        .maximumSize(PRINCIPALS)
+        .expireAfterAccess(IDLE)
+        .build();
   }
 
   private static Bucket bucket(long calls, Duration per) {
