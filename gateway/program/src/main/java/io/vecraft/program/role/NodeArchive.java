@@ -43,9 +43,9 @@ final class NodeArchive {
             new Archiver.Source(journal, journal::leads, all.journal(), all.clock(), all.made()),
             opener,
             archive.interval());
-    BooleanSupplier leadsSystem = () -> journal.leads(Partitions.SYSTEM);
+    BooleanSupplier cleans = () -> journal.leads(Partitions.SYSTEM) && !archiver.isForked();
     ArchiveRetention retention =
-        node.add(archive.retention(opener, journal.dedupWindow(), leadsSystem, node.time()))
+        node.add(archive.retention(opener, journal.dedupWindow(), cleans, node.time()))
             .start(settings.archiveCleaning());
     var status = new ArchiverStatus(archiver, retention, all.clock(), node.time());
     status.register(node.metrics());

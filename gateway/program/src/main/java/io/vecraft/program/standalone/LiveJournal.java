@@ -198,21 +198,18 @@ final class LiveJournal implements ServedJournal {
   /** The archive need not answer: the archiver opens it, and tries again when that fails. */
   private ArchiveApi archive(
       ArchiveSettings settings, Supplier<ClusterArchive> opener, Metrics metrics) {
+    var archiver =
+        new Archiver(Archiver.Source.of(journal, clock, partitions), opener, settings.interval());
     ArchiveRetention retention =
         opened
             .add(
                 settings.retention(
                     opener,
                     Duration.ofSeconds(config.limit(EngineLimit.DEDUP_WINDOW_S)),
-                    () -> true,
+                    () -> !archiver.isForked(),
                     config.time()))
             .start(config.cleanup().archivePause());
-    Archiver archiver =
-        opened
-            .add(
-                new Archiver(
-                    Archiver.Source.of(journal, clock, partitions), opener, settings.interval()))
-            .start();
+    opened.add(archiver).start();
     var status = new ArchiverStatus(archiver, retention, clock, config.time());
     status.register(metrics);
     journal.archived(status);

@@ -3,6 +3,7 @@ package io.vecraft.journal.archive;
 import io.vecraft.common.BackgroundLoop;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.Waits;
+import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.archive.format.Mark;
@@ -68,6 +69,7 @@ public final class Archiver implements AutoCloseable {
   private final AtomicLong wanted = new AtomicLong();
   private volatile Optional<Mark> recoverable = Optional.empty();
   private volatile Optional<String> problem = Optional.empty();
+  private volatile boolean forked;
 
   // Of the run in progress.
   private final Deque<Mark> marks = new ArrayDeque<>();
@@ -177,7 +179,18 @@ public final class Archiver implements AutoCloseable {
     if (source.leads().test(Partitions.SYSTEM)) {
       attempt(failures, () -> mark.set(Optional.of(mark())));
     }
+    var led = new ArrayList<PartitionStatus>();
     for (PartitionStatus status : source.journal().status().getPartitionsList()) {
+      attempt(failures, () -> follow(archive, status, led));
+    }
+    // One partition of another journal shows that the others are not this one's to write either.
+    Optional<VecraftException> conflict =
+        failures.stream().filter(e -> e.code() == ErrorCode.CONFLICT).findFirst();
+    forked = conflict.isPresent();
+    if (conflict.isPresent()) {
+      throw conflict.get();
+    }
+    for (PartitionStatus status : led) {
       attempt(failures, () -> archive(archive, status));
     }
     if (!failures.isEmpty()) {
@@ -262,17 +275,24 @@ public final class Archiver implements AutoCloseable {
     }
   }
 
-  private void archive(ClusterArchive archive, PartitionStatus status) {
+  /** Finds out where the archive of a partition ends; adds it to {@code led} if it is led here. */
+  private void follow(ClusterArchive archive, PartitionStatus status, List<PartitionStatus> led) {
     int partition = status.getPartition();
     if (source.leads().test(partition)) {
-      bytes.addAndGet(
-          archiver(archive, partition).archive(status.getFirstOffset(), status.getLastOffset()));
-      if (partition != Partitions.SYSTEM) {
-        archivedStamps.put(partition, closed(status));
-      }
+      archiver(archive, partition).adopt(status.getFirstOffset(), status.getLastOffset());
+      led.add(status);
     } else {
       archiver(archive, partition).observe();
       archivedStamps.remove(partition);
+    }
+  }
+
+  private void archive(ClusterArchive archive, PartitionStatus status) {
+    int partition = status.getPartition();
+    bytes.addAndGet(
+        archiver(archive, partition).archive(status.getFirstOffset(), status.getLastOffset()));
+    if (partition != Partitions.SYSTEM) {
+      archivedStamps.put(partition, closed(status));
     }
   }
 
@@ -378,6 +398,11 @@ public final class Archiver implements AutoCloseable {
   /** Why the last run failed; empty if it did not. */
   public Optional<String> problem() {
     return problem;
+  }
+
+  /** Whether the archive has records of another journal: then this one must not change it. */
+  public boolean isForked() {
+    return forked;
   }
 
   /** Bytes that were written to the archive. */

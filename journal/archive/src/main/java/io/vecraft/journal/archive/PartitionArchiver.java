@@ -64,15 +64,14 @@ final class PartitionArchiver {
   }
 
   /**
-   * Archives the records that are not in the archive.
+   * Archives the records that are not in the archive; {@link #adopt} comes first.
    *
    * @param first offset that the journal has
    * @param upTo last offset, which is committed
    * @return bytes that were written
-   * @throws VecraftException {@code conflict} when the archive has records of another journal
    */
   long archive(long first, long upTo) {
-    adopt(first, upTo);
+    assert next >= first : "partition %d continues at %d".formatted(partition, next);
     small.begins(first);
     long bytes = 0;
     while (next <= upTo) {
@@ -82,7 +81,7 @@ final class PartitionArchiver {
   }
 
   /**
-   * Follows how far another process has archived the partition. A later {@link #archive} compares
+   * Follows how far another process has archived the partition. A later {@link #adopt} compares
    * what that process wrote.
    */
   void observe() {
@@ -105,8 +104,14 @@ final class PartitionArchiver {
     return found;
   }
 
-  /** Continues after the objects that other processes have written, or an earlier one. */
-  private void adopt(long first, long last) {
+  /**
+   * Continues after the objects that other processes have written, or an earlier one.
+   *
+   * @param first offset that the journal has
+   * @param last offset that is committed
+   * @throws VecraftException {@code conflict} when the archive has records of another journal
+   */
+  void adopt(long first, long last) {
     List<LogName> found = list();
     for (LogName name : found) {
       if (known.contains(name)) {

@@ -41,6 +41,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A real journal, archived to a store that fails; its past is compared with what was written. */
 class ArchiverTest {
@@ -236,8 +238,10 @@ class ArchiverTest {
     assertThePastIsRight();
   }
 
-  @Test
-  void aCopyOfTheJournalIsNotMixedWithIt() throws IOException {
+  /** The original writes to partition 3. */
+  @ParameterizedTest
+  @ValueSource(ints = {3, 4})
+  void aCopyOfTheJournalIsNotMixedWithIt(int partitionOfCopy) throws IOException {
     upsert(5);
     archiver.run();
     opened.close();
@@ -246,17 +250,20 @@ class ArchiverTest {
       copy(directory.resolve("journal" + suffix), directory.resolve("copy" + suffix));
     }
     start(directory.resolve("journal"));
-    upsert(5);
+    append(3, upsert("original"));
     archiver.run();
+    assertThat(archiver.isForked()).isFalse();
     opened.close();
     List<String> objects = List.copyOf(store.objects.keySet());
 
     start(copy);
-    upsert(20);
+    append(partitionOfCopy, upsert("copy"));
+    append(partitionOfCopy, upsert("copy"));
     assertThatThrownBy(() -> archiver.run())
         .isInstanceOfSatisfying(
             VecraftException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.CONFLICT))
         .hasMessageContaining("older copy");
+    assertThat(archiver.isForked()).isTrue();
     assertThat(store.objects.keySet()).containsExactlyInAnyOrderElementsOf(objects);
   }
 
@@ -401,9 +408,16 @@ class ArchiverTest {
     assertThat(next.archivedStamps()).containsEntry(Partitions.SYSTEM, newest());
 
     other.run();
+    long last = append(3, upsert("last"));
     marking.run();
-    assertThat(newest()).isGreaterThan(missing);
+    assertThat(newest()).isGreaterThan(last);
     assertThat(marking.archivedStamps()).containsEntry(Partitions.SYSTEM, newest());
+
+    // Without writes no mark is added, and the lag does not grow.
+    long complete = newest();
+    marking.run();
+    assertThat(newest()).isEqualTo(complete);
+    assertThat(marking.archivedStamps().get(Partitions.SYSTEM)).isGreaterThan(complete);
   }
 
   @Test
