@@ -190,10 +190,13 @@ public final class S3Store implements ObjectStore {
       return action.get();
     } catch (AwsServiceException e) {
       throw new StoreException(
-          kind(e), "%s/%s %s: %s".formatted(location, name, what, reason(e)), e);
+          kind(e), "%s/%s %s: %s%s".formatted(location, name, what, reason(e), advice(e)), e);
     } catch (SdkException e) {
       throw new StoreException(
-          Kind.UNAVAILABLE, "%s/%s %s: %s".formatted(location, name, what, e.getMessage()), e);
+          Kind.UNAVAILABLE,
+          "%s/%s %s: %s; check the endpoint, the network and that credentials are set"
+              .formatted(location, name, what, e.getMessage()),
+          e);
     }
   }
 
@@ -203,6 +206,15 @@ public final class S3Store implements ObjectStore {
       case MISSING -> "NoSuchBucket".equals(code(e)) ? Kind.REFUSED : Kind.MISSING;
       default -> Kind.UNAVAILABLE;
     };
+  }
+
+  private static String advice(AwsServiceException e) {
+    if (kind(e) != Kind.REFUSED) {
+      return "";
+    }
+    return e.statusCode() == MISSING
+        ? "; create the bucket, or correct its name"
+        : "; check the credentials, and that they may list, get, put and delete objects there";
   }
 
   private static String code(AwsServiceException e) {

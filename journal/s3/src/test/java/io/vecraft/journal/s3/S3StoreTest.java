@@ -126,22 +126,25 @@ class S3StoreTest extends ObjectStoreContract {
   @Test
   void failuresSayWhatToDoAboutThem() {
     String endpoint = server.endpoint().toString();
-    requireFailure(open("missing", endpoint), Kind.REFUSED, "NoSuchBucket");
+    requireFailure(open("missing", endpoint), Kind.REFUSED, "NoSuchBucket", "create the bucket");
     requireFailure(
-        open("backups", "http://127.0.0.1:" + FreePorts.next()), Kind.UNAVAILABLE, "backups");
+        open("backups", "http://127.0.0.1:" + FreePorts.next()),
+        Kind.UNAVAILABLE,
+        "backups",
+        "check the endpoint");
     credentials("wrong");
     try {
-      requireFailure(open("backups", endpoint), Kind.REFUSED, "403");
+      requireFailure(open("backups", endpoint), Kind.REFUSED, "403", "check the credentials");
     } finally {
       credentials(MinioServer.SECRET_KEY);
     }
   }
 
-  private static void requireFailure(S3Store store, Kind kind, String text) {
+  private static void requireFailure(S3Store store, Kind kind, String... texts) {
     try (store) {
       assertThatThrownBy(() -> store.put("x", new byte[1]))
           .isInstanceOfSatisfying(StoreException.class, e -> assertThat(e.kind()).isEqualTo(kind))
-          .hasMessageContaining(text);
+          .hasMessageContainingAll(texts);
     }
   }
 
