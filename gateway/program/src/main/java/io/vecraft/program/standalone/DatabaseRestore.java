@@ -5,6 +5,7 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.archive.ArchivedJournal;
 import io.vecraft.journal.archive.RecoverablePoint;
+import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.QuorumClock;
 import io.vecraft.journal.clock.Stamp;
@@ -15,6 +16,9 @@ import io.vecraft.journal.log.server.ReplicaConfig;
 import io.vecraft.program.standalone.StandaloneConfig.Past;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.PartitionStatus;
+import io.vecraft.proto.journal.PullRequest;
+import io.vecraft.proto.journal.PullResponse;
+import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.RestorePoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,6 +28,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
@@ -208,14 +213,41 @@ public final class DatabaseRestore {
 
   /** Only a controller completes a move between partitions; until then the shard has no writes. */
   private void requireNoMove() {
-    for (CollectionState collection : journal.catalog().collections()) {
-      if (collection.getPlacementsList().stream().anyMatch(p -> p.getMovingTo() != 0)) {
-        throw new VecraftException(
-            ErrorCode.CONFLICT,
-            "a shard of collection %s was being moved at %s; choose a moment before or after"
-                .formatted(collection.getDefinition().getName(), moment()),
-            "moment");
-      }
+    Optional<CollectionState> moving = moving(journal.catalog());
+    if (moving.isPresent()) {
+      long before = lastWithoutMove();
+      throw new VecraftException(
+          ErrorCode.CONFLICT,
+          ("a shard of collection %s was being moved at %s, which a single node cannot complete;"
+                  + " restore version %d (%s), from before the move, or restore to a cluster")
+              .formatted(
+                  moving.get().getDefinition().getName(), moment(), before, Stamp.instant(before)),
+          "moment");
     }
+  }
+
+  private static Optional<CollectionState> moving(Catalog catalog) {
+    return catalog.collections().stream()
+        .filter(c -> c.getPlacementsList().stream().anyMatch(p -> p.getMovingTo() != 0))
+        .findFirst();
+  }
+
+  /** The timestamp just before the last SYSTEM record that found no move in progress. */
+  private long lastWithoutMove() {
+    Catalog catalog = Catalog.empty(made());
+    long last = 0;
+    var request = PullRequest.newBuilder().setPartition(Partitions.SYSTEM).setFromOffset(1);
+    PullResponse batch;
+    do {
+      batch = journal.pull(request.build());
+      for (Record record : batch.getRecordsList()) {
+        if (moving(catalog).isEmpty()) {
+          last = record.getStamp() - 1;
+        }
+        catalog = catalog.apply(record);
+      }
+      request.setFromOffset(batch.getNextOffset());
+    } while (batch.getNextOffset() <= batch.getLastOffset());
+    return last;
   }
 }

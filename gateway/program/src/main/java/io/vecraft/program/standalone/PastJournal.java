@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -103,18 +104,42 @@ final class PastJournal implements ServedJournal {
 
   private static ClusterArchive cluster(Archive archive, Past past) {
     List<ClusterArchive> all = archive.clusters();
-    List<ClusterArchive> wanted =
-        all.stream().filter(c -> past.cluster().map(c.clusterId()::equals).orElse(true)).toList();
+    List<ClusterArchive> wanted = past.cluster().map(name -> named(archive, all, name)).orElse(all);
     if (wanted.size() == 1) {
       return wanted.getFirst();
     }
-    String ids = all.stream().map(ClusterArchive::clusterId).collect(Collectors.joining(", "));
+    String ids = all.stream().map(c -> names(archive, c)).collect(Collectors.joining(", "));
     throw new VecraftException(
         wanted.isEmpty() ? ErrorCode.NOT_FOUND : ErrorCode.INVALID_ARGUMENT,
         all.isEmpty()
             ? "the archive " + archive + " is empty"
             : "choose a cluster of the archive %s: %s".formatted(archive, ids),
         "archive_cluster");
+  }
+
+  /** {@code ID} names the newest incarnation of a cluster, {@code ID/N} any. */
+  private static List<ClusterArchive> named(
+      Archive archive, List<ClusterArchive> newest, String name) {
+    return Stream.concat(
+            newest.stream().filter(c -> c.clusterId().equals(name)),
+            newest.stream()
+                .filter(c -> name.startsWith(c.clusterId() + "/"))
+                .flatMap(c -> archive.incarnations(c.clusterId()).stream())
+                .filter(c -> fullName(c).equals(name)))
+        .toList();
+  }
+
+  private static String names(Archive archive, ClusterArchive newest) {
+    String earlier =
+        archive.incarnations(newest.clusterId()).stream()
+            .filter(c -> c.incarnation() < newest.incarnation())
+            .map(PastJournal::fullName)
+            .collect(Collectors.joining(", "));
+    return newest.clusterId() + (earlier.isEmpty() ? "" : " (before a loss: " + earlier + ")");
+  }
+
+  private static String fullName(ClusterArchive cluster) {
+    return cluster.clusterId() + "/" + cluster.incarnation();
   }
 
   @Override

@@ -2,8 +2,10 @@ package io.vecraft.program.api;
 
 import static io.vecraft.program.api.ErrorAnswers.check;
 import static io.vecraft.program.api.ErrorAnswers.json;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.journal.archive.format.Snapshot;
@@ -18,7 +20,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -224,6 +230,66 @@ class DatabaseRestoreTest {
                     "latest",
                     Optional.empty())))
         .hasMessageContaining("no archive");
+  }
+
+  @Test
+  void aMomentDuringAMoveNamesTheLastOneBeforeIt() throws Exception {
+    try (Standalone server = start("data", false)) {
+      var http = new RawHttp(server.port());
+      ok(http.send("PUT", "/v1/collections/a", "{\"dimension\":2}"));
+      ok(http.send("POST", VECTORS, record("r1", "")));
+    }
+    GrownJournal grown = GrownJournal.grow(directory.resolve("data/journal"));
+    start("data", false).close();
+
+    String refusal =
+        catchThrowable(() -> restore(Long.toString(grown.rehomed()), "restored")).getMessage();
+    Matcher version = Pattern.compile("being moved.* version (\\d+)").matcher(refusal);
+    assertThat(version.find()).as(refusal).isTrue();
+    String next = Long.toString(Long.parseLong(version.group(1)) + 1);
+    assertThatThrownBy(() -> restore(next, "restored")).hasMessageContaining("being moved");
+    restore(version.group(1), "restored");
+    try (Standalone server = start("restored", false)) {
+      var http = new RawHttp(server.port());
+      ok(http.send("GET", VECTORS + "/r1", "", STRONG));
+      ok(http.send("POST", VECTORS, record("r2", "")));
+    }
+  }
+
+  @Test
+  void theArchiveFromBeforeAnAcceptedLossCanBeRestored() throws IOException {
+    String lost = "x".repeat(100);
+    try (Standalone server = start("data", false)) {
+      var http = new RawHttp(server.port());
+      ok(http.send("PUT", "/v1/collections/a", "{\"dimension\":2}"));
+      ok(http.send("POST", VECTORS, record(lost, "")));
+    }
+    damageJournal(lost);
+    Standalone.start(
+            StandaloneConfig.builder(directory.resolve("data")).port(0).acceptLoss(true).build())
+        .close();
+    start("data", false).close();
+    String id = archive().create().clusters().getFirst().clusterId();
+
+    assertThatThrownBy(() -> restore("latest", Optional.of(id + "/3"), "restored"))
+        .hasMessageEndingWith("%s (before a loss: %s/1)", id, id);
+    for (String name : List.of(id, id + "/1")) {
+      restore("latest", Optional.of(name), name);
+      try (Standalone server = start(name, false)) {
+        assertThat(
+                new RawHttp(server.port()).send("GET", VECTORS + "/" + lost, "", STRONG).status())
+            .isEqualTo(name.equals(id) ? 404 : 200);
+      }
+    }
+  }
+
+  private void damageJournal(String text) throws IOException {
+    try (Stream<Path> files = Files.walk(directory.resolve("data/journal"))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        String content = Files.readString(file, ISO_8859_1);
+        Files.writeString(file, content.replace(text, "y".repeat(text.length())), ISO_8859_1);
+      }
+    }
   }
 
   @Test

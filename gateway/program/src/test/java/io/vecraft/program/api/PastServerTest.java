@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PastServerTest {
   private static final int MOMENTS = Integer.getInteger("vecraft.past.moments", 50);
 
-  /** Of the random moments, so many are also read one collection at a time, and restored. */
+  /** Of the random moments, so many are also read one collection at a time. */
   private static final int THOROUGH = Math.ceilDiv(MOMENTS, 4);
 
   private static final int STEPS = 150;
@@ -106,9 +106,9 @@ class PastServerTest {
       // For a transaction, both are before its outcome.
       stamp += random.nextInt(2);
       checkPast(stamp);
+      checkRestored(stamp);
       if (i < THOROUGH) {
         checkOneCollection(stamp);
-        checkRestored(stamp);
       }
     }
     var edges = new ArrayList<>(List.of(grown.opened(), grown.rehomed()));

@@ -82,12 +82,22 @@ public final class Archive {
   public List<ClusterArchive> clusters() {
     var found = new ArrayList<ClusterArchive>();
     for (String clusterId : store.folders(CLUSTERS)) {
-      store.folders(CLUSTERS + "/" + clusterId).stream()
-          .flatMap(folder -> ClusterArchive.incarnation(folder).stream().boxed())
-          .reduce(Math::max)
-          .ifPresent(incarnation -> found.add(cluster(clusterId, incarnation)));
+      incarnations(clusterId).stream().reduce((earlier, later) -> later).ifPresent(found::add);
     }
     return found;
+  }
+
+  /**
+   * All incarnations of a cluster, the oldest first. One begins when a loss of records is accepted.
+   *
+   * @param clusterId that of one of the {@link #clusters}
+   */
+  public List<ClusterArchive> incarnations(String clusterId) {
+    return store.folders(CLUSTERS + "/" + clusterId).stream()
+        .flatMap(folder -> ClusterArchive.incarnation(folder).stream().boxed())
+        .sorted()
+        .map(incarnation -> cluster(clusterId, incarnation))
+        .toList();
   }
 
   @Override
