@@ -59,8 +59,7 @@ final class FilterPart {
       report.screen().working("filters: " + set.name());
       Path directory = Files.createDirectories(work.resolve("filters-" + set.name()));
       try (var server =
-              MeasuredServer.start(
-                  directory.resolve("data"), false, List.of("--max-cache-bytes", "0"));
+              MeasuredServer.start(directory.resolve("data"), false, MeasuredServer.WITHOUT_CACHE);
           var calls = new SetupCalls(server.port());
           var connection = new RestConnection(server.port(), 0, new byte[0][])) {
         var part = new FilterPart(set, connection);

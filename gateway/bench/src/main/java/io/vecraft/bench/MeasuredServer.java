@@ -30,6 +30,9 @@ final class MeasuredServer implements AutoCloseable {
   /** Heap of the server. */
   static final String HEAP = Optional.ofNullable(System.getenv("VECRAFT_HEAP")).orElse("1g");
 
+  /** Flags for a server whose searches are timed: queries repeat, and must be searched again. */
+  static final List<String> WITHOUT_CACHE = List.of("--max-cache-bytes", "0");
+
   /** Counted before anything is pinned. */
   private static final int CORES = Runtime.getRuntime().availableProcessors();
 

@@ -93,7 +93,7 @@ final class ProtocolLoad {
     DataSet set = target.set();
     long right = 0;
     try (GrpcConnection connection =
-        new GrpcConnection(target.server().port(), 0, grpcRequests(set, ef))) {
+        new GrpcConnection(target.server().port(), grpcRequests(set, ef))) {
       for (int q = 0; q < set.queries().length; q++) {
         connection.ask(q);
         int[] found =
@@ -111,7 +111,7 @@ final class ProtocolLoad {
     byte[][] grpc = grpcRequests(target.set(), point.ef());
     int port = target.server().port();
     IntFunction<ClosedLoop.Connection> overRest = n -> new RestConnection(port, n, rest);
-    IntFunction<ClosedLoop.Connection> overGrpc = n -> new GrpcConnection(port, n, grpc);
+    IntFunction<ClosedLoop.Connection> overGrpc = n -> new GrpcConnection(port, grpc);
     // Both before either is measured: the server's core is the compiler's as well.
     warmUp(target, overRest);
     warmUp(target, overGrpc);

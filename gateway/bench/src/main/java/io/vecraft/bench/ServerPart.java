@@ -62,7 +62,8 @@ final class ServerPart {
     Path directory = work.resolve("server-" + set.name() + "-" + variant.codes());
     Files.createDirectories(directory);
     String collection = "/v1/collections/bench";
-    try (MeasuredServer server = MeasuredServer.start(directory.resolve("data"), false, List.of());
+    try (MeasuredServer server =
+            MeasuredServer.start(directory.resolve("data"), false, MeasuredServer.WITHOUT_CACHE);
         SetupCalls calls = new SetupCalls(server.port())) {
       calls.put(collection, definition(set, variant));
       Ingest ingest = ingest(server, calls, collection, set);
@@ -83,7 +84,8 @@ final class ServerPart {
     if (plan.has(BenchPlan.Part.PROTOCOL)) {
       // Another process: the number of a server's threads follows from its cores at the start.
       try (MeasuredServer server =
-              MeasuredServer.start(directory.resolve("one-core"), true, List.of());
+              MeasuredServer.start(
+                  directory.resolve("one-core"), true, MeasuredServer.WITHOUT_CACHE);
           SetupCalls calls = new SetupCalls(server.port())) {
         calls.put(collection, definition(set, variant));
         ingest(server, calls, collection, set);
