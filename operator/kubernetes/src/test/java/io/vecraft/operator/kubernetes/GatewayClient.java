@@ -73,7 +73,9 @@ final class GatewayClient implements AutoCloseable {
     return send("POST", path, body);
   }
 
-  Answer send(String method, String path, String body) throws IOException, InterruptedException {
+  /** Sends a request; {@code headers} are names and values in turns. */
+  Answer send(String method, String path, String body, String... headers)
+      throws IOException, InterruptedException {
     var request =
         HttpRequest.newBuilder(URI.create(endpoint() + path))
             .version(HttpClient.Version.HTTP_1_1)
@@ -84,6 +86,9 @@ final class GatewayClient implements AutoCloseable {
                 body.isEmpty()
                     ? HttpRequest.BodyPublishers.noBody()
                     : HttpRequest.BodyPublishers.ofString(body));
+    if (headers.length > 0) {
+      request.headers(headers);
+    }
     if (!session.isEmpty()) {
       request.header("X-Session-Token", session);
     }

@@ -69,17 +69,10 @@ class RestoredClusterTest {
       apply("archive", PLACE);
       String written;
       try (var gateway = gateway()) {
-        GatewayClient.Answer answer =
-            gateway.post(VECTORS, "{\"vectors\":[{\"id\":\"a\",\"vector\":[1,0,0]}]}");
-        assertThat(answer.status()).as("%s", answer.body()).isEqualTo(200);
-        written = answer.body().path("hlc").asText();
+        written = write(gateway, "a");
         VecraftSnapshot before = snapshots();
         assertThat(Long.parseLong(before.getStatus().hlc())).isGreaterThan(Long.parseLong(written));
-        assertThat(
-                gateway
-                    .post(VECTORS, "{\"vectors\":[{\"id\":\"later\",\"vector\":[1,0,0]}]}")
-                    .status())
-            .isEqualTo(200);
+        write(gateway, "later");
       }
       await(
           "the archive is reported",
@@ -98,6 +91,8 @@ class RestoredClusterTest {
         await("the record", () -> gateway.get(VECTORS + "/a").status() == 200);
         assertThat(gateway.get(VECTORS + "/a").body().path("version").asText()).isEqualTo(written);
         assertThat(gateway.get(VECTORS + "/later").status()).isEqualTo(404);
+        assertThat(write(gateway, "a")).as("a repeated request").isEqualTo(written);
+        assertThat(Long.parseLong(write(gateway, "later"))).isGreaterThan(Long.parseLong(written));
       }
       client.resourceList(restored).delete();
       await("nothing is left", () -> claims() == 0 && pods() == 0);
@@ -109,6 +104,16 @@ class RestoredClusterTest {
     } finally {
       client.namespaces().withName("s3").delete();
     }
+  }
+
+  /** Writes a record, always under the same request id; returns its version. */
+  private static String write(GatewayClient gateway, String id)
+      throws IOException, InterruptedException {
+    String body = "{\"vectors\":[{\"id\":\"%s\",\"vector\":[1,0,0]}]}".formatted(id);
+    GatewayClient.Answer answer =
+        gateway.send("POST", VECTORS, body, "X-Request-Id", "write-" + id);
+    assertThat(answer.status()).as("%s", answer.body()).isEqualTo(200);
+    return answer.body().path("hlc").asText();
   }
 
   /** Runs the example with the archive and the snapshot of this test. */
