@@ -144,7 +144,7 @@ final class FloatArrayReader {
     do {
       long values = eightBytes() ^ '0' * EACH_BYTE;
       // The sum has the upper bit of each byte above 9; a carry changes only later bytes.
-      long others = (values | values + 0x76 * EACH_BYTE) & 0x80 * EACH_BYTE;
+      long others = (values | values + 0x76 * EACH_BYTE) & EACH_BYTE << 7;
       count = Long.numberOfTrailingZeros(others) >>> 3;
       // In two steps, because a shift by 64 bits is none.
       int half = Integer.SIZE - 4 * count;
