@@ -1,6 +1,7 @@
 /*
  * The inner loop of a search in the fast layout, for x86-64 with AVX2 and FMA. It uses two things
- * that Java cannot express: table look-ups in both halves of a register, and prefetching.
+ * that Java cannot express: table look-ups in both halves of a register, and prefetching. The beam
+ * has a variant for AVX-512; estimates wait for memory, and gain nothing by it.
  *
  * JavaEdgeKernel computes the same bits; EdgeCodes and Beam define the memory. No library is used,
  * and no function allocates, blocks or keeps state.
@@ -10,6 +11,7 @@
 #include <stdint.h>
 
 #define AVX2 __attribute__((target("avx2,fma")))
+#define AVX512 __attribute__((target("avx2,fma,avx512f")))
 
 enum {
   SLOTS = 32,
@@ -23,17 +25,20 @@ enum {
   PIECE = 8192,
 };
 
-/* Whether the processor and the operating system support the other functions. */
+/* Bits of the registers that the processor and the operating system support: 0, 256 or 512. */
 int vecraft_supported(void) {
-  unsigned a, b, c, d;
+  unsigned a, b, c, d, saved;
   const unsigned wanted = bit_OSXSAVE | bit_AVX | bit_FMA;
   if (!__get_cpuid(1, &a, &b, &c, &d) || (c & wanted) != wanted) {
     return 0;
   }
-  __asm__ volatile("xgetbv" : "=a"(a), "=d"(d) : "c"(0));
-  const unsigned saved_registers = 6;
-  return (a & saved_registers) == saved_registers && __get_cpuid_count(7, 0, &a, &b, &c, &d) &&
-         (b & bit_AVX2) != 0;
+  __asm__ volatile("xgetbv" : "=a"(saved), "=d"(d) : "c"(0));
+  const unsigned saved_256 = 0x06, saved_512 = 0xe6;
+  if ((saved & saved_256) != saved_256 || !__get_cpuid_count(7, 0, &a, &b, &c, &d) ||
+      (b & bit_AVX2) == 0) {
+    return 0;
+  }
+  return (saved & saved_512) == saved_512 && (b & bit_AVX512F) != 0 ? 512 : 256;
 }
 
 void vecraft_prefetch(const char *memory, int bytes) {
@@ -143,32 +148,85 @@ AVX2 static inline void insert(float *keys, int32_t *nodes, int width, float key
   }
 }
 
-/* See EdgeKernel.offer; returns the first place that is not expanded, or at least width. */
-AVX2 int vecraft_offer(float *keys, int32_t *nodes, int width, const volatile uint32_t *neighbours,
-                       uint32_t slots, const float *estimates, const int8_t *marks,
-                       uint32_t marked, int epoch) {
-  float offered_keys[SLOTS];
-  int32_t offered_nodes[SLOTS];
+/* As insert, in one pass. */
+AVX512 static inline void insert_512(float *keys, int32_t *nodes, int width, float key,
+                                     int32_t node) {
+  const __m512i new_node = _mm512_set1_epi32(node);
+  const __m512 new_key = _mm512_set1_ps(key);
+  __m512i carried_keys = _mm512_castps_si512(new_key), carried_nodes = new_node;
+  /* All bits until the node's old place is passed. */
+  unsigned before = ~0u;
+  for (int i = 0; i < width; i += 16) {
+    __m512 old_keys = _mm512_load_ps(keys + i);
+    __m512i old_nodes = _mm512_load_si512(nodes + i);
+    unsigned same = _mm512_cmpeq_epi32_mask(old_nodes, new_node);
+    __mmask16 up_to_same = (__mmask16)((same ^ (same - 1)) & before);
+    __mmask16 changed = _mm512_mask_cmp_ps_mask(up_to_same, old_keys, new_key, _CMP_GT_OQ);
+    before &= -(unsigned)(same == 0);
+    __m512 left_keys =
+        _mm512_castsi512_ps(_mm512_alignr_epi32(_mm512_castps_si512(old_keys), carried_keys, 15));
+    __mmask16 shifted = _mm512_cmp_ps_mask(left_keys, new_key, _CMP_GT_OQ);
+    __m512i left_nodes = _mm512_mask_alignr_epi32(new_node, shifted, old_nodes, carried_nodes, 15);
+    _mm512_store_ps(keys + i, _mm512_mask_max_ps(old_keys, changed, left_keys, new_key));
+    _mm512_store_si512(nodes + i, _mm512_mask_mov_epi32(old_nodes, changed, left_nodes));
+    carried_keys = _mm512_castps_si512(old_keys);
+    carried_nodes = old_nodes;
+  }
+}
+
+/* Collects the neighbours in the slots that exist and were not visited; returns how many. */
+static inline int unvisited(const volatile uint32_t *neighbours, uint32_t slots,
+                            const float *estimates, const int8_t *marks, uint32_t marked, int epoch,
+                            float keys[SLOTS], int32_t nodes[SLOTS]) {
   int count = 0;
   for (; slots != 0; slots &= slots - 1) {
     int slot = __builtin_ctz(slots);
     /* Read once: another thread may change it. A free slot is beyond the marks. */
     uint32_t node = neighbours[slot] - 1;
     int exists = node < marked;
-    offered_keys[count] = estimates[slot];
-    offered_nodes[count] = (int32_t)node;
+    keys[count] = estimates[slot];
+    nodes[count] = (int32_t)node;
     count += exists & (marks[exists ? node : 0] != epoch);
   }
-  for (int i = 0; i < count; i++) {
-    if (offered_keys[i] < keys[width - 1]) {
-      insert(keys, nodes, width, offered_keys[i], offered_nodes[i]);
-    }
-  }
+  return count;
+}
+
+/* The first place that is not expanded, or at least width. */
+AVX2 static inline int first_waiting(const int32_t *nodes, int width) {
   for (int i = 0; i < width; i += 8) {
-    int waiting = _mm256_movemask_ps(_mm256_load_ps((float *)(nodes + i))) ^ 0xff;
+    int waiting = _mm256_movemask_ps(_mm256_load_ps((const float *)(nodes + i))) ^ 0xff;
     if (waiting != 0) {
       return i + __builtin_ctz(waiting);
     }
   }
   return width;
+}
+
+/* See EdgeKernel.offer; returns the first place that is not expanded, or at least width. */
+AVX2 int vecraft_offer(float *keys, int32_t *nodes, int width, const volatile uint32_t *neighbours,
+                       uint32_t slots, const float *estimates, const int8_t *marks,
+                       uint32_t marked, int epoch) {
+  float new_keys[SLOTS];
+  int32_t new_nodes[SLOTS];
+  int count = unvisited(neighbours, slots, estimates, marks, marked, epoch, new_keys, new_nodes);
+  for (int i = 0; i < count; i++) {
+    if (new_keys[i] < keys[width - 1]) {
+      insert(keys, nodes, width, new_keys[i], new_nodes[i]);
+    }
+  }
+  return first_waiting(nodes, width);
+}
+
+AVX512 int vecraft_offer_512(float *keys, int32_t *nodes, int width,
+                             const volatile uint32_t *neighbours, uint32_t slots,
+                             const float *estimates, const int8_t *marks, uint32_t marked,
+                             int epoch) {
+  float new_keys[SLOTS];
+  int32_t new_nodes[SLOTS];
+  int count = unvisited(neighbours, slots, estimates, marks, marked, epoch, new_keys, new_nodes);
+  for (int i = 0; i < count; i++) {
+    /* One that is too far changes only places beyond the width, for less than a branch costs. */
+    insert_512(keys, nodes, width, new_keys[i], new_nodes[i]);
+  }
+  return first_waiting(nodes, width);
 }

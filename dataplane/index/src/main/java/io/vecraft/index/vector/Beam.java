@@ -15,8 +15,8 @@ import jdk.incubator.vector.VectorSpecies;
  *
  * <p>Invariants: estimates ascend, a node has one place at most, and all places before {@link
  * #next} are expanded. An expanded node is stored as -1, and so is a free place, whose estimate is
- * infinite. The native kernel changes both arrays too, eight places at a time: so the invariants
- * hold up to the next multiple of eight, though no node beyond the width is returned.
+ * infinite. The native kernel changes both arrays too, eight or sixteen places at a time. Places
+ * beyond the width are never returned, and have no estimate below the {@link #bound}.
  */
 final class Beam {
   /** An offer takes time in proportion to the width; beyond this a walk without codes is faster. */

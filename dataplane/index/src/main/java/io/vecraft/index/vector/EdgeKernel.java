@@ -12,7 +12,7 @@ sealed interface EdgeKernel permits JavaEdgeKernel, NativeEdgeKernel {
    */
   static EdgeKernel of(QueryTable table, float[] estimates) {
     return NativeEdgeKernel.isAvailable()
-        ? new NativeEdgeKernel(table, estimates)
+        ? new NativeEdgeKernel(table, estimates, true)
         : new JavaEdgeKernel(table, estimates);
   }
 

@@ -26,12 +26,26 @@ import org.slf4j.LoggerFactory;
  */
 final class NativeEdgeKernel implements EdgeKernel {
   private static final Logger LOG = LoggerFactory.getLogger(NativeEdgeKernel.class);
-  private static final Optional<SymbolLookup> LIBRARY = load();
+  private static final Optional<Library> LIBRARY = load();
+
+  /**
+   * The loaded functions.
+   *
+   * @param wide whether those for AVX-512 can run
+   */
+  private record Library(SymbolLookup symbols, boolean wide) {}
 
   private final QueryTable table;
   private final MemorySegment estimates;
+  private final boolean wide;
 
-  NativeEdgeKernel(QueryTable table, float[] estimates) {
+  /**
+   * A kernel, if one {@link #isAvailable}.
+   *
+   * @param widest whether to use AVX-512 where the processor has it
+   */
+  NativeEdgeKernel(QueryTable table, float[] estimates, boolean widest) {
+    this.wide = widest && LIBRARY.orElseThrow().wide();
     this.table = table;
     // Checks the length, which the library cannot.
     this.estimates = MemorySegment.ofArray(estimates).asSlice(0, EdgeCodes.SLOTS * Float.BYTES);
@@ -41,7 +55,7 @@ final class NativeEdgeKernel implements EdgeKernel {
     return LIBRARY.isPresent();
   }
 
-  private static Optional<SymbolLookup> load() {
+  private static Optional<Library> load() {
     if (System.getProperty("vecraft.native", "true").equalsIgnoreCase("false")) {
       return without("vecraft.native is false");
     }
@@ -56,15 +70,16 @@ final class NativeEdgeKernel implements EdgeKernel {
       }
       SymbolLookup library = unpack(packed);
       MethodHandle supported = link(library, "vecraft_supported", FunctionDescriptor.of(JAVA_INT));
-      return (int) supported.invokeExact() != 0
-          ? Optional.of(library)
+      int bits = (int) supported.invokeExact();
+      return bits != 0
+          ? Optional.of(new Library(library, bits == 512))
           : without("the processor lacks AVX2 or FMA");
     } catch (Throwable e) {
       return without("the native kernel cannot be loaded from java.io.tmpdir: " + e);
     }
   }
 
-  private static Optional<SymbolLookup> without(String reason) {
+  private static Optional<Library> without(String reason) {
     LOG.info("the fast layout uses its slower Java kernel: {}", reason);
     return Optional.empty();
   }
@@ -88,22 +103,26 @@ final class NativeEdgeKernel implements EdgeKernel {
   private static final class Functions {
     static final MethodHandle PREFETCH =
         link(
-            LIBRARY.orElseThrow(),
+            LIBRARY.orElseThrow().symbols(),
             "vecraft_prefetch",
             FunctionDescriptor.ofVoid(JAVA_LONG, JAVA_INT));
     static final MethodHandle ESTIMATE =
         link(
-            LIBRARY.orElseThrow(),
+            LIBRARY.orElseThrow().symbols(),
             "vecraft_estimate",
             FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_INT, JAVA_FLOAT, JAVA_FLOAT)
                 .appendArgumentLayouts(JAVA_LONG, JAVA_LONG, JAVA_FLOAT, JAVA_FLOAT, JAVA_FLOAT)
                 .appendArgumentLayouts(ADDRESS));
-    static final MethodHandle OFFER =
-        link(
-            LIBRARY.orElseThrow(),
-            "vecraft_offer",
-            FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_INT)
-                .appendArgumentLayouts(ADDRESS, ADDRESS, JAVA_INT, JAVA_INT));
+    static final MethodHandle OFFER = offer("vecraft_offer");
+    static final MethodHandle OFFER_512 = offer("vecraft_offer_512");
+
+    private static MethodHandle offer(String name) {
+      return link(
+          LIBRARY.orElseThrow().symbols(),
+          name,
+          FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_INT)
+              .appendArgumentLayouts(ADDRESS, ADDRESS, JAVA_INT, JAVA_INT));
+    }
   }
 
   @Override
@@ -128,19 +147,21 @@ final class NativeEdgeKernel implements EdgeKernel {
 
   @Override
   public void offer(long block, int slots, byte[] marks, byte epoch, Beam beam) {
+    MemorySegment marked = MemorySegment.ofArray(marks);
+    long keys = beam.keys();
+    long nodes = beam.nodes();
+    int width = beam.width();
+    int mark = epoch;
     try {
+      // Two calls: only a constant handle is compiled to a direct call.
       beam.resumeAt(
-          (int)
-              Functions.OFFER.invokeExact(
-                  beam.keys(),
-                  beam.nodes(),
-                  beam.width(),
-                  block,
-                  slots,
-                  estimates,
-                  MemorySegment.ofArray(marks),
-                  marks.length,
-                  (int) epoch));
+          wide
+              ? (int)
+                  Functions.OFFER_512.invokeExact(
+                      keys, nodes, width, block, slots, estimates, marked, marks.length, mark)
+              : (int)
+                  Functions.OFFER.invokeExact(
+                      keys, nodes, width, block, slots, estimates, marked, marks.length, mark));
     } catch (Throwable e) {
       throw new IllegalStateException("the native kernel failed", e);
     }

@@ -76,12 +76,17 @@ class EdgeKernelTest {
   /** The node is -1 once it is expanded. */
   private record Entry(float estimate, int node) {}
 
-  /** With equal estimates, repeated nodes, free slots, and both kernels on one beam. */
+  /** With equal estimates, repeated nodes, free slots, and all kernels on one beam. */
   @ParameterizedTest
-  @ValueSource(ints = {1, 7, 8, 9, 33, 100, Beam.WIDTH_MAX})
+  @ValueSource(ints = {1, 7, 8, 9, 16, 17, 33, 100, Beam.WIDTH_MAX})
   void aBeamKeepsTheNearestEstimateOfEachNode(int width) {
     var table = new QueryTable(64);
-    var kernels = List.of(EdgeKernel.of(table, estimates), new JavaEdgeKernel(table, estimates));
+    var kernels =
+        new ArrayList<>(
+            List.of(EdgeKernel.of(table, estimates), new JavaEdgeKernel(table, estimates)));
+    if (NativeEdgeKernel.isAvailable()) {
+      kernels.add(new NativeEdgeKernel(table, estimates, false));
+    }
     var beam = new Beam();
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment block = arena.allocate(EdgeCodes.CODES, 64);
@@ -100,7 +105,9 @@ class EdgeKernelTest {
               offer(model, new Entry(estimates[slot] + 0f, node), width);
             }
           }
-          kernels.get(random.nextInt(2)).offer(block.address(), slots, marks, epoch, beam);
+          kernels
+              .get(random.nextInt(kernels.size()))
+              .offer(block.address(), slots, marks, epoch, beam);
           Entry next = model.stream().filter(e -> e.node >= 0).findFirst().orElse(new Entry(0, -1));
           assertThat(beam.peek()).isEqualTo(next.node);
           if (next.node < 0) {
