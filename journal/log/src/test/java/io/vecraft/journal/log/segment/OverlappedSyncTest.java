@@ -130,10 +130,14 @@ class OverlappedSyncTest {
   void aSegmentIsSealedWithTheStateAfterItsOwnLastRecord() throws InterruptedException {
     var answers = new ArrayList<CompletableFuture<List<Decision>>>();
     for (int round = 0; round < 5; round++) {
-      answers.add(stalled(Appends.of("large " + round, Appends.upsert(1, 0, "r", 9 << 10))));
+      var large = stalled(Appends.of("large " + round, Appends.upsert(1, 0, "r", 9 << 10)));
+      answers.add(large);
       for (int i = 0; i < 3; i++) {
         answers.add(append(Appends.write(round + "/" + i, 1, 0)));
       }
+      // The first that finds the segment full, while those before it are not written yet.
+      Append next = Appends.write("next " + round, 1, 0);
+      answers.add(large.thenCompose(written -> append(next)));
       disk.complete(true);
       answers.getLast().join();
     }
