@@ -23,6 +23,9 @@ final class SearchPlanner {
 
   private static final int SAMPLES = 256;
 
+  /** How many times more candidates a search keeps whose query {@link #isAmongRefused}. */
+  static final int EF_FACTOR_AMONG_REFUSED = 4;
+
   private SearchPlanner() {}
 
   /** Whether to compare all vectors. */
@@ -42,6 +45,17 @@ final class SearchPlanner {
     double scan = possible * (SCAN_COST + CHECK_COST);
     double graph = Math.min(vectors, ef * COMPARED_PER_CANDIDATE / Math.max(share, 1e-6));
     return scan <= graph * (1 + CHECK_COST);
+  }
+
+  /**
+   * Whether a query lies among records that its filter refuses. The nearest matches are then far
+   * from it and from each other, and a search of the usual width misses many.
+   *
+   * @param share of all rows that match, 0 to 1
+   * @param met the same of the rows that a walk of the graph has met
+   */
+  static boolean isAmongRefused(double share, double met) {
+    return met < share / 2;
   }
 
   /**

@@ -17,7 +17,8 @@ import org.roaringbitmap.PeekableIntIterator;
 /**
  * One search of a shard at a stamp. The planner estimates how many records match and takes the
  * graph or an exact scan of the matching ones; vectors that wait for the graph are scanned exactly
- * beside it; and where the graph finds fewer than k, the scan decides whether more exist.
+ * beside it; and where the graph finds fewer than k, the scan decides whether more exist. A search
+ * without an {@code ef} is planned again, wider, if its query lies among refused records.
  *
  * <p>Used once, by one thread.
  */
@@ -64,7 +65,7 @@ public final class ShardSearch {
     if (spec.exact() || SearchPlanner.scanAll(size, effort())) {
       return scan(index, IntIterator.range(0, size), visible, "scan", 0);
     }
-    SearchResult result = throughGraph(index, visible);
+    SearchResult result = throughGraph(index, visible, effort());
     if (result.size() < Math.min(spec.k(), records)) {
       return scan(index, IntIterator.range(0, size), visible, "scan", result.visited());
     }
@@ -82,18 +83,23 @@ public final class ShardSearch {
     if (spec.exact() || SearchPlanner.scanMatching(index.size(), possible, share, effort())) {
       return scanMatching(index, narrowing, end, 0);
     }
-    SearchResult result =
-        throughGraph(
-            index,
-            ordinal -> {
-              look();
-              int row = vectors.visibleRow(ordinal, stamp);
-              return row != NONE && narrowing.matches(row);
-            });
-    if (result.size() < spec.k()) {
-      return scanMatching(index, narrowing, end, result.visited());
+    var matches = new CountedMatches(narrowing);
+    SearchResult result = throughGraph(index, matches, effort());
+    long visited = result.visited();
+    if (result.size() == spec.k()
+        && spec.ef() == 0
+        && SearchPlanner.isAmongRefused(share, matches.share())) {
+      int wider = SearchPlanner.EF_FACTOR_AMONG_REFUSED * effort();
+      if (SearchPlanner.scanMatching(index.size(), possible, matches.share(), wider)) {
+        return scanMatching(index, narrowing, end, visited);
+      }
+      result = throughGraph(index, matches, wider);
+      visited += result.visited();
     }
-    return hits(result, false, "graph_filtered", result.visited());
+    if (result.size() < spec.k()) {
+      return scanMatching(index, narrowing, end, visited);
+    }
+    return hits(result, false, "graph_filtered", visited);
   }
 
   private boolean accepts(Narrowing narrowing, int row) {
@@ -115,9 +121,9 @@ public final class ShardSearch {
   }
 
   /** The graph, and exactly the vectors that were not in it when the search began. */
-  private SearchResult throughGraph(VectorIndex index, OrdinalFilter filter) {
+  private SearchResult throughGraph(VectorIndex index, OrdinalFilter filter, int ef) {
     int[] unlinked = index.unlinked();
-    SearchResult graph = index.search(spec.vector(), spec.k(), effort(), filter);
+    SearchResult graph = index.search(spec.vector(), spec.k(), ef, filter);
     if (unlinked.length == 0) {
       return graph;
     }
@@ -178,6 +184,34 @@ public final class ShardSearch {
       deadline.check("searching shard " + state.id().shard());
     }
     return true;
+  }
+
+  /** Accepts the vectors of visible records that match, and counts them. */
+  private final class CountedMatches implements OrdinalFilter {
+    private final Narrowing narrowing;
+    private long met;
+    private long accepted;
+
+    CountedMatches(Narrowing narrowing) {
+      this.narrowing = narrowing;
+    }
+
+    @Override
+    public boolean accepts(int ordinal) {
+      look();
+      int row = vectors.visibleRow(ordinal, stamp);
+      if (row == NONE) {
+        return false;
+      }
+      met++;
+      boolean matches = narrowing.matches(row);
+      accepted += matches ? 1 : 0;
+      return matches;
+    }
+
+    double share() {
+      return (double) accepted / Math.max(1, met);
+    }
   }
 
   /** The ordinals of the visible records that match, found by their rows. */

@@ -1,0 +1,97 @@
+package io.vecraft.storage.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.vecraft.common.Deadline;
+import io.vecraft.index.filter.FilterParser;
+import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.Operation;
+import io.vecraft.storage.read.Include;
+import io.vecraft.storage.read.SearchHits;
+import io.vecraft.storage.read.SearchSpec;
+import io.vecraft.storage.read.ShardReader;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A filter accepts half of the clusters of the data; queries lie in one of either kind. */
+class CorrelatedFilterTest {
+  private static final int DIMENSION = 64;
+  private static final int CLUSTERS = 60;
+  private static final int PER_CLUSTER = 200;
+
+  private final Random random = new Random(1);
+  private final List<float[]> centres =
+      IntStream.range(0, CLUSTERS).mapToObj(i -> near(new float[DIMENSION], 1)).toList();
+
+  @TempDir private Path directory;
+
+  @Test
+  void aQueryAmongRefusedRecordsFindsTheNearestMatches() {
+    var failures = new ArrayList<Throwable>();
+    try (var journal = new TestJournal(directory.resolve("journal"));
+        var node =
+            StorageNode.open(
+                StorageConfig.of("n", directory.resolve("n"), journal.partitions, failures::add),
+                journal.api(),
+                journal.clock)) {
+      CollectionState c = fill(journal);
+      long now = journal.barrier();
+      ShardReader reader = journal.readers(node, c, now).getFirst();
+      await().atMost(Duration.ofMinutes(5)).until(() -> reader.stats().vectorsNotIndexed() == 0);
+
+      long right = 0;
+      for (int refused = CLUSTERS / 2; refused < CLUSTERS; refused++) {
+        float[] query = near(centres.get(refused), 0.3);
+        List<String> exact = ids(search(reader, query, true, now));
+        right += ids(search(reader, query, false, now)).stream().filter(exact::contains).count();
+      }
+      assertThat(right / (10.0 * CLUSTERS / 2)).isGreaterThanOrEqualTo(0.95);
+      assertThat(search(reader, near(centres.getFirst(), 0.3), false, now).strategy())
+          .isEqualTo("graph_filtered");
+    }
+    assertThat(failures).isEmpty();
+  }
+
+  private CollectionState fill(TestJournal journal) {
+    CollectionState c = journal.create("docs", DIMENSION, 1, Map.of("cluster", "integer"));
+    for (int i = 0; i < PER_CLUSTER; i++) {
+      var batch = new ArrayList<Operation>();
+      for (int cluster = 0; cluster < CLUSTERS; cluster++) {
+        String metadata = "{\"cluster\":" + cluster + "}";
+        float[] vector = near(centres.get(cluster), 0.3);
+        batch.add(journal.upsert(c, cluster + "-" + i, metadata, TestJournal.always(), vector));
+      }
+      journal.append(c.getPlacements(0).getPartition(), batch);
+    }
+    return c;
+  }
+
+  private float[] near(float[] centre, double spread) {
+    float[] vector = centre.clone();
+    for (int i = 0; i < vector.length; i++) {
+      vector[i] += (float) (spread * random.nextGaussian());
+    }
+    return vector;
+  }
+
+  private static SearchHits search(ShardReader reader, float[] query, boolean exact, long stamp) {
+    var filter = Optional.of(FilterParser.fromSql("cluster < " + CLUSTERS / 2));
+    return reader.search(
+        new SearchSpec(query, 10, 0, exact, filter, Include.METADATA),
+        stamp,
+        Deadline.afterMillis(60_000));
+  }
+
+  private static List<String> ids(SearchHits found) {
+    return found.hits().stream().map(hit -> hit.record().id()).toList();
+  }
+}
