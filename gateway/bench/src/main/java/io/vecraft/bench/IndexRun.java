@@ -55,7 +55,7 @@ final class IndexRun {
    *
    * @param buildCpuSeconds CPU time of the process while it built, compiler and collector included
    * @param bytes of the vectors, codes and links as the index stores them, which is also what it
-   *     holds of them in memory, but for unused rows; and those of its layout
+   *     holds of them in memory, but for unused rows
    */
   record Result(
       double buildCpuSeconds, double buildThreadSeconds, long bytes, List<Point> points) {}
@@ -84,8 +84,7 @@ final class IndexRun {
           break;
         }
       }
-      long bytes = storedBytes(index, scratch) + index.size() * index.config().layoutBytes();
-      return new Result(buildCpu, buildThread, bytes, points);
+      return new Result(buildCpu, buildThread, storedBytes(index, scratch), points);
     }
   }
 
