@@ -18,6 +18,7 @@ public final class LargeGrowth {
   private static final List<Integer> PARTS = List.of(100, 10, 1);
   private static final List<Integer> EFS = List.of(100, 400);
   private static final int STARTS = 3;
+  private static final int LINKED_PER_WAIT = 1_000_000;
 
   /** Each of them costs a scan of all vectors. */
   private static final int RECALL_QUERIES = 50;
@@ -91,7 +92,13 @@ public final class LargeGrowth {
     long begin = System.nanoTime();
     ServerPart.send(server.port(), LargeImport.COLLECTION, vectors, from, to);
     Await.until(() -> LargeImport.count(calls) == to, "the vectors");
-    Await.until(() -> ServerPart.unlinked(calls.get(LargeImport.COLLECTION)) == 0, "the graph");
+    // In steps: the whole graph may take longer than one wait lasts.
+    for (long left = to - from; left > 0; left -= LINKED_PER_WAIT) {
+      long wanted = Math.max(0, left - LINKED_PER_WAIT);
+      Await.until(
+          () -> ServerPart.unlinked(calls.get(LargeImport.COLLECTION)) <= wanted, "the graph");
+      report.screen().working("%,d of %,d vectors are in the graph".formatted(to - wanted, to));
+    }
     return (System.nanoTime() - begin) / 1e9;
   }
 
