@@ -109,6 +109,15 @@ final class EdgeWalk {
     return isReliable(links);
   }
 
+  /** The nearest node that the last successful walk compared, accepted or not. */
+  int nearestVisited() {
+    long nearest = visited[0];
+    for (int i = 1; i < steps; i++) {
+      nearest = Math.min(nearest, visited[i]);
+    }
+    return Scores.ordinal(nearest);
+  }
+
   private int width(int candidates) {
     return (int) ((1 + WIDTH_FACTOR * error) * candidates + WIDTH_EXTRA);
   }

@@ -185,6 +185,11 @@ final class FloatEncoding implements VectorEncoding {
     }
 
     @Override
+    public float queryLength() {
+      return (float) Math.sqrt(Kernels.dot(query, query));
+    }
+
+    @Override
     public void prefetch(int ordinal, EdgeKernel kernel) {
       if (metric == Metric.COSINE) {
         kernel.prefetch(norms.address(ordinal), Float.BYTES);

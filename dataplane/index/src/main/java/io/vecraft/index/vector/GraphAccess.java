@@ -19,6 +19,7 @@ final class GraphAccess implements AutoCloseable {
   private final Graph graph;
   private final Optional<EdgeCodes> codes;
   private final Optional<StoredEdgeCodes> stored;
+  private final Descent descent;
   private final GraphWalk walk;
   private final ScratchPool scratches;
 
@@ -50,7 +51,9 @@ final class GraphAccess implements AutoCloseable {
             ? Optional.of(codes(config, exact, checkpoint))
             : Optional.empty();
     this.stored = codes.map(c -> new StoredEdgeCodes(graph, c, checkpoint));
-    this.walk = new GraphWalk(graph, config.m(), config.efConstruction());
+    var levels = new LevelWalk(graph);
+    this.descent = new Descent(graph, levels, config.metric());
+    this.walk = new GraphWalk(graph, levels, descent, config.m(), config.efConstruction());
     this.scratches = new ScratchPool(() -> new Scratch(encoding, exact, graph, codes, this));
     ensure(size);
     this.uncoded = codes.isPresent() && codes.get().opened() < size ? size : 0;
@@ -105,13 +108,29 @@ final class GraphAccess implements AutoCloseable {
       int ef,
       OrdinalFilter filter,
       long visitMax) {
-    if (scratch.edges.isPresent() && withoutCodes.get() == 0 && graph.entry() != Graph.NO_NODE) {
-      int start = walk.descend(scratch, size, FIRST_LEVEL);
-      if (scratch.edges.get().nearest(query, start, size, k, ef, filter)) {
-        return true;
-      }
+    boolean coded =
+        scratch.edges.isPresent() && withoutCodes.get() == 0 && graph.entry() != Graph.NO_NODE;
+    return (coded && nearestByCodes(scratch, query, size, k, ef, filter))
+        || walk.nearest(scratch, size, k, ef, filter, visitMax);
+  }
+
+  /** False if a walk without codes has to do it. */
+  private boolean nearestByCodes(
+      Scratch scratch, float[] query, int size, int k, int ef, OrdinalFilter filter) {
+    EdgeWalk edges = scratch.edges.orElseThrow();
+    int entry = graph.entry();
+    int start = descent.start(scratch, size, entry, FIRST_LEVEL, ef);
+    if (!edges.nearest(query, start, size, k, ef, filter)) {
+      return false;
     }
-    return walk.nearest(scratch, size, k, ef, filter, visitMax);
+    // The level of the start may be too sparse to show a miss.
+    int reached = edges.nearestVisited();
+    if (!descent.hasMissed(scratch, reached, 0)) {
+      return true;
+    }
+    int other = descent.wide(scratch, size, entry, 0, ef);
+    boolean nearer = scratch.scorer.score(other) < scratch.scorer.score(reached);
+    return edges.nearest(query, nearer ? other : reached, size, k, ef, filter);
   }
 
   /** Writes the codes of a vector, if it is a node and the layout has codes. */

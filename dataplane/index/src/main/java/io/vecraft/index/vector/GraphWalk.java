@@ -17,11 +17,15 @@ final class GraphWalk {
   private static final float APART = 0.77f;
 
   private final Graph graph;
+  private final LevelWalk levels;
+  private final Descent descent;
   private final int m;
   private final int efConstruction;
 
-  GraphWalk(Graph graph, int m, int efConstruction) {
+  GraphWalk(Graph graph, LevelWalk levels, Descent descent, int m, int efConstruction) {
     this.graph = graph;
+    this.levels = levels;
+    this.descent = descent;
     this.m = m;
     this.efConstruction = efConstruction;
   }
@@ -36,99 +40,10 @@ final class GraphWalk {
    */
   boolean nearest(Scratch scratch, int size, int k, int ef, OrdinalFilter filter, long visitMax) {
     int entry = graph.entry();
+    int start = entry == Graph.NO_NODE ? entry : descent.start(scratch, size, entry, 0, ef);
     scratch.pool.reset(k, ef, 0);
-    if (entry == Graph.NO_NODE) {
-      return true;
-    }
-    int start = descend(scratch, size, entry, graph.level(entry), 0);
     scratch.newWalk(size);
-    seed(scratch, start, filter);
-    return spread(scratch, 0, filter, visitMax);
-  }
-
-  /** The nearest node to the query that greedy steps from the entry reach above a level. */
-  int descend(Scratch scratch, int size, int above) {
-    int entry = graph.entry();
-    return descend(scratch, size, entry, graph.level(entry), above);
-  }
-
-  /** The nearest node that greedy steps reach on the levels from {@code level} down to above. */
-  private int descend(Scratch scratch, int size, int entry, int level, int above) {
-    scratch.newWalk(size);
-    scratch.see(entry);
-    int best = entry;
-    float bestScore = score(scratch, entry);
-    for (int l = level; l > above; l--) {
-      boolean nearer = true;
-      while (nearer) {
-        nearer = false;
-        // What was compared before, on whatever level, is not nearer now.
-        int count = unseen(scratch, l, best);
-        scratch.scorer.score(scratch.links, 0, count, scratch.scores);
-        scratch.visited += count;
-        for (int i = 0; i < count; i++) {
-          if (scratch.scores[i] < bestScore) {
-            bestScore = scratch.scores[i];
-            best = scratch.links[i];
-            nearer = true;
-          }
-        }
-      }
-    }
-    return best;
-  }
-
-  /** Puts those of a node's links first that this walk has not seen before; returns how many. */
-  private int unseen(Scratch scratch, int level, int node) {
-    int[] links = scratch.links;
-    int count = graph.links(level, node, links);
-    int unseen = 0;
-    for (int i = 0; i < count; i++) {
-      int link = links[i];
-      links[unseen] = link;
-      unseen += scratch.see(link);
-    }
-    return unseen;
-  }
-
-  /** Compares one vector with the query. */
-  private static float score(Scratch scratch, int ordinal) {
-    scratch.visited++;
-    return scratch.scorer.score(ordinal);
-  }
-
-  private void seed(Scratch scratch, int ordinal, OrdinalFilter filter) {
-    scratch.see(ordinal);
-    long[] arrivals = scratch.pool.arrivals(1);
-    long marks = filter.accepts(ordinal) ? Scores.ACCEPTED : 0;
-    arrivals[0] = scratch.pool.entry(score(scratch, ordinal), ordinal) | marks;
-    scratch.pool.addArrivals(1);
-  }
-
-  private boolean spread(Scratch scratch, int level, OrdinalFilter filter, long visitMax) {
-    CandidatePool pool = scratch.pool;
-    int[] links = scratch.links;
-    float[] scores = scratch.scores;
-    long[] arrivals = pool.arrivals(links.length);
-    int node = pool.expandNext();
-    while (node >= 0) {
-      int fresh = unseen(scratch, level, node);
-      scratch.scorer.score(links, 0, fresh, scores);
-      scratch.visited += fresh;
-      int arrived = 0;
-      for (int i = 0; i < fresh; i++) {
-        long entry = pool.entry(scores[i], links[i]);
-        if (pool.admits(entry)) {
-          arrivals[arrived++] = filter.accepts(links[i]) ? entry | Scores.ACCEPTED : entry;
-        }
-      }
-      pool.addArrivals(arrived);
-      if (scratch.visited > visitMax) {
-        return false;
-      }
-      node = pool.expandNext();
-    }
-    return true;
+    return start == Graph.NO_NODE || levels.from(scratch, start, 0, filter, visitMax);
   }
 
   /** Links a node that no other thread is linking. */
@@ -160,7 +75,7 @@ final class GraphWalk {
     int level = graph.level(ordinal);
     int top = graph.level(entry);
     scratch.scorer.queryStored(ordinal);
-    int nearest = descend(scratch, size, entry, top, level);
+    int nearest = descent.start(scratch, size, entry, level, efConstruction);
     CandidatePool pool = scratch.pool;
     Neighbours[] chosen = new Neighbours[Math.min(top, level) + 1];
     for (int l = chosen.length - 1; l >= 0; l--) {
@@ -188,9 +103,8 @@ final class GraphWalk {
     scratch.newWalk(size);
     scratch.see(ordinal);
     if (start != ordinal) {
-      seed(scratch, start, OrdinalFilter.ALL);
+      levels.from(scratch, start, level, OrdinalFilter.ALL, Long.MAX_VALUE);
     }
-    spread(scratch, level, OrdinalFilter.ALL, Long.MAX_VALUE);
   }
 
   private static void writeCodes(Scratch scratch, int ordinal, int[] links) {
@@ -223,8 +137,7 @@ final class GraphWalk {
     scratch.scorer.queryStored(ordinal);
     scratch.pool.reset(scratch.near.length, 2 * scratch.near.length, salt(ordinal));
     scratch.newWalk(size);
-    seed(scratch, ordinal, OrdinalFilter.ALL);
-    spread(scratch, 0, OrdinalFilter.ALL, Long.MAX_VALUE);
+    levels.from(scratch, ordinal, 0, OrdinalFilter.ALL, Long.MAX_VALUE);
     int count = graph.links(0, ordinal, scratch.links);
     writeCodes(scratch, ordinal, Arrays.copyOf(scratch.links, count));
   }

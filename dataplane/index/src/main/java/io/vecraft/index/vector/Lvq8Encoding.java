@@ -263,6 +263,11 @@ final class Lvq8Encoding implements VectorEncoding {
       prepare(centre);
     }
 
+    @Override
+    public float queryLength() {
+      return trained ? (float) Math.sqrt(Kernels.dot(query, query)) : before.queryLength();
+    }
+
     private void subtract(float[] centre) {
       for (int i = 0; i < centre.length; i++) {
         query[i] -= centre[i];

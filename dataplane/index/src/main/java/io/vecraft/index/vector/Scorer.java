@@ -11,6 +11,9 @@ interface Scorer {
   /** Makes a stored vector the query. */
   void queryStored(int ordinal);
 
+  /** The Euclidean length of the query, if the metric is {@link Metric#DOT}. */
+  float queryLength();
+
   /** Writes the scores of the ordinals at {@code from} to {@code to - 1} to the same places. */
   void score(int[] ordinals, int from, int to, float[] into);
 
