@@ -27,14 +27,20 @@ final class RowFile {
   private static final int TRAILER_BYTES = 8 + 4 + 4 + 8 + 8 + 4;
 
   private final Path path;
+
+  /** As it was mapped or allocated. */
+  private final MemorySegment source;
+
   private final MemorySegment data;
   private final int[] checksums;
   private final byte[] verified;
   private final AtomicInteger unverified;
 
-  private RowFile(Path path, MemorySegment data, int[] checksums) {
+  private RowFile(Path path, MemorySegment source, int[] checksums) {
     this.path = path;
-    this.data = data;
+    this.source = source;
+    // The same size and scope: one segment class for all memory keeps the kernels' calls direct.
+    this.data = source.reinterpret(source.byteSize());
     this.checksums = checksums;
     this.verified = new byte[checksums.length];
     this.unverified = new AtomicInteger(checksums.length);
@@ -48,7 +54,7 @@ final class RowFile {
     ByteBuffer footer =
         ByteBuffer.allocate(blocks * Integer.BYTES + TRAILER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     for (int block = 0; block < blocks; block++) {
-      footer.putInt(checksum(slice(data, block)));
+      footer.putInt(checksum(slice(data, block).asByteBuffer()));
     }
     footer.putLong(MAGIC).putInt(VERSION).putInt(rowBytes).putLong(firstRow).putLong(rows);
     int checksum = checksum(footer.duplicate().flip());
@@ -105,8 +111,7 @@ final class RowFile {
               yield copy;
             }
           };
-      // The same size and scope: one segment class for all memory keeps the kernels' calls direct.
-      return new RowFile(path, data.reinterpret(dataBytes), checksums);
+      return new RowFile(path, data, checksums);
     }
   }
 
@@ -214,8 +219,19 @@ final class RowFile {
     int last = (int) ((from + length - 1) >>> BLOCK_SHIFT);
     for (int block = (int) (from >>> BLOCK_SHIFT); block <= last; block++) {
       if (verified[block] == 0) {
+        loadIfAlone(block);
         verifyBlock(block);
       }
+    }
+  }
+
+  /**
+   * Reads no more than one block from the disk, unless the access looks sequential. A page fault
+   * would read all around it, and a search after a start touches a thousand scattered blocks.
+   */
+  private void loadIfAlone(int block) {
+    if (source.isMapped() && (block == 0 || verified[block - 1] == 0)) {
+      slice(source, block).load();
     }
   }
 
@@ -245,7 +261,7 @@ final class RowFile {
   }
 
   private void compare(int block) {
-    if (checksum(slice(data, block)) != checksums[block]) {
+    if (checksum(slice(data, block).asByteBuffer()) != checksums[block]) {
       throw new DamagedBlockException(path, block, "checksum differs");
     }
   }
@@ -262,9 +278,9 @@ final class RowFile {
     return (int) ((bytes + BLOCK_BYTES - 1) >>> BLOCK_SHIFT);
   }
 
-  private static ByteBuffer slice(MemorySegment data, int block) {
+  private static MemorySegment slice(MemorySegment data, int block) {
     long from = (long) block << BLOCK_SHIFT;
-    return data.asSlice(from, Math.min(BLOCK_BYTES, data.byteSize() - from)).asByteBuffer();
+    return data.asSlice(from, Math.min(BLOCK_BYTES, data.byteSize() - from));
   }
 
   private static int checksum(ByteBuffer bytes) {

@@ -48,6 +48,12 @@ final class Graph implements AutoCloseable {
   /** A vector that shares the node of an equal one; see {@link Copies}. */
   private static final byte COPY = 3;
 
+  /** States that are compared in one call; they lie within one verified block. */
+  private static final int RUN = 4096;
+
+  private static final MemorySegment RUN_OF_NODES =
+      MemorySegment.ofArray(new byte[RUN]).fill(LINKED);
+
   private static final long ALL_LINKED = 0x0202020202020202L;
   private static final long NO_COPIES = 0x0101010101010101L;
   private static final ValueLayout.OfLong EIGHT = ValueLayout.JAVA_LONG_UNALIGNED;
@@ -202,13 +208,15 @@ final class Graph implements AutoCloseable {
   }
 
   /**
-   * The first node from {@code from} on that is not linked, {@code end} if all are. Eight states at
+   * The first node from {@code from} on that is not linked, {@code end} if all are. Many states at
    * a time: a restart looks at those of all nodes, in code that is not compiled yet.
    */
   int nextUnlinked(int from, int end) {
     int ordinal = from;
     while (ordinal < end) {
-      if (ordinal + Long.BYTES <= end
+      if (isRunOfNodes(ordinal, end)) {
+        ordinal += RUN;
+      } else if (ordinal + Long.BYTES <= end
           && ordinal % Long.BYTES == 0
           && (eightStates(ordinal) & ALL_LINKED) == ALL_LINKED) {
         ordinal += Long.BYTES;
@@ -227,7 +235,9 @@ final class Graph implements AutoCloseable {
   int nextCopy(int from, int end) {
     int ordinal = from;
     while (ordinal < end) {
-      if (ordinal + Long.BYTES <= end
+      if (isRunOfNodes(ordinal, end)) {
+        ordinal += RUN;
+      } else if (ordinal + Long.BYTES <= end
           && ordinal % Long.BYTES == 0
           && (eightStates(ordinal) & NO_COPIES) == 0) {
         ordinal += Long.BYTES;
@@ -238,6 +248,12 @@ final class Graph implements AutoCloseable {
       }
     }
     return end;
+  }
+
+  private boolean isRunOfNodes(int ordinal, int end) {
+    return ordinal % RUN == 0
+        && ordinal + RUN <= end
+        && states.segment(ordinal).asSlice(states.offset(ordinal), RUN).mismatch(RUN_OF_NODES) < 0;
   }
 
   private long eightStates(int ordinal) {

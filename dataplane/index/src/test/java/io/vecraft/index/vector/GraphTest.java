@@ -8,6 +8,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class GraphTest {
   private static final int M = 4;
@@ -50,6 +52,24 @@ class GraphTest {
         assertThat(links(same, 2)).containsExactly(full);
         assertThat(same.selected(0, 2)).isEqualTo(full.length);
       }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 7, 4095, 4096, 8191, 8192, 12_999})
+  void oneOtherStateIsFoundAmongManyNodes(int other) {
+    int count = 13_000;
+    try (Graph graph = Graph.create(M)) {
+      for (int ordinal = 0; ordinal < count; ordinal++) {
+        graph.add(ordinal);
+        graph.linked(ordinal);
+      }
+      graph.copied(other);
+      assertThat(graph.nextCopy(0, count)).isEqualTo(other);
+      assertThat(graph.nextUnlinked(0, count)).isEqualTo(count);
+      graph.unlinked(other);
+      assertThat(graph.nextCopy(0, count)).isEqualTo(count);
+      assertThat(graph.nextUnlinked(0, count)).isEqualTo(other);
     }
   }
 
