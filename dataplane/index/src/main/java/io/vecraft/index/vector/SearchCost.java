@@ -7,10 +7,8 @@ public final class SearchCost {
 
   private SearchCost() {}
 
-  /** Vectors after which a walk gives up: it has met too few that the filter accepts. */
-  static long visitMax(int m, int candidates, OrdinalFilter filter) {
-    return filter == OrdinalFilter.ALL
-        ? Long.MAX_VALUE
-        : VISITS_BASE + VISITS_PER_LINK * 2 * m * candidates;
+  /** Vectors after which a filtered walk gives up: it has met too few that the filter accepts. */
+  public static long visitMax(int m, int candidates) {
+    return VISITS_BASE + VISITS_PER_LINK * 2 * m * candidates;
   }
 }

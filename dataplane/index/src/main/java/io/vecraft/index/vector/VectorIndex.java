@@ -386,6 +386,15 @@ public final class VectorIndex implements AutoCloseable {
    * @param ef candidates kept while searching; {@code k} if less
    */
   public SearchResult search(float[] query, int k, int ef, OrdinalFilter filter) {
+    return search(query, k, ef, filter, Long.MAX_VALUE);
+  }
+
+  /**
+   * The same, for a caller that has a cheaper way than a long walk.
+   *
+   * @param visitMax vectors after which a filtered walk gives up at the latest
+   */
+  public SearchResult search(float[] query, int k, int ef, OrdinalFilter filter, long visitMax) {
     check(query);
     checkK(k);
     Scratch scratch = borrow();
@@ -395,15 +404,11 @@ public final class VectorIndex implements AutoCloseable {
       OrdinalFilter ofNodes = refusing ? node -> copies.accepts(filter, node) : filter;
       scratch.visited = 0;
       scratch.scorer.query(query);
-      boolean ended =
-          scratch.access.nearest(
-              scratch,
-              query,
-              size,
-              k,
-              candidates,
-              ofNodes,
-              SearchCost.visitMax(config.m(), candidates, filter));
+      long visits =
+          filter == OrdinalFilter.ALL
+              ? Long.MAX_VALUE
+              : Math.min(visitMax, SearchCost.visitMax(config.m(), candidates));
+      boolean ended = scratch.access.nearest(scratch, query, size, k, candidates, ofNodes, visits);
       if (!ended) {
         return new SearchResult(new int[0], new float[0], 0, scratch.visited);
       }

@@ -1,5 +1,7 @@
 package io.vecraft.storage.shard;
 
+import io.vecraft.index.vector.SearchCost;
+import io.vecraft.index.vector.VectorIndex;
 import java.util.function.IntPredicate;
 
 /**
@@ -7,9 +9,10 @@ import java.util.function.IntPredicate;
  * compared.
  *
  * <p>A search through the graph that keeps {@code ef} candidates compares about {@code ef} times
- * the links of a node, less what it has seen before; with a filter that lets a share {@code s} pass
- * it walks on until it has as many that pass, so {@code 1 / s} times as much. A scan compares what
- * matches, in an order that memory likes better, after a check of every row that may match.
+ * the links of a node, less what it has seen before. With a filter that lets a share {@code s} pass
+ * it keeps {@code 2 s ef} that pass, between {@code k} and {@code ef}, and meets {@code 1 / s}
+ * times as many. A scan compares what matches, in an order that memory likes better, after a check
+ * of every row that may match.
  */
 final class SearchPlanner {
   /** Vectors that the graph compares for a candidate it keeps. */
@@ -36,15 +39,19 @@ final class SearchPlanner {
   /**
    * Whether to compare the matching vectors only.
    *
-   * @param vectors in the graph
    * @param possible rows that may match
    * @param share of the rows that match, 0 to 1
    * @param ef candidates that the graph would keep
    */
-  static boolean scanMatching(int vectors, long possible, double share, int ef) {
-    double scan = possible * (SCAN_COST + CHECK_COST);
-    double graph = Math.min(vectors, ef * COMPARED_PER_CANDIDATE / Math.max(share, 1e-6));
-    return scan <= graph * (1 + CHECK_COST);
+  static boolean scanMatching(VectorIndex index, long possible, double share, int k, int ef) {
+    double kept = Math.clamp(2 * share * ef, k, ef);
+    double compared = Math.min(index.size(), kept * COMPARED_PER_CANDIDATE / Math.max(share, 1e-6));
+    return compared > SearchCost.visitMax(index.config().m(), ef) || compared >= visitMax(possible);
+  }
+
+  /** Vectors that a walk compares in the time of a scan of the rows that may match. */
+  static long visitMax(long possible) {
+    return (long) (possible * (SCAN_COST + CHECK_COST) / (1 + CHECK_COST));
   }
 
   /**

@@ -65,7 +65,7 @@ public final class ShardSearch {
     if (spec.exact() || SearchPlanner.scanAll(size, effort())) {
       return scan(index, IntIterator.range(0, size), visible, "scan", 0);
     }
-    SearchResult result = throughGraph(index, visible, effort());
+    SearchResult result = throughGraph(index, visible, effort(), Long.MAX_VALUE);
     if (result.size() < Math.min(spec.k(), records)) {
       return scan(index, IntIterator.range(0, size), visible, "scan", result.visited());
     }
@@ -80,20 +80,21 @@ public final class ShardSearch {
         narrowing.exact()
             ? (double) possible / Math.max(1, end)
             : SearchPlanner.sampledShare(end, possible, row -> accepts(narrowing, row));
-    if (spec.exact() || SearchPlanner.scanMatching(index.size(), possible, share, effort())) {
+    if (spec.exact() || SearchPlanner.scanMatching(index, possible, share, spec.k(), effort())) {
       return scanMatching(index, narrowing, end, 0);
     }
     var matches = new CountedMatches(narrowing);
-    SearchResult result = throughGraph(index, matches, effort());
+    long visitMax = SearchPlanner.visitMax(possible);
+    SearchResult result = throughGraph(index, matches, effort(), visitMax);
     long visited = result.visited();
     if (result.size() == spec.k()
         && spec.ef() == 0
         && SearchPlanner.isAmongRefused(share, matches.share())) {
       int wider = SearchPlanner.EF_FACTOR_AMONG_REFUSED * effort();
-      if (SearchPlanner.scanMatching(index.size(), possible, matches.share(), wider)) {
+      if (SearchPlanner.scanMatching(index, possible, matches.share(), spec.k(), wider)) {
         return scanMatching(index, narrowing, end, visited);
       }
-      result = throughGraph(index, matches, wider);
+      result = throughGraph(index, matches, wider, visitMax);
       visited += result.visited();
     }
     if (result.size() < spec.k()) {
@@ -121,10 +122,12 @@ public final class ShardSearch {
   }
 
   /** The graph, and exactly the vectors that were not in it when the search began. */
-  private SearchResult throughGraph(VectorIndex index, OrdinalFilter filter, int ef) {
+  private SearchResult throughGraph(
+      VectorIndex index, OrdinalFilter filter, int ef, long visitMax) {
     int[] unlinked = index.unlinked();
-    SearchResult graph = index.search(spec.vector(), spec.k(), ef, filter);
-    if (unlinked.length == 0) {
+    SearchResult graph = index.search(spec.vector(), spec.k(), ef, filter, visitMax);
+    // A walk that gave up has no hits; those of the tail alone must not pass for its result.
+    if (unlinked.length == 0 || graph.size() == 0 && unlinked.length < index.size()) {
       return graph;
     }
     SearchResult tail = index.scan(spec.vector(), spec.k(), IntIterator.of(unlinked), filter);

@@ -51,12 +51,37 @@ class CorrelatedFilterTest {
       long right = 0;
       for (int refused = CLUSTERS / 2; refused < CLUSTERS; refused++) {
         float[] query = near(centres.get(refused), 0.3);
-        List<String> exact = ids(search(reader, query, true, now));
-        right += ids(search(reader, query, false, now)).stream().filter(exact::contains).count();
+        List<String> exact = ids(search(reader, query, 0, true, now));
+        right += ids(search(reader, query, 0, false, now)).stream().filter(exact::contains).count();
       }
       assertThat(right / (10.0 * CLUSTERS / 2)).isGreaterThanOrEqualTo(0.95);
-      assertThat(search(reader, near(centres.getFirst(), 0.3), false, now).strategy())
+      assertThat(search(reader, near(centres.getFirst(), 0.3), 0, false, now).strategy())
           .isEqualTo("graph_filtered");
+    }
+    assertThat(failures).isEmpty();
+  }
+
+  @Test
+  void aWalkThatGivesUpIsFollowedByAScanAlsoWhileVectorsWaitForTheGraph() {
+    // A walk from a refused cluster meets all other refused ones first.
+    centres.subList(0, CLUSTERS / 2).forEach(centre -> centre[0] += 100);
+    var failures = new ArrayList<Throwable>();
+    try (var journal = new TestJournal(directory.resolve("journal"))) {
+      CollectionState c = fill(journal);
+      var config = StorageConfig.of("n", directory.resolve("n"), journal.partitions, failures::add);
+      // Not begun, so that only the test links vectors.
+      try (var node = StorageNode.prepare(config, journal.api(), journal.clock)) {
+        long now = journal.barrier();
+        ShardReader reader = journal.readers(node, c, now).getFirst();
+        var vectors = node.registry().all().iterator().next().state().vectors();
+        while (vectors.unlinked() > CLUSTERS * PER_CLUSTER / 10) {
+          vectors.linkNext();
+        }
+        float[] query = near(centres.getLast(), 0.3);
+        assertThat(ids(search(reader, query, 64, false, now)))
+            .isEqualTo(ids(search(reader, query, 0, true, now)));
+        assertThat(vectors.unlinked()).isPositive();
+      }
     }
     assertThat(failures).isEmpty();
   }
@@ -83,10 +108,11 @@ class CorrelatedFilterTest {
     return vector;
   }
 
-  private static SearchHits search(ShardReader reader, float[] query, boolean exact, long stamp) {
+  private static SearchHits search(
+      ShardReader reader, float[] query, int ef, boolean exact, long stamp) {
     var filter = Optional.of(FilterParser.fromSql("cluster < " + CLUSTERS / 2));
     return reader.search(
-        new SearchSpec(query, 10, 0, exact, filter, Include.METADATA),
+        new SearchSpec(query, 10, ef, exact, filter, Include.METADATA),
         stamp,
         Deadline.afterMillis(60_000));
   }
