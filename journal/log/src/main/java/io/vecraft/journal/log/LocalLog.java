@@ -39,6 +39,9 @@ public final class LocalLog implements PartitionLog {
   private static final Logger log = LoggerFactory.getLogger(LocalLog.class);
   private static final long GROUP_BYTES = 8 << 20;
 
+  /** An open segment of this size is sealed at the end, so that the next start does not read it. */
+  private static final long SEALED_AT_END_BYTES = 4 << 20;
+
   private final String name;
   private final SegmentStore store;
   private final FatalError fatal;
@@ -257,6 +260,7 @@ public final class LocalLog implements PartitionLog {
       for (List<Decided> group = nextGroup(); !group.isEmpty(); group = nextGroup()) {
         commit(group);
       }
+      sealAtEnd();
     } catch (InterruptedException e) {
       log.warn("{} was interrupted and ends", name);
     }
@@ -316,6 +320,25 @@ public final class LocalLog implements PartitionLog {
     lock.lock();
     sealPending = false;
     lock.unlock();
+  }
+
+  private void sealAtEnd() {
+    PartitionSnapshot snapshot;
+    lock.lock();
+    try {
+      // With proposals in flight the state is ahead of the disk.
+      if (failed || !inFlight.isEmpty() || store.openBytes() < SEALED_AT_END_BYTES) {
+        return;
+      }
+      snapshot = state.snapshot();
+    } finally {
+      lock.unlock();
+    }
+    try {
+      seal(snapshot);
+    } catch (RuntimeException e) {
+      log.warn("{} could not seal its last segment", name, e);
+    }
   }
 
   private void write(List<Decided> group) {

@@ -142,6 +142,11 @@ public final class SegmentStore implements AutoCloseable {
         .orElse(false);
   }
 
+  /** Bytes of the segment being written, all of which a start verifies. */
+  public long openBytes() {
+    return view.active().map(ActiveSegment::flushedEnd).orElse(0L);
+  }
+
   /**
    * Seals the segment that is being written.
    *
