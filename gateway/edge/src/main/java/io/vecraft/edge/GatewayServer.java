@@ -4,6 +4,7 @@ import com.linecorp.armeria.common.SessionProtocol;
 import com.linecorp.armeria.common.TlsProvider;
 import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.ServerBuilder;
+import com.linecorp.armeria.server.grpc.GrpcService;
 import io.opentelemetry.context.Context;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.edge.auth.ApiKeys;
@@ -42,6 +43,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -74,6 +76,20 @@ public final class GatewayServer implements AutoCloseable {
     this.blocking = blocking;
     this.closing = closing;
     this.drainMs = drainMs;
+  }
+
+  /**
+   * Initialises the libraries of the server on another thread, which is a third of the work of a
+   * start. The caller waits for the end before it uses Armeria: its classes depend on each other in
+   * cycles, so two threads that initialise them can deadlock.
+   */
+  public static CompletableFuture<Void> preload() {
+    return CompletableFuture.runAsync(
+        () -> {
+          var unusedServer = Server.builder();
+          var unusedService = GrpcService.builder();
+        },
+        task -> Thread.ofPlatform().name("preload").daemon().start(task));
   }
 
   /** Starts it; returns once the port is open. */

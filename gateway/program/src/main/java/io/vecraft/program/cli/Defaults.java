@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.IDefaultValueProvider;
@@ -66,7 +67,11 @@ final class Defaults implements IDefaultValueProvider {
    *
    * @throws UsageException that names it
    */
-  void requireKnown(CommandLine program) {
+  void requireKnown(Supplier<CommandLine> whole) {
+    if (file.isEmpty()) {
+      return;
+    }
+    CommandLine program = whole.get();
     for (String name : file.stringPropertyNames()) {
       boolean known =
           program.getSubcommands().values().stream()

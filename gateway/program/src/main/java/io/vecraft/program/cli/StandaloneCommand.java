@@ -146,6 +146,7 @@ final class StandaloneCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw new UsageException(Optional.ofNullable(e.getMessage()).orElse("bad setting"));
     }
+    skipUnusedLibraries(config);
     Output out = new Output(spec.commandLine().getOut());
     if (at.isPresent()) {
       return showPast(config, out);
@@ -169,6 +170,14 @@ final class StandaloneCommand implements Callable<Integer> {
       return ExitCodes.OK;
     }
     return running.await();
+  }
+
+  /** Each of them delays the start by a tenth of a second. */
+  private static void skipUnusedLibraries(StandaloneConfig config) {
+    System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
+    if (config.tls().isEmpty()) {
+      System.getProperties().putIfAbsent("com.linecorp.armeria.tlsEngineType", "JDK");
+    }
   }
 
   private Optional<StandaloneConfig.Past> past() {

@@ -98,7 +98,9 @@ final class TrainCommand implements Callable<Integer> {
 
   /** A collection that is searched through its graph. */
   private static void fill(RestClient api) throws IOException {
-    String definition = "{\"dimension\":%d,\"metric\":\"l2\"}".formatted(RESTART_DIMENSION);
+    String definition =
+        "{\"dimension\":%d,\"metric\":\"l2\",\"index\":{\"quantization\":\"lvq8\"}}"
+            .formatted(RESTART_DIMENSION);
     api.send(
         RestClient.Call.of("PUT", FULL).body((ObjectNode) RestClient.JSON.readTree(definition)));
     Random random = new Random(1);

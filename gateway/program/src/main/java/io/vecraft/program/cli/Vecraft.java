@@ -9,8 +9,8 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -29,33 +29,37 @@ import picocli.CommandLine.ParameterException;
       "",
       "Exit codes: 0 done, 1 failed, 2 wrong usage, 3 not found, 4 conflict, 5 server unavailable.",
       "Start here: vecraft quickstart"
-    },
-    subcommands = {
-      QuickstartCommand.class,
-      StandaloneCommand.class,
-      GatewayCommand.class,
-      QueryCommand.class,
-      StorageCommand.class,
-      ControlCommand.class,
-      ClusterCommand.class,
-      StatusCommand.class,
-      CollectionCommand.class,
-      ImportCommand.class,
-      ExportCommand.class,
-      SearchCommand.class,
-      GetCommand.class,
-      DeleteCommand.class,
-      HistoryCommand.class,
-      JournalCommand.class,
-      SnapshotCommand.class,
-      KeyCommand.class,
-      NodeCommand.class,
-      BenchCommand.class,
-      CompletionCommand.class,
-      TrainCommand.class,
-      CommandLine.HelpCommand.class
     })
 public final class Vecraft implements Runnable {
+  private static final List<Class<?>> COMMANDS =
+      List.of(
+          QuickstartCommand.class,
+          StandaloneCommand.class,
+          GatewayCommand.class,
+          QueryCommand.class,
+          StorageCommand.class,
+          ControlCommand.class,
+          ClusterCommand.class,
+          StatusCommand.class,
+          CollectionCommand.class,
+          ImportCommand.class,
+          ExportCommand.class,
+          SearchCommand.class,
+          GetCommand.class,
+          DeleteCommand.class,
+          HistoryCommand.class,
+          JournalCommand.class,
+          SnapshotCommand.class,
+          KeyCommand.class,
+          NodeCommand.class,
+          BenchCommand.class,
+          CompletionCommand.class,
+          TrainCommand.class,
+          CommandLine.HelpCommand.class);
+
+  /** Commands that describe the others. */
+  private static final Set<String> NEED_ALL = Set.of("completion", "help");
+
   private static volatile boolean isProcess;
 
   @CommandLine.Spec CommandSpec spec = CommandSpec.create();
@@ -83,10 +87,10 @@ public final class Vecraft implements Runnable {
     // Whatever the locale says: the files and the terminal of this century are in UTF-8.
     PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
     PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
-    CommandLine line = commandLine().setOut(out).setErr(err);
+    CommandLine line = commandLine(neededBy(arguments)).setOut(out).setErr(err);
     try {
       Defaults defaults = Defaults.of(arguments, System.getenv());
-      defaults.requireKnown(line);
+      defaults.requireKnown(Vecraft::commandLine);
       line.setDefaultValueProvider(defaults);
     } catch (UsageException e) {
       err.println(e.getMessage());
@@ -95,28 +99,43 @@ public final class Vecraft implements Runnable {
     return line.execute(arguments);
   }
 
+  /** The command that the arguments name, else all: reading all their options delays a start. */
+  private static List<Class<?>> neededBy(String[] arguments) {
+    if (arguments.length == 0 || NEED_ALL.contains(arguments[0])) {
+      return COMMANDS;
+    }
+    return COMMANDS.stream()
+        .filter(command -> command.getAnnotation(Command.class).name().equals(arguments[0]))
+        .findFirst()
+        .<List<Class<?>>>map(List::of)
+        .orElse(COMMANDS);
+  }
+
   static CommandLine commandLine() {
+    return commandLine(COMMANDS);
+  }
+
+  private static CommandLine commandLine(List<Class<?>> commands) {
     CommandLine line = new CommandLine(new Vecraft());
-    LimitOptions.addAll(specOf(line, "standalone"));
-    LimitOptions.add(specOf(line, "gateway"), List.of(Limit.values()), List.of());
-    LimitOptions.add(
-        Objects.requireNonNull(
-                Objects.requireNonNull(line.getSubcommands().get("journal"))
-                    .getSubcommands()
-                    .get("serve"))
-            .getCommandSpec(),
-        List.of(),
-        JournalServeCommand.LIMITS);
-    LimitOptions.add(specOf(line, "query"), List.of(), QueryCommand.LIMITS);
-    LimitOptions.add(specOf(line, "storage"), List.of(), StorageCommand.LIMITS);
+    commands.forEach(line::addSubcommand);
+    specOf(line, "standalone").ifPresent(LimitOptions::addAll);
+    specOf(line, "gateway")
+        .ifPresent(gateway -> LimitOptions.add(gateway, List.of(Limit.values()), List.of()));
+    specOf(line, "journal")
+        .flatMap(journal -> specOf(journal.commandLine(), "serve"))
+        .ifPresent(serve -> LimitOptions.add(serve, List.of(), JournalServeCommand.LIMITS));
+    specOf(line, "query")
+        .ifPresent(query -> LimitOptions.add(query, List.of(), QueryCommand.LIMITS));
+    specOf(line, "storage")
+        .ifPresent(storage -> LimitOptions.add(storage, List.of(), StorageCommand.LIMITS));
     line.setCaseInsensitiveEnumValuesAllowed(true);
     line.setExecutionExceptionHandler(Vecraft::report);
     line.setParameterExceptionHandler((misuse, arguments) -> report(misuse));
     return line;
   }
 
-  private static CommandSpec specOf(CommandLine line, String command) {
-    return Objects.requireNonNull(line.getSubcommands().get(command)).getCommandSpec();
+  private static Optional<CommandSpec> specOf(CommandLine line, String command) {
+    return Optional.ofNullable(line.getSubcommands().get(command)).map(CommandLine::getCommandSpec);
   }
 
   @Override

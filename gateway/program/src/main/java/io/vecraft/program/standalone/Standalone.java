@@ -34,6 +34,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -91,6 +92,7 @@ public final class Standalone implements AutoCloseable {
   }
 
   private static Standalone assemble(StandaloneConfig config, CloseStack opened) {
+    CompletableFuture<Void> preloaded = GatewayServer.preload();
     ServedJournal served =
         config
             .past()
@@ -137,6 +139,7 @@ public final class Standalone implements AutoCloseable {
     var requestIds = RequestIdGuard.with(journal);
     var collections = new JournalCollectionAdmin(cluster, requestIds);
     StatusResponse identity = journal.status();
+    preloaded.join();
     var parts =
         new GatewayParts(
             query,
