@@ -11,17 +11,18 @@ import org.HdrHistogram.Histogram;
 
 /**
  * One shard with 8-bit codes grows to a hundredth, a tenth and all of its vectors: search time and
- * memory at each size, then the time of a start. Vectors are generated while they are sent.
+ * memory at each size, then the time of a start and what it keeps in memory. Vectors are generated
+ * while they are sent.
  */
 public final class LargeGrowth {
   private static final String SEARCH = LargeImport.COLLECTION + "/search";
   private static final List<Integer> PARTS = List.of(100, 10, 1);
   private static final List<Integer> EFS = List.of(100, 400);
-  private static final int STARTS = 3;
+  private static final int STARTS = 7;
   private static final int LINKED_PER_WAIT = 1_000_000;
 
   /** Each of them costs a scan of all vectors. */
-  private static final int RECALL_QUERIES = 50;
+  private static final int RECALL_QUERIES = 100;
 
   /** All are different, so that they do not stay in the processor's cache. */
   private static final int TIMED_QUERIES_MAX = 10_000;
@@ -76,11 +77,8 @@ public final class LargeGrowth {
     }
     sizes.show();
     searches.show();
-    Report.Table starts =
-        report.part("starts", "From the start of the process to the first answer");
-    starts.row().put("vectors", 0).put("median s", startSeconds("empty", "/v1/vectors/search"));
-    starts.row().put("vectors", plan.vectors()).put("median s", startSeconds("data", SEARCH));
-    starts.show();
+    starts();
+    mappedFiles();
   }
 
   private MeasuredServer start(String data) throws IOException {
@@ -118,7 +116,7 @@ public final class LargeGrowth {
         right +=
             ids(calls, SEARCH, q, "\"ef\":" + ef).stream().filter(exact.get(q)::contains).count();
       }
-      Histogram latencyNs = latencies(server, ef, Math.min(TIMED_QUERIES_MAX, size / 10));
+      Histogram latencyNs = latencies(server, ef, timedQueries(size));
       table
           .row()
           .put("vectors", size)
@@ -152,20 +150,54 @@ public final class LargeGrowth {
     return latencyNs;
   }
 
-  private double startSeconds(String data, String path) throws IOException {
-    double[] seconds = new double[STARTS];
+  /** In turns with an empty server, because the speed of a shared machine changes. */
+  private void starts() throws IOException {
+    double[] empty = new double[STARTS];
+    double[] full = new double[STARTS];
     for (int i = 0; i < STARTS; i++) {
-      long begin = System.nanoTime();
-      try (MeasuredServer server = start(data);
-          SetupCalls calls = new SetupCalls(server.port())) {
-        int found = ids(calls, path, i, "\"ef\":" + EFS.getFirst()).size();
-        seconds[i] = (System.nanoTime() - begin) / 1e9;
-        if (path.equals(SEARCH) && found != DataSet.K) {
-          throw new IllegalStateException("the first answer has %d results".formatted(found));
-        }
-      }
+      empty[i] = startSeconds("empty", "/v1/vectors/search", i);
+      full[i] = startSeconds("data", SEARCH, i);
     }
-    Arrays.sort(seconds);
-    return seconds[STARTS / 2];
+    Arrays.sort(empty);
+    Arrays.sort(full);
+    Report.Table starts =
+        report.part("starts", "From the start of the process to the first answer");
+    starts.row().put("vectors", 0).put("median s", empty[STARTS / 2]);
+    starts.row().put("vectors", plan.vectors()).put("median s", full[STARTS / 2]);
+    starts.show();
+  }
+
+  private double startSeconds(String data, String path, int query) throws IOException {
+    long begin = System.nanoTime();
+    try (MeasuredServer server = start(data);
+        SetupCalls calls = new SetupCalls(server.port())) {
+      int found = ids(calls, path, query, "\"ef\":" + EFS.getFirst()).size();
+      if (path.equals(SEARCH) && found != DataSet.K) {
+        throw new IllegalStateException("the first answer has %d results".formatted(found));
+      }
+      return (System.nanoTime() - begin) / 1e9;
+    }
+  }
+
+  /** After a start all parts of the shard are mapped, so the system can attribute their memory. */
+  private void mappedFiles() throws IOException {
+    int queries = timedQueries(plan.vectors());
+    Report.Table table =
+        report.part("mapped", "Mapped files after a start and %,d searches".formatted(2 * queries));
+    try (MeasuredServer server = start("data")) {
+      latencies(server, EFS.getFirst(), queries);
+      MappedFiles.of(server.pid())
+          .forEach((part, use) ->
+              table
+                  .row()
+                  .put("part", part)
+                  .put("mapped MiB", use.mappedKib() >> 10)
+                  .put("resident MiB", use.residentKib() >> 10));
+    }
+    table.show();
+  }
+
+  private static int timedQueries(int size) {
+    return Math.min(TIMED_QUERIES_MAX, size / 10);
   }
 }

@@ -152,6 +152,10 @@ final class MeasuredServer implements AutoCloseable {
     return port;
   }
 
+  long pid() {
+    return process.pid();
+  }
+
   boolean pinned() {
     return pinned;
   }
