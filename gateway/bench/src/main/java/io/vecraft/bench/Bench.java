@@ -61,10 +61,10 @@ public final class Bench {
       case INGEST -> {
         // With searches asked for as well, one server serves both.
         if (!plan.has(BenchPlan.Part.PROTOCOL)) {
-          ServerPart.run(plan, scratch, report);
+          ServerPart.run(plan, environment.kept, scratch, report);
         }
       }
-      case PROTOCOL -> ServerPart.run(plan, scratch, report);
+      case PROTOCOL -> ServerPart.run(plan, environment.kept, scratch, report);
       case FILTERS -> FilterPart.run(plan, scratch, report);
       case CONSISTENCY -> ConsistencyPart.run(plan, environment.servers, scratch, report);
       case HNSWLIB -> ComparisonPart.run(plan, environment.kept, scratch, report);

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -40,21 +41,37 @@ final class ServerPart {
     mixed = new MixedLoad(plan, report);
   }
 
-  static void run(BenchPlan plan, Path work, Report report) throws IOException {
+  /**
+   * Measures with the embeddings of the plan, else with its generated sets.
+   *
+   * @param kept where Python's environment stays for the next run
+   */
+  static void run(BenchPlan plan, Path kept, Path work, Report report) throws IOException {
     var part = new ServerPart(plan, work, report);
-    for (int dimension : plan.dimensions()) {
-      DataSet set = DataSet.generated(plan, dimension);
-      List<IndexVariant> variants =
-          plan.has(BenchPlan.Part.PROTOCOL) && !plan.size().quick()
-              ? IndexVariant.of(plan.layout())
-              : IndexVariant.of(plan.layout()).subList(0, 1);
-      for (IndexVariant variant : variants) {
-        part.measure(set, variant);
+    Optional<Path> embeddings = plan.comparison().embeddings();
+    if (embeddings.isPresent()) {
+      PythonSide python = PythonSide.open(kept, report.screen());
+      python.install(List.of("numpy"));
+      for (Path set : EmbeddingSets.take(python, plan, embeddings.get(), work)) {
+        part.measure(DataSet.load(set));
+        WorkDirectory.delete(set);
+      }
+    } else {
+      for (int dimension : plan.dimensions()) {
+        part.measure(DataSet.generated(plan, dimension));
       }
     }
     part.ingested.show();
     part.protocol.show();
     part.mixed.show();
+  }
+
+  private void measure(DataSet set) throws IOException {
+    List<IndexVariant> variants = IndexVariant.of(plan.layout());
+    boolean all = plan.has(BenchPlan.Part.PROTOCOL) && !plan.size().quick();
+    for (IndexVariant variant : all ? variants : variants.subList(0, 1)) {
+      measure(set, variant);
+    }
   }
 
   private void measure(DataSet set, IndexVariant variant) throws IOException {

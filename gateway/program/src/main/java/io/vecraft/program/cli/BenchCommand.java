@@ -87,8 +87,8 @@ final class BenchCommand implements Callable<Integer> {
       names = "--embeddings",
       paramLabel = "FILE",
       description =
-          "Compare with other libraries on the rows of this .npy file, by cosine similarity,"
-              + " instead of on sentences.")
+          "Compare with other libraries, and measure ingest and protocol, on the rows of this .npy"
+              + " file, by cosine similarity.")
   Optional<Path> embeddings = Optional.empty();
 
   @Option(
