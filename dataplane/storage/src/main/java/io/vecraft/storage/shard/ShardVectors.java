@@ -122,11 +122,12 @@ public final class ShardVectors implements AutoCloseable {
     if (index.isEmpty()) {
       index = Optional.of(VectorIndex.create(config));
     }
-    int ordinal = index.get().append(vector);
+    // First: a search asks for the row of a vector as soon as it is in the index.
+    int ordinal = index.get().size();
     if (newest.capacity() <= ordinal) {
       newest.ensure(ordinal + (long) STEP);
     }
-    return ordinal;
+    return index.get().append(vector);
   }
 
   /** Whether a vector is bit by bit what {@code bytes} say; no vector equals no bytes. */
