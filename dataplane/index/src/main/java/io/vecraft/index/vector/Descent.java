@@ -27,6 +27,9 @@ final class Descent {
   /** On higher levels, links lead to other clusters, so that {@link #hasMissed} sees nothing. */
   private static final int CHECKED_LEVEL_MAX = 2;
 
+  /** In a smaller graph the walk of the lowest level still finds links between clusters. */
+  private static final int CHECKED_SIZE_MIN = 4096;
+
   private final Graph graph;
   private final LevelWalk levels;
   private final Metric metric;
@@ -51,7 +54,7 @@ final class Descent {
       return wide(scratch, size, entry, level, ef);
     }
     int reached = greedy(scratch, size, entry, level);
-    if (!hasMissed(scratch, reached, level + 1)) {
+    if (!hasMissed(scratch, size, reached, level + 1)) {
       return reached;
     }
     int other = wide(scratch, size, entry, level, ef);
@@ -95,7 +98,10 @@ final class Descent {
   }
 
   /** Whether the query is much farther from a node than the node's neighbours on a level are. */
-  boolean hasMissed(Scratch scratch, int node, int level) {
+  boolean hasMissed(Scratch scratch, int size, int node, int level) {
+    if (size < CHECKED_SIZE_MIN) {
+      return false;
+    }
     int count = graph.links(level, node, scratch.links);
     if (count == 0) {
       return false;

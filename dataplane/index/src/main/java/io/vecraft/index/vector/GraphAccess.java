@@ -125,7 +125,7 @@ final class GraphAccess implements AutoCloseable {
     }
     // The level of the start may be too sparse to show a miss.
     int reached = edges.nearestVisited();
-    if (!descent.hasMissed(scratch, reached, 0)) {
+    if (!descent.hasMissed(scratch, size, reached, 0)) {
       return true;
     }
     int other = descent.wide(scratch, size, entry, 0, ef);
