@@ -79,7 +79,7 @@ public final class GatewayServer implements AutoCloseable {
   }
 
   /**
-   * Initialises the libraries of the server on another thread, which is a third of the work of a
+   * Initialises the libraries of the server on another thread, which is much of the work of a
    * start. The caller waits for the end before it uses Armeria: its classes depend on each other in
    * cycles, so two threads that initialise them can deadlock.
    */

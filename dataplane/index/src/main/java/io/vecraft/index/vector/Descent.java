@@ -12,7 +12,7 @@ package io.vecraft.index.vector;
 final class Descent {
   /**
    * A node is far from a query if their squared distance is this many times that of the node and a
-   * neighbour. Fewer than 1% of sentence embeddings exceed it; wrong clusters are at 3 and more.
+   * neighbour. Fewer than 1% of sentence embeddings exceed it.
    */
   private static final float FAR = 2;
 

@@ -172,7 +172,7 @@ final class StandaloneCommand implements Callable<Integer> {
     return running.await();
   }
 
-  /** Each of them delays the start by a tenth of a second. */
+  /** Netty's flight recorder events and OpenSSL delay the start even if they are not used. */
   private static void skipUnusedLibraries(StandaloneConfig config) {
     System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
     if (config.tls().isEmpty()) {
