@@ -77,10 +77,22 @@ final class FloatEncoding implements VectorEncoding {
 
   /** The inverse of the Euclidean length, 0 for a vector of zeros; finite. */
   static float inverseLength(float[] vector) {
-    double sum = 0;
-    for (float x : vector) {
-      sum += (double) x * x;
+    // Four sums, because each addition waits for the one before.
+    double a = 0;
+    double b = 0;
+    double c = 0;
+    double d = 0;
+    int i = 0;
+    for (; i + 3 < vector.length; i += 4) {
+      a += (double) vector[i] * vector[i];
+      b += (double) vector[i + 1] * vector[i + 1];
+      c += (double) vector[i + 2] * vector[i + 2];
+      d += (double) vector[i + 3] * vector[i + 3];
     }
+    for (; i < vector.length; i++) {
+      a += (double) vector[i] * vector[i];
+    }
+    double sum = (a + b) + (c + d);
     return sum == 0 ? 0 : (float) Math.min(Float.MAX_VALUE, 1 / Math.sqrt(sum));
   }
 

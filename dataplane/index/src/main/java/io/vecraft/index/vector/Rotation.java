@@ -79,22 +79,32 @@ final class Rotation {
   void rotate(float[] vector) {
     for (int round = 0; round < ROUNDS; round++) {
       float[] sign = signs[round];
-      for (int i = 0; i < length; i += LANES) {
-        FloatVector.fromArray(FLOATS, vector, i)
-            .mul(FloatVector.fromArray(FLOATS, sign, i))
-            .intoArray(vector, i);
-      }
       int first = first(round);
-      transformLanes(vector, first, first + transformed);
-      for (int half = LANES; half < transformed; half *= 2) {
-        transformPairs(vector, first, first + transformed, half);
+      int end = first + transformed;
+      multiply(vector, sign, first == 0 ? end : 0, first == 0 ? length : first);
+      transformLanes(vector, sign, first, end);
+      int half = LANES;
+      for (; 2 * half < transformed; half *= 4) {
+        transformFours(vector, first, end, half);
+      }
+      if (half < transformed) {
+        transformPairs(vector, first, end, half);
       }
     }
   }
 
-  private static void transformLanes(float[] vector, int first, int end) {
+  private static void multiply(float[] vector, float[] sign, int first, int end) {
     for (int i = first; i < end; i += LANES) {
-      FloatVector x = FloatVector.fromArray(FLOATS, vector, i);
+      FloatVector.fromArray(FLOATS, vector, i)
+          .mul(FloatVector.fromArray(FLOATS, sign, i))
+          .intoArray(vector, i);
+    }
+  }
+
+  private static void transformLanes(float[] vector, float[] sign, int first, int end) {
+    for (int i = first; i < end; i += LANES) {
+      FloatVector x =
+          FloatVector.fromArray(FLOATS, vector, i).mul(FloatVector.fromArray(FLOATS, sign, i));
       x = x.fma(FloatVector.fromArray(FLOATS, SIGNS_1, 0), x.rearrange(SWAP_1));
       x = x.fma(FloatVector.fromArray(FLOATS, SIGNS_2, 0), x.rearrange(SWAP_2));
       if (LANES > 4) {
@@ -104,6 +114,25 @@ final class Rotation {
         x = x.fma(FloatVector.fromArray(FLOATS, SIGNS_8, 0), x.rearrange(SWAP_8));
       }
       x.intoArray(vector, i);
+    }
+  }
+
+  /** Two steps of {@link #transformPairs} with one pass over the memory. */
+  private static void transformFours(float[] vector, int first, int end, int half) {
+    for (int four = 0; four < (end - first) / 4; four += LANES) {
+      int i = first + four + 3 * (four & -half);
+      FloatVector a = FloatVector.fromArray(FLOATS, vector, i);
+      FloatVector b = FloatVector.fromArray(FLOATS, vector, i + half);
+      FloatVector c = FloatVector.fromArray(FLOATS, vector, i + 2 * half);
+      FloatVector d = FloatVector.fromArray(FLOATS, vector, i + 3 * half);
+      FloatVector lowSum = a.add(b);
+      FloatVector lowDifference = a.sub(b);
+      FloatVector highSum = c.add(d);
+      FloatVector highDifference = c.sub(d);
+      lowSum.add(highSum).intoArray(vector, i);
+      lowDifference.add(highDifference).intoArray(vector, i + half);
+      lowSum.sub(highSum).intoArray(vector, i + 2 * half);
+      lowDifference.sub(highDifference).intoArray(vector, i + 3 * half);
     }
   }
 
