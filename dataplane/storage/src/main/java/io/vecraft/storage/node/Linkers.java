@@ -2,6 +2,7 @@ package io.vecraft.storage.node;
 
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.memory.DamagedBlockException;
+import io.vecraft.storage.shard.ShardVectors;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.function.Supplier;
 /** Threads that put waiting vectors of all shards into their graphs. */
 final class Linkers implements AutoCloseable {
   private static final int VECTORS_PER_TURN = 32;
+  private static final int YIELDING_BACKLOG_MAX = 256;
   private static final long IDLE_MS = 1_000;
 
   private final Supplier<Collection<ShardReplica>> replicas;
@@ -62,9 +64,11 @@ final class Linkers implements AutoCloseable {
       return replica
           .mounted()
           .use(m -> {
+            ShardVectors vectors = m.state().vectors();
             boolean worked = false;
-            for (int i = 0; i < VECTORS_PER_TURN && m.state().vectors().linkNext(); i++) {
+            for (int i = 0; i < VECTORS_PER_TURN && vectors.linkNext(); i++) {
               worked = true;
+              giveWay(vectors.unlinked());
             }
             return worked;
           });
@@ -74,6 +78,16 @@ final class Linkers implements AutoCloseable {
     } catch (VecraftException e) {
       // Retired meanwhile.
       return false;
+    }
+  }
+
+  /**
+   * Lets a request that waits for this core run now, not after a time slice of milliseconds. Only
+   * while few vectors wait: under constant load, a thread that always yields falls behind.
+   */
+  private static void giveWay(int unlinked) {
+    if (unlinked > 0 && unlinked < YIELDING_BACKLOG_MAX) {
+      Thread.yield();
     }
   }
 
