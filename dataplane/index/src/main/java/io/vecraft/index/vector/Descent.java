@@ -61,7 +61,8 @@ final class Descent {
     return scratch.scorer.score(other) < scratch.scorer.score(reached) ? other : reached;
   }
 
-  private int greedy(Scratch scratch, int size, int entry, int above) {
+  /** As {@link #start} without its check, for a caller that checks where its own walk ends. */
+  int greedy(Scratch scratch, int size, int entry, int above) {
     scratch.newWalk(size);
     scratch.see(entry);
     int best = entry;
@@ -91,7 +92,7 @@ final class Descent {
     for (int level = graph.level(entry); level > above; level--) {
       scratch.pool.reset(width, width, 0);
       scratch.newWalk(size);
-      levels.from(scratch, best, level, OrdinalFilter.ALL, Long.MAX_VALUE);
+      levels.from(scratch, best, level, OrdinalFilter.ALL, WalkLimit.NONE);
       best = scratch.pool.ordinal(scratch.pool.get(0));
     }
     return best;

@@ -65,15 +65,15 @@ final class EdgeWalk {
    * Collects in the pool what is nearest to the query, as {@link GraphWalk#nearest} does.
    *
    * @return false if that has to do it: for queries that estimates do not suit, where the beam
-   *     would be too wide, and where fewer than {@code k} are found
+   *     would be too wide, and where fewer than {@code k} are found; also at the limit
    */
-  boolean nearest(float[] vector, int start, int size, int k, int ef, OrdinalFilter filter) {
+  boolean nearest(
+      float[] vector, int start, int size, int k, int ef, OrdinalFilter filter, WalkLimit limit) {
     scratch.newWalk(size);
     if (!query.set(vector) || !begin(start, width(ef))) {
       return false;
     }
-    int kept = Math.min(ef, GraphHits.nodesFor(k));
-    scratch.pool.reset(kept, kept, 0);
+    clearResults(k, ef);
     float margin = (float) (MARGIN_OF_ERRORS * error + MARGIN_PER_CANDIDATE * ef);
     // Some steps beyond the first results lead out of a cluster that is not the nearest.
     int stepsMin = (k + ef) / 2;
@@ -85,7 +85,7 @@ final class EdgeWalk {
       if (beam.peek() >= 0 || wanted < GROWTH_MIN * beam.width()) {
         return isReliable(k);
       }
-      if (wanted > Beam.WIDTH_MAX) {
+      if (wanted > Beam.WIDTH_MAX || limit.isReached(scratch.visited)) {
         return false;
       }
       widen((int) wanted);
@@ -116,6 +116,21 @@ final class EdgeWalk {
       nearest = Math.min(nearest, visited[i]);
     }
     return Scores.ordinal(nearest);
+  }
+
+  /** Fills the pool again as the last successful search left it. */
+  void restoreResults(int k, int ef) {
+    clearResults(k, ef);
+    for (int i = 0; i < steps; i++) {
+      if ((visited[i] & Scores.ACCEPTED) != 0) {
+        scratch.pool.addResult(Scores.score(visited[i]), Scores.ordinal(visited[i]));
+      }
+    }
+  }
+
+  private void clearResults(int k, int ef) {
+    int kept = Math.min(ef, GraphHits.nodesFor(k));
+    scratch.pool.reset(kept, kept, 0);
   }
 
   private int width(int candidates) {
@@ -180,7 +195,7 @@ final class EdgeWalk {
     if (steps == visited.length) {
       visited = Arrays.copyOf(visited, 2 * steps);
     }
-    visited[steps++] = Scores.pack(score, node, 0);
+    visited[steps++] = Scores.pack(score, node, accepts ? Scores.ACCEPTED : 0);
     scratch.visited++;
     if (accepts) {
       accepted++;

@@ -97,7 +97,6 @@ final class GraphAccess implements AutoCloseable {
   /**
    * Collects in the pool what is nearest to the query, by codes once all nodes have them.
    *
-   * @param visitMax vectors after which a walk without codes gives up
    * @return whether it came to its end
    */
   boolean nearest(
@@ -107,30 +106,40 @@ final class GraphAccess implements AutoCloseable {
       int k,
       int ef,
       OrdinalFilter filter,
-      long visitMax) {
+      WalkLimit limit) {
     boolean coded =
         scratch.edges.isPresent() && withoutCodes.get() == 0 && graph.entry() != Graph.NO_NODE;
-    return (coded && nearestByCodes(scratch, query, size, k, ef, filter))
-        || walk.nearest(scratch, size, k, ef, filter, visitMax);
+    if (coded && nearestByCodes(scratch, query, size, k, ef, filter, limit)) {
+      return true;
+    }
+    return !limit.isReached(scratch.visited) && walk.nearest(scratch, size, k, ef, filter, limit);
   }
 
-  /** False if a walk without codes has to do it. */
+  /** False if it gave up, or a walk without codes has to do it. */
   private boolean nearestByCodes(
-      Scratch scratch, float[] query, int size, int k, int ef, OrdinalFilter filter) {
+      Scratch scratch,
+      float[] query,
+      int size,
+      int k,
+      int ef,
+      OrdinalFilter filter,
+      WalkLimit limit) {
     EdgeWalk edges = scratch.edges.orElseThrow();
     int entry = graph.entry();
-    int start = descent.start(scratch, size, entry, FIRST_LEVEL, ef);
-    if (!edges.nearest(query, start, size, k, ef, filter)) {
+    int start = descent.greedy(scratch, size, entry, FIRST_LEVEL);
+    if (!edges.nearest(query, start, size, k, ef, filter, limit)) {
       return false;
     }
-    // The level of the start may be too sparse to show a miss.
     int reached = edges.nearestVisited();
     if (!descent.hasMissed(scratch, size, reached, 0)) {
       return true;
     }
     int other = descent.wide(scratch, size, entry, 0, ef);
-    boolean nearer = scratch.scorer.score(other) < scratch.scorer.score(reached);
-    return edges.nearest(query, nearer ? other : reached, size, k, ef, filter);
+    if (scratch.scorer.score(other) < scratch.scorer.score(reached)) {
+      return edges.nearest(query, other, size, k, ef, filter, limit);
+    }
+    edges.restoreResults(k, ef);
+    return true;
   }
 
   /** Writes the codes of a vector, if it is a node and the layout has codes. */

@@ -35,15 +35,14 @@ final class GraphWalk {
    *
    * @param k accepted candidates that are wanted
    * @param ef accepted candidates to be kept
-   * @param visitMax vectors after which the walk gives up
    * @return whether it came to its end
    */
-  boolean nearest(Scratch scratch, int size, int k, int ef, OrdinalFilter filter, long visitMax) {
+  boolean nearest(Scratch scratch, int size, int k, int ef, OrdinalFilter filter, WalkLimit limit) {
     int entry = graph.entry();
     int start = entry == Graph.NO_NODE ? entry : descent.start(scratch, size, entry, 0, ef);
     scratch.pool.reset(k, ef, 0);
     scratch.newWalk(size);
-    return start == Graph.NO_NODE || levels.from(scratch, start, 0, filter, visitMax);
+    return start == Graph.NO_NODE || levels.from(scratch, start, 0, filter, limit);
   }
 
   /** Links a node that no other thread is linking. */
@@ -103,7 +102,7 @@ final class GraphWalk {
     scratch.newWalk(size);
     scratch.see(ordinal);
     if (start != ordinal) {
-      levels.from(scratch, start, level, OrdinalFilter.ALL, Long.MAX_VALUE);
+      levels.from(scratch, start, level, OrdinalFilter.ALL, WalkLimit.NONE);
     }
   }
 
@@ -137,7 +136,7 @@ final class GraphWalk {
     scratch.scorer.queryStored(ordinal);
     scratch.pool.reset(scratch.near.length, 2 * scratch.near.length, salt(ordinal));
     scratch.newWalk(size);
-    levels.from(scratch, ordinal, 0, OrdinalFilter.ALL, Long.MAX_VALUE);
+    levels.from(scratch, ordinal, 0, OrdinalFilter.ALL, WalkLimit.NONE);
     int count = graph.links(0, ordinal, scratch.links);
     writeCodes(scratch, ordinal, Arrays.copyOf(scratch.links, count));
   }

@@ -11,10 +11,9 @@ final class LevelWalk {
   /**
    * Adds to the pool what is nearest to the query of the scratch's scorer.
    *
-   * @param visitMax vectors after which the walk gives up
    * @return whether it came to its end
    */
-  boolean from(Scratch scratch, int start, int level, OrdinalFilter filter, long visitMax) {
+  boolean from(Scratch scratch, int start, int level, OrdinalFilter filter, WalkLimit limit) {
     CandidatePool pool = scratch.pool;
     int[] links = scratch.links;
     float[] scores = scratch.scores;
@@ -33,7 +32,7 @@ final class LevelWalk {
         }
       }
       pool.addArrivals(arrived);
-      if (scratch.visited > visitMax) {
+      if (limit.isReached(scratch.visited)) {
         return false;
       }
     }

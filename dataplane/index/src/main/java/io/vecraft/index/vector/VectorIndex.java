@@ -386,15 +386,11 @@ public final class VectorIndex implements AutoCloseable {
    * @param ef candidates kept while searching; {@code k} if less
    */
   public SearchResult search(float[] query, int k, int ef, OrdinalFilter filter) {
-    return search(query, k, ef, filter, Long.MAX_VALUE);
+    return search(query, k, ef, filter, WalkLimit.NONE);
   }
 
-  /**
-   * The same, for a caller that has a cheaper way than a long walk.
-   *
-   * @param visitMax vectors after which a filtered walk gives up at the latest
-   */
-  public SearchResult search(float[] query, int k, int ef, OrdinalFilter filter, long visitMax) {
+  /** The same, for a caller that has a cheaper way than a long filtered walk. */
+  public SearchResult search(float[] query, int k, int ef, OrdinalFilter filter, WalkLimit limit) {
     check(query);
     checkK(k);
     Scratch scratch = borrow();
@@ -404,11 +400,12 @@ public final class VectorIndex implements AutoCloseable {
       OrdinalFilter ofNodes = refusing ? node -> copies.accepts(filter, node) : filter;
       scratch.visited = 0;
       scratch.scorer.query(query);
-      long visits =
+      long visitMax = SearchCost.visitMax(config.m(), candidates);
+      WalkLimit both =
           filter == OrdinalFilter.ALL
-              ? Long.MAX_VALUE
-              : Math.min(visitMax, SearchCost.visitMax(config.m(), candidates));
-      boolean ended = scratch.access.nearest(scratch, query, size, k, candidates, ofNodes, visits);
+              ? WalkLimit.NONE
+              : visited -> visited > visitMax || limit.isReached(visited);
+      boolean ended = scratch.access.nearest(scratch, query, size, k, candidates, ofNodes, both);
       if (!ended) {
         return new SearchResult(new int[0], new float[0], 0, scratch.visited);
       }

@@ -96,6 +96,21 @@ class FastSearchTest {
     }
   }
 
+  /** Such a query repeats its descent, which mostly finds nothing nearer. */
+  @Test
+  void aQueryUnlikeAllVectorsFindsItsNearest() {
+    Random random = TestVectors.random("unlike");
+    float[][] vectors = TestVectors.gaussian(random, 5000, 16);
+    float[][] queries = TestVectors.gaussian(random, QUERIES, 16);
+    for (float[] query : queries) {
+      query[0] += 10;
+    }
+    try (VectorIndex index = filled(config(16, Metric.L2, Quantization.NONE), vectors)) {
+      assertThat(recall(index, vectors, queries, K, 100, ordinal -> ordinal % 3 != 0))
+          .isGreaterThan(0.95);
+    }
+  }
+
   @Test
   void aFilterThatRefusesMostWidensTheBeam() {
     Random random = TestVectors.random("widened");

@@ -29,6 +29,9 @@ final class SearchPlanner {
   /** How many times more candidates a search keeps whose query {@link #isAmongRefused}. */
   static final int EF_FACTOR_AMONG_REFUSED = 4;
 
+  /** Matches that a walk should have met before their lack counts: else chance explains it. */
+  private static final int EXPECTED_MATCHES_MIN = 8;
+
   private SearchPlanner() {}
 
   /** Whether to compare all vectors. */
@@ -63,6 +66,17 @@ final class SearchPlanner {
    */
   static boolean isAmongRefused(double share, double met) {
     return met < share / 2;
+  }
+
+  /** Whether a query that {@link #isAmongRefused} is best scanned, whatever its walk has met. */
+  static boolean scanAmongRefused(VectorIndex index, long possible, double share, int k, int ef) {
+    return scanMatching(index, possible, share / 2, k, EF_FACTOR_AMONG_REFUSED * ef);
+  }
+
+  /** As {@link #isAmongRefused}, of a walk in progress that has met so many rows. */
+  static boolean isClearlyAmongRefused(double share, long met, long accepted) {
+    double expected = share * met;
+    return expected >= EXPECTED_MATCHES_MIN && accepted < expected / 4;
   }
 
   /**

@@ -6,6 +6,7 @@ import io.vecraft.index.vector.IntIterator;
 import io.vecraft.index.vector.OrdinalFilter;
 import io.vecraft.index.vector.SearchResult;
 import io.vecraft.index.vector.VectorIndex;
+import io.vecraft.index.vector.WalkLimit;
 import io.vecraft.storage.read.SearchHits;
 import io.vecraft.storage.read.SearchSpec;
 import java.util.ArrayList;
@@ -65,7 +66,7 @@ public final class ShardSearch {
     if (spec.exact() || SearchPlanner.scanAll(size, effort())) {
       return scan(index, IntIterator.range(0, size), visible, "scan", 0);
     }
-    SearchResult result = throughGraph(index, visible, effort(), Long.MAX_VALUE);
+    SearchResult result = throughGraph(index, visible, effort(), WalkLimit.NONE);
     if (result.size() < Math.min(spec.k(), records)) {
       return scan(index, IntIterator.range(0, size), visible, "scan", result.visited());
     }
@@ -85,7 +86,12 @@ public final class ShardSearch {
     }
     var matches = new CountedMatches(narrowing);
     long visitMax = SearchPlanner.visitMax(possible);
-    SearchResult result = throughGraph(index, matches, effort(), visitMax);
+    boolean scanAmongRefused =
+        spec.ef() == 0
+            && SearchPlanner.scanAmongRefused(index, possible, share, spec.k(), effort());
+    WalkLimit limit =
+        compared -> compared > visitMax || scanAmongRefused && matches.isClearlyBelow(share);
+    SearchResult result = throughGraph(index, matches, effort(), limit);
     long visited = result.visited();
     if (result.size() == spec.k()
         && spec.ef() == 0
@@ -94,7 +100,7 @@ public final class ShardSearch {
       if (SearchPlanner.scanMatching(index, possible, matches.share(), spec.k(), wider)) {
         return scanMatching(index, narrowing, end, visited);
       }
-      result = throughGraph(index, matches, wider, visitMax);
+      result = throughGraph(index, matches, wider, limit);
       visited += result.visited();
     }
     if (result.size() < spec.k()) {
@@ -123,9 +129,9 @@ public final class ShardSearch {
 
   /** The graph, and exactly the vectors that were not in it when the search began. */
   private SearchResult throughGraph(
-      VectorIndex index, OrdinalFilter filter, int ef, long visitMax) {
+      VectorIndex index, OrdinalFilter filter, int ef, WalkLimit limit) {
     int[] unlinked = index.unlinked();
-    SearchResult graph = index.search(spec.vector(), spec.k(), ef, filter, visitMax);
+    SearchResult graph = index.search(spec.vector(), spec.k(), ef, filter, limit);
     // A walk that gave up has no hits; those of the tail alone must not pass for its result.
     if (unlinked.length == 0 || graph.size() == 0 && unlinked.length < index.size()) {
       return graph;
@@ -214,6 +220,10 @@ public final class ShardSearch {
 
     double share() {
       return (double) accepted / Math.max(1, met);
+    }
+
+    boolean isClearlyBelow(double share) {
+      return SearchPlanner.isClearlyAmongRefused(share, met, accepted);
     }
   }
 

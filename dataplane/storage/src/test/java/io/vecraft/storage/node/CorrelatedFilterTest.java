@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.vecraft.common.Deadline;
 import io.vecraft.index.filter.FilterParser;
+import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.storage.read.Include;
@@ -15,14 +16,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A filter accepts half of the clusters of the data; queries lie in one of either kind. */
+/** A filter accepts some of the clusters of the data; queries lie in one of either kind. */
 class CorrelatedFilterTest {
   private static final int DIMENSION = 64;
   private static final int CLUSTERS = 60;
@@ -43,7 +45,7 @@ class CorrelatedFilterTest {
                 StorageConfig.of("n", directory.resolve("n"), journal.partitions, failures::add),
                 journal.api(),
                 journal.clock)) {
-      CollectionState c = fill(journal);
+      CollectionState c = fill(journal, "compact");
       long now = journal.barrier();
       ShardReader reader = journal.readers(node, c, now).getFirst();
       await().atMost(Duration.ofMinutes(5)).until(() -> reader.stats().vectorsNotIndexed() == 0);
@@ -67,7 +69,7 @@ class CorrelatedFilterTest {
     centres.subList(0, CLUSTERS / 2).forEach(centre -> centre[0] += 100);
     var failures = new ArrayList<Throwable>();
     try (var journal = new TestJournal(directory.resolve("journal"))) {
-      CollectionState c = fill(journal);
+      CollectionState c = fill(journal, "compact");
       var config = StorageConfig.of("n", directory.resolve("n"), journal.partitions, failures::add);
       // Not begun, so that only the test links vectors.
       try (var node = StorageNode.prepare(config, journal.api(), journal.clock)) {
@@ -86,8 +88,52 @@ class CorrelatedFilterTest {
     assertThat(failures).isEmpty();
   }
 
-  private CollectionState fill(TestJournal journal) {
-    CollectionState c = journal.create("docs", DIMENSION, 1, Map.of("cluster", "integer"));
+  @ParameterizedTest
+  @ValueSource(strings = {"compact", "fast"})
+  void aWalkAmongRefusedRecordsEndsEarlyIfAScanWillFollow(String layout) {
+    int accepted = CLUSTERS / 4;
+    var failures = new ArrayList<Throwable>();
+    try (var journal = new TestJournal(directory.resolve("journal"));
+        var node =
+            StorageNode.open(
+                StorageConfig.of("n", directory.resolve("n"), journal.partitions, failures::add),
+                journal.api(),
+                journal.clock)) {
+      CollectionState c = fill(journal, layout);
+      long now = journal.barrier();
+      ShardReader reader = journal.readers(node, c, now).getFirst();
+      await().atMost(Duration.ofMinutes(5)).until(() -> reader.stats().vectorsNotIndexed() == 0);
+
+      long scanned = 0;
+      long compared = 0;
+      for (int cluster = 0; cluster < CLUSTERS; cluster++) {
+        float[] query = near(centres.get(cluster), 0.3);
+        SearchHits found = search(reader, query, accepted, 0, false, now);
+        if (cluster < accepted) {
+          assertThat(found.strategy()).isEqualTo("graph_filtered");
+        } else {
+          SearchHits exact = search(reader, query, accepted, 0, true, now);
+          assertThat(ids(found)).isEqualTo(ids(exact));
+          scanned += exact.visited();
+          compared += found.visited();
+        }
+      }
+      assertThat(compared / (double) scanned).isLessThan(1.1);
+    }
+    assertThat(failures).isEmpty();
+  }
+
+  private CollectionState fill(TestJournal journal, String layout) {
+    CollectionState c =
+        journal.create(
+            CollectionDefinition.newBuilder()
+                .setName("docs")
+                .setDimension(DIMENSION)
+                .setMetric("l2")
+                .setShards(1)
+                .setLayout(layout)
+                .putSchema("cluster", "integer")
+                .build());
     for (int i = 0; i < PER_CLUSTER; i++) {
       var batch = new ArrayList<Operation>();
       for (int cluster = 0; cluster < CLUSTERS; cluster++) {
@@ -110,7 +156,12 @@ class CorrelatedFilterTest {
 
   private static SearchHits search(
       ShardReader reader, float[] query, int ef, boolean exact, long stamp) {
-    var filter = Optional.of(FilterParser.fromSql("cluster < " + CLUSTERS / 2));
+    return search(reader, query, CLUSTERS / 2, ef, exact, stamp);
+  }
+
+  private static SearchHits search(
+      ShardReader reader, float[] query, int clusters, int ef, boolean exact, long stamp) {
+    var filter = Optional.of(FilterParser.fromSql("cluster < " + clusters));
     return reader.search(
         new SearchSpec(query, 10, ef, exact, filter, Include.METADATA),
         stamp,
