@@ -10,6 +10,7 @@ import io.vecraft.storage.replay.PartitionMerge;
 import io.vecraft.storage.shard.ShardContents;
 import io.vecraft.storage.shard.ShardCut;
 import io.vecraft.storage.shard.ShardState;
+import io.vecraft.storage.shard.ShardVectors;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
 final class CheckpointFiles {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointFiles.class);
 
-  /** Nodes of the graph that justify a checkpoint without new records: seconds of work. */
+  /** Nodes that justify a checkpoint of an unfinished graph without new records. */
   private static final int UNSTORED_NODES_MAX = 10_000;
 
   private final ShardDirectory directory;
@@ -61,6 +62,14 @@ final class CheckpointFiles {
     source.withState(state -> write(state, source));
   }
 
+  /**
+   * The last few nodes count too: until they are linked again, searches after a start scan them.
+   */
+  private static boolean hasGraphToStore(ShardVectors vectors) {
+    int unstored = vectors.index().map(VectorIndex::unstoredNodes).orElse(0);
+    return unstored >= UNSTORED_NODES_MAX || unstored > 0 && vectors.unlinked() == 0;
+  }
+
   private void write(ShardState state, ReplicaSource source) throws IOException {
     Moment now =
         source.whileStill(merge ->
@@ -77,8 +86,7 @@ final class CheckpointFiles {
             && current.get().partition() == now.partition()
             && current.get().offsets().equals(now.offsets())
             && current.get().contents().indexed() == state.indexed()
-            && state.vectors().index().map(VectorIndex::unstoredNodes).orElse(0)
-                < UNSTORED_NODES_MAX;
+            && !hasGraphToStore(state.vectors());
     if (same || now.stamp() == 0) {
       return;
     }

@@ -36,6 +36,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restarts from checkpoints, and damage of every file, against a node that never stopped. */
 class CheckpointTest {
@@ -183,9 +185,9 @@ class CheckpointTest {
     }
   }
 
-  @Test
-  void aGraphThatIsBuiltAfterTheLastWriteIsStored() {
-    int count = 10_000;
+  @ParameterizedTest
+  @ValueSource(ints = {500, 10_000})
+  void aGraphThatIsBuiltAfterTheLastWriteIsStored(int count) {
     CollectionState large =
         journal.create(
             CollectionDefinition.newBuilder()
