@@ -32,6 +32,9 @@ final class BrowserGuard implements DecoratingHttpServiceFunction {
   private final Set<String> allowed;
   private final RestErrors errors;
 
+  /** The last {@code Host} that was allowed: most requests repeat it, and need no parsing. */
+  private volatile String lastAuthority = "localhost";
+
   /**
    * @param allowed names of hosts, in any letter case, that are served beside those of this machine
    */
@@ -45,9 +48,12 @@ final class BrowserGuard implements DecoratingHttpServiceFunction {
       throws Exception {
     RequestHeaders headers = request.headers();
     String authority = headers.authority();
-    String host = authority == null ? "localhost" : hostOf("http://" + authority);
-    if (!isAllowed(host)) {
-      return refuse(headers, "for the host name " + host);
+    if (authority != null && !authority.equals(lastAuthority)) {
+      String host = hostOf("http://" + authority);
+      if (!isAllowed(host)) {
+        return refuse(headers, "for the host name " + host);
+      }
+      lastAuthority = authority;
     }
     for (String origin : headers.getAll(HttpHeaderNames.ORIGIN)) {
       String site = hostOf(origin);

@@ -1,5 +1,6 @@
 package io.vecraft.coordinator.write;
 
+import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.Random;
@@ -25,7 +26,10 @@ public final class RequestIds {
 
   /** A new id, 36 characters. */
   public String next() {
-    return uuid7(clock.millis(), random.nextLong(), random.nextLong()).toString();
+    // At once: each call of a secure source takes a lock.
+    ByteBuffer bits = ByteBuffer.allocate(2 * Long.BYTES);
+    random.nextBytes(bits.array());
+    return uuid7(clock.millis(), bits.getLong(), bits.getLong()).toString();
   }
 
   static UUID uuid7(long millis, long high, long low) {
