@@ -34,7 +34,7 @@ public final class Program {
     return Optional.ofNullable(System.getProperty("vecraft.dist"))
         .map(dist ->
             List.of(
-                "-XX:AOTCache=" + Path.of(dist, "server.aot"),
+                "-XX:SharedArchiveFile=" + Path.of(dist, "server.jsa"),
                 "-Xlog:aot=off",
                 "-Xlog:cds=off",
                 "-jar",
