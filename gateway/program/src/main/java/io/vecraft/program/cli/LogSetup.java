@@ -1,0 +1,74 @@
+package io.vecraft.program.cli;
+
+import ch.qos.logback.classic.ClassicConstants;
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.encoder.JsonEncoder;
+import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
+import ch.qos.logback.classic.spi.Configurator;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.encoder.Encoder;
+import ch.qos.logback.core.spi.ContextAwareBase;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Logs to standard error, as JSON lines or as text, unless a Logback file is named. In code,
+ * because reading XML delays every start. Logback finds it through {@code META-INF/services}.
+ */
+public final class LogSetup extends ContextAwareBase implements Configurator {
+  private static final String TEXT = "%d{HH:mm:ss.SSS} %-5level %logger{0}: %msg %kvp{NONE}%n";
+  private static final List<String> QUIET = List.of("io.netty", "io.grpc", "com.linecorp.armeria");
+
+  @Override
+  public ExecutionStatus configure(LoggerContext logs) {
+    if (System.getProperty(ClassicConstants.CONFIG_FILE_PROPERTY) != null) {
+      return ExecutionStatus.INVOKE_NEXT_IF_ANY;
+    }
+    // The launcher chooses text for a terminal.
+    String format = setting("VECRAFT_LOG_FORMAT", System.getProperty("vecraft.log.format", "json"));
+    Encoder<ILoggingEvent> encoder = format.equalsIgnoreCase("text") ? text() : json();
+    encoder.setContext(logs);
+    encoder.start();
+    var appender = new ConsoleAppender<ILoggingEvent>();
+    appender.setContext(logs);
+    appender.setTarget("System.err");
+    appender.setEncoder(encoder);
+    appender.start();
+
+    Logger root = logs.getLogger(Logger.ROOT_LOGGER_NAME);
+    root.addAppender(appender);
+    root.setLevel(level("VECRAFT_LOG_LEVEL", Level.INFO));
+    QUIET.forEach(library -> logs.getLogger(library).setLevel(Level.WARN));
+    // Its errors are events of the protocol; one that matters ends the process with our message.
+    logs.getLogger("org.apache.ratis").setLevel(level("VECRAFT_RATIS_LOG_LEVEL", Level.OFF));
+    return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+  }
+
+  private static Encoder<ILoggingEvent> text() {
+    var encoder = new PatternLayoutEncoder();
+    encoder.setPattern(TEXT);
+    return encoder;
+  }
+
+  private static Encoder<ILoggingEvent> json() {
+    var encoder = new JsonEncoder();
+    encoder.setWithFormattedMessage(true);
+    encoder.setWithMessage(false);
+    encoder.setWithArguments(false);
+    encoder.setWithSequenceNumber(false);
+    encoder.setWithNanoseconds(false);
+    encoder.setWithContext(false);
+    return encoder;
+  }
+
+  private static Level level(String name, Level otherwise) {
+    return Level.toLevel(setting(name, ""), otherwise);
+  }
+
+  private static String setting(String name, String otherwise) {
+    return System.getProperty(name, Objects.requireNonNullElse(System.getenv(name), otherwise));
+  }
+}

@@ -1,6 +1,0 @@
-<included>
-  <appender name="err" class="ch.qos.logback.core.ConsoleAppender">
-    <target>System.err</target>
-    <encoder><pattern>%d{HH:mm:ss.SSS} %-5level %logger{0}: %msg %kvp{NONE}%n</pattern></encoder>
-  </appender>
-</included>
