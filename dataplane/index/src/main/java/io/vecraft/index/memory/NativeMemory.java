@@ -33,6 +33,7 @@ final class NativeMemory {
   private static final int MAP_ANONYMOUS_LINUX = 0x20;
   private static final int MAP_NORESERVE_LINUX = 0x4000;
   private static final int MAP_ANONYMOUS_MAC = 0x1000;
+  private static final int MADV_WILLNEED = 3;
   private static final int MADV_DONTNEED_LINUX = 4;
   private static final int MADV_HUGEPAGE_LINUX = 14;
   private static final int MADV_NOHUGEPAGE_LINUX = 15;
@@ -73,6 +74,13 @@ final class NativeMemory {
   static void useHugePages(MemorySegment segment) {
     if (segment.byteSize() >= HUGE_PAGE_BYTES) {
       CALLS.filter(Calls::linux).ifPresent(calls -> calls.adviseHugePages(segment));
+    }
+  }
+
+  /** Starts to read what is not in memory of a mapped range, which begins at a page. */
+  static void willNeed(MemorySegment range) {
+    if (CALLS.isPresent()) {
+      int ignored = CALLS.get().advise(range, MADV_WILLNEED);
     }
   }
 

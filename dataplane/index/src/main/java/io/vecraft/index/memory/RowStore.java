@@ -305,6 +305,21 @@ public final class RowStore implements AutoCloseable {
     }
   }
 
+  /**
+   * Starts to read the blocks of scattered rows from their files, all at once. Without this, each
+   * evicted row is waited for in turn, and the system reads so much around it that it evicts what
+   * is needed more. Costs a system call for each row.
+   */
+  public void readAhead(int[] rows) {
+    for (int row : rows) {
+      Objects.checkIndex((long) row, capacity);
+      long from = offset(row) & -RowFile.BLOCK_BYTES;
+      long to = (offset(row) + rowBytes + RowFile.BLOCK_BYTES - 1) & -RowFile.BLOCK_BYTES;
+      MemorySegment chunk = chunks[row >>> shift];
+      NativeMemory.willNeed(chunk.asSlice(from, Math.min(to, chunk.byteSize()) - from));
+    }
+  }
+
   /** To be called after a row was changed through its segment; the setters do it themselves. */
   public void changed(long row) {
     VarHandle.releaseFence();

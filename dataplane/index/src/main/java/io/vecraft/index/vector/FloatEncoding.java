@@ -23,17 +23,23 @@ final class FloatEncoding implements VectorEncoding {
   static final ValueLayout.OfFloat FLOAT =
       ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
+  /** Smaller stores are likely to be in memory, and their searches too short for system calls. */
+  private static final long READ_AHEAD_BYTES_MIN = 512L << 20;
+
   private final int dimension;
   private final Metric metric;
   private final RowStore vectors;
   private final RowStore norms;
+  private final boolean rarelyRead;
 
   private FloatEncoding(VectorIndexConfig config, RowStore vectors, RowStore norms) {
     this.dimension = config.dimension();
     this.metric = config.metric();
     this.vectors = vectors;
     this.norms = norms;
-    if (config.quantization() != Quantization.NONE && config.layout() == Layout.COMPACT) {
+    this.rarelyRead =
+        config.quantization() != Quantization.NONE && config.layout() == Layout.COMPACT;
+    if (rarelyRead) {
       // A search reads only those of its last candidates.
       vectors.releaseWhenStored();
     }
@@ -207,6 +213,13 @@ final class FloatEncoding implements VectorEncoding {
         kernel.prefetch(norms.address(ordinal), Float.BYTES);
       }
       kernel.prefetch(vectors.address(ordinal), query.length * Float.BYTES);
+    }
+
+    @Override
+    public void readAhead(int[] ordinals) {
+      if (rarelyRead && vectors.capacity() * vectors.format().rowBytes() >= READ_AHEAD_BYTES_MIN) {
+        vectors.readAhead(ordinals);
+      }
     }
 
     @Override

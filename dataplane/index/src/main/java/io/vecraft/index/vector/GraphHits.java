@@ -86,6 +86,7 @@ final class GraphHits {
       ordinals[i] = Scores.ordinal(hits[i]);
     }
     float[] scores = new float[ordinals.length];
+    scratch.exact.readAhead(ordinals);
     scratch.exact.query(query);
     scratch.exact.score(ordinals, 0, ordinals.length, scores);
     NearestBuffer nearest = new NearestBuffer(k);

@@ -22,4 +22,7 @@ interface Scorer {
 
   /** Starts to load what the score of an ordinal reads. */
   void prefetch(int ordinal, EdgeKernel kernel);
+
+  /** Starts to read from the disk what the scores of a few scattered ordinals need. */
+  default void readAhead(int[] ordinals) {}
 }

@@ -47,6 +47,23 @@ class ReleasedRowsTest {
   }
 
   @Test
+  void anyRowCanBeReadAhead() throws IOException {
+    int[] all = IntStream.range(0, ROWS).toArray();
+    List<StoredFile> files;
+    try (RowStore rows = filled()) {
+      files = rows.write(directory, 1, ROWS, ChunkEditor.NONE);
+      rows.readAhead(all);
+      assertWhole(rows);
+    }
+    try (RowStore rows = RowStore.open(FORMAT, directory, files, ROWS)) {
+      rows.readAhead(all);
+      assertWhole(rows);
+      assertThatThrownBy(() -> rows.readAhead(new int[] {ROWS}))
+          .isInstanceOf(IndexOutOfBoundsException.class);
+    }
+  }
+
+  @Test
   void fullChunksAreReplacedWhileTheyAreRead() throws IOException {
     try (RowStore rows = filled()) {
       var done = new AtomicBoolean();
