@@ -18,7 +18,11 @@ import org.HdrHistogram.Histogram;
 
 /** Builds the index of one data set with one thread and searches it, as a library. */
 final class IndexRun {
-  private static final int WARM_UP_EF = 40;
+  /** Narrow and wide searches take different branches, and each new one is compiled again. */
+  private static final List<Integer> WARM_UP_EFS = List.of(DataSet.K, 40);
+
+  /** A few passes of a fast engine are shorter than a disturbance. As in library_run.py. */
+  private static final long POINT_NS_MIN = 500_000_000L;
 
   /** Searches last this long before it is looked whether the compiler still works on them. */
   private static final long WARM_UP_NS = 2_000_000_000L;
@@ -109,7 +113,7 @@ final class IndexRun {
       before = compiler.getTotalCompilationTime();
       long until = THREADS.getCurrentThreadCpuTime() + WARM_UP_NS;
       while (THREADS.getCurrentThreadCpuTime() < until) {
-        search(index, set, WARM_UP_EF, 1);
+        WARM_UP_EFS.forEach(ef -> search(index, set, ef, 1));
       }
       left--;
     } while (left > 0 && compiler.getTotalCompilationTime() - before > IDLE_MS);
@@ -120,7 +124,8 @@ final class IndexRun {
     SearchResult[] results = new SearchResult[queries];
     Histogram latencyNs = new Histogram(3);
     long best = Long.MAX_VALUE;
-    for (int pass = 0; pass < passes; pass++) {
+    long until = passes == 1 ? 0 : THREADS.getCurrentThreadCpuTime() + POINT_NS_MIN;
+    for (int pass = 0; pass < passes || THREADS.getCurrentThreadCpuTime() < until; pass++) {
       long begin = THREADS.getCurrentThreadCpuTime();
       for (int q = 0; q < queries; q++) {
         long asked = System.nanoTime();

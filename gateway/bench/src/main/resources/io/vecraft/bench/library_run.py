@@ -19,6 +19,8 @@ K = 10
 PAGE_BYTES = os.sysconf("SC_PAGE_SIZE")
 # Vectors that a library indexes first, so that what it allocates once is not counted for the data set.
 FIRST = 200
+# A few passes of a fast engine are shorter than a disturbance. As in IndexRun.
+POINT_SECONDS_MIN = 0.5
 
 
 class Hnswlib:
@@ -127,7 +129,10 @@ def main():
     points = []
     for ef in map(int, sys.argv[7:]):
         best = float("inf")
-        for _ in range(passes):
+        done = 0
+        until = 0 if passes == 1 else time.process_time() + POINT_SECONDS_MIN
+        while done < passes or time.process_time() < until:
+            done += 1
             begin = time.process_time()
             found = index.search(queries, ef)
             best = min(best, time.process_time() - begin)
