@@ -35,8 +35,8 @@ public final class Program {
         .map(dist ->
             List.of(
                 "-XX:SharedArchiveFile=" + Path.of(dist, "server.jsa"),
-                "-Xlog:aot=off",
-                "-Xlog:cds=off",
+                "-Xlog:aot*=off",
+                "-Xlog:cds*=off",
                 "-jar",
                 Path.of(dist, "lib", "vecraft-program.jar").toString()));
   }
