@@ -86,7 +86,10 @@ final class CheckpointFiles {
             && current.get().partition() == now.partition()
             && current.get().offsets().equals(now.offsets())
             && current.get().contents().indexed() == state.indexed()
-            && !hasGraphToStore(state.vectors());
+            && !hasGraphToStore(state.vectors())
+            // Else the removed versions would stay on the disk until the next write.
+            && previous.stream()
+                .allMatch(before -> before.contents().compacted().equals(now.cut().compacted()));
     if (same || now.stamp() == 0) {
       return;
     }

@@ -243,6 +243,17 @@ class CompactionTest {
     assertThat(read).isPositive();
   }
 
+  @Test
+  void theCheckpointAfterACompactionFreesTheDiskWithoutAnotherWrite() throws IOException {
+    write(120);
+    outliveTheWindow();
+    node.checkpoint();
+    assertThat(node.compact()).isEqualTo(2);
+    long withOldVersions = filesOnDisk();
+    node.checkpoint();
+    assertThat(filesOnDisk()).as("seed %d", seed).isLessThan(withOldVersions);
+  }
+
   /**
    * Reads as of now, once more if the window of a second has left that behind before the reading
    * was done.
