@@ -3,7 +3,7 @@ package io.vecraft.index.vector;
 /** When a filtered walk of the graph gives up, because its caller has a cheaper way. */
 @FunctionalInterface
 public interface WalkLimit {
-  /** The walk goes on to its end. */
+  /** The walk continues to its end. */
   WalkLimit NONE = visited -> false;
 
   /**
