@@ -1,0 +1,133 @@
+"""The program as its users run it: commands and servers, started through the launcher."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import signal
+import subprocess
+import time
+from collections.abc import Callable, Mapping
+from pathlib import Path
+from typing import Any, TypeVar
+
+import httpx
+
+HOME = Path(__file__).resolve().parents[2]
+LAUNCHER = os.environ.get("VECRAFT", str(HOME / "vecraft"))
+SEED = int(os.environ.get("VECRAFT_SEED", "1"))
+TIMEOUT_S = 180
+
+T = TypeVar("T")
+Environment = Mapping[str, str | None]
+"""Changes to the environment of the test; None removes a variable."""
+
+
+def until(condition: Callable[[], T | None], what: str = "the condition") -> T:
+    """Returns the first true result of the condition."""
+    deadline = time.monotonic() + TIMEOUT_S
+    while not (result := condition()):
+        assert time.monotonic() < deadline, f"waited {TIMEOUT_S} s for {what}"
+        time.sleep(0.05)
+    return result
+
+
+class Program:
+    """Runs the launcher in one directory; close() kills the servers that still run."""
+
+    def __init__(self, directory: Path) -> None:
+        self.directory = directory
+        self._servers: list[Server] = []
+
+    def environment(self, changes: Environment | None = None) -> dict[str, str]:
+        # The progress of imports must not end up in the home directory of the user.
+        merged = {**os.environ, "XDG_STATE_HOME": str(self.directory / ".state"), **(changes or {})}
+        return {name: value for name, value in merged.items() if value is not None}
+
+    def run(
+        self, *arguments: object, code: int | None = 0, env: Environment | None = None
+    ) -> subprocess.CompletedProcess[str]:
+        """Runs a command and asserts its exit code, unless `code` is None."""
+        done = subprocess.run(
+            [LAUNCHER, *map(str, arguments)],
+            cwd=self.directory,
+            env=self.environment(env),
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            encoding="utf-8",
+            timeout=TIMEOUT_S,
+        )
+        assert code in (None, done.returncode), (
+            f"{arguments} ended with {done.returncode}\n{done.stdout}{done.stderr}"
+        )
+        return done
+
+    def serve(self, *options: object, env: Environment | None = None) -> Server:
+        """Starts `vecraft standalone` on a free port and returns when it is ready."""
+        server = Server(self, self.directory / f"server-{len(self._servers)}.log", options, env)
+        self._servers.append(server)
+        server.await_ready()
+        return server
+
+    def close(self) -> None:
+        for server in self._servers:
+            server.kill()
+
+
+class Server:
+    """A process of `vecraft standalone`."""
+
+    endpoint: str
+
+    def __init__(
+        self, program: Program, log: Path, options: tuple[object, ...], env: Environment | None
+    ) -> None:
+        self._program = program
+        self._log = log
+        self.http = httpx.Client(timeout=TIMEOUT_S, trust_env=False)
+        with log.open("wb") as output:
+            self.process = subprocess.Popen(
+                [LAUNCHER, "standalone", "--port", "0", *map(str, options)],
+                cwd=program.directory,
+                env=program.environment(env),
+                stdin=subprocess.DEVNULL,
+                stdout=output,
+                stderr=subprocess.STDOUT,
+            )
+
+    def await_ready(self) -> None:
+        def announced() -> re.Match[str] | None:
+            assert self.process.poll() is None, f"the server ended:\n{self.log()}"
+            return re.search(r"^Vecraft is ready at (\S+)\n", self.log(), re.MULTILINE)
+
+        self.endpoint = until(announced, "the server")[1]
+        self.http.base_url = httpx.URL(self.endpoint)
+
+    def log(self) -> str:
+        """Standard output and standard error so far."""
+        return self._log.read_text(encoding="utf-8", errors="replace")
+
+    def run(
+        self, *arguments: object, code: int | None = 0, env: Environment | None = None
+    ) -> subprocess.CompletedProcess[str]:
+        """Runs a command that is a client of this server."""
+        changes = {"VECRAFT_ENDPOINT": self.endpoint, **(env or {})}
+        return self._program.run(*arguments, code=code, env=changes)
+
+    def call(self, method: str, path: str, body: object = None, **options: Any) -> Any:
+        """Sends a request that must succeed and returns the JSON of its response."""
+        response = self.http.request(method, path, json=body, **options)
+        assert response.is_success, f"{method} {path}: {response.status_code} {response.text}"
+        return json.loads(response.content or "null")
+
+    def stop(self) -> None:
+        self._end(signal.SIGTERM)
+
+    def kill(self) -> None:
+        self._end(signal.SIGKILL)
+
+    def _end(self, how: signal.Signals) -> None:
+        self.http.close()
+        self.process.send_signal(how)
+        self.process.wait(TIMEOUT_S)
