@@ -472,7 +472,8 @@ final class ShardOpener {
 
   private boolean isOfThisCluster(Manifest manifest) {
     boolean same =
-        manifest.cluster().equals(status.getClusterId())
+        (manifest.cluster().equals(status.getClusterId())
+                || status.getFormerClusterIdsList().contains(manifest.cluster()))
             && manifest.incarnation() == status.getIncarnation();
     if (!same) {
       LOG.warn("a checkpoint of cluster {} is not used", manifest.cluster());

@@ -86,6 +86,9 @@ final class ArchiveRoutes {
     Archives.Description archive = archives.describe(x.call());
     DescribeArchiveResponse moments = archive.moments();
     JsonOut out = new JsonOut().object().bool("configured", moments.getConfigured());
+    if (!moments.getPlace().isEmpty()) {
+      out.text("place", moments.getPlace());
+    }
     moment(out, "oldest", moments.getOldestStamp());
     moment(out, "newest", moments.getNewestStamp());
     out.array("partitions");

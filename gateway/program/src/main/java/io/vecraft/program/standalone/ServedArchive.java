@@ -166,6 +166,7 @@ public final class ServedArchive implements ArchiveApi {
     var answer =
         DescribeArchiveResponse.newBuilder()
             .setConfigured(true)
+            .setPlace(archiver.place())
             .setCleanedMs(cleaning.cleaned().map(Instant::toEpochMilli).orElse(0L))
             .setCleaningProblem(cleaning.problem().orElse(""));
     try {

@@ -70,6 +70,7 @@ public final class Archiver implements AutoCloseable {
   private volatile Optional<Mark> recoverable = Optional.empty();
   private volatile Optional<String> problem = Optional.empty();
   private volatile boolean forked;
+  private volatile ArchiveGuard guard = ArchiveGuard.NONE;
 
   // Of the run in progress.
   private final Deque<Mark> marks = new ArrayDeque<>();
@@ -144,6 +145,12 @@ public final class Archiver implements AutoCloseable {
     return Duration.ofMillis(millis - Math.floorMod(System.currentTimeMillis() - phase, millis));
   }
 
+  /** Has a guard decide before each run whether it may write. */
+  public Archiver guardedBy(ArchiveGuard value) {
+    guard = value;
+    return this;
+  }
+
   /** Starts to archive; the first run begins at once. */
   public Archiver start() {
     if (!source.isSingleNode()) {
@@ -173,6 +180,7 @@ public final class Archiver implements AutoCloseable {
 
   private void archiveAll() {
     beginLags();
+    checkPlace();
     ClusterArchive archive = opened.orElseGet(this::open);
     var failures = new ArrayList<VecraftException>();
     var mark = new AtomicReference<Optional<Taken>>(Optional.empty());
@@ -188,6 +196,7 @@ public final class Archiver implements AutoCloseable {
         failures.stream().filter(e -> e.code() == ErrorCode.CONFLICT).findFirst();
     forked = conflict.isPresent();
     if (conflict.isPresent()) {
+      guard.forked();
       throw conflict.get();
     }
     for (PartitionStatus status : led) {
@@ -198,6 +207,18 @@ public final class Archiver implements AutoCloseable {
     }
     mark.get().ifPresent(taken -> add(archive, taken));
     confirmMarks();
+  }
+
+  /** What is known about an archive does not hold for one that replaces it. */
+  private void checkPlace() {
+    if (guard.check()) {
+      partitions.clear();
+      marks.clear();
+      incomplete.clear();
+      newestCoversOffsets = false;
+      recoverable = Optional.empty();
+      opened = Optional.empty();
+    }
   }
 
   /** Gives each partition that is led here a lag, also if this process never archives anything. */
@@ -397,7 +418,12 @@ public final class Archiver implements AutoCloseable {
 
   /** Why the last run failed; empty if it did not. */
   public Optional<String> problem() {
-    return problem;
+    return problem.or(guard::problem);
+  }
+
+  /** Where the archive is; empty if that is not known. */
+  public String place() {
+    return guard.place();
   }
 
   /** Whether the archive has records of another journal: then this one must not change it. */

@@ -74,6 +74,15 @@ public final class ClusterArchive {
     return incarnation;
   }
 
+  ObjectStore store() {
+    return store;
+  }
+
+  /** Version of this program. */
+  String program() {
+    return program;
+  }
+
   /** Log objects of a partition whose last offset is at least {@code from}, by last offset. */
   List<LogName> log(int partition, long from) {
     var names = new ArrayList<LogName>();
