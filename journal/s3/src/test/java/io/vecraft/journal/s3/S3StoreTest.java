@@ -29,12 +29,12 @@ import software.amazon.awssdk.services.s3.S3Client;
 
 class S3StoreTest extends ObjectStoreContract {
   private static final AtomicInteger PLACES = new AtomicInteger();
-  private static MinioServer server;
+  private static S3Server server;
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
-    server = new MinioServer(directory.resolve("data"));
-    credentials(MinioServer.SECRET_KEY);
+    server = new S3Server(directory.resolve("data"));
+    credentials(S3Server.SECRET_KEY);
     try (S3Client client =
         S3Client.builder()
             .httpClientBuilder(UrlConnectionHttpClient.builder())
@@ -43,7 +43,7 @@ class S3StoreTest extends ObjectStoreContract {
             .region(Region.US_EAST_1)
             .credentialsProvider(
                 StaticCredentialsProvider.create(
-                    AwsBasicCredentials.create(MinioServer.ACCESS_KEY, MinioServer.SECRET_KEY)))
+                    AwsBasicCredentials.create(S3Server.ACCESS_KEY, S3Server.SECRET_KEY)))
             .build()) {
       client.createBucket(r -> r.bucket("backups"));
     }
@@ -57,7 +57,7 @@ class S3StoreTest extends ObjectStoreContract {
   }
 
   private static void credentials(String secret) {
-    System.setProperty("aws.accessKeyId", MinioServer.ACCESS_KEY);
+    System.setProperty("aws.accessKeyId", S3Server.ACCESS_KEY);
     System.setProperty("aws.secretAccessKey", secret);
   }
 
@@ -91,10 +91,10 @@ class S3StoreTest extends ObjectStoreContract {
   void credentialsInFilesAreReadAgain(@TempDir Path secret) throws IOException {
     try (S3Store store = open("backups/files", server.endpoint().toString(), Optional.of(secret))) {
       assertThatThrownBy(() -> store.put("x", new byte[1])).hasMessageContaining("accessKeyId");
-      Files.writeString(secret.resolve("accessKeyId"), MinioServer.ACCESS_KEY + "\n");
+      Files.writeString(secret.resolve("accessKeyId"), S3Server.ACCESS_KEY + "\n");
       Files.writeString(secret.resolve("secretAccessKey"), "wrong");
       assertThatThrownBy(() -> store.put("x", new byte[1])).hasMessageContaining("403");
-      Files.writeString(secret.resolve("secretAccessKey"), MinioServer.SECRET_KEY);
+      Files.writeString(secret.resolve("secretAccessKey"), S3Server.SECRET_KEY);
       store.put("x", new byte[] {7});
       assertThat(store.get("x")).containsExactly(7);
     }
@@ -136,7 +136,7 @@ class S3StoreTest extends ObjectStoreContract {
     try {
       requireFailure(open("backups", endpoint), Kind.REFUSED, "403", "check the credentials");
     } finally {
-      credentials(MinioServer.SECRET_KEY);
+      credentials(S3Server.SECRET_KEY);
     }
   }
 
