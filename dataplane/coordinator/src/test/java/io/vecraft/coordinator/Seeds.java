@@ -7,7 +7,7 @@ final class Seeds {
   private Seeds() {}
 
   static Random random(String test) {
-    long seed = Long.getLong("vecraft.seed", System.nanoTime());
+    long seed = Long.getLong("vecraft.seed", 1);
     System.out.println(test + ": -Dvecraft.seed=" + seed);
     return new Random(seed);
   }

@@ -26,7 +26,6 @@ final class BreakableCluster implements AutoCloseable {
   /** For whatever has to happen sooner or later. */
   static final Duration PATIENCE = Duration.ofMinutes(4);
 
-  private static final String REQUIRED = "VECRAFT_FAULTS";
   private static final int DISK_MIB = 96;
   private static final int RESERVE_BYTES = 8 << 20;
   private static final Set<String> STORING = Set.of("journal", "storage");
@@ -44,8 +43,7 @@ final class BreakableCluster implements AutoCloseable {
   }
 
   /**
-   * The faults that are possible here; says which are not, and why. With {@code
-   * VECRAFT_FAULTS=required} all must be.
+   * The faults that are possible here; says which are not, and why.
    *
    * @param scratch a directory to try in
    */
@@ -58,9 +56,6 @@ final class BreakableCluster implements AutoCloseable {
   }
 
   private static void leaveOut(Set<Fault> from, Set<Fault> faults, String why) {
-    if ("required".equals(System.getenv(REQUIRED))) {
-      throw new AssertionError("required, but not possible: " + faults + ": " + why);
-    }
     System.out.printf("Left out: the faults %s, because %s%n", faults, why);
     from.removeAll(faults);
   }

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
  * their clocks moved and their disks filled, and while shards move from partition to partition.
  * What clients were told is held to the promises, every request to its deadline; afterwards all
  * replicas have the same. {@code -Dvecraft.faults.rounds=N} runs that many of faults chosen at
- * random instead of one of everything; {@code -Dvecraft.faults.seed=N} repeats the choices: round I
- * of a run has those of seed N + I.
+ * random instead of one of everything; {@code -Dvecraft.seed=N} repeats the choices: round I of a
+ * run has those of seed N + I.
  */
 class ClusterFaultsTest {
   private static final String ROUNDS = "vecraft.faults.rounds";
@@ -55,9 +55,9 @@ class ClusterFaultsTest {
   @Test
   void promisesHoldWhileProcessesBreak() throws IOException {
     int rounds = Integer.getInteger(ROUNDS, 1);
-    long seed = Long.getLong("vecraft.faults.seed", System.currentTimeMillis());
+    long seed = Long.getLong("vecraft.seed", 1);
     System.out.printf(
-        "Fault rounds: %d, -Dvecraft.faults.seed=%d, election timeout %d to %d ms%n",
+        "Fault rounds: %d, -Dvecraft.seed=%d, election timeout %d to %d ms%n",
         rounds, seed, ELECTION_TIMEOUT_MS, 2 * ELECTION_TIMEOUT_MS);
     Set<Fault> possible = BreakableCluster.possible(directory);
     for (int first = 0; first < rounds; first += ROUNDS_A_CLUSTER) {

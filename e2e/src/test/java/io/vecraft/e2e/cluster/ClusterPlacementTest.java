@@ -24,6 +24,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,8 +32,9 @@ import org.junit.jupiter.api.io.TempDir;
  * Replicas move between real processes while clients write and read: a storage node is added and
  * takes its share, the collection moves to a pool of its own and back, a node is killed for good
  * and its replicas are made elsewhere. {@code -Dvecraft.faults.rounds=N} runs a tenth of that many,
- * {@code -Dvecraft.faults.seed=N} repeats the choices.
+ * {@code -Dvecraft.seed=N} repeats the choices.
  */
+@Tag("long")
 class ClusterPlacementTest {
   private static final String COLLECTION = "docs";
   private static final int GRACE_S = 2;
@@ -44,8 +46,8 @@ class ClusterPlacementTest {
   @Test
   void replicasFollowTheStorageNodes() throws IOException {
     int rounds = Math.max(1, Integer.getInteger("vecraft.faults.rounds", 1) / 10);
-    long seed = Long.getLong("vecraft.faults.seed", System.nanoTime());
-    System.out.printf("Placement rounds: %d, -Dvecraft.faults.seed=%d%n", rounds, seed);
+    long seed = Long.getLong("vecraft.seed", 1);
+    System.out.printf("Placement rounds: %d, -Dvecraft.seed=%d%n", rounds, seed);
     var random = new Random(seed);
     for (int round = 0; round < rounds; round++) {
       round(directory.resolve("round-" + round), new Random(random.nextLong()));

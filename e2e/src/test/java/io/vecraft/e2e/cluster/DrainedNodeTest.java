@@ -17,14 +17,16 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Random;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A storage node is told to leave while clients write and read: what it has is made elsewhere, then
- * taken from it, its process ends, and no request fails. {@code -Dvecraft.faults.seed=N} repeats
- * the choices.
+ * taken from it, its process ends, and no request fails. {@code -Dvecraft.seed=N} repeats the
+ * choices.
  */
+@Tag("long")
 class DrainedNodeTest {
   private static final String COLLECTION = "docs";
   private static final int REPLICAS = 2;
@@ -35,8 +37,8 @@ class DrainedNodeTest {
 
   @Test
   void aNodeThatLeavesTakesNothingWithIt() throws IOException {
-    long seed = Long.getLong("vecraft.faults.seed", System.nanoTime());
-    System.out.printf("A node leaves: -Dvecraft.faults.seed=%d%n", seed);
+    long seed = Long.getLong("vecraft.seed", 1);
+    System.out.printf("A node leaves: -Dvecraft.seed=%d%n", seed);
     var shape = new ClusterShape(1, 3, 1, 1, 1, REPLICAS, 300, 2, 0, "160m", 1_000, false);
     LocalCluster cluster =
         LocalCluster.create(directory, shape, Program.command("160m"), Program.etcd());

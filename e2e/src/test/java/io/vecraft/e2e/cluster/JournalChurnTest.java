@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * that has been cut behind it. Where no small disk can be mounted, a limit in bytes stands in for
  * it.
  */
+@Tag("long")
 class JournalChurnTest {
   private static final int DISK_MIB = 40;
   private static final int DISKS_WRITTEN = 10;

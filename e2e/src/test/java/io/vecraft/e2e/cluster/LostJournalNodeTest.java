@@ -31,6 +31,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,8 +43,9 @@ import org.junit.jupiter.api.io.TempDir;
  * after the first replacement, so that they begin with a replica that the cluster was not made
  * with, and are brought to the others by the next ones; what there was before is moved to them. The
  * archive, which several leaders have written to by then, has the same data, and so has a cluster
- * that is created from it. {@code -Dvecraft.faults.seed=N} repeats the choices.
+ * that is created from it. {@code -Dvecraft.seed=N} repeats the choices.
  */
+@Tag("long")
 class LostJournalNodeTest {
 
   /** A collection with shards in partitions that were added. */
@@ -61,8 +63,8 @@ class LostJournalNodeTest {
 
   @Test
   void everyJournalNodeIsReplacedAndNothingIsLost() throws IOException {
-    long seed = Long.getLong("vecraft.faults.seed", System.nanoTime());
-    System.out.printf("Journal nodes are lost: -Dvecraft.faults.seed=%d%n", seed);
+    long seed = Long.getLong("vecraft.seed", 1);
+    System.out.printf("Journal nodes are lost: -Dvecraft.seed=%d%n", seed);
     var shape = new ClusterShape(3, 2, 1, 1, 1, 2, GRACE_S, 2, 0, "192m", 1_000, false);
     Path archive = directory.resolve("archive");
     var command = new ArrayList<>(List.of("env", "VECRAFT_ARCHIVE=" + archive));

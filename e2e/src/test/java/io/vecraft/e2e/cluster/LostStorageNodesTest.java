@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * All storage nodes lose their disks after the beginning of the journal has been removed. They
  * rebuild the shards from the archive.
  */
+@Tag("long")
 class LostStorageNodesTest {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final int DATA = 3;

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A partition of the journal goes to nodes of its own under clients that read and write, loses one
  * of them and what that knew, and comes back.
  */
+@Tag("long")
 class PlacedPartitionTest {
   private static final int GRACE_S = 3;
   private static final int PARTITION = 3;
@@ -39,8 +41,8 @@ class PlacedPartitionTest {
 
   @Test
   void aPartitionHasNodesOfItsOwnAndNothingIsLost() throws IOException {
-    long seed = Long.getLong("vecraft.faults.seed", System.nanoTime());
-    System.out.printf("A partition is placed: -Dvecraft.faults.seed=%d%n", seed);
+    long seed = Long.getLong("vecraft.seed", 1);
+    System.out.printf("A partition is placed: -Dvecraft.seed=%d%n", seed);
     var shape = new ClusterShape(3, 2, 1, 1, 1, 2, GRACE_S, 2, 0, "192m", 1_000, false);
     LocalCluster cluster =
         LocalCluster.create(directory, shape, Program.command("192m"), Program.etcd());

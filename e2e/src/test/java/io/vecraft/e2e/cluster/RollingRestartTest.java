@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,8 +32,9 @@ import org.junit.jupiter.api.io.TempDir;
  * Every process of a cluster but etcd is ended in order and started again, one after the other,
  * while clients write, commit and read through both gateways: nothing fails for them, and the
  * promises hold. {@code -Dvecraft.faults.rounds=N} does it a tenth of that many times, {@code
- * -Dvecraft.faults.seed=N} repeats the clients' choices.
+ * -Dvecraft.seed=N} repeats the clients' choices.
  */
+@Tag("long")
 class RollingRestartTest {
   private static final int PACE_MS = 500;
 
@@ -47,8 +49,8 @@ class RollingRestartTest {
   @Test
   void nothingFailsForAClientWhileEveryProcessIsRestarted() throws IOException {
     int rounds = Math.max(1, Integer.getInteger("vecraft.faults.rounds", 1) / 10);
-    long seed = Long.getLong("vecraft.faults.seed", System.nanoTime());
-    System.out.printf("Rolling restarts: %d, -Dvecraft.faults.seed=%d%n", rounds, seed);
+    long seed = Long.getLong("vecraft.seed", 1);
+    System.out.printf("Rolling restarts: %d, -Dvecraft.seed=%d%n", rounds, seed);
     var random = new Random(seed);
     for (int round = 0; round < rounds; round++) {
       round(directory.resolve("round-" + round), random.nextLong());

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * {@code kill -9} at random moments. Short by default; {@code -Dvecraft.crash.rounds=200} is the
- * long form, {@code -Dvecraft.crash.seed=N} repeats the plans of a run (not its interleavings).
+ * long form, {@code -Dvecraft.seed=N} repeats the plans of a run (not its interleavings).
  */
 class KillRoundsTest {
   private static final int ROUNDS = 10;
@@ -23,9 +23,9 @@ class KillRoundsTest {
   @Test
   void nothingAcknowledgedIsLostAndNothingHappensTwice() throws IOException {
     int rounds = Integer.getInteger("vecraft.crash.rounds", ROUNDS);
-    long seed = Long.getLong("vecraft.crash.seed", System.nanoTime());
+    long seed = Long.getLong("vecraft.seed", 1);
     int perDirectory = rounds / (rounds > ROUNDS ? DIRECTORIES_OF_LONG_FORM : DIRECTORIES);
-    System.out.printf("Kill rounds: %d, -Dvecraft.crash.seed=%d%n", rounds, seed);
+    System.out.printf("Kill rounds: %d, -Dvecraft.seed=%d%n", rounds, seed);
     var random = new Random(seed);
     int done = 0;
     while (done < rounds) {

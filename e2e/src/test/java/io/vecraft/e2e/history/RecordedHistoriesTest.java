@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Histories of a running standalone, recorded from outside while its replicas lag and stand still.
- * {@code -Dvecraft.history.runs=N} records more, {@code -Dvecraft.history.seed=N} repeats the
- * choices of a run (not its interleavings).
+ * {@code -Dvecraft.history.runs=N} records more, {@code -Dvecraft.seed=N} repeats the choices of a
+ * run (not its interleavings).
  */
 @TestInstance(Lifecycle.PER_CLASS)
 class RecordedHistoriesTest {
@@ -36,8 +36,8 @@ class RecordedHistoriesTest {
   @BeforeAll
   void record() throws IOException {
     int runs = Integer.getInteger("vecraft.history.runs", RUNS);
-    long seed = Long.getLong("vecraft.history.seed", System.nanoTime());
-    System.out.printf("Recorded histories: %d, -Dvecraft.history.seed=%d%n", runs, seed);
+    long seed = Long.getLong("vecraft.seed", 1);
+    System.out.printf("Recorded histories: %d, -Dvecraft.seed=%d%n", runs, seed);
     var random = new Random(seed);
     for (int run = 0; run < runs; run++) {
       histories.add(HistoryRun.record(directory.resolve("run-" + run), random.nextLong()));

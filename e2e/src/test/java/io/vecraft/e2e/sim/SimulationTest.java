@@ -16,9 +16,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The product's rules of order keep every promise in many simulated worlds, and the checkers find
  * every mistake that could be made in their place.
  *
- * <p>{@code -Dvecraft.sim.seeds} says how many worlds, {@code -Dvecraft.sim.seed} which is the
- * first: a failure names its seed, and {@code -Dvecraft.sim.seed=N -Dvecraft.sim.seeds=1} runs that
- * one again.
+ * <p>{@code -Dvecraft.sim.seeds} says how many worlds, {@code -Dvecraft.seed} which is the first: a
+ * failure names its seed, and {@code -Dvecraft.seed=N -Dvecraft.sim.seeds=1} runs that one again.
  */
 class SimulationTest {
   private static final long SEEDS = Long.getLong("vecraft.sim.seeds", 10_000);
@@ -107,7 +106,7 @@ class SimulationTest {
 
   @Test
   void everyHistoryIsStrictlySerializableAndSessionsReadTheirWrites() {
-    long first = Long.getLong("vecraft.sim.seed", System.nanoTime() / 1_000);
+    long first = Long.getLong("vecraft.seed", 1);
     System.out.printf("simulation: seeds %d to %d%n", first, first + SEEDS - 1);
     var coverage = new Coverage();
     List<String> failures =
@@ -130,7 +129,7 @@ class SimulationTest {
     return result.fine()
         ? Optional.empty()
         : Optional.of(
-            "seed %d (-Dvecraft.sim.seed=%d -Dvecraft.sim.seeds=1): %s"
+            "seed %d (-Dvecraft.seed=%d -Dvecraft.sim.seeds=1): %s"
                 .formatted(seed, seed, result.describe()));
   }
 

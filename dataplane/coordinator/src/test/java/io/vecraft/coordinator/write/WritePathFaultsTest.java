@@ -155,7 +155,7 @@ class WritePathFaultsTest {
 
   @Test
   void transfersWithLostAnswersHappenOnceAndNeverByHalf() throws Exception {
-    long seed = Long.getLong("vecraft.seed", System.nanoTime());
+    long seed = Long.getLong("vecraft.seed", 1);
     System.out.println("transfers: -Dvecraft.seed=" + seed);
     cluster.admin.create(request("c"), DOCS);
     List<String> accounts = IntStream.range(0, ACCOUNTS).mapToObj(i -> "account-" + i).toList();

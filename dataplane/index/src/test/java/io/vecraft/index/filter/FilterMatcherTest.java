@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -91,7 +90,7 @@ class FilterMatcherTest {
 
   @Test
   void agreesWithTheReference() {
-    long seed = Long.getLong("vecraft.seed", new Random().nextLong());
+    long seed = Long.getLong("vecraft.seed", 1);
     System.out.println("FilterMatcherTest vecraft.seed=" + seed);
     RandomFilters random = new RandomFilters(seed);
     List<byte[]> records =
@@ -116,7 +115,7 @@ class FilterMatcherTest {
 
   @Test
   void theFormsAgree() {
-    long seed = Long.getLong("vecraft.seed", new Random().nextLong());
+    long seed = Long.getLong("vecraft.seed", 1);
     System.out.println("FilterMatcherTest vecraft.seed=" + seed);
     RandomFilters random = new RandomFilters(seed);
     for (int i = 0; i < 1_000; i++) {

@@ -44,7 +44,7 @@ class FilterPropertiesTest {
   private static final List<String> NUMBERS =
       List.of("0", "1", "-1", "2.5", "1750000000000000123", "1e2", "0.1");
 
-  private final long seed = Long.getLong("vecraft.seed", new Random().nextLong());
+  private final long seed = Long.getLong("vecraft.seed", 1);
   private final Random random = new Random(seed);
 
   private <T> T any(List<T> list) {

@@ -40,7 +40,7 @@ class MetadataIndexTest {
   }
 
   private static long seed() {
-    long seed = Long.getLong("vecraft.seed", new Random().nextLong());
+    long seed = Long.getLong("vecraft.seed", 1);
     System.out.println("MetadataIndexTest vecraft.seed=" + seed);
     return seed;
   }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class CheckpointCrashTest {
   @TempDir Path directory;
-  private final long seed = Long.getLong("vecraft.test.seed", System.nanoTime());
+  private final long seed = Long.getLong("vecraft.seed", 1);
   private final Random random = new Random(seed);
   private final List<Throwable> failures = new ArrayList<>();
   private TestJournal journal;
@@ -37,7 +37,7 @@ class CheckpointCrashTest {
 
   @BeforeEach
   void start() {
-    System.out.println("seed " + seed + " (-Dvecraft.test.seed)");
+    System.out.println("seed " + seed + " (-Dvecraft.seed)");
     journal = new TestJournal(directory.resolve("journal"));
     steady = open(directory.resolve("steady"));
     collection = journal.create("docs", 3, 1, Map.of("n", "integer"));

@@ -44,7 +44,7 @@ class CheckpointDamageTest {
   private static final int TRAILER_BYTES = 36;
 
   @TempDir Path directory;
-  private final long seed = Long.getLong("vecraft.test.seed", System.nanoTime());
+  private final long seed = Long.getLong("vecraft.seed", 1);
   private final Random random = new Random(seed);
   private final List<Throwable> failures = new ArrayList<>();
   private TestJournal journal;
@@ -54,7 +54,7 @@ class CheckpointDamageTest {
 
   @BeforeEach
   void start() {
-    System.out.println("seed " + seed + " (-Dvecraft.test.seed)");
+    System.out.println("seed " + seed + " (-Dvecraft.seed)");
     journal = new TestJournal(directory.resolve("journal"));
     steady = open("steady", List.of());
   }

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Restarts from checkpoints, and damage of every file, against a node that never stopped. */
 class CheckpointTest {
   @TempDir Path directory;
-  private final long seed = Long.getLong("vecraft.test.seed", System.nanoTime());
+  private final long seed = Long.getLong("vecraft.seed", 1);
   private final Random random = new Random(seed);
   private final List<Throwable> failures = new ArrayList<>();
   private final List<Long> stamps = new ArrayList<>();
@@ -52,7 +52,7 @@ class CheckpointTest {
 
   @BeforeEach
   void start() {
-    System.out.println("seed " + seed + " (-Dvecraft.test.seed)");
+    System.out.println("seed " + seed + " (-Dvecraft.seed)");
     journal = new TestJournal(directory.resolve("journal"));
     steady = open("steady");
     collection = journal.create("docs", 3, 2, Map.of("n", "integer"));

@@ -46,7 +46,7 @@ class CompactionTest {
   private static final int IDS = 40;
 
   @TempDir Path directory;
-  private final long seed = Long.getLong("vecraft.test.seed", System.nanoTime());
+  private final long seed = Long.getLong("vecraft.seed", 1);
   private final Random random = new Random(seed);
   private final List<Throwable> failures = new ArrayList<>();
 
@@ -63,7 +63,7 @@ class CompactionTest {
 
   @BeforeEach
   void start() {
-    System.out.println("seed " + seed + " (-Dvecraft.test.seed)");
+    System.out.println("seed " + seed + " (-Dvecraft.seed)");
     journal = new TestJournal(directory.resolve("journal"));
     node = open("node", true);
     collection =

@@ -180,8 +180,8 @@ class StorageNodeTest {
   void searchFindsTheNearestAtEveryStamp() throws Exception {
     StorageNode node = node("node-1");
     CollectionState c = journal.create("docs", 4, 1, Map.of("n", "integer"));
-    long seed = Long.getLong("vecraft.test.seed", 42);
-    System.out.println("seed " + seed + " (-Dvecraft.test.seed)");
+    long seed = Long.getLong("vecraft.seed", 42);
+    System.out.println("seed " + seed + " (-Dvecraft.seed)");
     Random random = new Random(seed);
     List<float[]> vectors = new ArrayList<>();
     List<io.vecraft.proto.journal.Operation> batch = new ArrayList<>();

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class TruncatedJournalTest {
   @TempDir Path directory;
-  private final long seed = Long.getLong("vecraft.test.seed", System.nanoTime());
+  private final long seed = Long.getLong("vecraft.seed", 1);
   private final Random random = new Random(seed);
   private final List<Throwable> failures = new ArrayList<>();
   private TestJournal journal;
@@ -52,7 +52,7 @@ class TruncatedJournalTest {
 
   @BeforeEach
   void start() {
-    System.out.println("seed " + seed + " (-Dvecraft.test.seed)");
+    System.out.println("seed " + seed + " (-Dvecraft.seed)");
     journal =
         new TestJournal(
             directory.resolve("journal"),

@@ -25,8 +25,8 @@ class PartitionMergeTest {
 
   @Test
   void whatIsAppliedIsAFunctionOfTheLogsHoweverTheyArrive() {
-    long base = Long.getLong("vecraft.test.seed", System.nanoTime());
-    System.out.println("seed " + base + " (-Dvecraft.test.seed)");
+    long base = Long.getLong("vecraft.seed", 1);
+    System.out.println("seed " + base + " (-Dvecraft.seed)");
     for (int round = 0; round < ROUNDS; round++) {
       long seed = base + round;
       ModelLogs logs = randomLogs(seed, 3, 120);

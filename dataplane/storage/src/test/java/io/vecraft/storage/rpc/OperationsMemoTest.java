@@ -10,7 +10,7 @@ import org.junit.jupiter.api.TestInfo;
 class OperationsMemoTest {
   @Test
   void whatItKnowsIsRight(TestInfo test) {
-    long seed = System.nanoTime();
+    long seed = Long.getLong("vecraft.seed", 1);
     System.out.println(test.getDisplayName() + " seed " + seed);
     var random = new Random(seed);
     for (int round = 0; round < 200; round++) {

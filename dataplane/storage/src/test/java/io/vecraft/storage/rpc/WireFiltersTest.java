@@ -19,7 +19,7 @@ import org.junit.jupiter.api.TestInfo;
 class WireFiltersTest {
   @Test
   void everyTreeComesBackEqual(TestInfo test) throws Exception {
-    long seed = System.nanoTime();
+    long seed = Long.getLong("vecraft.seed", 1);
     System.out.println(test.getDisplayName() + " seed " + seed);
     var random = new Random(seed);
     for (int i = 0; i < 2_000; i++) {

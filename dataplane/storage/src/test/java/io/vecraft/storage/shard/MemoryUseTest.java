@@ -39,8 +39,8 @@ class MemoryUseTest {
 
   @Test
   void memoryIsWithinTheFormula() {
-    long seed = Long.getLong("vecraft.test.seed", System.nanoTime());
-    System.out.println("seed " + seed + " (-Dvecraft.test.seed)");
+    long seed = Long.getLong("vecraft.seed", 1);
+    System.out.println("seed " + seed + " (-Dvecraft.seed)");
     for (String quantization : List.of("none", "lvq8")) {
       measure(quantization, new Random(seed));
     }

@@ -20,7 +20,7 @@ class VersionsBoundTest {
 
   @Test
   void noRecordHasSoManyVersions() {
-    long first = Long.getLong("vecraft.test.seed", System.nanoTime());
+    long first = Long.getLong("vecraft.seed", 1);
     ShardShape shape = ShardShape.of(CollectionDefinition.newBuilder().setDimension(1).build());
     for (long seed = first; seed < first + SEEDS; seed++) {
       Random random = new Random(seed);

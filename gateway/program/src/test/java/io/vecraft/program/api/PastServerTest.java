@@ -49,7 +49,7 @@ class PastServerTest {
   private static final int THOROUGH = Math.ceilDiv(MOMENTS, 4);
 
   private static final int STEPS = 150;
-  private static final long SEED = Long.getLong("vecraft.past.seed", 20);
+  private static final long SEED = Long.getLong("vecraft.seed", 20);
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   @TempDir private Path directory;

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +16,7 @@ class BenchCommandTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("long")
   void measuresEachPartAndLeavesNothingBehind() throws Exception {
     Path json = directory.resolve("report.json");
     Path work = directory.resolve("work");
@@ -91,6 +93,7 @@ class BenchCommandTest {
   }
 
   @Test
+  @Tag("long")
   void comparesWithOtherLibraries() throws Exception {
     Path json = directory.resolve("report.json");
     int code =
@@ -123,6 +126,7 @@ class BenchCommandTest {
   }
 
   @Test
+  @Tag("long")
   void measuresTheCellsOfTheMatrix() throws Exception {
     Path json = directory.resolve("matrix.json");
     String work = directory.resolve("matrix").toString();

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 /** An archive that is condensed and cleaned shows the same as one that never is. */
 class ArchiveRetentionTest {
   private static final int ROUNDS = Integer.getInteger("vecraft.retention.rounds", 2);
-  private static final long SEED = Long.getLong("vecraft.retention.seed", System.nanoTime());
+  private static final long SEED = Long.getLong("vecraft.seed", 1);
   private static final Duration WINDOW = Duration.ofHours(5);
   private static final Duration REQUESTS = Duration.ofMinutes(30);
 
@@ -79,7 +79,7 @@ class ArchiveRetentionTest {
 
   @Test
   void everyMomentOfTheWindowAndEverySnapshotStaysAsItWas() {
-    System.out.println("seed " + SEED + " (-Dvecraft.retention.seed)");
+    System.out.println("seed " + SEED + " (-Dvecraft.seed)");
     for (int round = 0; round < ROUNDS; round++) {
       long seed = SEED + round;
       whole.objects.clear();

@@ -13,7 +13,7 @@ final class SessionTokenTest {
 
   @Test
   void comesBackAsItWas() {
-    long seed = Long.getLong("vecraft.seed", System.nanoTime());
+    long seed = Long.getLong("vecraft.seed", 1);
     System.out.println("seed " + seed + " (-Dvecraft.seed)");
     var random = new Random(seed);
     for (int i = 0; i < 1000; i++) {

@@ -75,7 +75,7 @@ final class ModelLogTest extends ReplicatedLogContract {
 
   @Test
   void nothingAcknowledgedIsLostOrDoubledUnderRandomFaults() {
-    long first = Long.getLong("vecraft.seed", System.nanoTime());
+    long first = Long.getLong("vecraft.seed", 1);
     System.out.println("seed " + first + " (-Dvecraft.seed)");
     for (int i = 0; i < 300; i++) {
       randomFaults(first + i);

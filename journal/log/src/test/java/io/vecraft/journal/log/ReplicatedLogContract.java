@@ -137,7 +137,7 @@ public abstract class ReplicatedLogContract {
 
   @Test
   void decidesAsTheStateMachineAloneWould() {
-    long seed = Long.getLong("vecraft.seed", System.nanoTime());
+    long seed = Long.getLong("vecraft.seed", 1);
     System.out.println("seed " + seed + " (-Dvecraft.seed)");
     var random = new Random(seed);
     var alone = new PartitionState(SETTINGS);

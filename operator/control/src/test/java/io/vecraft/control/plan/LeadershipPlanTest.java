@@ -95,7 +95,7 @@ class LeadershipPlanTest {
 
   @Test
   void movesEndAndLeaveLeadersSpreadOverTheRightClocks() {
-    long seed = System.nanoTime();
+    long seed = Long.getLong("vecraft.seed", 1);
     System.out.println("LeadershipPlan, seed " + seed);
     var random = new Random(seed);
     for (int run = 0; run < 2_000; run++) {

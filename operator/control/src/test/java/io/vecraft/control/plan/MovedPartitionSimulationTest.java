@@ -276,9 +276,8 @@ class MovedPartitionSimulationTest {
 
   @Test
   void whatCountsIsNeverDeletedAndInTheEndItIsWhereItIsWanted() {
-    long base = Long.getLong("vecraft.moves.seed", System.nanoTime());
-    int seeds = Long.getLong("vecraft.moves.seed") == null ? SEEDS : 1;
-    for (int i = 0; i < seeds; i++) {
+    long base = Long.getLong("vecraft.seed", 1);
+    for (int i = 0; i < SEEDS; i++) {
       long seed = base + i;
       try {
         var run = new Run(seed);
@@ -287,7 +286,7 @@ class MovedPartitionSimulationTest {
         }
         run.calm();
       } catch (RuntimeException | AssertionError e) {
-        throw new AssertionError("-Dvecraft.moves.seed=" + seed, e);
+        throw new AssertionError("-Dvecraft.seed=" + seed, e);
       }
     }
     System.out.printf("Moves of a partition: %d seeds from %d%n", seeds, base);

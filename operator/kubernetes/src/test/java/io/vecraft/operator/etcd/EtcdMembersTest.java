@@ -27,9 +27,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("etcd")
 class EtcdMembersTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final MemberStart CREATE = new MemberStart.Create();

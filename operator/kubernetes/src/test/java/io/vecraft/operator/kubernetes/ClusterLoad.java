@@ -59,8 +59,8 @@ final class ClusterLoad {
 
   /** Makes the collections, and starts. */
   static ClusterLoad start(List<URI> servers, String key) throws IOException {
-    long seed = Long.getLong("vecraft.faults.seed", System.nanoTime());
-    System.out.printf("Clients of the cluster: -Dvecraft.faults.seed=%d%n", seed);
+    long seed = Long.getLong("vecraft.seed", 1);
+    System.out.printf("Clients of the cluster: -Dvecraft.seed=%d%n", seed);
     var workload =
         HistoryWorkload.endless(
             seed,

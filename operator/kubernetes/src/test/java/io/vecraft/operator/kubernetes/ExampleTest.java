@@ -37,9 +37,11 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.function.Executable;
 
 /**
  * The example, from nothing to nothing: the operator with the rights that its chart gives it, the
@@ -78,23 +80,62 @@ class ExampleTest {
     this.client = node.client();
   }
 
+  @BeforeEach
+  void createNamespace() {
+    client
+        .resource(
+            new NamespaceBuilder()
+                .withNewMetadata()
+                .withName(NAMESPACE)
+                .addToLabels("pod-security.kubernetes.io/enforce", "restricted")
+                .endMetadata()
+                .build())
+        .serverSideApply();
+  }
+
   @Test
-  void fromNothingToASearchAndBack() throws Exception {
+  void fromNothingToASearchAndBack() throws Throwable {
+    withExample(this::changeByResource);
+  }
+
+  @Test
+  @Tag("long")
+  void theExampleIsChangedAndHealed() throws Throwable {
+    var faults = new SmallClusterFaults(node, NAMESPACE);
+    withExample(() -> changeAndHeal(faults));
+  }
+
+  private void changeAndHeal(SmallClusterFaults faults) throws Exception {
+    pythonClient();
+    new Tellings(client, NAMESPACE).check();
+    theCollectionIsBackedUpAndRestored();
+    changeByResource();
+    nothingIsWritten();
+    podsAreReplaced();
+    faultsAreHealed(faults);
+    aBadSpecificationIsHealedByAGoodOne();
+    queryProcessorsAreScaled();
+    aPartitionIsAdded();
+    volumesGrowWhereTheirClassAllowsIt();
+    writeAndSearch();
+    controlGoesToTheOperator();
+    storageIsScaled();
+    aCollectionHasStorageOfItsOwn();
+    aPartitionHasJournalNodesOfItsOwn();
+    gatewaysSpeakHttps();
+    writeAndSearch();
+    theAuthorityIsReplaced();
+    writeAndSearch();
+    controlGoesBackToItsDeployment();
+  }
+
+  /** Installs the example, runs the steps when it has been searched, and deletes it. */
+  private void withExample(Executable steps) throws Throwable {
     try {
       client
           .load(Files.newInputStream(Path.of("src/test/resources/monitoring/servicemonitors.yaml")))
           .serverSideApply();
       node.installOperator();
-      client
-          .resource(
-              new NamespaceBuilder()
-                  .withNewMetadata()
-                  .withName(NAMESPACE)
-                  .addToLabels("pod-security.kubernetes.io/enforce", "restricted")
-                  .endMetadata()
-                  .build())
-          .create();
-      var faults = new SmallClusterFaults(node, NAMESPACE);
       long began = System.nanoTime();
       List<HasMetadata> example =
           client
@@ -106,27 +147,7 @@ class ExampleTest {
       await("the collection is Ready", () -> ready(collection().getStatus().conditions()));
       say("its collection Ready %d s after the example was applied", began);
       writeAndSearch();
-      pythonClient();
-      new Tellings(client, NAMESPACE).check();
-      theCollectionIsBackedUpAndRestored();
-      changeByResource();
-      nothingIsWritten();
-      podsAreReplaced();
-      faultsAreHealed(faults);
-      aBadSpecificationIsHealedByAGoodOne();
-      queryProcessorsAreScaled();
-      aPartitionIsAdded();
-      volumesGrowWhereTheirClassAllowsIt();
-      writeAndSearch();
-      controlGoesToTheOperator();
-      storageIsScaled();
-      aCollectionHasStorageOfItsOwn();
-      aPartitionHasJournalNodesOfItsOwn();
-      gatewaysSpeakHttps();
-      writeAndSearch();
-      theAuthorityIsReplaced();
-      writeAndSearch();
-      controlGoesBackToItsDeployment();
+      steps.execute();
       client.resource(collection()).delete();
       await("the resource of the collection is gone", () -> collection() == null);
       try (var gateway = gateway()) {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * A cluster on three nodes, while clients write and read at all levels through the Service of its
  * gateways: what breaks is mended, what is changed is rolled out, and no client ever gives up a
  * request. In an order, on one cluster, because it takes its time to start one. {@code
- * -Dvecraft.faults.seed=N} repeats the clients' choices.
+ * -Dvecraft.seed=N} repeats the clients' choices.
  */
 @Tag("kubernetes")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

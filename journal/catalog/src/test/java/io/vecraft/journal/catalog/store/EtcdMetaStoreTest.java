@@ -22,10 +22,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@link EtcdMetaStore} on a real etcd. */
+@Tag("etcd")
 class EtcdMetaStoreTest extends MetaStoreContract {
   private static final AtomicInteger TESTS = new AtomicInteger();
   @TempDir static Path shared;

@@ -440,7 +440,7 @@ final class RaftReplicationTest {
   /** What was refused once must not be accepted when the entries are applied again. */
   @Test
   void randomCrashesLeaveEveryReplicaWithWhatTheStateMachineAloneDecides() {
-    long seed = Long.getLong("vecraft.seed", System.nanoTime());
+    long seed = Long.getLong("vecraft.seed", 1);
     System.out.println("seed " + seed + " (-Dvecraft.seed)");
     var random = new Random(seed);
     open(c -> c.withCheckpoint(4096, 1 + random.nextInt(30)));

@@ -282,7 +282,7 @@ final class SegmentDamageTest {
    */
   @Test
   void nothingAcknowledgedIsLostWhenPowerFails() {
-    long seed = Long.getLong("vecraft.seed", System.nanoTime());
+    long seed = Long.getLong("vecraft.seed", 1);
     System.out.println("seed " + seed + " (-Dvecraft.seed)");
     int last = operationsOfARun();
     for (int round = 0; round < 20; round++) {

@@ -118,7 +118,7 @@ final class TruncationTest {
   /** Power fails at each operation: the log begins where it did, or where it was to. */
   @Test
   void aTruncationCutShortLosesNothingElse() {
-    long seed = Long.getLong("vecraft.seed", System.nanoTime());
+    long seed = Long.getLong("vecraft.seed", 1);
     System.out.println("seed " + seed + " (-Dvecraft.seed)");
     opened.store().close();
     MemoryFiles whole = disk.copy();
