@@ -1,0 +1,30 @@
+"""What some suites need besides a JDK and Python."""
+
+from __future__ import annotations
+
+import enum
+import os
+import shutil
+import subprocess
+from pathlib import Path
+
+
+class Need(enum.Enum):
+    """The value says what is wrong without it, and what to do."""
+
+    ETCD = "there is no etcd (install etcd-server, or name the program in VECRAFT_ETCD)"
+    MINIO = "there is no MinIO (install it, or name the program in VECRAFT_MINIO)"
+    ENGINE = "no container engine answers (start Docker, or set DOCKER_HOST)"
+    CURL = "curl is not installed"
+
+    def is_met(self) -> bool:
+        if self is Need.ENGINE:
+            return _engine_answers()
+        return shutil.which(os.environ.get(f"VECRAFT_{self.name}") or self.name.lower()) is not None
+
+
+def _engine_answers() -> bool:
+    if shutil.which("docker"):
+        return subprocess.run(["docker", "version"], capture_output=True).returncode == 0
+    host = os.environ.get("DOCKER_HOST", "unix:///var/run/docker.sock")
+    return Path(host.removeprefix("unix://")).is_socket()

@@ -1,0 +1,44 @@
+"""The end of a run's output: durations, failures, and what was left out."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+
+from runner import LOGS, Result
+from suites import HOME
+
+FAILURE_LINES = 80
+LINE_LENGTH = 400
+FRAMEWORK_FRAME = re.compile(r"\s+(at )?(org\.junit|java\.base|org\.assertj|\[\.\.\.\])")
+JUNIT_COUNT = re.compile(r"^\[ +(\d+) tests successful", re.MULTILINE)
+PYTEST_COUNT = re.compile(r"(\d+) passed\b.* in [\d.]+s")
+
+
+def report(results: Sequence[Result], left_out: Sequence[str], seconds: float) -> None:
+    print(f"\nseconds  tests  suite (output in {LOGS.relative_to(HOME)})")
+    for result in sorted(results, key=lambda result: -result.seconds):
+        verdict = "" if result.passed else "  FAILED"
+        print(f"{result.seconds:7.0f}  {_passed_tests(result) or '':>5}  {result.name}{verdict}")
+    failed = [result for result in results if not result.passed]
+    for result in failed:
+        print(f"\nFAILED: {result.name}", *_failure(result), sep="\n")
+    if left_out:
+        print("\nLeft out:", *left_out, sep="\n  ")
+    print(f"\nThe run took {seconds // 60:.0f} min {seconds % 60:.0f} s.")
+    print(f"Suites: {len(results) - len(failed)} passed, {len(failed)} failed")
+
+
+def _passed_tests(result: Result) -> int:
+    output = result.log.read_text(errors="replace")
+    return sum(map(int, JUNIT_COUNT.findall(output) + PYTEST_COUNT.findall(output)))
+
+
+def _failure(result: Result) -> list[str]:
+    """JUnit lists its failures before its summary; other programs end with them."""
+    lines = result.log.read_text(errors="replace").splitlines()
+    lines = [line[:LINE_LENGTH] for line in lines if not FRAMEWORK_FRAME.match(line)]
+    for number, line in enumerate(lines):
+        if line.startswith("Failures ("):
+            return lines[number : number + FAILURE_LINES]
+    return lines[-FAILURE_LINES:]

@@ -1,0 +1,103 @@
+"""Which suites each tier has, and what they need."""
+
+from __future__ import annotations
+
+import enum
+import re
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+from needs import Need
+
+HOME = Path(__file__).resolve().parents[2]
+
+
+class Tier(enum.IntEnum):
+    """A tier runs its own suites and those of the tiers below it."""
+
+    QUICK = 1
+    DEFAULT = 2
+    ALL = 3
+
+
+@dataclass(frozen=True)
+class Suite:
+    target: str
+    """The name that `e2e/run suite` takes."""
+    tier: Tier
+    needs: frozenset[Need] = frozenset()
+    options: tuple[str, ...] = ()
+    long: bool = False
+    """Whether it runs the tests of its target that are tagged `long`, or all the others."""
+    alone: bool = False
+    """Whether it needs an idle machine."""
+
+    @property
+    def name(self) -> str:
+        return f"{self.target}:long" if self.long else self.target
+
+
+SIMULATION_SEEDS = {Tier.QUICK: 500, Tier.DEFAULT: 2_000, Tier.ALL: 10_000}
+
+# The modules that check the API description, the charts, the architecture and the documents.
+CHECKS_FIRST = ("gateway/edge", "operator/kubernetes", "gateway/program")
+
+
+def suites(tier: Tier) -> list[Suite]:
+    """Returns the suites of a tier: the quick ones first, within a tier as they are listed."""
+    listed = [*_modules(), *_interfaces(), *_end_to_end(tier)]
+    return sorted((suite for suite in listed if suite.tier <= tier), key=lambda s: s.tier)
+
+
+def _modules() -> Iterator[Suite]:
+    modules = re.findall(r"<module>(.*)</module>", (HOME / "pom.xml").read_text())
+    for module in dict.fromkeys([*CHECKS_FIRST, *modules]):
+        if module != "e2e":
+            tests = _sources(f"{module}/src/test/**/*Test.java")
+            own = [test for test in tests if '@Tag("kubernetes")' not in test]
+            yield from _by_tags(Suite(module, Tier.QUICK), own)
+
+
+def _interfaces() -> Iterator[Suite]:
+    """The suites that use the program from outside. Long ones start early, to end with the rest."""
+    engine, etcd = frozenset([Need.ENGINE]), frozenset([Need.ETCD])
+    yield Suite("kubernetes", Tier.DEFAULT, engine)
+    yield Suite("kubernetes", Tier.ALL, engine | {Need.MINIO}, long=True)
+    yield from _by_tags(Suite("launcher", Tier.DEFAULT), _sources("e2e/launcher/test_*.py"))
+    yield from _by_tags(Suite("python", Tier.QUICK), _sources("gateway/*/python/tests/test_*.py"))
+    yield Suite("compat", Tier.DEFAULT)
+    yield Suite("package", Tier.DEFAULT)
+    yield Suite("api", Tier.DEFAULT)
+    yield Suite("examples", Tier.DEFAULT, frozenset([Need.CURL]))
+    yield Suite("cluster", Tier.ALL, etcd)
+    yield Suite("volumes", Tier.ALL, engine, long=True, alone=True)
+
+
+def _end_to_end(tier: Tier) -> Iterator[Suite]:
+    """Each class is a suite, so that they run in parallel."""
+    for path in sorted(HOME.glob("e2e/src/test/**/*Test.java")):
+        suite = Suite(path.stem, Tier.DEFAULT)
+        if path.parent.name == "cluster" or path.stem.startswith("Cluster"):
+            suite = replace(suite, needs=frozenset([Need.ETCD]))
+        if path.stem == "SimulationTest":
+            seeds = f"-Dvecraft.sim.seeds={SIMULATION_SEEDS[tier]}"
+            suite = replace(suite, tier=Tier.QUICK, options=(seeds,))
+        yield from _by_tags(suite, [path.read_text(encoding="utf-8")])
+
+
+def _by_tags(suite: Suite, tests: list[str]) -> Iterator[Suite]:
+    """Splits a suite: its tests that are tagged `long` belong to the last tier."""
+    if any(not re.search(r'^@Tag\("long"\)', test, re.MULTILINE) for test in tests):
+        yield suite
+    if any('@Tag("long")' in test or "pytest.mark.long" in test for test in tests):
+        yield replace(suite, tier=Tier.ALL, long=True)
+
+
+def _sources(pattern: str) -> list[str]:
+    return [path.read_text(encoding="utf-8") for path in HOME.glob(pattern)]
+
+
+def needs_of(chosen: Iterable[Suite]) -> set[Need]:
+    """Every tier needs etcd, because some tests of the modules are tagged `etcd`."""
+    return {Need.ETCD}.union(*(suite.needs for suite in chosen))
