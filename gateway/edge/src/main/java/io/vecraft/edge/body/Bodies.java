@@ -146,7 +146,14 @@ public final class Bodies {
 
   /** A stamp where document 002 has an integer: a number, or a stamp as everywhere else. */
   static long minRequired(JsonIn in) {
-    return in.isNumber() ? in.integer(0, Long.MAX_VALUE) : asOf(in);
+    if (in.isNumber()) {
+      return in.integer(0, Long.MAX_VALUE);
+    }
+    String text = in.text();
+    // Any number is a valid lower bound, also one that looks like a time.
+    return StampText.isDecimal(text)
+        ? StampText.decimal(text, in.path())
+        : StampText.parse(text, in.path());
   }
 
   static long maxStaleness(JsonIn in) {

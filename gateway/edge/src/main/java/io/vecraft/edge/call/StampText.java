@@ -3,20 +3,18 @@ package io.vecraft.edge.call;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.clock.Stamp;
-import java.time.DateTimeException;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeFormatter;
-import java.util.regex.Pattern;
+import java.time.Instant;
+import java.util.Optional;
 
-/** Stamps as clients write them: decimal text, or an RFC 3339 time. */
+/** Stamps as clients write them: decimal text, or a {@linkplain TimeText time}. */
 public final class StampText {
-  /** Shortest RFC 3339 time: {@code 2026-01-01T00:00:00Z}. */
-  private static final int TIME_CHARS = 20;
-
   private static final int DECIMAL_CHARS = 19;
-  private static final Pattern BLANK_OFFSET = Pattern.compile(" ([0-9]{2}:[0-9]{2})$");
-  private static final Pattern WITHOUT_ZONE =
-      Pattern.compile("[0-9]{4}-[0-9]{2}-[0-9]{2}[T ][0-9]{2}:[0-9]{2}(:[0-9]{2}([.][0-9]+)?)?");
+  private static final int SHOWN_CHARS = 64;
+
+  /** Numbers from a date such as 20260131 up to a Unix time in microseconds. */
+  private static final long TIME_LIKE_MIN = 10_000_000L;
+
+  private static final long TIME_LIKE_MAX = 9_999_999_999_999_999L;
 
   private StampText() {}
 
@@ -26,7 +24,32 @@ public final class StampText {
    * @throws VecraftException {@code invalid_argument} about {@code field}
    */
   public static long parse(String text, String field) {
-    return isDecimal(text) ? decimal(text, field) : Stamp.endOfMillis(millis(text, field));
+    return isDecimal(text)
+        ? moment(decimal(text, field), field)
+        : Stamp.endOfMillis(millis(text, field));
+  }
+
+  /**
+   * A version that names a moment.
+   *
+   * @throws VecraftException {@code invalid_argument} if it looks like a date or a Unix time; as a
+   *     version it would be a moment of 1970
+   */
+  public static long moment(long version, String field) {
+    if (version >= TIME_LIKE_MIN && version <= TIME_LIKE_MAX) {
+      throw new VecraftException(
+          ErrorCode.INVALID_ARGUMENT,
+          ("a number is read as a version, and %d would be one of 1970. Write a time as"
+                  + " 2026-01-31T12:00:00Z, or seconds of Unix time after an @, as in @1769860800")
+              .formatted(version),
+          field);
+    }
+    return version;
+  }
+
+  /** Whether the text is a time that counts back from now, and could be a name as well. */
+  public static boolean isWordForTime(String text) {
+    return text.equalsIgnoreCase("now") || text.equalsIgnoreCase("yesterday");
   }
 
   /**
@@ -40,7 +63,7 @@ public final class StampText {
       return 0;
     }
     if (isDecimal(text)) {
-      return decimal(text, field) - 1;
+      return parse(text, field) - 1;
     }
     long millis = millis(text, field);
     return millis == 0 ? 0 : Stamp.endOfMillis(millis - 1);
@@ -66,16 +89,21 @@ public final class StampText {
   }
 
   private static VecraftException wrong(String text, String field) {
+    return wrong(text, field, "");
+  }
+
+  private static VecraftException wrong(String text, String field, String more) {
     return new VecraftException(
         ErrorCode.INVALID_ARGUMENT,
-        "\"%s\" is neither a version nor a time such as 2026-01-31T12:00:00Z%s"
+        "\"%s\" is neither a version nor a time%s"
             .formatted(
-                text.length() > 64 ? text.substring(0, 64) + "..." : text,
-                WITHOUT_ZONE.matcher(text).matches() ? ": it has no time zone; append Z" : ""),
+                text.length() > SHOWN_CHARS ? text.substring(0, SHOWN_CHARS) + "..." : text,
+                more.isEmpty() ? " such as 2026-01-31T12:00:00Z" : more),
         field);
   }
 
-  private static boolean isDecimal(String text) {
+  /** Whether the text is a number. */
+  public static boolean isDecimal(String text) {
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
       if (c < '0' || c > '9') {
@@ -86,17 +114,19 @@ public final class StampText {
   }
 
   private static long millis(String text, String field) {
-    if (text.length() < TIME_CHARS) {
-      throw wrong(text, field);
-    }
-    // The + of an offset is a blank where it was not escaped in a URL.
-    String whole = BLANK_OFFSET.matcher(text).replaceFirst("+$1").replace(' ', 'T');
+    Optional<Instant> time;
     try {
-      OffsetDateTime time = OffsetDateTime.parse(whole, DateTimeFormatter.ISO_OFFSET_DATE_TIME);
+      time = TimeText.parse(text, Instant.now());
+    } catch (IllegalArgumentException e) {
+      throw wrong(text, field, ": " + e.getMessage());
+    }
+    try {
+      long millis =
+          time.orElseThrow(
+                  () -> wrong(text, field, " such as 2026-01-31T12:00:00Z or \"10 minutes ago\""))
+              .toEpochMilli();
       // Times that no stamp can have are before or after all of them.
-      return Math.clamp(time.toInstant().toEpochMilli(), 0, Stamp.MAX_MILLIS);
-    } catch (DateTimeException e) {
-      throw wrong(text, field);
+      return Math.clamp(millis, 0, Stamp.MAX_MILLIS);
     } catch (ArithmeticException e) {
       throw wrong(text, field);
     }

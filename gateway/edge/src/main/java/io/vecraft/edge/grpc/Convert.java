@@ -1,5 +1,6 @@
 package io.vecraft.edge.grpc;
 
+import io.vecraft.edge.call.StampText;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Struct;
 import com.linecorp.armeria.common.RequestHeaders;
@@ -111,7 +112,7 @@ final class Convert {
     staleness(options.getMaxStalenessMs(), read);
     read.minRequiredStamp(stamp(options.getMinRequiredOffset(), "min_required_offset"));
     if (options.getAsOf() != 0) {
-      read.asOf(stamp(options.getAsOf(), "as_of"));
+      read.asOf(asOf(options.getAsOf()));
     }
     read.allowPartial(options.getAllowPartial());
     read.headers(headers);
@@ -255,5 +256,10 @@ final class Convert {
       case READ_YOUR_WRITES -> ConsistencyLevel.READ_YOUR_WRITES;
       case STRONG -> ConsistencyLevel.STRONG;
     };
+  }
+
+  /** The moment of a read of the past. */
+  static long asOf(long value) {
+    return StampText.moment(stamp(value, "as_of"), "as_of");
   }
 }

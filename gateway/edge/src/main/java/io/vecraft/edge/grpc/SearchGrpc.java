@@ -73,7 +73,7 @@ final class SearchGrpc extends VectorSearchServiceGrpc.VectorSearchServiceImplBa
     params.read.minRequiredStamp(
         Convert.stamp(request.getMinRequiredOffset(), "min_required_offset"));
     if (request.getAsOf() != 0) {
-      params.read.asOf(Convert.stamp(request.getAsOf(), "as_of"));
+      params.read.asOf(Convert.asOf(request.getAsOf()));
     }
     params.read.allowPartial(request.getAllowPartial());
     params.collection(convert.collection(request.getCollection(), "collection"));

@@ -38,7 +38,7 @@ final class CollectionRestoreCommand extends ClientCommand {
       names = "--to",
       required = true,
       paramLabel = "MOMENT",
-      description = "A time such as 2026-01-31T12:00:00Z, a version, a snapshot's name, or latest.")
+      description = Moments.HELP + " Also a snapshot's name, or latest.")
   String to = "latest";
 
   @Option(

@@ -1,8 +1,6 @@
 package io.vecraft.program.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Option;
@@ -47,8 +45,9 @@ final class ConsistencyOptions {
   @Option(
       names = "--as-of",
       paramLabel = "WHEN",
-      description = "Read the past: a version, or a time such as 2026-11-23T10:00:00Z.")
-  Optional<String> asOf = Optional.empty();
+      converter = Moments.Last.class,
+      description = "Read the past. " + Moments.HELP)
+  Optional<Long> asOf = Optional.empty();
 
   @Option(
       names = "--session-token",
@@ -73,27 +72,11 @@ final class ConsistencyOptions {
 
   /** The moment of a read of the past, as a field of a body or a parameter of a query. */
   Map<String, String> fields() {
-    return asOf.map(when -> Map.of("as_of", checked(when))).orElse(Map.of());
+    return asOf.map(when -> Map.of("as_of", Long.toString(when))).orElse(Map.of());
   }
 
   /** Adds the moment of a read of the past to a body. */
   void body(ObjectNode body) {
     fields().forEach(body::put);
-  }
-
-  private static String checked(String when) {
-    if (when.matches("[0-9]{1,19}")) {
-      return when;
-    }
-    try {
-      OffsetDateTime.parse(when.replace(' ', 'T'));
-      return when;
-    } catch (DateTimeParseException e) {
-      String day =
-          when.matches("[0-9]{4}-[0-9]{2}-[0-9]{2}.*") ? when.substring(0, 10) : "2026-11-23";
-      throw new UsageException(
-          "--as-of: '%s' is neither a version nor a time with its zone, such as %sT10:00:00Z"
-              .formatted(when, day));
-    }
   }
 }

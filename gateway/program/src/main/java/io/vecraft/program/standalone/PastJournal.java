@@ -1,5 +1,6 @@
 package io.vecraft.program.standalone;
 
+import java.util.Optional;
 import io.vecraft.common.CloseStack;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
@@ -83,18 +84,23 @@ final class PastJournal implements ServedJournal {
     if (moment.equals(LATEST)) {
       return point.mark().stamp();
     }
-    return Snapshot.isName(moment)
-        ? point
-            .archive()
-            .snapshot(moment)
-            .orElseThrow(() ->
-                new VecraftException(
-                    ErrorCode.NOT_FOUND,
-                    "\"%s\" is neither a time such as 2026-01-31T12:00:00Z, nor a version, nor a snapshot of the archive"
-                        .formatted(moment),
-                    "moment"))
-            .stamp()
-        : StampText.parse(moment, "moment");
+    if (!Snapshot.isName(moment)) {
+      return StampText.parse(moment, "moment");
+    }
+    // A snapshot may be called "yesterday".
+    Optional<Snapshot> snapshot = point.archive().snapshot(moment);
+    if (snapshot.isPresent()) {
+      return snapshot.get().stamp();
+    }
+    if (StampText.isWordForTime(moment)) {
+      return StampText.parse(moment, "moment");
+    }
+    throw new VecraftException(
+        ErrorCode.NOT_FOUND,
+        ("\"%s\" is neither a time such as 2026-01-31T12:00:00Z or \"10 minutes ago\", nor a"
+                + " version, nor a snapshot of the archive")
+            .formatted(moment),
+        "moment");
   }
 
   /** The archive of the cluster that is asked for. */
@@ -200,7 +206,11 @@ final class PastJournal implements ServedJournal {
         return;
       }
       if (System.nanoTime() - reported >= PROGRESS_INTERVAL.toNanos()) {
-        LOG.info("replayed up to {}", Stamp.instant(frontier));
+        // A shard has no frontier before it has applied its first records.
+        LOG.info(
+            Stamp.millis(frontier) == 0
+                ? "still replaying the first records"
+                : "replayed up to " + Stamp.instant(frontier));
         reported = System.nanoTime();
       }
       pause();

@@ -82,7 +82,7 @@ class VecraftTest {
         "search x --vector 1,,0",
         "search x --vector 1e99",
         "search x text --as-of 2026-12-18",
-        "get x y --as-of yesterday",
+        "get x y --as-of tomorrow",
         "delete x",
         "get x",
         "import",
