@@ -1,11 +1,13 @@
 package io.vecraft.program.cli;
 
+import io.vecraft.program.standalone.ScratchDirectory;
+import io.vecraft.program.standalone.AdminKey;
+import io.vecraft.common.CloseStack;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
 import io.vecraft.program.standalone.StandaloneConfig.Past;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,8 +17,9 @@ import java.util.Optional;
  * A server of a past moment that runs in this process, for a command that reads from it.
  *
  * @param api its client
+ * @param opened what ends with it
  */
-record PastServer(Standalone server, RestClient api) implements AutoCloseable {
+record PastServer(Standalone server, RestClient api, CloseStack opened) implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -26,22 +29,25 @@ record PastServer(Standalone server, RestClient api) implements AutoCloseable {
    * @param data directory for temporary files
    */
   static PastServer start(Path data, Past past) throws IOException {
-    StandaloneConfig config =
-        StandaloneConfig.builder(data.resolve("restore"))
-            .port(0)
-            // Other users of this machine must not read what the database protects.
-            .requireKeys(true)
-            .past(Optional.of(past))
-            .build();
-    Standalone server = Standalone.start(config);
+    var opened = new CloseStack();
     // Temporary files of a killed process are deleted by the next one, those of Ctrl-C at once.
-    Running.closing(server::close);
+    Running.closing(opened);
     try {
-      String key = Files.readString(config.dataDirectory().resolve("admin.key")).strip();
+      Path directory = opened.add(ScratchDirectory.create(data.resolve("restore"))).path();
+      String key = AdminKey.create(directory.resolve("admin.key"));
+      StandaloneConfig config =
+          StandaloneConfig.builder(directory)
+              .port(0)
+              // Other users of this machine must not read what the database protects.
+              .requireKeys(true)
+              .past(Optional.of(past))
+              .build();
+      Standalone server = opened.add(Standalone.start(config));
       URI endpoint = URI.create("http://127.0.0.1:" + server.port());
-      return new PastServer(server, new RestClient(endpoint, Optional.of(key), TIMEOUT, PATIENCE));
+      var api = opened.add(new RestClient(endpoint, Optional.of(key), TIMEOUT, PATIENCE));
+      return new PastServer(server, api, opened);
     } catch (IOException | RuntimeException e) {
-      server.close();
+      opened.close();
       throw e;
     }
   }
@@ -52,7 +58,6 @@ record PastServer(Standalone server, RestClient api) implements AutoCloseable {
 
   @Override
   public void close() {
-    api.close();
-    server.close();
+    opened.close();
   }
 }

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * The first key of a server that requires keys: 256 random bits in a file that only its owner can
  * read. It is made once; other keys are made with it. Never logged.
  */
-final class AdminKey {
+public final class AdminKey {
   private static final Logger LOG = LoggerFactory.getLogger(AdminKey.class);
   private static final int KEY_BYTES = 32;
 
@@ -39,7 +39,8 @@ final class AdminKey {
     }
   }
 
-  private static void create(Path file) throws IOException {
+  /** Writes a new key to a file that does not exist, and returns it. */
+  public static String create(Path file) throws IOException {
     byte[] random = new byte[KEY_BYTES];
     new SecureRandom().nextBytes(random);
     String key = "vk_" + Base64.getUrlEncoder().withoutPadding().encodeToString(random) + "\n";
@@ -51,5 +52,6 @@ final class AdminKey {
       channel.write(StandardCharsets.US_ASCII.encode(key));
       channel.force(true);
     }
+    return key.strip();
   }
 }

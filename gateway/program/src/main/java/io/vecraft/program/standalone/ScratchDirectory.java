@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * A directory for files that are not needed after the process has ended. A lock shows that it is
  * used; those of processes that were killed are deleted when the next one is made.
  */
-final class ScratchDirectory implements AutoCloseable {
+public final class ScratchDirectory implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ScratchDirectory.class);
   private static final String FOLDER = "past";
   private static final String LOCK = "lock";
@@ -33,7 +33,7 @@ final class ScratchDirectory implements AutoCloseable {
   }
 
   /** Makes one below a directory. */
-  static ScratchDirectory create(Path parent) {
+  public static ScratchDirectory create(Path parent) {
     Path folder = Standalone.directory(parent.resolve(FOLDER));
     try {
       removeUnused(folder);
@@ -84,7 +84,7 @@ final class ScratchDirectory implements AutoCloseable {
     }
   }
 
-  Path path() {
+  public Path path() {
     return path;
   }
 
