@@ -1,5 +1,6 @@
 package io.vecraft.coordinator.write;
 
+import io.vecraft.journal.api.RequestParts;
 import com.google.protobuf.ByteString;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
@@ -166,9 +167,7 @@ final class FilterDeleter {
         Append append =
             appendBuilder(context, collection, digest)
                 .setRequestId(
-                    chunk == 0
-                        ? context.requestId()
-                        : WriteContext.partId(context.requestId(), chunk))
+                    chunk == 0 ? context.requestId() : RequestParts.id(context.requestId(), chunk))
                 .addAllOperations(deletes)
                 .build();
         Outcome outcome = appender.append(placement.getPartition(), append, context.deadline());

@@ -12,7 +12,6 @@ import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.PullResponse;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.StatusResponse;
-import io.vecraft.proto.journal.TraceRequest;
 import io.vecraft.proto.journal.TracedRecord;
 import io.vecraft.storage.read.OperationOutcome.Kind;
 import io.vecraft.storage.read.ShardId;
@@ -28,10 +27,10 @@ import java.util.function.Predicate;
 
 /** Lineage from the journal's trace and pull, with the outcomes that the replicas have decided. */
 public final class JournalLineage implements Lineage {
-  private static final int TRACE_LIMIT = 1_000;
   private static final long PULL_BYTES = 4L << 20;
 
   private final ClusterAccess cluster;
+  private final DroppedNames dropped = new DroppedNames();
 
   public JournalLineage(ClusterAccess cluster) {
     this.cluster = cluster;
@@ -39,44 +38,59 @@ public final class JournalLineage implements Lineage {
 
   @Override
   public RequestTrace operation(String requestId, Predicate<DecidedOperation> visible) {
-    List<TracedRecord> traced = new ArrayList<>(trace(requestId));
-    // The collection that the request made in passing.
-    traced.addAll(trace(WriteContext.partId(requestId, CollectionRouter.MAKING)));
-    if (traced.isEmpty()) {
+    return trace(requestId, visible, Optional.empty());
+  }
+
+  @Override
+  public RequestTrace operation(String requestId, Predicate<DecidedOperation> visible, Page page) {
+    return trace(requestId, visible, Optional.of(page));
+  }
+
+  private RequestTrace trace(
+      String requestId, Predicate<DecidedOperation> visible, Optional<Page> page) {
+    var records = new RequestRecords(cluster.journal(), requestId, page.flatMap(Page::cursor));
+    Optional<TracedRecord> next = records.next();
+    if (next.isEmpty()) {
       throw new VecraftException(
           ErrorCode.REQUEST_NOT_FOUND, "the journal knows no request " + requestId, "request_id");
     }
-    // A delete by filter goes on under numbered ids.
-    for (int chunk = 1; ; chunk++) {
-      List<TracedRecord> more = trace(WriteContext.partId(requestId, chunk));
-      if (more.isEmpty()) {
+    var operations = new ArrayList<DecidedOperation>();
+    Record first = Record.getDefaultInstance();
+    for (; next.isPresent(); next = records.next()) {
+      Record record = next.get().getRecord();
+      List<DecidedOperation> shown =
+          decided(next.get().getPartition(), record).stream().filter(visible).toList();
+      if (shown.isEmpty()) {
+        continue;
+      }
+      if (page.isPresent()
+          && !operations.isEmpty()
+          && (operations.size() >= page.get().limit()
+              || !record.getPrincipal().equals(first.getPrincipal()))) {
         break;
       }
-      traced.addAll(more);
-    }
-    traced.sort(Comparator.comparingLong(t -> t.getRecord().getStamp()));
-    var operations = new ArrayList<DecidedOperation>();
-    Optional<Record> first = Optional.empty();
-    for (TracedRecord one : traced) {
-      List<DecidedOperation> shown =
-          decided(one.getPartition(), one.getRecord()).stream().filter(visible).toList();
-      if (first.isEmpty() && !shown.isEmpty()) {
-        first = Optional.of(one.getRecord());
+      if (operations.isEmpty() || record.getStamp() < first.getStamp()) {
+        first = record;
       }
       operations.addAll(shown);
     }
+    operations.sort(Comparator.comparingLong(DecidedOperation::stamp));
     return new RequestTrace(
         requestId,
-        first.map(Record::getPrincipal).orElse(""),
-        first.map(Record::getTraceId).orElse(""),
-        List.copyOf(operations));
+        first.getPrincipal(),
+        first.getTraceId(),
+        List.copyOf(operations),
+        next.map(more -> records.cursor()));
   }
 
-  private List<TracedRecord> trace(String requestId) {
+  @Override
+  public Optional<String> collectionName(long collectionId) {
     return cluster
-        .journal()
-        .trace(TraceRequest.newBuilder().setRequestId(requestId).setLimit(TRACE_LIMIT).build())
-        .getRecordsList();
+        .catalogs()
+        .current()
+        .collection(collectionId)
+        .map(c -> c.getDefinition().getName())
+        .or(() -> dropped.of(collectionId, cluster.journal()));
   }
 
   @Override
@@ -236,9 +250,12 @@ public final class JournalLineage implements Lineage {
     };
   }
 
-  private static String name(Catalog catalog, long collectionId, Operation operation) {
+  private String name(Catalog catalog, long collectionId, Operation operation) {
     if (operation.hasCreateCollection()) {
       return operation.getCreateCollection().getDefinition().getName();
+    }
+    if (operation.hasDropCollection()) {
+      return collectionName(collectionId).orElse("");
     }
     return catalog.collection(collectionId).map(c -> c.getDefinition().getName()).orElse("");
   }

@@ -18,6 +18,23 @@ public interface Lineage {
    */
   RequestTrace operation(String requestId, Predicate<DecidedOperation> visible);
 
+  /**
+   * A page of the same, for a request of any size. A page has whole records of one principal, so it
+   * may have more operations than the limit, or fewer. Pages are not in the order of stamps.
+   */
+  RequestTrace operation(String requestId, Predicate<DecidedOperation> visible, Page page);
+
+  /**
+   * Which operations of a request are wanted.
+   *
+   * @param limit the page ends with the record that reaches this number of operations
+   * @param cursor of the page before; empty for the first
+   */
+  record Page(int limit, Optional<String> cursor) {}
+
+  /** The name of a collection; if it has been dropped, its last one. */
+  Optional<String> collectionName(long collectionId);
+
   /** The partitions of the journal. */
   StatusResponse status();
 
@@ -50,9 +67,14 @@ public interface Lineage {
    * @param principal who sent it, or empty
    * @param traceId of the request, or empty
    * @param operations in the order of stamps
+   * @param cursor of the next page, if there is one
    */
   record RequestTrace(
-      String requestId, String principal, String traceId, List<DecidedOperation> operations) {}
+      String requestId,
+      String principal,
+      String traceId,
+      List<DecidedOperation> operations,
+      Optional<String> cursor) {}
 
   /**
    * One record of the journal with the outcomes of its operations.
@@ -76,7 +98,7 @@ public interface Lineage {
    * One operation and what became of it.
    *
    * @param collectionId id of the collection, 0 where there is none
-   * @param collection its name, empty when it is gone
+   * @param collection its name, empty when it is gone, except for its creation and its drop
    * @param id of the record, empty for operations on collections and keys
    * @param kind {@code upsert}, {@code patch}, {@code delete}, {@code create_collection}, ...
    * @param outcome {@code written}, {@code created}, {@code updated}, {@code deleted}, {@code

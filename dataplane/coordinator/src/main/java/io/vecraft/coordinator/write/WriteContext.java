@@ -1,5 +1,6 @@
 package io.vecraft.coordinator.write;
 
+import io.vecraft.journal.api.RequestParts;
 import io.vecraft.common.Deadline;
 
 /**
@@ -20,9 +21,6 @@ public record WriteContext(
     long sessionStamp,
     Deadline deadline) {
 
-  /** Between a request id and the number of a part; not allowed in request ids. */
-  static final String PART_MARK = "~";
-
   /** Under an id that the client gave. */
   public WriteContext(
       String requestId, String principal, String traceId, long sessionStamp, Deadline deadline) {
@@ -32,10 +30,6 @@ public record WriteContext(
   /** For a part of the request that is journaled with a body of its own. */
   public WriteContext part(int number) {
     return new WriteContext(
-        partId(requestId, number), false, principal, traceId, sessionStamp, deadline);
-  }
-
-  static String partId(String requestId, int number) {
-    return requestId + PART_MARK + number;
+        RequestParts.id(requestId, number), false, principal, traceId, sessionStamp, deadline);
   }
 }

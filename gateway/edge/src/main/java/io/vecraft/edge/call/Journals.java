@@ -1,5 +1,7 @@
 package io.vecraft.edge.call;
 
+import io.vecraft.proto.journal.Operation;
+import java.util.function.Predicate;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
@@ -43,11 +45,18 @@ public final class Journals {
 
   /** What a request did, as far as the caller may read it. */
   public Lineage.RequestTrace operation(Call call, String requestId) {
+    return operation(call, requestId, Optional.empty());
+  }
+
+  /** The same, or a page of it. */
+  public Lineage.RequestTrace operation(Call call, String requestId, Optional<Lineage.Page> page) {
     if (!CallFactory.isRequestId(requestId)) {
       throw Checks.invalid("a request id is 1 to 128 of A-Z a-z 0-9 . _ : -", "request_id");
     }
+    Predicate<Lineage.DecidedOperation> visible = o -> mayRead(call.principal(), o);
     Lineage.RequestTrace trace =
-        lineage.operation(requestId, operation -> mayRead(call.principal(), operation));
+        page.map(wanted -> lineage.operation(requestId, visible, wanted))
+            .orElseGet(() -> lineage.operation(requestId, visible));
     if (trace.operations().isEmpty() && !call.principal().grants().allow(Action.READ)) {
       // The error of an unknown request: the caller must not learn that this one exists.
       throw new VecraftException(
@@ -103,6 +112,24 @@ public final class Journals {
       throw new VecraftException(ErrorCode.NOT_FOUND, "no partition " + partition, "partition");
     }
     return lineage.records(partition, from, limit);
+  }
+
+  /**
+   * The name of the collection that an operation of {@link #records} concerns; if it has been
+   * dropped, its last one.
+   */
+  public Optional<String> collection(Operation operation) {
+    if (operation.hasCreateCollection()) {
+      return Optional.of(operation.getCreateCollection().getDefinition().getName());
+    }
+    if (operation.hasAlterCollection()) {
+      return Optional.of(operation.getAlterCollection().getDefinition().getName());
+    }
+    long id =
+        operation.hasDropCollection()
+            ? operation.getDropCollection().getCollectionId()
+            : operation.getCollectionId();
+    return id == 0 ? Optional.empty() : lineage.collectionName(id);
   }
 
   /**

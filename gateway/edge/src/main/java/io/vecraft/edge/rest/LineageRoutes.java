@@ -95,7 +95,10 @@ final class LineageRoutes {
   }
 
   private Answer operation(Exchange x, String requestId) {
-    Lineage.RequestTrace trace = journals.operation(x.call(), requestId);
+    Optional<String> cursor = x.queryText("cursor");
+    Optional<Lineage.Page> page =
+        x.queryText("limit").or(() -> cursor).map(asked -> new Lineage.Page(limit(x), cursor));
+    Lineage.RequestTrace trace = journals.operation(x.call(), requestId, page);
     JsonOut out = new JsonOut(2_048).object().text("request_id", trace.requestId());
     out.text("principal", trace.principal()).text("trace_id", trace.traceId());
     if (!trace.operations().isEmpty()) {
@@ -103,7 +106,13 @@ final class LineageRoutes {
     }
     out.array("operations");
     trace.operations().forEach(o -> RecordJson.placed(out, o));
-    return Answer.json(200, out.endArray().endObject());
+    return Answer.json(200, out.endArray().text("cursor", trace.cursor()).endObject());
+  }
+
+  private int limit(Exchange x) {
+    return x.queryNumber("limit")
+        .map(n -> checks.positive(Limit.PAGE, n, "limit"))
+        .orElse(Checks.DEFAULT_LIMIT);
   }
 
   private Answer partitions(Exchange x, byte[] body) {
@@ -173,14 +182,9 @@ final class LineageRoutes {
   private Answer records(Exchange x, byte[] body) {
     int partition = partition(x.parameter(0));
     long from = x.queryNumber("from").orElse(1L);
-    int limit =
-        x.queryNumber("limit")
-            .map(n -> checks.positive(Limit.PAGE, n, "limit"))
-            .orElse(Checks.DEFAULT_LIMIT);
-    PullResponse page = journals.records(x.call(), partition, Math.max(1, from), limit);
+    PullResponse page = journals.records(x.call(), partition, Math.max(1, from), limit(x));
     JsonOut out = new JsonOut(8_192).object().number("partition", partition).array("records");
-    Catalog names = catalog.get();
-    page.getRecordsList().forEach(r -> RecordJson.record(out, r, names));
+    page.getRecordsList().forEach(r -> RecordJson.record(out, r, journals));
     out.endArray()
         .number("next_offset", page.getNextOffset())
         .number("first_offset", page.getFirstOffset())

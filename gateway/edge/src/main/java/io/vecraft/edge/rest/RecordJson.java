@@ -1,9 +1,10 @@
 package io.vecraft.edge.rest;
 
+import io.vecraft.edge.call.Journals;
+import java.util.Optional;
 import io.vecraft.coordinator.write.Lineage.DecidedOperation;
 import io.vecraft.coordinator.write.Lineage.DecidedRecord;
 import io.vecraft.edge.json.JsonOut;
-import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Precondition;
@@ -17,7 +18,7 @@ final class RecordJson {
   private RecordJson() {}
 
   /** A record as it is in the log. */
-  static void record(JsonOut out, Record record, Catalog catalog) {
+  static void record(JsonOut out, Record record, Journals names) {
     out.object().number("offset", record.getOffset());
     Writers.moment(out, "hlc", record.getStamp());
     out.stamp("closed", record.getClosed())
@@ -26,18 +27,16 @@ final class RecordJson {
         .text("trace_id", record.getTraceId())
         .array("operations");
     for (Operation operation : record.getOperationsList()) {
-      operation(out, operation, catalog);
+      operation(out, operation, names.collection(operation));
     }
     out.endArray().endObject();
   }
 
-  private static void operation(JsonOut out, Operation operation, Catalog catalog) {
+  private static void operation(JsonOut out, Operation operation, Optional<String> collection) {
     out.object().text("kind", operation.getKindCase().name().toLowerCase(Locale.ROOT));
+    out.text("collection", collection);
     if (operation.getCollectionId() != 0) {
       out.number("collection_id", operation.getCollectionId());
-      catalog
-          .collection(operation.getCollectionId())
-          .ifPresent(c -> out.text("collection", c.getDefinition().getName()));
       out.number("shard", operation.getShard()).number("shard_epoch", operation.getShardEpoch());
     }
     switch (operation.getKindCase()) {
@@ -65,12 +64,6 @@ final class RecordJson {
         outcome.getFailedOperationsList().forEach(out::number);
         out.endArray();
       }
-      case CREATE_COLLECTION ->
-          out.text("collection", operation.getCreateCollection().getDefinition().getName());
-      case ALTER_COLLECTION ->
-          out.text("collection", operation.getAlterCollection().getDefinition().getName());
-      case DROP_COLLECTION ->
-          out.number("collection_id", operation.getDropCollection().getCollectionId());
       case PUT_KEY -> out.text("key", operation.getPutKey().getKey().getId());
       case REVOKE_KEY -> out.text("key", operation.getRevokeKey().getKeyId());
       case OPEN_SHARD -> out.number("epoch", operation.getOpenShard().getEpoch());
@@ -106,7 +99,11 @@ final class RecordJson {
       case SEAL_SHARD -> out.number("epoch", operation.getSealShard().getEpoch());
       case REMEMBER_REQUESTS ->
           out.number("requests", operation.getRememberRequests().getRequestsCount());
-      case FENCE_COLLECTION, KIND_NOT_SET -> {}
+      case CREATE_COLLECTION,
+          ALTER_COLLECTION,
+          DROP_COLLECTION,
+          FENCE_COLLECTION,
+          KIND_NOT_SET -> {}
     }
     out.endObject();
   }

@@ -31,6 +31,10 @@ final class HistoryCommand extends ClientCommand {
     } else {
       print(answer, out);
     }
+    if (answer.hasNonNull("cursor")) {
+      new Output(commandLine().getErr())
+          .line("warning: only the newest %,d versions are shown; raise --limit", limit);
+    }
     return ExitCodes.OK;
   }
 

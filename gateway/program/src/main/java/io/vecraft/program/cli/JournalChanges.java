@@ -1,8 +1,8 @@
 package io.vecraft.program.cli;
 
+import io.vecraft.journal.api.RequestParts;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.vecraft.edge.call.StampText;
 import io.vecraft.journal.archive.Changes;
 import io.vecraft.journal.archive.Changes.Change;
 import io.vecraft.journal.archive.RecoverablePoint;
@@ -26,10 +26,12 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Show who changed which records, the newest first.",
+      "Show who changed which records and collections, the newest first.",
       "Reads the whole archive, which knows the changes of 400 days, also of records that are gone."
     })
 final class JournalChanges implements Callable<Integer> {
+  private static final int LIMIT_DEFAULT = 1_000;
+
   @Spec CommandSpec spec = CommandSpec.create();
 
   @Mixin SnapshotCommand.ArchiveSource source = new SnapshotCommand.ArchiveSource();
@@ -49,49 +51,91 @@ final class JournalChanges implements Callable<Integer> {
   @Option(names = "--by", paramLabel = "NAME", description = "Only those with this API key.")
   Optional<String> principal = Optional.empty();
 
-  @Option(names = "--since", paramLabel = "MOMENT", description = "A time or a version.")
-  Optional<String> since = Optional.empty();
+  @Option(
+      names = "--since",
+      paramLabel = "MOMENT",
+      converter = Moments.First.class,
+      description = "Only those from this moment on. " + Moments.HELP)
+  Optional<Long> since = Optional.empty();
 
-  @Option(names = "--until", paramLabel = "MOMENT", description = "A time or a version.")
-  Optional<String> until = Optional.empty();
+  @Option(
+      names = "--until",
+      paramLabel = "MOMENT",
+      converter = Moments.Last.class,
+      description = "Only those up to this moment.")
+  Optional<Long> until = Optional.empty();
 
   @Option(
       names = "--limit",
       paramLabel = "N",
-      defaultValue = "1000",
-      description = "At most so many. Default: ${DEFAULT-VALUE}.")
-  int limit = 1_000;
+      description = "At most so many. Default: " + LIMIT_DEFAULT + "; with --request, all.")
+  Optional<Integer> limit = Optional.empty();
 
   @Option(names = "--json", description = "Print JSON.")
   boolean json;
 
   @Override
   public Integer call() {
-    if (limit < 1) {
+    int most = limit.orElse(request.isPresent() ? Integer.MAX_VALUE : LIMIT_DEFAULT);
+    if (most < 1) {
       throw new UsageException("--limit has to be 1 at least");
     }
-    var filter =
-        new Changes.Filter(
-            collection,
-            id,
-            request,
-            principal,
-            since.map(text -> StampText.parse(text, "since")).orElse(0L),
-            until.map(text -> StampText.parse(text, "until")).orElse(Stamp.INFINITY),
-            limit);
     RecoverablePoint point = DatabaseRestore.point(source.at("latest"));
-    List<Change> changes;
-    try (Progress progress =
-        Progress.onStandardError("objects", OptionalLong.of(Changes.objects(point)))) {
-      changes = Changes.find(point, filter, progress::add);
+    // One more than is shown proves that the list is cut.
+    List<Change> found = find(point, filter(most == Integer.MAX_VALUE ? most : most + 1));
+    var notes = new Output(spec.commandLine().getErr());
+    if (found.isEmpty() && request.isPresent() && find(point, ofRequest(request.get())).isEmpty()) {
+      notes.line(
+          "error: the archive has no change of request %s; it ends at %s",
+          TerminalText.flat(request.get()), point.instant());
+      return ExitCodes.NOT_FOUND;
     }
+    boolean truncated = found.size() > most;
+    List<Change> changes = truncated ? found.subList(0, most) : found;
     var out = new Output(spec.commandLine().getOut());
     if (json) {
-      out.json(json(changes));
+      out.json(json(changes, truncated));
     } else {
       table(changes, out);
     }
+    if (truncated) {
+      notes.line(
+          "warning: only the newest %,d changes are shown; raise --limit, or select with --since"
+              + " and --until",
+          most);
+    }
     return ExitCodes.OK;
+  }
+
+  private Changes.Filter filter(int most) {
+    return new Changes.Filter(
+        collection,
+        id,
+        request.map(RequestParts::request),
+        principal,
+        since.orElse(0L),
+        until.orElse(Stamp.INFINITY),
+        most);
+  }
+
+  /** Selects all changes of a request. */
+  static Changes.Filter ofRequest(String requestId) {
+    return new Changes.Filter(
+        Optional.empty(),
+        Optional.empty(),
+        Optional.of(RequestParts.request(requestId)),
+        Optional.empty(),
+        0,
+        Stamp.INFINITY,
+        Integer.MAX_VALUE);
+  }
+
+  /** Reads the archive, and shows the progress. */
+  static List<Change> find(RecoverablePoint point, Changes.Filter filter) {
+    try (Progress progress =
+        Progress.onStandardError("objects", OptionalLong.of(Changes.objects(point)))) {
+      return Changes.find(point, filter, progress::add);
+    }
   }
 
   private static void table(List<Change> changes, Output out) {
@@ -105,17 +149,19 @@ final class JournalChanges implements Callable<Integer> {
               change.collection(),
               TerminalText.flat(change.id()),
               TerminalText.flat(change.principal()),
-              TerminalText.flat(change.requestId())));
+              TerminalText.flat(change.requestId()),
+              change.detail()));
     }
-    out.table(List.of("TIME", "KIND", "EFFECT", "COLLECTION", "ID", "BY", "REQUEST"), rows);
+    out.table(
+        List.of("TIME", "KIND", "EFFECT", "COLLECTION", "ID", "BY", "REQUEST", "DETAIL"), rows);
   }
 
   private static String effect(Change change) {
     return change.effect().name().toLowerCase(Locale.ROOT);
   }
 
-  private static ObjectNode json(List<Change> changes) {
-    ObjectNode answer = RestClient.object();
+  private static ObjectNode json(List<Change> changes, boolean truncated) {
+    ObjectNode answer = RestClient.object().put("truncated", truncated);
     ArrayNode list = answer.putArray("changes");
     for (Change change : changes) {
       list.addObject()
@@ -125,6 +171,7 @@ final class JournalChanges implements Callable<Integer> {
           .put("effect", effect(change))
           .put("collection", change.collection())
           .put("id", change.id())
+          .put("detail", change.detail())
           .put("principal", change.principal())
           .put("request_id", change.requestId());
     }

@@ -114,13 +114,18 @@ final class JournalCommand extends ClientCommand {
       JsonNode answer = api.get(path.toString());
       if (connection.json) {
         out.json(answer);
-        return ExitCodes.OK;
+      } else {
+        List<List<String>> rows = new ArrayList<>();
+        answer.path("records").forEach(record -> rows.add(row(record)));
+        out.table(List.of("OFFSET", "STAMP", "TIME", "BY", "REQUEST", "OPERATIONS"), rows);
       }
-      List<List<String>> rows = new ArrayList<>();
-      for (JsonNode record : answer.path("records")) {
-        rows.add(row(record));
+      long next = answer.path("next_offset").asLong();
+      long last = answer.path("last_offset").asLong();
+      if (next > 0 && next <= last) {
+        new Output(commandLine().getErr())
+            .line(
+                "warning: the partition has records up to %d; continue with --from %d", last, next);
       }
-      out.table(List.of("OFFSET", "STAMP", "TIME", "BY", "REQUEST", "OPERATIONS"), rows);
       return ExitCodes.OK;
     }
 
@@ -132,8 +137,7 @@ final class JournalCommand extends ClientCommand {
             (operation.path("kind").asText()
                     + " "
                     + operation.path("collection").asText()
-                    + "/"
-                    + operation.path("id").asText())
+                    + (operation.has("id") ? "/" + operation.path("id").asText() : ""))
                 .strip());
       }
       return List.of(
@@ -153,7 +157,10 @@ final class JournalCommand extends ClientCommand {
     @Option(names = "--collection", paramLabel = "NAME", description = "Only this collection's.")
     Optional<String> collection = Optional.empty();
 
-    @Option(names = "--from", paramLabel = "STAMP", description = "Start after this stamp.")
+    @Option(
+        names = "--from",
+        paramLabel = "MOMENT",
+        description = "Start at this moment. " + Moments.HELP)
     Optional<String> from = Optional.empty();
 
     @Option(names = "--limit", paramLabel = "N", description = "Stop after so many.")

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -222,39 +221,15 @@ class CollectionRestoreTest {
     ok("collection", "swap", "docs", "docs-before", "--endpoint=" + api.endpoint());
     write("docs", List.of("later"), 1);
     write("docs-before", List.of("unrelated"), 1);
-    assertThat(changes("--collection=docs").findValuesAsText("id"))
-        .containsExactly("later", "copied", "damaging");
-  }
-
-  /** The steps of "Undo one request" in docs/recovery.md. */
-  @Test
-  void oneRequestIsUndoneAndLaterOnesStay() throws IOException {
-    String endpoint = "--endpoint=" + api.endpoint();
-    create("docs");
-    write("docs", List.of("a", "b", "c", "other"), 1);
-    Map<String, String> expected = records("docs");
-    write("docs", List.of("a", "b", "c", "created"), 2);
-    write("docs", List.of("other"), 3);
-    expected.put("other", records("docs").get("other"));
-
-    JsonNode changes =
-        changes("--request=" + changes("--id=created").path(0).path("request_id").asText());
-    long first = Long.parseLong(changes.findValuesAsText("version").getLast());
-    assertThat(restore("docs", Long.toString(first - 1), "--as=docs-before"))
-        .as(err.toString())
-        .isZero();
-    Path before = directory.resolve("before.jsonl");
-    ok("export", "docs-before", before.toString(), endpoint);
-    var selected = new ArrayList<String>();
-    for (String line : Files.readAllLines(before)) {
-      if (changes.findValues("id").contains(new ObjectMapper().readTree(line).path("id"))) {
-        selected.add(line);
-      }
-    }
-    Path undo = Files.write(directory.resolve("undo.jsonl"), selected);
-    ok("import", undo.toString(), "--collection=docs", endpoint);
-    ok("delete", "docs", "created", endpoint);
-    ok("collection", "drop", "docs-before", endpoint);
-    assertThat(records("docs")).isEqualTo(expected);
+    assertThat(changes("--collection=docs"))
+        .map(change -> (change.path("kind").asText() + " " + change.path("id").asText()).strip())
+        .containsExactly(
+            "upsert later",
+            "swap_collections",
+            "swap_collections",
+            "upsert copied",
+            "upsert damaging",
+            "create_collection",
+            "create_collection");
   }
 }

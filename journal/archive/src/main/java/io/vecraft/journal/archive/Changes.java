@@ -3,11 +3,15 @@ package io.vecraft.journal.archive;
 import static io.vecraft.journal.archive.RecordWrites.isConditional;
 import static io.vecraft.journal.archive.RecordWrites.writesRecord;
 
+import java.util.function.Consumer;
+import java.util.LinkedHashMap;
+import java.util.TreeSet;
+import io.vecraft.journal.api.RequestParts;
+import io.vecraft.journal.catalog.CollectionHistory.Event;
+import io.vecraft.journal.catalog.CollectionHistory;
 import io.vecraft.journal.archive.format.LogName;
-import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.Stamp;
-import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.TransactionOutcome;
@@ -16,28 +20,23 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 
 /**
- * Who changed which records of a cluster, and when. Reads the whole archive, which knows this
- * longer than it has the vectors and metadata. Not thread-safe.
+ * Who changed which records and collections of a cluster, and when. Reads the whole archive, which
+ * knows this longer than it has the vectors and metadata. Not thread-safe.
  */
 public final class Changes {
   private final RecoverablePoint point;
   private final Filter filter;
   private final LongConsumer read;
 
-  /** The names of each collection, by the timestamp from which on it had them. */
-  private final Map<Long, NavigableMap<Long, String>> names = new HashMap<>();
+  private final Consumer<Change> found;
+  private final CollectionHistory collections = new CollectionHistory();
 
   /** The transactions whose outcome is in the log. */
   private final Map<Long, Boolean> committed = new HashMap<>();
-
-  private final TreeMap<Key, Change> newest = new TreeMap<>(Key.ORDER);
 
   /** What became of an operation. */
   public enum Effect {
@@ -52,18 +51,40 @@ public final class Changes {
    * One change.
    *
    * @param stamp the version that it gave the record
-   * @param kind {@code upsert}, {@code patch} or {@code delete}
+   * @param kind {@code upsert}, {@code patch}, {@code delete}, or that of a {@link Event}
+   * @param collection its last name
+   * @param id of the record; empty for a change of the collection itself
+   * @param detail see {@link Event}
    */
   public record Change(
       long stamp,
+      int partition,
       String kind,
       Effect effect,
+      long collectionId,
       String collection,
       String id,
+      String detail,
       String requestId,
       String principal) {
+    private static final Comparator<Change> ORDER =
+        Comparator.comparingLong(Change::stamp)
+            .thenComparingLong(Change::collectionId)
+            .thenComparing(Change::id)
+            .thenComparing(Change::kind);
+
     private Change with(Effect other) {
-      return new Change(stamp, kind, other, collection, id, requestId, principal);
+      return new Change(
+          stamp,
+          partition,
+          kind,
+          other,
+          collectionId,
+          collection,
+          id,
+          detail,
+          requestId,
+          principal);
     }
   }
 
@@ -86,23 +107,17 @@ public final class Changes {
     private boolean accepts(Record record) {
       return record.getStamp() >= from
           && record.getStamp() <= to
-          && requestId.map(record.getRequestId()::equals).orElse(true)
+          && requestId.map(RequestParts.request(record.getRequestId())::equals).orElse(true)
           && principal.map(record.getPrincipal()::equals).orElse(true);
     }
   }
 
-  private record Key(long stamp, long collection, String id, String kind) {
-    static final Comparator<Key> ORDER =
-        Comparator.comparingLong(Key::stamp)
-            .thenComparingLong(Key::collection)
-            .thenComparing(Key::id)
-            .thenComparing(Key::kind);
-  }
-
-  private Changes(RecoverablePoint point, Filter filter, LongConsumer read) {
+  private Changes(
+      RecoverablePoint point, Filter filter, LongConsumer read, Consumer<Change> found) {
     this.point = point;
     this.filter = filter;
     this.read = read;
+    this.found = found;
   }
 
   /** How many objects {@link #find} reads. */
@@ -118,31 +133,52 @@ public final class Changes {
    * @param read gets the number of objects that were read since the last call
    */
   public static List<Change> find(RecoverablePoint point, Filter filter, LongConsumer read) {
-    return new Changes(point, filter, read).find();
+    var newest = new TreeSet<Change>(Change.ORDER);
+    var changes =
+        new Changes(
+            point,
+            filter,
+            read,
+            change -> {
+              newest.add(change);
+              if (newest.size() > filter.limit()) {
+                newest.pollFirst();
+              }
+            });
+    changes.scan();
+    return newest.descendingSet().stream().map(changes::decided).toList();
   }
 
-  private List<Change> find() {
+  /**
+   * Passes on all changes without holding them: in no order, some more than once, and without the
+   * outcomes of their transactions. The limit of the filter does not apply.
+   */
+  public static void scan(
+      RecoverablePoint point, Filter filter, LongConsumer read, Consumer<Change> found) {
+    new Changes(point, filter, read, found).scan();
+  }
+
+  private void scan() {
     Map<Integer, Coverage> log = point.log().at(point.mark().stamp());
-    readNames(reader(Partitions.SYSTEM, log));
+    readCollections(reader(Partitions.SYSTEM, log));
     log.forEach((partition, coverage) -> {
       if (partition == Partitions.SYSTEM) {
         return;
       }
       for (LogName name : point.archive().lineage(partition)) {
         if (name.lastStamp() >= filter.from()) {
-          add(point.archive().readLineage(partition, name).records());
+          add(partition, point.archive().readLineage(partition, name).records());
         }
         read.accept(1);
       }
       ArchivedPartition reader = reader(partition, log);
       for (LogName name : coverage.objects()) {
         if (name.lastStamp() >= filter.from()) {
-          add(reader.object(name).records());
+          add(partition, reader.object(name).records());
         }
         read.accept(1);
       }
     });
-    return newest.descendingMap().values().stream().map(this::decided).toList();
   }
 
   /** The change with the outcome of its transaction, which is later in the log. */
@@ -159,48 +195,39 @@ public final class Changes {
         point.mark().stamp());
   }
 
-  private void readNames(ArchivedPartition system) {
-    var made = new Partitions(point.mark().dataPartitions());
-    var catalog = new AtomicReference<>(Catalog.empty(made));
+  private void readCollections(ArchivedPartition system) {
+    var accepted = new LinkedHashMap<Record, List<Event>>();
     system.scan(
         0,
         record -> {
-          Catalog now = catalog.updateAndGet(before -> before.apply(record));
-          if (record.getOperationsList().stream()
-              .anyMatch(o -> o.hasCreateCollection() || o.hasAlterCollection())) {
-            now.collections().forEach(c -> addName(c, record.getStamp()));
+          List<Event> events = collections.add(record);
+          if (!events.isEmpty() && filter.id().isEmpty() && filter.accepts(record)) {
+            accepted.put(record, events);
           }
           return true;
         });
-  }
-
-  private void addName(CollectionState collection, long stamp) {
-    String name = collection.getDefinition().getName();
-    if (!names.containsKey(collection.getId()) || !name(collection.getId(), stamp).equals(name)) {
-      names.computeIfAbsent(collection.getId(), id -> new TreeMap<>()).put(stamp, name);
-    }
+    // Only now are the last names known.
+    accepted.forEach((record, events) ->
+        events.forEach(event -> add(Partitions.SYSTEM, record, event, Effect.APPLIED, "")));
   }
 
   private String name(long collection, long stamp) {
-    return Optional.ofNullable(names.get(collection))
-        .map(all -> all.floorEntry(stamp))
-        .map(Map.Entry::getValue)
-        .orElseGet(() -> Long.toString(collection));
+    return collections.name(collection, stamp).orElseGet(() -> Long.toString(collection));
   }
 
-  private void add(List<Record> records) {
+  private void add(int partition, List<Record> records) {
     for (Record record : records) {
       if (record.getOperationsCount() == 1 && record.getOperations(0).hasTransactionOutcome()) {
         TransactionOutcome outcome = record.getOperations(0).getTransactionOutcome();
         // The first one counts.
         committed.putIfAbsent(outcome.getTransactionStamp(), outcome.getCommitted());
       } else if (filter.accepts(record)) {
-        record.getOperationsList().forEach(operation -> add(record, operation));
+        record.getOperationsList().forEach(operation -> add(partition, record, operation));
       }
     }
   }
 
-  private void add(Record record, Operation operation) {
+  private void add(int partition, Record record, Operation operation) {
     if (!writesRecord(operation)) {
       return;
     }
@@ -210,29 +237,38 @@ public final class Changes {
           case PATCH -> operation.getPatch().getId();
           default -> operation.getDelete().getId();
         };
-    String collection = name(operation.getCollectionId(), Stamp.INFINITY);
-    String then = name(operation.getCollectionId(), record.getStamp());
-    if (!filter.id().map(id::equals).orElse(true)
-        || !filter
-            .collection()
-            .map(name -> name.equals(collection) || name.equals(then))
-            .orElse(true)) {
-      return;
+    if (filter.id().map(id::equals).orElse(true)) {
+      String kind = operation.getKindCase().name().toLowerCase(Locale.ROOT);
+      Effect effect = isConditional(operation) ? Effect.CONDITIONAL : Effect.APPLIED;
+      add(partition, record, new Event(operation.getCollectionId(), kind, ""), effect, id);
     }
-    String kind = operation.getKindCase().name().toLowerCase(Locale.ROOT);
-    Effect effect = isConditional(operation) ? Effect.CONDITIONAL : Effect.APPLIED;
-    var change =
-        new Change(
-            record.getStamp(),
-            kind,
-            effect,
-            collection,
-            id,
-            record.getRequestId(),
-            record.getPrincipal());
-    newest.putIfAbsent(new Key(record.getStamp(), operation.getCollectionId(), id, kind), change);
-    if (newest.size() > filter.limit()) {
-      newest.pollFirstEntry();
+  }
+
+  private void add(int partition, Record record, Event event, Effect effect, String id) {
+    long collection = event.collection();
+    String last = name(collection, Stamp.INFINITY);
+    // A swap concerns the name that it takes away, too.
+    boolean wanted =
+        filter
+            .collection()
+            .map(name ->
+                name.equals(last)
+                    || name.equals(name(collection, record.getStamp()))
+                    || name.equals(name(collection, record.getStamp() - 1)))
+            .orElse(true);
+    if (wanted) {
+      found.accept(
+          new Change(
+              record.getStamp(),
+              partition,
+              event.kind(),
+              effect,
+              collection,
+              last,
+              id,
+              event.detail(),
+              RequestParts.request(record.getRequestId()),
+              record.getPrincipal()));
     }
   }
 }

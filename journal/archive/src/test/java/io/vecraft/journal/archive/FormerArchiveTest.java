@@ -59,6 +59,7 @@ class FormerArchiveTest {
       assertThat(
               Changes.find(
                   RecoverablePoint.find(cluster()), ArchiveRetentionTest.ALL_CHANGES, read -> {}))
+          .filteredOn(change -> !change.id().isEmpty())
           .hasSize(CHANGES);
       clean();
     }
