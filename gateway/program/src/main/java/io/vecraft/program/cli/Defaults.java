@@ -4,11 +4,14 @@ import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.IDefaultValueProvider;
@@ -22,21 +25,37 @@ import picocli.CommandLine.Model.OptionSpec;
  */
 final class Defaults implements IDefaultValueProvider {
   private static final String FLAG = "--config";
+  private static final String PREFIX = "VECRAFT_";
 
+  /** Kubernetes sets VECRAFT_PORT to such a value in the Pods next to a Service called vecraft. */
+  private static final Pattern SERVICE_LINK = Pattern.compile("(tcp|udp|sctp)://.*");
+
+  private record Setting(String value, String source) {}
+
+  private final List<String> arguments;
   private final Map<String, String> environment;
+  private final String fileName;
   private final Properties file;
 
-  private Defaults(Map<String, String> environment, Properties file) {
+  private Defaults(
+      List<String> arguments, Map<String, String> environment, String fileName, Properties file) {
+    this.arguments = arguments;
     this.environment = environment;
+    this.fileName = fileName;
     this.file = file;
   }
 
   /**
    * Reads the file that the arguments or the environment name, if any.
    *
-   * @throws UsageException when it cannot be read
+   * @throws UsageException when it cannot be read, or a variable did not arrive as it was set
    */
   static Defaults of(String[] arguments, Map<String, String> environment) {
+    environment.forEach((variable, value) -> {
+      if (variable.startsWith(PREFIX) && TypedText.isChanged(value)) {
+        throw new UsageException(TypedText.refusal("the environment variable " + variable));
+      }
+    });
     var properties = new Properties();
     Optional<String> name =
         named(arguments).or(() -> Optional.ofNullable(environment.get("VECRAFT_CONFIG")));
@@ -47,7 +66,7 @@ final class Defaults implements IDefaultValueProvider {
         throw new UsageException("the configuration " + name.get() + " cannot be read: " + e);
       }
     }
-    return new Defaults(environment, properties);
+    return new Defaults(List.of(arguments), environment, name.orElse(""), properties);
   }
 
   private static Optional<String> named(String[] arguments) {
@@ -84,12 +103,53 @@ final class Defaults implements IDefaultValueProvider {
 
   @Override
   public @Nullable String defaultValue(ArgSpec argument) {
-    if (!(argument instanceof OptionSpec option) || !option.longestName().startsWith("--")) {
-      return null;
+    return argument instanceof OptionSpec option
+        ? setting(option).map(Setting::value).orElse(null)
+        : null;
+  }
+
+  /**
+   * A message about wrong usage, and a line for each option in it whose value the user did not
+   * type.
+   */
+  static String withSources(String message, CommandLine command) {
+    if (!(command.getDefaultValueProvider() instanceof Defaults defaults)) {
+      return message;
+    }
+    var text = new StringBuilder(message);
+    for (OptionSpec option : command.getCommandSpec().options()) {
+      if (mentions(message, option) && !defaults.isTyped(option)) {
+        defaults
+            .setting(option)
+            .ifPresent(setting ->
+                text.append(
+                    "\n%s is set by %s.".formatted(option.longestName(), setting.source())));
+      }
+    }
+    return text.toString();
+  }
+
+  private static boolean mentions(String message, OptionSpec option) {
+    String name = Pattern.quote(option.longestName().replaceFirst("^--", ""));
+    return Pattern.compile("(?<![\\w-])(--)?" + name + "(?![\\w-])").matcher(message).find();
+  }
+
+  private boolean isTyped(OptionSpec option) {
+    return Stream.of(option.names())
+        .anyMatch(name -> arguments.stream().anyMatch(a -> (a + "=").startsWith(name + "=")));
+  }
+
+  private Optional<Setting> setting(OptionSpec option) {
+    if (!option.longestName().startsWith("--")) {
+      return Optional.empty();
     }
     String name = option.longestName().substring(2);
-    String variable = "VECRAFT_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
-    String value = environment.get(variable);
-    return value != null ? value : file.getProperty(name);
+    String variable = PREFIX + name.toUpperCase(Locale.ROOT).replace('-', '_');
+    return Optional.ofNullable(environment.get(variable))
+        .filter(value -> !(variable.endsWith("_PORT") && SERVICE_LINK.matcher(value).matches()))
+        .map(value -> new Setting(value, "the environment variable " + variable))
+        .or(() ->
+            Optional.ofNullable(file.getProperty(name))
+                .map(value -> new Setting(value, "the configuration " + fileName)));
   }
 }

@@ -71,9 +71,7 @@ final class LimitOptions {
     try {
       return text == null ? null : Long.valueOf(text.strip());
     } catch (NumberFormatException e) {
-      throw new UsageException(
-          "%s is '%s' in the environment or the configuration; a whole number is needed"
-              .formatted(flag, text));
+      throw new UsageException("%s is '%s'; a whole number is needed".formatted(flag, text));
     }
   }
 

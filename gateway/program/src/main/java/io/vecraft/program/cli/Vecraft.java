@@ -1,5 +1,6 @@
 package io.vecraft.program.cli;
 
+import io.vecraft.common.TemporaryDirectory;
 import io.vecraft.edge.limits.Limit;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -8,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -67,6 +69,7 @@ public final class Vecraft implements Runnable {
   /** Runs the command line and ends the process with its exit code. */
   public static void main(String[] arguments) {
     isProcess = true;
+    TemporaryDirectory.problem().ifPresent(problem -> System.err.println("warning: " + problem));
     System.exit(run(arguments));
   }
 
@@ -89,6 +92,7 @@ public final class Vecraft implements Runnable {
     PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     CommandLine line = commandLine(neededBy(arguments)).setOut(out).setErr(err);
     try {
+      TypedText.requireIntact(arguments);
       Defaults defaults = Defaults.of(arguments, System.getenv());
       defaults.requireKnown(Vecraft::commandLine);
       line.setDefaultValueProvider(defaults);
@@ -129,6 +133,9 @@ public final class Vecraft implements Runnable {
     specOf(line, "storage")
         .ifPresent(storage -> LimitOptions.add(storage, List.of(), StorageCommand.LIMITS));
     line.setCaseInsensitiveEnumValuesAllowed(true);
+    // An id or a text that begins with @ is not the name of a file of arguments.
+    line.setExpandAtFiles(false);
+    line.registerConverter(Path.class, TypedText::path);
     line.setExecutionExceptionHandler(Vecraft::report);
     line.setParameterExceptionHandler((misuse, arguments) -> report(misuse));
     return line;
@@ -147,7 +154,7 @@ public final class Vecraft implements Runnable {
   private static int report(ParameterException misuse) {
     CommandLine command = misuse.getCommandLine();
     PrintWriter err = command.getErr();
-    err.println(misuse.getMessage());
+    err.println(Defaults.withSources(String.valueOf(misuse.getMessage()), command));
     if (!CommandLine.UnmatchedArgumentException.printSuggestions(misuse, err)) {
       if (command.getSubcommands().isEmpty()) {
         err.print("Usage: " + command.getHelp().abbreviatedSynopsis());
@@ -165,7 +172,7 @@ public final class Vecraft implements Runnable {
     PrintWriter err = command.getErr();
     switch (failure) {
       case UsageException usage -> {
-        err.println(usage.getMessage());
+        err.println(Defaults.withSources(String.valueOf(usage.getMessage()), command));
         err.println("Try 'vecraft " + path(command) + "--help'.");
         return ExitCodes.USAGE;
       }

@@ -1,5 +1,6 @@
 package io.vecraft.journal.catalog.store;
 
+import io.vecraft.common.TemporaryDirectory;
 import io.vecraft.journal.catalog.store.Transaction.Change;
 import io.vecraft.journal.catalog.store.Transaction.Condition;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import org.sqlite.NativeLibraryNotFoundException;
 
 /**
  * A {@link MetaStore} in one SQLite file (WAL, synchronous=normal: a crash of the machine may lose
@@ -77,6 +79,11 @@ public final class SqliteMetaStore implements MetaStore {
         throw e;
       }
     } catch (SQLException e) {
+      // Without its native library SQLite opens no file, and this one must not count as damaged.
+      if (e.getCause() instanceof NativeLibraryNotFoundException missing) {
+        throw new IllegalStateException(
+            "SQLite cannot start: " + TemporaryDirectory.problem().orElse(missing.getMessage()), e);
+      }
       throw new MetaStoreException("metadata store " + file + " cannot be opened", e);
     }
   }
