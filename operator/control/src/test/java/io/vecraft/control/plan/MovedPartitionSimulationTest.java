@@ -289,6 +289,6 @@ class MovedPartitionSimulationTest {
         throw new AssertionError("-Dvecraft.seed=" + seed, e);
       }
     }
-    System.out.printf("Moves of a partition: %d seeds from %d%n", SEEDS, base);
+    System.out.printf("Moves of a partition: %d SEEDS from %d%n", SEEDS, base);
   }
 }
