@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import io.vecraft.journal.archive.RestorableMoments;
 
 /** The archive of a running journal: its snapshots, and what it has. Safe for concurrent use. */
 public final class ServedArchive implements ArchiveApi {
@@ -171,8 +172,13 @@ public final class ServedArchive implements ArchiveApi {
             .setCleaningProblem(cleaning.problem().orElse(""));
     try {
       return answer(archive -> {
-        RecoverablePoint point = RecoverablePoint.find(archive);
-        return answer.setOldestStamp(point.oldest()).setNewestStamp(point.mark().stamp()).build();
+        RestorableMoments moments = RestorableMoments.of(archive);
+        moments.problem().ifPresent(answer::setProblem);
+        if (!moments.ranges().isEmpty()) {
+          RestorableMoments.Range newest = moments.ranges().getLast();
+          answer.setOldestStamp(newest.from()).setNewestStamp(newest.to());
+        }
+        return answer.build();
       });
     } catch (VecraftException e) {
       return answer.setProblem(e.reason()).build();

@@ -211,8 +211,7 @@ public final class ArchiveRetention implements AutoCloseable {
     long from = before(point, rules.window());
     List<Snapshot> snapshots = snapshots(archive);
     var writer = new BaseWriter(point, from, snapshots, rules.requests(), limits);
-    boolean isOneReplaced =
-        !new GarbagePlan(point.log(), from, snapshots).replacedBases().isEmpty();
+    boolean isOneReplaced = !new GarbagePlan(point, from, snapshots).replacedBases().isEmpty();
     if (!isOneReplaced && writer.isDue()) {
       Base base = writer.write();
       LOG.info("the archive is condensed up to {}", Stamp.instant(base.from()));
@@ -256,7 +255,7 @@ public final class ArchiveRetention implements AutoCloseable {
   }
 
   private void clean(ClusterArchive archive, RecoverablePoint point, long from) {
-    var plan = new GarbagePlan(point.log(), from, snapshots(archive));
+    var plan = new GarbagePlan(point, from, snapshots(archive));
     List<String> ofBases = archive.objectsOfBases();
     Set<String> missing = plan.neededOfBases();
     ofBases.forEach(missing::remove);

@@ -86,6 +86,32 @@ public final class ArchivedJournal implements JournalApi {
    *     snapshot_expired} when the archive begins later
    */
   public static ArchivedJournal at(RecoverablePoint point, long end) {
+    requireArchived(point, end);
+    var partitions = new TreeMap<Integer, ArchivedPartition>();
+    point
+        .covering(end)
+        .forEach((partition, coverage) ->
+            partitions.put(
+                partition, new ArchivedPartition(partition, point.archive(), coverage, end)));
+    var journal =
+        new ArchivedJournal(
+            point, end, partitions, PortableOperations.WITH_ALL_KEYS, RecordsOfCollections.ALL);
+    if (journal.partition(Partitions.SYSTEM).firstOffset() > 1) {
+      throw point.log().expired(end);
+    }
+    // A snapshot of an empty database was acknowledged like any other.
+    if (journal.partition(Partitions.SYSTEM).lastOffset() == 0
+        && point.archive().allSnapshots().stream().noneMatch(s -> s.stamp() == end)) {
+      throw new VecraftException(
+          ErrorCode.SNAPSHOT_EXPIRED,
+          "nothing had been created yet at %s".formatted(Stamp.instant(end)),
+          "moment");
+    }
+    return journal;
+  }
+
+  /** Refuses a moment after the point. */
+  static void requireArchived(RecoverablePoint point, long end) {
     if (end > point.mark().stamp()) {
       if (point.isBeforeSystemGap()) {
         throw RecoverablePoint.notFound(point.archive());
@@ -96,22 +122,6 @@ public final class ArchivedJournal implements JournalApi {
               .formatted(Stamp.instant(end), point.archive(), point.instant()),
           "moment");
     }
-    var partitions = new TreeMap<Integer, ArchivedPartition>();
-    point
-        .covering(end)
-        .forEach((partition, coverage) ->
-            partitions.put(
-                partition, new ArchivedPartition(partition, point.archive(), coverage, end)));
-    var journal =
-        new ArchivedJournal(
-            point, end, partitions, PortableOperations.WITH_ALL_KEYS, RecordsOfCollections.ALL);
-    if (journal.partition(Partitions.SYSTEM).lastOffset() == 0) {
-      throw new VecraftException(
-          ErrorCode.SNAPSHOT_EXPIRED,
-          "nothing had been created yet at %s".formatted(Stamp.instant(end)),
-          "moment");
-    }
-    return journal;
   }
 
   /**

@@ -15,10 +15,16 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.HashMap;
+import java.util.Set;
 
 /**
  * What a listing of a cluster's archive has of its log: the bases, and the log objects of each
  * partition. Computes which of them a moment needs.
+ *
+ * <p>Invariants: a moment is read with the bases of its {@linkplain Base era} alone. So a full
+ * backup changes nothing for the moments before it. The last range of an earlier era ends no sooner
+ * than the full backup after it, so that records which are missing at its end are a gap, too.
  *
  * @param bases the newest first
  * @param objects by partition
@@ -46,23 +52,60 @@ record ArchivedLog(List<Base> bases, Map<Integer, List<LogName>> objects) {
    * @throws VecraftException {@code snapshot_expired} if the archive no longer has it
    */
   Map<Integer, Coverage> at(long stamp) {
-    return find(stamp)
-        .orElseThrow(() ->
-            new VecraftException(
-                ErrorCode.SNAPSHOT_EXPIRED,
-                "%s is no longer in the archive, which has every moment from %s on%s"
-                    .formatted(Stamp.instant(stamp), Stamp.instant(begin()), snapshots()),
-                "moment"));
+    return find(stamp).orElseThrow(() -> expired(stamp));
   }
 
-  /** The same; empty if the archive no longer has it. */
+  /** The refusal of a moment that was cleaned away. */
+  VecraftException expired(long stamp) {
+    return new VecraftException(
+        ErrorCode.SNAPSHOT_EXPIRED,
+        "%s is no longer in the archive, which has every moment from %s on%s"
+            .formatted(Stamp.instant(stamp), Stamp.instant(begin()), snapshots()),
+        "moment");
+  }
+
+  /** As {@link #at}; empty if the archive no longer has the moment. */
   Optional<Map<Integer, Coverage>> find(long stamp) {
     Optional<Base> base = base(stamp);
-    return base.isPresent() || isWhole() ? Optional.of(from(base)) : Optional.empty();
+    return base.isPresent() || isWhole(era(stamp)) ? Optional.of(from(base)) : Optional.empty();
   }
 
-  private Optional<Base> base(long stamp) {
-    return bases.stream().filter(b -> b.has(stamp)).findFirst();
+  /** The base that a moment is read with, unless that lacks what is before a gap. */
+  Optional<Base> base(long stamp) {
+    return basesOf(era(stamp)).filter(b -> b.has(stamp)).findFirst();
+  }
+
+  /** The beginnings of all eras in ascending order; the first is 0. */
+  List<Long> eras() {
+    return Stream.concat(Stream.of(0L), bases.stream().map(Base::era)).distinct().sorted().toList();
+  }
+
+  /** The beginning of the era of a moment. */
+  long era(long stamp) {
+    return bases.stream().mapToLong(Base::era).filter(era -> era <= stamp).max().orElse(0);
+  }
+
+  /** Whether a full backup was made after a moment. */
+  boolean isBeforeFullBackup(long stamp) {
+    return stamp < era(Stamp.INFINITY);
+  }
+
+  /** For each base that lacks objects, by its id, the name of one of them. */
+  Map<String, String> incompleteBases(ClusterArchive archive) {
+    Set<String> present = bases.isEmpty() ? Set.of() : Set.copyOf(archive.objectsOfBases());
+    var missing = new HashMap<String, String>();
+    for (Base base : bases) {
+      GarbagePlan.objects(base).stream()
+          .filter(name -> !present.contains(name))
+          .findFirst()
+          .ifPresent(name -> missing.put(base.id(), name));
+    }
+    return missing;
+  }
+
+  /** The bases of an era, the newest first. */
+  Stream<Base> basesOf(long era) {
+    return bases.stream().filter(base -> base.era() == era);
   }
 
   /**
@@ -81,8 +124,10 @@ record ArchivedLog(List<Base> bases, Map<Integer, List<LogName>> objects) {
         (partition, range) -> range.reaches(stamp, lastOffsets.getOrDefault(partition, 0L));
     // A base that was written after a gap lacks what is before it; an older one or the log has it.
     var candidates = new ArrayList<Optional<Base>>();
-    bases.stream().filter(b -> b.has(stamp)).forEach(b -> candidates.add(Optional.of(b)));
-    candidates.add(Optional.empty());
+    basesOf(era(stamp)).filter(b -> b.has(stamp)).forEach(b -> candidates.add(Optional.of(b)));
+    if (era(stamp) == 0) {
+      candidates.add(Optional.empty());
+    }
     var chosen = new TreeMap<>(newest);
     for (Optional<Base> base : candidates) {
       chosen.replaceAll((partition, unused) -> ranges(base, partition).getFirst());
@@ -106,17 +151,31 @@ record ArchivedLog(List<Base> bases, Map<Integer, List<LogName>> objects) {
   }
 
   private List<Coverage> ranges(Optional<Base> base, int partition) {
-    return Coverage.ranges(
-        base.flatMap(b ->
-            Optional.ofNullable(b.parts().get(partition)).map(part -> new OfBase(b.id(), part))),
-        objects.getOrDefault(partition, List.of()));
+    List<Coverage> ranges =
+        Coverage.ranges(
+            base.flatMap(b ->
+                Optional.ofNullable(b.parts().get(partition))
+                    .map(part -> new OfBase(b.id(), part))),
+            objects.getOrDefault(partition, List.of()));
+    long era = base.map(Base::era).orElse(0L);
+    long end =
+        bases.stream()
+            .filter(later -> later.era() > era)
+            .flatMap(later -> Optional.ofNullable(later.parts().get(partition)).stream())
+            .mapToLong(Base.Part::last)
+            .max()
+            .orElse(0);
+    return Coverage.endingAt(ranges, end);
   }
 
-  /** Of the objects of the log and of bases that begin before an offset, the one that ends last. */
-  Optional<LogName> before(int partition, long offset) {
+  /**
+   * Of the objects of the log and of an era's bases that begin before an offset, the one that ends
+   * last.
+   */
+  Optional<LogName> before(int partition, long offset, long era) {
     return Stream.concat(
             objects.getOrDefault(partition, List.of()).stream(),
-            bases.stream()
+            basesOf(era)
                 .flatMap(base -> Optional.ofNullable(base.parts().get(partition)).stream())
                 .flatMap(part -> part.objects().stream()))
         .filter(name -> name.first() < offset)
@@ -125,9 +184,14 @@ record ArchivedLog(List<Base> bases, Map<Integer, List<LogName>> objects) {
 
   /** The first stamp from which on the archive has every moment; 0: from the beginning. */
   long begin() {
-    return isWhole()
+    return begin(era(Stamp.INFINITY));
+  }
+
+  /** The first stamp from which on an era is kept; 0: from the beginning of the log. */
+  long begin(long era) {
+    return isWhole(era)
         ? 0
-        : bases.stream().map(Base::from).min(Comparator.naturalOrder()).orElseThrow();
+        : basesOf(era).map(Base::from).min(Comparator.naturalOrder()).orElseThrow();
   }
 
   private String snapshots() {
@@ -141,14 +205,15 @@ record ArchivedLog(List<Base> bases, Map<Integer, List<LogName>> objects) {
     return moments.isEmpty() ? "" : ", and the snapshots of " + moments;
   }
 
-  /** Whether the log objects alone have all that there ever was in the archive. */
-  private boolean isWhole() {
-    return bases.stream()
-        .flatMap(base -> base.parts().entrySet().stream())
-        .allMatch(part -> {
-          Coverage log = Coverage.newest(objects.getOrDefault(part.getKey(), List.of()));
-          return log.first() <= part.getValue().first() && log.last() >= part.getValue().last();
-        });
+  /** Whether the log objects alone have all that there ever was of an era in the archive. */
+  private boolean isWhole(long era) {
+    return era == 0
+        && basesOf(era)
+            .flatMap(base -> base.parts().entrySet().stream())
+            .allMatch(part -> {
+              Coverage log = Coverage.newest(objects.getOrDefault(part.getKey(), List.of()));
+              return log.first() <= part.getValue().first() && log.last() >= part.getValue().last();
+            });
   }
 
   private Map<Integer, Coverage> from(Optional<Base> base) {

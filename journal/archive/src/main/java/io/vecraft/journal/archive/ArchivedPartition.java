@@ -31,6 +31,7 @@ final class ArchivedPartition {
   private final int partition;
   private final ClusterArchive archive;
   private final Coverage coverage;
+  private final long end;
 
   /** Found with the first use: that takes reading an object. */
   private final Supplier<Long> lastOffset;
@@ -68,10 +69,11 @@ final class ArchivedPartition {
     this.partition = partition;
     this.archive = archive;
     this.coverage = coverage;
-    this.lastOffset = Suppliers.memoize(() -> lastOffset(end));
+    this.end = end;
+    this.lastOffset = Suppliers.memoize(this::findLastOffset);
   }
 
-  private long lastOffset(long end) {
+  private long findLastOffset() {
     for (LogName name : coverage.objects()) {
       if (name.lastStamp() > end) {
         return object(name).records().stream()
@@ -93,7 +95,7 @@ final class ArchivedPartition {
   Optional<Gap> gap(ArchivedLog log) {
     return coverage.first() == 1
         ? Optional.empty()
-        : Optional.of(Gap.preceding(coverage, partition, archive, log));
+        : Optional.of(Gap.preceding(coverage, partition, archive, log, end));
   }
 
   /** The last offset up to the end. */
@@ -127,8 +129,8 @@ final class ArchivedPartition {
     long last = lastOffset();
     for (long offset = from; offset <= last && records.size() < maxRecords; ) {
       LogObject object = object(coverage.objects().get(coverage.indexOf(offset)));
-      long end = Math.min(last, object.footer().getLastOffset());
-      for (; offset <= end && records.size() < maxRecords; offset++) {
+      long upTo = Math.min(last, object.footer().getLastOffset());
+      for (; offset <= upTo && records.size() < maxRecords; offset++) {
         Record record = object.record(offset);
         bytes += record.getSerializedSize();
         if (!records.isEmpty() && bytes > maxBytes) {
@@ -209,7 +211,8 @@ final class ArchivedPartition {
         before.last() == coverage.endOfBase()
             ? coverage.base().orElseThrow().part().total()
             : totals.get(before);
-    if (ended == null) {
+    // A full backup was not made of the records, and so does not know their sum.
+    if (ended == null || ended.equals(RecordSum.ZERO)) {
       return;
     }
     RecordSum overlap = object.sum(before.last());

@@ -6,7 +6,6 @@ import io.vecraft.journal.archive.format.Base;
 import io.vecraft.journal.archive.format.EmptyRecords;
 import io.vecraft.journal.archive.format.LogName;
 import io.vecraft.journal.archive.format.LogObject;
-import io.vecraft.journal.archive.format.LogWriter;
 import io.vecraft.journal.archive.format.RecordSum;
 import io.vecraft.journal.archive.format.Snapshot;
 import io.vecraft.journal.catalog.Catalog;
@@ -69,8 +68,7 @@ final class BaseWriter {
     this.point = point;
     this.coverage = point.log().at(point.mark().stamp());
     // What the last base has left out is gone.
-    Optional<Base> last =
-        point.log().bases().stream().filter(b -> b.has(point.mark().stamp())).findFirst();
+    Optional<Base> last = point.log().base(point.mark().stamp());
     long begin = Math.max(from, last.map(Base::from).orElse(0L));
     this.moments =
         new NeededMoments(
@@ -143,14 +141,25 @@ final class BaseWriter {
         parts.put(partition.getKey(), write(partition.getKey(), objects, lives, catalog));
       }
     }
+    requireInTime(began, "condensing the archive");
+    var base =
+        new Base(
+            id, moments.from(), moments.snapshots(), parts, point.log().era(point.mark().stamp()));
+    point.archive().write(base);
+    return base;
+  }
+
+  /**
+   * Refuses a base whose first objects a cleaning may soon delete.
+   *
+   * @param began monotonic nanoseconds
+   */
+  static void requireInTime(long began, String what) {
     if (System.nanoTime() - began > PATIENCE.toNanos()) {
       throw new VecraftException(
           ErrorCode.DEADLINE_EXCEEDED,
-          "condensing the archive took more than %d hours".formatted(PATIENCE.toHours()));
+          "%s took more than %d hours".formatted(what, PATIENCE.toHours()));
     }
-    var base = new Base(id, moments.from(), moments.snapshots(), parts);
-    point.archive().write(base);
-    return base;
   }
 
   private ArchivedPartition reader(int partition) {
@@ -178,7 +187,7 @@ final class BaseWriter {
     }
     ArchivedPartition reader = reader(partition);
     long first = coverage.getOrDefault(partition, Coverage.NONE).first();
-    var written = new PartWriter(partition, first);
+    var written = new PartWriter(point.archive(), id, partition, first, limits.offsets());
     Coverage of = coverage.getOrDefault(partition, Coverage.NONE);
     var leftOut =
         new HashMap<Base.Shard, Long>(of.base().map(b -> b.part().leftOut()).orElse(Map.of()));
@@ -250,73 +259,5 @@ final class BaseWriter {
     return operations.isEmpty()
         ? EmptyRecords.of(record.getOffset(), record.getStamp())
         : record.toBuilder().clearOperations().addAllOperations(operations).build();
-  }
-
-  /** Writes the objects of a partition. */
-  private final class PartWriter {
-    final List<LogName> names = new ArrayList<>();
-    final int partition;
-    long next;
-
-    private Optional<LogWriter> object = Optional.empty();
-    private long first;
-    private long lastStamp;
-    private Optional<Record> leftOut = Optional.empty();
-
-    PartWriter(int partition, long first) {
-      this.partition = partition;
-      this.next = first;
-    }
-
-    void add(Record record) {
-      if (record.getOffset() != next) {
-        // It would count as an empty one.
-        throw new IllegalStateException(
-            "record %d of partition %d came, %d is due"
-                .formatted(record.getOffset(), partition, next));
-      }
-      if (object.isEmpty()) {
-        object = Optional.of(point.archive().sparseWriter(partition, next));
-        first = next;
-      }
-      LogWriter writer = object.get();
-      // The timestamp of the first record after a gap shows which collections the gap affects.
-      boolean endsGap = names.isEmpty() && next == first && first > 1;
-      if (EmptyRecords.isEmpty(record) && !endsGap) {
-        leftOut = Optional.of(record);
-      } else {
-        leftOut = Optional.empty();
-        writer.add(record);
-      }
-      next++;
-      if (writer.size() >= PartitionArchiver.OBJECT_BYTES || next - first >= limits.offsets()) {
-        end();
-      }
-    }
-
-    void end() {
-      if (object.isEmpty()) {
-        return;
-      }
-      leftOut.ifPresent(object.get()::add);
-      LogWriter.Written written = object.get().finish();
-      point.archive().write(id, partition, written);
-      requireAscending(point.archive().read(id, partition, written.name()));
-      names.add(written.name());
-      object = Optional.empty();
-      leftOut = Optional.empty();
-    }
-
-    private void requireAscending(LogObject object) {
-      for (Record record : object.records()) {
-        if (record.getStamp() <= lastStamp) {
-          throw new VecraftException(
-              ErrorCode.DATA_DAMAGED,
-              "record %d of partition %d does not follow the one before in a condensed archive"
-                  .formatted(record.getOffset(), partition));
-        }
-        lastStamp = record.getStamp();
-      }
-    }
   }
 }

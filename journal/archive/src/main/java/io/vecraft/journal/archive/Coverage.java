@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The objects that have an unbroken range of offsets, each adding to the one before; chosen among
@@ -73,6 +74,16 @@ record Coverage(long first, long last, List<LogName> objects, Optional<OfBase> b
     return ranges;
   }
 
+  /** The ranges, and an empty one after an offset if they end before it: the rest is a gap. */
+  static List<Coverage> endingAt(List<Coverage> ranges, long offset) {
+    return ranges.getLast().last() >= offset
+        ? ranges
+        : Stream.concat(
+                ranges.stream(),
+                Stream.of(new Coverage(offset + 1, offset, List.of(), Optional.empty())))
+            .toList();
+  }
+
   /**
    * Whether all records after the range are later than a moment.
    *
@@ -80,6 +91,14 @@ record Coverage(long first, long last, List<LogName> objects, Optional<OfBase> b
    */
   boolean reaches(long stamp, long lastOffset) {
     return last >= lastOffset || (!objects.isEmpty() && objects.getLast().lastStamp() >= stamp);
+  }
+
+  /** The part of the range that is read to show a moment; a base stays whole. */
+  Coverage upTo(long stamp) {
+    long before =
+        objects.stream().takeWhile(o -> o.last() <= endOfBase() || o.lastStamp() <= stamp).count();
+    List<LogName> read = objects.stream().limit(before + 1).toList();
+    return read.isEmpty() ? this : new Coverage(first, read.getLast().last(), read, base);
   }
 
   /** The last offset of the base; 0 if there is none. */

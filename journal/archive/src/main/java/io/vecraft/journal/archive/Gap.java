@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  * @param first offset that is missing
  * @param last offset that is missing
  * @param before timestamp of the record before the gap; 0: there is none
- * @param after timestamp of the record after the gap
+ * @param after timestamp of the record after the gap; {@link Stamp#INFINITY}: there is none
  */
 record Gap(int partition, long first, long last, long before, long after, Cause cause) {
   /** The operator recognizes a gap by these words in {@code archive_problem}. */
@@ -27,19 +27,28 @@ record Gap(int partition, long first, long last, long before, long after, Cause 
   enum Cause {
     NEVER_ARCHIVED,
     OBJECT_MISSING,
-    /** The log around the gap has been condensed. */
+    /** The log around the gap has been condensed, or ends with it. */
     UNKNOWN
   }
 
-  /** The gap before a range that begins after offset 1; reads the first object of the range. */
-  static Gap preceding(Coverage range, int partition, ClusterArchive archive, ArchivedLog log) {
+  /**
+   * The gap before a range that begins after offset 1; reads the first object of the range.
+   *
+   * @param moment that is read with the range
+   */
+  static Gap preceding(
+      Coverage range, int partition, ClusterArchive archive, ArchivedLog log, long moment) {
+    long last = range.first() - 1;
+    Optional<LogName> previous = log.before(partition, range.first(), log.era(moment));
+    long first = previous.map(LogName::last).orElse(0L) + 1;
+    long before = previous.map(LogName::lastStamp).orElse(0L);
+    if (range.objects().isEmpty()) {
+      return new Gap(partition, first, last, before, Stamp.INFINITY, Cause.UNKNOWN);
+    }
     LogObject next =
         ArchivedPartition.sequential(partition, archive, range, Stamp.INFINITY)
             .object(range.objects().getFirst());
-    long last = range.first() - 1;
     long after = next.records().getFirst().getStamp();
-    Optional<LogName> previous = log.before(partition, range.first());
-    long first = previous.map(LogName::last).orElse(0L) + 1;
     if (first > last) {
       // Only a base for other moments has them.
       return new Gap(partition, 1, last, 0, after, Cause.UNKNOWN);
@@ -47,7 +56,6 @@ record Gap(int partition, long first, long last, long before, long after, Cause 
     // An archiver that skips records starts the sum again.
     Cause ofLog =
         next.totalBefore().equals(RecordSum.ZERO) ? Cause.NEVER_ARCHIVED : Cause.OBJECT_MISSING;
-    long before = previous.map(LogName::lastStamp).orElse(0L);
     return new Gap(
         partition, first, last, before, after, range.base().isPresent() ? Cause.UNKNOWN : ofLog);
   }
@@ -67,6 +75,11 @@ record Gap(int partition, long first, long last, long before, long after, Cause 
   /** What is missing and why. */
   static String describe(List<Gap> gaps) {
     return gaps.stream().map(Gap::records).collect(Collectors.joining("; ", PREFIX, ""));
+  }
+
+  /** Describes a base that lacks an object. */
+  static String describeMissing(String object) {
+    return "%sthe object %s is missing (put it back if you have a copy)".formatted(PREFIX, object);
   }
 
   private String records() {

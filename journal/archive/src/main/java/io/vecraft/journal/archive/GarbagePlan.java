@@ -15,16 +15,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import com.google.common.collect.Maps;
+import java.util.stream.Stream;
+import java.util.TreeSet;
 
 /**
  * Computes which objects of a cluster's archive no moment needs. A function of listings.
  *
  * <p>Invariants: everything that is read to show a moment of the window or a snapshot is needed. An
  * object of the log that is not is garbage only if others have its range of offsets: so what lies
- * before a gap stays.
+ * before a gap stays until a full backup has replaced it and it has left the window.
  */
 final class GarbagePlan {
   private final ArchivedLog log;
+  private final List<Snapshot> snapshots;
   private final Set<Map<Integer, Coverage>> needed = new LinkedHashSet<>();
 
   /**
@@ -34,26 +38,54 @@ final class GarbagePlan {
    * @throws VecraftException {@code snapshot_expired} if a snapshot cannot be read: nothing may be
    *     deleted then
    */
-  GarbagePlan(ArchivedLog log, long from, List<Snapshot> snapshots) {
-    this.log = log;
+  GarbagePlan(RecoverablePoint point, long from, List<Snapshot> snapshots) {
+    this.log = point.log();
+    this.snapshots = snapshots;
     needed.add(log.at(Math.max(from, log.begin())));
     // The one that new moments are read with.
     needed.add(log.at(Stamp.INFINITY));
     for (Snapshot snapshot : snapshots) {
-      needed.add(
+      Map<Integer, Coverage> newest =
           log.find(snapshot.stamp())
               .orElseThrow(() ->
                   new VecraftException(
                       ErrorCode.SNAPSHOT_EXPIRED,
                       ("the archive no longer has the moment %s of snapshot %s, and nothing is"
                               + " deleted from it; delete the snapshot")
-                          .formatted(Stamp.instant(snapshot.stamp()), snapshot.name()))));
+                          .formatted(Stamp.instant(snapshot.stamp()), snapshot.name())));
+      if (log.isBeforeFullBackup(snapshot.stamp())) {
+        // No base will ever condense its log, so it keeps that log as far as it reads it.
+        needed.add(
+            Map.copyOf(
+                Maps.transformValues(
+                    point.covering(snapshot.stamp()), range -> range.upTo(snapshot.stamp()))));
+      } else {
+        needed.add(newest);
+      }
     }
     // Moments before a gap may need an older base, and the log that continues it.
     var ends = new HashMap<Integer, Long>();
     log.at(Stamp.INFINITY).forEach((partition, range) -> ends.put(partition, range.last()));
     needed.add(log.covering(Math.max(from, log.begin()), ends));
-    snapshots.forEach(snapshot -> needed.add(log.covering(snapshot.stamp(), ends)));
+    snapshots.stream()
+        .filter(snapshot -> !log.isBeforeFullBackup(snapshot.stamp()))
+        .forEach(snapshot -> needed.add(log.covering(snapshot.stamp(), ends)));
+    List<Long> eras = log.eras();
+    for (int i = 1; i < eras.size(); i++) {
+      long begin = Math.max(from, log.begin(eras.get(i - 1)));
+      if (begin < eras.get(i)) {
+        needAllRanges(begin, ends);
+        needAllRanges(eras.get(i) - 1, ends);
+      }
+    }
+  }
+
+  /** Keeps what a moment is read with, and all that follows it. */
+  private void needAllRanges(long stamp, Map<Integer, Long> ends) {
+    needed.add(log.covering(stamp, ends));
+    for (int partition : ends.keySet()) {
+      log.ranges(stamp, partition).forEach(range -> needed.add(Map.of(partition, range)));
+    }
   }
 
   /** Names of the objects of bases that are needed. */
@@ -86,7 +118,8 @@ final class GarbagePlan {
         .toList();
   }
 
-  private static List<String> objects(Base base) {
+  /** Names of the objects of a base, in the folder of the cluster. */
+  static List<String> objects(Base base) {
     return base.parts().entrySet().stream()
         .flatMap(part ->
             part.getValue().objects().stream()
@@ -125,7 +158,8 @@ final class GarbagePlan {
                   .collect(Collectors.toSet());
           Coverage present = log.at(Stamp.INFINITY).getOrDefault(partition, Coverage.NONE);
           names.stream()
-              .filter(name -> !kept.contains(name))
+              // With the newest one the archiver finds out where to continue.
+              .filter(name -> !kept.contains(name) && !name.equals(names.getLast()))
               .filter(name -> name.first() >= present.first() && name.last() <= present.last())
               .forEach(name -> garbage.add(ClusterArchive.ofLog(partition) + "/" + name));
         });
@@ -133,8 +167,14 @@ final class GarbagePlan {
         log.bases().stream().flatMap(base -> objects(base).stream()).collect(Collectors.toSet());
     ofBases.stream().filter(name -> !present.contains(name)).forEach(garbage::add);
     long oldest = Math.min(from, newest.stamp());
+    // The first mark after a snapshot shows that a later gap has none of its records.
+    var stamps = new TreeSet<>(marks.stream().map(Mark::stampOf).toList());
+    Set<Long> proofs =
+        snapshots.stream()
+            .flatMap(snapshot -> Stream.ofNullable(stamps.ceiling(snapshot.stamp())))
+            .collect(Collectors.toSet());
     marks.stream()
-        .filter(name -> Mark.stampOf(name) < oldest)
+        .filter(name -> Mark.stampOf(name) < oldest && !proofs.contains(Mark.stampOf(name)))
         .forEach(name -> garbage.add(ClusterArchive.MARKS + "/" + name));
     return garbage;
   }

@@ -15,6 +15,9 @@ import java.util.stream.Collectors;
  * @param collections of the moment
  */
 record MomentGaps(List<Gap> all, List<CollectionState> collections) {
+  static final String REMEDY =
+      "The running database heals its archive by itself; `vecraft snapshot info` lists the moments that can be restored";
+
   /** Those that prevent the restore. */
   List<Gap> harmful() {
     return all.stream().filter(gap -> collections.stream().anyMatch(gap::affects)).toList();
@@ -22,6 +25,11 @@ record MomentGaps(List<Gap> all, List<CollectionState> collections) {
 
   /** Why the moment cannot be restored, and what to do; empty if it can. */
   Optional<String> problem() {
+    return loss().map(loss -> loss + ". " + REMEDY);
+  }
+
+  /** What is missing, and of which collections; empty if the moment can be restored. */
+  Optional<String> loss() {
     List<Gap> harmful = harmful();
     if (harmful.isEmpty()) {
       return Optional.empty();
@@ -35,11 +43,10 @@ record MomentGaps(List<Gap> all, List<CollectionState> collections) {
     String earlier =
         before == 0
             ? ""
-            : " The last version before the gap is %d (%s)."
+            : ". The last version before the gap is %d (%s)"
                 .formatted(before, Stamp.instant(before));
     return Optional.of(
-        ("%s. Collections that cannot be restored: %s.%s To make future moments restorable, export"
-                + " each of them, import it into a new collection and drop the old one")
+        "%s. Collections that cannot be restored: %s%s"
             .formatted(Gap.describe(harmful), names, earlier));
   }
 

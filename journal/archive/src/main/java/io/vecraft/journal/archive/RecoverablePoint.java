@@ -5,12 +5,12 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.archive.format.Mark;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.Stamp;
-import io.vecraft.proto.journal.Record;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import io.vecraft.journal.archive.format.Base;
 
 /**
  * The newest moment of a cluster that its archive can show: that of the newest mark whose records
@@ -51,7 +51,7 @@ public record RecoverablePoint(ClusterArchive archive, Mark mark, ArchivedLog lo
     if (ranges.size() == 1) {
       return Optional.empty();
     }
-    Gap gap = Gap.preceding(ranges.get(1), Partitions.SYSTEM, archive, log);
+    Gap gap = Gap.preceding(ranges.get(1), Partitions.SYSTEM, archive, log, Stamp.INFINITY);
     String earlier =
         search(archive)
             .map(point ->
@@ -59,8 +59,7 @@ public record RecoverablePoint(ClusterArchive archive, Mark mark, ArchivedLog lo
                     .formatted(point.mark.stamp(), point.instant()))
             .orElse("No moment can be restored");
     return Optional.of(
-        "%s. %s. If the database still runs, archive it to an empty place"
-            .formatted(Gap.describe(List.of(gap)), earlier));
+        "%s. %s. %s".formatted(Gap.describe(List.of(gap)), earlier, MomentGaps.REMEDY));
   }
 
   /** Whether the archive continues after the point, but lacks records of SYSTEM. */
@@ -158,36 +157,18 @@ public record RecoverablePoint(ClusterArchive archive, Mark mark, ArchivedLog lo
     return Stamp.instant(mark.stamp());
   }
 
-  /** The time from which on the archive has every moment; empty: from its beginning. */
-  public Optional<Instant> begin() {
-    return log.begin() == 0 ? Optional.empty() : Optional.of(Stamp.instant(log.begin()));
-  }
-
-  /** The timestamp from which on the archive has every moment; reads the first record for it. */
-  public long oldest() {
-    if (log.begin() != 0) {
-      return log.begin();
-    }
-    var system =
-        new ArchivedPartition(
-            Partitions.SYSTEM,
-            archive,
-            log.at(mark.stamp()).getOrDefault(Partitions.SYSTEM, Coverage.NONE),
-            mark.stamp());
-    return system.read(1, 1, 1).stream().map(Record::getStamp).findFirst().orElse(mark.stamp());
-  }
-
   /**
    * Checks that a moment can be read for as long as there is a snapshot of it.
    *
    * @throws VecraftException {@code snapshot_expired} if the archive is about to delete it
    */
   public void requireKept(long stamp) {
-    if (!log.bases().isEmpty() && !log.bases().getFirst().has(stamp)) {
+    Optional<Base> newest = log.basesOf(log.era(stamp)).findFirst();
+    if (newest.isPresent() && !newest.get().has(stamp)) {
       throw new VecraftException(
           ErrorCode.SNAPSHOT_EXPIRED,
           "%s is before the archive's window, which begins at %s"
-              .formatted(Stamp.instant(stamp), Stamp.instant(log.bases().getFirst().from())),
+              .formatted(Stamp.instant(stamp), Stamp.instant(newest.get().from())),
           "moment");
     }
   }

@@ -166,7 +166,7 @@ class ArchiveFaultsTest {
     long after = write(15);
     assertRestored(before);
     assertThatThrownBy(() -> checksums(point(), after))
-        .hasMessageContainingAll("before they were archived", "drop the old one");
+        .hasMessageContainingAll("before they were archived", "heals its archive");
     assertThat(verify()).singleElement().asString().contains("before they were archived");
 
     journal.replaceCollections();

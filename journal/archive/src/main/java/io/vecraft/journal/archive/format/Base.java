@@ -15,14 +15,20 @@ import java.util.TreeMap;
  * A condensed copy of the beginning of a cluster's log. It leaves out what no moment needs that can
  * still be read; the log objects after it continue it.
  *
+ * <p>A full backup is a base that was made of the state of the shards, where the log has a gap. It
+ * begins an <em>era</em>: the moments from its timestamp up to the next full backup are read with
+ * it, or with a base that was condensed from it.
+ *
  * <p>Its object is written after all those that it names, so a base is complete or does not exist.
  *
  * @param id of which newer bases have smaller ones
  * @param from every moment from this stamp on can be read
  * @param snapshots stamps of earlier moments that can be read
  * @param parts by partition
+ * @param era timestamp of the full backup that it begins with; 0: it begins with the log
  */
-public record Base(String id, long from, List<Long> snapshots, Map<Integer, Part> parts) {
+public record Base(String id, long from, List<Long> snapshots, Map<Integer, Part> parts, long era) {
+  private static final String ERA = "full_backup";
   private static final String PARTITION = "partition.";
   private static final String SNAPSHOT = "snapshot.";
   private static final String OBJECT = ".object.";
@@ -37,7 +43,8 @@ public record Base(String id, long from, List<Long> snapshots, Map<Integer, Part
    *
    * @param first offset
    * @param last offset
-   * @param total sum of all records up to the last, those included that were left out
+   * @param total sum of all records up to the last, those included that were left out; zero: not
+   *     known
    * @param objects sparse log objects, each beginning where the one before ends
    * @param leftOut how many operations on each shard were left out; a shard without any has no
    *     entry
@@ -85,10 +92,13 @@ public record Base(String id, long from, List<Long> snapshots, Map<Integer, Part
   /** Its object. */
   public byte[] write(String program) {
     var values = new LinkedHashMap<String, String>();
-    values.put("format", Integer.toString(Formats.CURRENT));
+    values.put("format", Integer.toString(era == 0 ? Formats.CURRENT : Formats.FULL_BACKUP));
     values.put("program", program);
     values.put("from", Long.toString(from));
     values.put("time", Stamp.instant(from).toString());
+    if (era != 0) {
+      values.put(ERA, Long.toString(era));
+    }
     for (int i = 0; i < snapshots.size(); i++) {
       values.put(SNAPSHOT + i, Long.toString(snapshots.get(i)));
     }
@@ -122,7 +132,10 @@ public record Base(String id, long from, List<Long> snapshots, Map<Integer, Part
   public static Base read(String path, String id, byte[] content) {
     Map<String, String> values = TextObject.read(path, content);
     Formats.require(
-        path, TextObject.number(path, values, "format"), values.getOrDefault("program", ""));
+        path,
+        TextObject.number(path, values, "format"),
+        Formats.FULL_BACKUP,
+        values.getOrDefault("program", ""));
     var snapshots = new ArrayList<Long>();
     for (int i = 0; values.containsKey(SNAPSHOT + i); i++) {
       snapshots.add(TextObject.number(path, values, SNAPSHOT + i));
@@ -138,7 +151,8 @@ public record Base(String id, long from, List<Long> snapshots, Map<Integer, Part
     } catch (IllegalArgumentException e) {
       throw TextObject.damaged(path, String.valueOf(e.getMessage()));
     }
-    return new Base(id, TextObject.number(path, values, "from"), snapshots, parts);
+    long era = values.containsKey(ERA) ? TextObject.number(path, values, ERA) : 0;
+    return new Base(id, TextObject.number(path, values, "from"), snapshots, parts, era);
   }
 
   private static List<LogName> names(Map<String, String> values, String key) {

@@ -11,6 +11,9 @@ final class Formats {
   /** Of log objects that leave out empty records. */
   static final int SPARSE = 2;
 
+  /** Of bases that are a full backup, or were condensed from one. */
+  static final int FULL_BACKUP = 2;
+
   private Formats() {}
 
   /**

@@ -1,0 +1,201 @@
+package io.vecraft.journal.archive;
+
+import java.util.ArrayList;
+import io.vecraft.journal.catalog.Catalog;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import io.vecraft.journal.archive.format.Mark;
+import java.util.Objects;
+import io.vecraft.proto.journal.Operation;
+import java.util.Optional;
+import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.proto.journal.Record;
+import io.vecraft.journal.clock.Stamp;
+import java.util.stream.Stream;
+import java.util.function.Supplier;
+import com.google.common.base.Suppliers;
+import java.util.TreeSet;
+import io.vecraft.common.error.VecraftException;
+
+/**
+ * The moments of a database that can be restored from its archive, as far as listings show it; a
+ * damaged object is found by {@link ArchiveCheck}.
+ *
+ * <p>Invariant: every moment of the {@link #ranges} can be restored. Snapshots, and some moments
+ * near a gap, can be restored in addition. Not thread-safe.
+ */
+public final class RestorableMoments {
+  private final RecoverablePoint point;
+  private final ClusterArchive archive;
+  private final ArchivedLog log;
+
+  /** Objects that a base names and the archive lacks, one for each such base, by its id. */
+  private final Map<String, String> missing;
+
+  private final Supplier<List<Range>> ranges = Suppliers.memoize(this::findRanges);
+  private final Supplier<List<Record>> system = Suppliers.memoize(this::readSystem);
+  private final Supplier<List<String>> marks;
+
+  /**
+   * Moments that follow each other.
+   *
+   * @param from the timestamp of the first
+   * @param to the timestamp of the last
+   */
+  public record Range(long from, long to) {
+    public boolean has(long stamp) {
+      return from <= stamp && stamp <= to;
+    }
+
+    @Override
+    public String toString() {
+      return Stamp.instant(from) + " to " + Stamp.instant(to);
+    }
+  }
+
+  private RestorableMoments(RecoverablePoint point) {
+    this.point = point;
+    this.archive = point.archive();
+    this.log = point.log();
+    this.missing = log.incompleteBases(archive);
+    this.marks = Suppliers.memoize(() -> archive.all(ClusterArchive.MARKS).reversed());
+  }
+
+  /**
+   * Those of a database.
+   *
+   * @throws VecraftException {@code not_found} if the archive has no complete moment of it
+   */
+  public static RestorableMoments of(ClusterArchive archive) {
+    return of(RecoverablePoint.findForPast(archive));
+  }
+
+  /** Those up to a point. */
+  public static RestorableMoments of(RecoverablePoint point) {
+    return new RestorableMoments(point);
+  }
+
+  /** The ranges in ascending order; empty if no moment can be restored. */
+  public List<Range> ranges() {
+    return ranges.get();
+  }
+
+  /** Why the newest archived moment cannot be restored; empty if it can. */
+  public Optional<String> problem() {
+    return point.isBeforeSystemGap()
+        ? RecoverablePoint.systemGap(archive)
+        : problem(point.mark().stamp());
+  }
+
+  /** Why a moment cannot be restored; empty if it can. */
+  public Optional<String> problem(long stamp) {
+    try {
+      ArchivedJournal.requireArchived(point, stamp);
+      Optional<String> lost =
+          point.covering(stamp).values().stream()
+              .flatMap(range -> range.base().stream())
+              .flatMap(base -> Stream.ofNullable(missing.get(base.id())))
+              .findFirst();
+      return lost.map(name -> Gap.describeMissing(name) + ". " + MomentGaps.REMEDY)
+          .or(() -> point.gaps(stamp).flatMap(MomentGaps::problem));
+    } catch (VecraftException e) {
+      return Optional.of(e.reason());
+    }
+  }
+
+  private List<Range> findRanges() {
+    long newest = point.mark().stamp();
+    // Between two of these, all moments are read with the same base.
+    var begins = new TreeSet<Long>(log.eras());
+    log.bases().forEach(base -> begins.add(base.from()));
+    var found = new ArrayList<Range>();
+    for (long begin : begins.headSet(newest, true)) {
+      long end =
+          Math.min(newest, Objects.requireNonNullElse(begins.higher(begin), Stamp.INFINITY) - 1);
+      long first =
+          begin > 0
+              ? begin
+              : system.get().stream().mapToLong(Record::getStamp).findFirst().orElse(newest);
+      if (first <= end && first >= log.begin(log.era(first))) {
+        withoutGaps(new Range(first, end)).stream()
+            .filter(range -> problem(range.from()).isEmpty() && problem(range.to()).isEmpty())
+            .forEach(range -> append(found, range));
+      }
+    }
+    return List.copyOf(found);
+  }
+
+  private static void append(List<Range> all, Range next) {
+    boolean continues = !all.isEmpty() && all.getLast().to() + 1 == next.from();
+    all.add(continues ? new Range(all.removeLast().from(), next.to()) : next);
+  }
+
+  /** What gaps leave of moments that are read with one base. */
+  private List<Range> withoutGaps(Range all) {
+    var lost = new ArrayList<Range>();
+    for (int partition : point.mark().lastOffsets().keySet()) {
+      for (Coverage range : log.ranges(all.from(), partition)) {
+        if (range.first() > 1) {
+          lost(Gap.preceding(range, partition, archive, log, all.from())).ifPresent(lost::add);
+        }
+      }
+    }
+    lost.sort(Comparator.comparingLong(Range::from));
+    var left = new ArrayList<Range>();
+    long next = all.from();
+    for (Range range : lost) {
+      left.add(new Range(next, Math.min(all.to(), range.from() - 1)));
+      next = Math.max(next, range.to() + 1);
+    }
+    left.add(new Range(next, all.to()));
+    return left.stream().filter(range -> range.from() <= range.to()).toList();
+  }
+
+  /** The moments from a gap on, until the last collection that it affects is dropped. */
+  private Optional<Range> lost(Gap gap) {
+    long end = gap.partition() == Partitions.SYSTEM ? Stamp.INFINITY : 0;
+    Catalog catalog = Catalog.empty(new Partitions(point.mark().dataPartitions()));
+    for (Record record : system.get()) {
+      if (record.getOperationsList().stream().anyMatch(Operation::hasDropCollection)
+          && catalog.collections().stream().anyMatch(gap::affects)) {
+        end = Math.max(end, record.getStamp());
+      }
+      catalog = catalog.apply(record);
+    }
+    if (catalog.collections().stream().anyMatch(gap::affects)) {
+      end = Stamp.INFINITY;
+    }
+    return end == 0 ? Optional.empty() : Optional.of(new Range(lastBefore(gap) + 1, end - 1));
+  }
+
+  /** The last moment of which the archive shows that the gap has no record up to it. */
+  private long lastBefore(Gap gap) {
+    List<String> names = marks.get();
+    long last = gap.before();
+    int low = 0;
+    int high = names.size();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      Optional<Mark> before =
+          archive
+              .findMark(names.get(middle))
+              .filter(mark -> mark.lastOffsets().getOrDefault(gap.partition(), 0L) < gap.first());
+      if (before.isPresent()) {
+        last = Math.max(last, before.get().stamp());
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return last;
+  }
+
+  private List<Record> readSystem() {
+    long newest = point.mark().stamp();
+    Coverage range = point.covering(newest).getOrDefault(Partitions.SYSTEM, Coverage.NONE);
+    var records = new ArrayList<Record>();
+    ArchivedPartition.sequential(Partitions.SYSTEM, archive, range, newest).scan(0, records::add);
+    return records;
+  }
+}
