@@ -85,6 +85,7 @@ final class ArchiveGrpc extends ArchiveServiceGrpc.ArchiveServiceImplBase {
           DescribeArchiveResponse moments = archive.moments();
           return ArchiveDescription.newBuilder()
               .setConfigured(moments.getConfigured())
+              .setPlace(moments.getPlace())
               .setOldestHlc(moments.getOldestStamp())
               .setNewestHlc(moments.getNewestStamp())
               .putAllPartitionLagMs(archive.lagMs())

@@ -29,8 +29,8 @@ final class ArchiveOptions {
       paramLabel = "S",
       defaultValue = "604800",
       description =
-          "Seconds that every moment stays in the archive; older ones are deleted, but for"
-              + " snapshots. 0: nothing is deleted. Default: 604800, 7 days.")
+          "Seconds that every moment stays in the archive, at least 3600; older ones are deleted,"
+              + " but for snapshots. 0: nothing is deleted. Default: 604800, 7 days.")
   long windowS = 604_800;
 
   @Option(

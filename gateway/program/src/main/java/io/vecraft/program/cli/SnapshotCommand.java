@@ -1,6 +1,7 @@
 package io.vecraft.program.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vecraft.program.standalone.UnfinishedRestore;
 import io.vecraft.journal.archive.ArchiveCheck;
 import io.vecraft.journal.archive.RecoverablePoint;
 import io.vecraft.program.standalone.ArchiveSettings;
@@ -105,21 +106,30 @@ final class SnapshotCommand implements Runnable {
     @Override
     public Integer call() {
       Output out = new Output(spec.commandLine().getOut());
-      DatabaseRestore restore = DatabaseRestore.of(source.at(to));
-      out.line("Moment: %s (the archive goes up to %s)", restore.moment(), restore.newest());
-      out.line("Collections: %s", String.join(", ", restore.collections()));
+      Past past = source.at(to);
       if (dryRun) {
-        restore.requirePossible(data);
+        find(past, out).requirePossible(data);
         return ExitCodes.OK;
       }
-      try (Progress progress =
-          Progress.onStandardError("journal records", OptionalLong.of(restore.records()))) {
-        restore.write(data, progress::add);
+      try (UnfinishedRestore target = UnfinishedRestore.begin(data)) {
+        DatabaseRestore restore = find(past, out);
+        try (Progress progress =
+            Progress.onStandardError("journal records", OptionalLong.of(restore.records()))) {
+          restore.write(target, progress::add);
+        }
       }
       out.line(
           "Restored. Start it with: vecraft standalone --data %s --archive '%s'",
           data, source.from);
       return ExitCodes.OK;
+    }
+
+    private static DatabaseRestore find(Past past, Output out) {
+      DatabaseRestore restore = DatabaseRestore.of(past);
+      out.line("Moment: %s (the archive goes up to %s)", restore.moment(), restore.newest());
+      out.line("Collections: %s", String.join(", ", restore.collections()));
+      restore.fork().ifPresent(fork -> out.line("Note: %s", fork.describe()));
+      return restore;
     }
   }
 

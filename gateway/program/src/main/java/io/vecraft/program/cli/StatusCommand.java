@@ -1,5 +1,7 @@
 package io.vecraft.program.cli;
 
+import java.util.Optional;
+import picocli.CommandLine.Option;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
@@ -7,25 +9,44 @@ import java.util.List;
 import picocli.CommandLine.Command;
 
 /** Whether the server is well, and what it holds. */
-@Command(name = "status", description = "Show the health of the server and its collections.")
+@Command(
+    name = "status",
+    description = {
+      "Show the health of the server, its archive and its collections.",
+      "Ends with 5 if the server is not ready, and with 1 if its archive has a problem."
+    })
 final class StatusCommand extends ClientCommand {
+  @Option(
+      names = "--ignore-archive",
+      description = "Do not examine the archive, as for a probe of the server alone.")
+  boolean ignoreArchive;
+
   @Override
   int run(RestClient api, Output out) throws Exception {
     JsonNode cluster = api.get("/v1/cluster");
     int ready = api.probe("/readyz");
     JsonNode collections = api.get("/v1/collections").path("collections");
+    Optional<ArchiveHealth> archive =
+        ignoreArchive ? Optional.empty() : Optional.of(ArchiveHealth.of(api, cluster));
+    boolean unsafe = archive.filter(ArchiveHealth::hasProblem).isPresent();
     if (connection.json) {
       ObjectNode all = RestClient.object();
       all.put("ready", ready == 200);
       all.set("cluster", cluster);
       all.set("collections", collections);
+      archive.ifPresent(health -> all.set("archive", health.json()));
       out.json(all);
     } else {
-      out.line("%s is %s", api.endpoint(), ready == 200 ? "ready" : "not ready");
+      String state = unsafe ? "running, but its archive has a problem" : "ready";
+      out.line("%s is %s", api.endpoint(), ready == 200 ? state : "not ready");
+      archive.ifPresent(health -> health.print(out));
       nodes(cluster, out);
       collections(collections, out);
     }
-    return ready == 200 ? ExitCodes.OK : ExitCodes.UNAVAILABLE;
+    if (ready != 200) {
+      return ExitCodes.UNAVAILABLE;
+    }
+    return unsafe ? ExitCodes.FAILURE : ExitCodes.OK;
   }
 
   private static void nodes(JsonNode cluster, Output out) {

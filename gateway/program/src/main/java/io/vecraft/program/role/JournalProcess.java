@@ -226,7 +226,6 @@ public final class JournalProcess implements AutoCloseable {
         NodeArchive.start(
             node,
             settings,
-            cluster,
             journal,
             () ->
                 node.add(

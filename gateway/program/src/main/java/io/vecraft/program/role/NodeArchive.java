@@ -1,9 +1,10 @@
 package io.vecraft.program.role;
 
+import io.vecraft.program.standalone.DataDirectory;
+import io.vecraft.program.standalone.ClaimedArchive;
 import io.vecraft.journal.api.ArchiveApi;
 import io.vecraft.journal.archive.ArchiveRetention;
 import io.vecraft.journal.archive.Archiver;
-import io.vecraft.journal.archive.ClusterArchive;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.client.JournalConnection;
 import io.vecraft.journal.log.server.JournalServer;
@@ -11,7 +12,6 @@ import io.vecraft.program.standalone.ArchiveSettings;
 import io.vecraft.program.standalone.ArchiverStatus;
 import io.vecraft.program.standalone.NoArchive;
 import io.vecraft.program.standalone.ServedArchive;
-import io.vecraft.proto.journal.ClusterRecord;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -27,7 +27,6 @@ final class NodeArchive {
   static ArchiveApi start(
       Node node,
       JournalProcess.Settings settings,
-      ClusterRecord cluster,
       JournalServer journal,
       Supplier<JournalConnection> connection) {
     if (settings.archive().isEmpty()) {
@@ -37,12 +36,16 @@ final class NodeArchive {
     }
     ArchiveSettings archive = settings.archive().get();
     JournalConnection all = connection.get();
-    Supplier<ClusterArchive> opener = () -> archive.of(cluster);
+    var directory = new DataDirectory(settings.directory(), false, journal.identity());
+    var opener = new ClaimedArchive(archive, directory, journal);
+    opener.register(node.metrics());
     var archiver =
         new Archiver(
-            new Archiver.Source(journal, journal::leads, all.journal(), all.clock(), all.made()),
-            opener,
-            archive.interval());
+                new Archiver.Source(
+                    journal, journal::leads, all.journal(), all.clock(), all.made()),
+                opener,
+                archive.interval())
+            .guardedBy(opener);
     BooleanSupplier cleans = () -> journal.leads(Partitions.SYSTEM) && !archiver.isForked();
     ArchiveRetention retention =
         node.add(archive.retention(opener, journal.dedupWindow(), cleans, node.time()))

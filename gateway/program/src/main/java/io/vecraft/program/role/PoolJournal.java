@@ -76,7 +76,7 @@ final class PoolJournal {
             .setRaftAddress(raft.toString())
             .setPool(NodePool.stored(settings.pool())));
     // It never leads SYSTEM, and so is not asked for the archive.
-    ArchiveApi unused = NodeArchive.start(node, settings, cluster, journal, () -> shared);
+    ArchiveApi unused = NodeArchive.start(node, settings, journal, () -> shared);
     return address;
   }
 }

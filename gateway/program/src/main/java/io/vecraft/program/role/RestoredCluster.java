@@ -1,5 +1,6 @@
 package io.vecraft.program.role;
 
+import io.vecraft.program.standalone.UnfinishedRestore;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.client.Attempts;
@@ -26,15 +27,34 @@ final class RestoredCluster {
 
   private RestoredCluster() {}
 
-  /** The data of a cluster that does not exist yet; empty if it begins without any. */
+  /**
+   * The data of a cluster that does not exist yet; empty if it begins without any.
+   *
+   * @throws VecraftException {@code conflict} if the node was interrupted in a restore, and would
+   *     now be part of an empty cluster
+   */
   static Optional<DatabaseRestore> chosen(Node node, JournalProcess.Settings settings) {
-    if (settings.restore().isEmpty()
-        || Attempts.until(
-                ReplicaSetup.METADATA, () -> Attempts.once(() -> node.registry().cluster()))
-            .isPresent()) {
+    boolean interrupted = UnfinishedRestore.exists(settings.directory());
+    if (settings.restore().isEmpty() && !interrupted) {
       return Optional.empty();
     }
-    return settings.restore().map(DatabaseRestore::of);
+    Optional<ClusterRecord> cluster =
+        Attempts.until(ReplicaSetup.METADATA, () -> Attempts.once(() -> node.registry().cluster()));
+    if (cluster.isEmpty() && settings.restore().isPresent()) {
+      try (UnfinishedRestore mark = UnfinishedRestore.begin(settings.directory())) {
+        DatabaseRestore restore = DatabaseRestore.of(settings.restore().get());
+        mark.keep();
+        return Optional.of(restore);
+      }
+    }
+    if (interrupted && cluster.filter(ClusterRecord::hasRestored).isEmpty()) {
+      throw UnfinishedRestore.refusal(
+          settings.directory(),
+          cluster.isEmpty()
+              ? "Start the node with --restore-from again"
+              : "Another node has created the cluster without --restore-from: create it again");
+    }
+    return Optional.empty();
   }
 
   /** The cluster's clock begins above this. */
@@ -64,6 +84,7 @@ final class RestoredCluster {
     DatabaseRestore restore = DatabaseRestore.of(archive, cluster.getRestored());
     LOG.info("restoring the journal of {} from {}", restore.moment(), archive.place());
     restore.writeReplicas(config, replica, new Progress(restore.records()));
+    UnfinishedRestore.remove(settings.directory());
     LOG.info("the journal is restored");
   }
 

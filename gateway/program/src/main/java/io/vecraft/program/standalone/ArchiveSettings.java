@@ -78,9 +78,9 @@ public record ArchiveSettings(
     return Archive.create(store(), version());
   }
 
-  /** The archive of a cluster, created in an empty place. */
+  /** The archive of a cluster, for a reader: an empty place stays empty. */
   public ClusterArchive of(ClusterRecord cluster) {
-    return create().cluster(cluster.getClusterId(), cluster.getIncarnation());
+    return Archive.at(store(), version()).cluster(cluster.getClusterId(), cluster.getIncarnation());
   }
 
   /**
@@ -107,14 +107,19 @@ public record ArchiveSettings(
     return Archive.open(store(), version());
   }
 
-  private ObjectStore store() {
+  /** The place as it can be given from any working directory. */
+  String name() {
+    return place.startsWith(S3) ? place : store().toString();
+  }
+
+  ObjectStore store() {
     if (place.startsWith(S3)) {
       return S3Store.open(S3Location.parse(place), credentials);
     }
     return new DirectoryStore(place.startsWith(FILE) ? Path.of(URI.create(place)) : Path.of(place));
   }
 
-  private static String version() {
+  static String version() {
     return Optional.ofNullable(ArchiveSettings.class.getPackage().getImplementationVersion())
         .orElse("development");
   }

@@ -1,5 +1,7 @@
 package io.vecraft.program.standalone;
 
+import io.vecraft.journal.archive.Fork;
+import io.vecraft.journal.archive.Claims;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.JournalApi;
@@ -22,17 +24,13 @@ import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.RestorePoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.LongConsumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A new database with the data of a past moment: a single node, or the journal nodes of a cluster.
@@ -41,10 +39,6 @@ import org.slf4j.LoggerFactory;
  * comes from.
  */
 public final class DatabaseRestore {
-  private static final Logger LOG = LoggerFactory.getLogger(DatabaseRestore.class);
-  private static final String JOURNAL = "journal";
-  private static final String UNFINISHED = "journal.restoring";
-
   private final RecoverablePoint point;
   private final ArchivedJournal journal;
   private final JournalApi restorable;
@@ -105,6 +99,11 @@ public final class DatabaseRestore {
     return point.instant();
   }
 
+  /** The fork that the archive has recorded, if it is not settled. */
+  public Optional<Fork> fork() {
+    return Claims.list(point.archive()).fork();
+  }
+
   /** Names of the collections. */
   public List<String> collections() {
     return journal.catalog().collections().stream().map(c -> c.getDefinition().getName()).toList();
@@ -143,42 +142,30 @@ public final class DatabaseRestore {
   }
 
   /**
-   * Writes a database of a single node. Its journal gets its name when it is complete: an
-   * interrupted restore leaves no database, and one that fails deletes its files.
+   * Writes a database of a single node. One that fails deletes its files.
    *
    * @param data a directory without a database
    * @param written gets the number of records of each batch that was written
    */
   public void write(Path data, LongConsumer written) {
-    requirePossible(data);
-    Path unfinished = data.resolve(UNFINISHED);
-    try {
-      ScratchDirectory.delete(unfinished);
-      ClusterIdentity identity = newIdentity();
-      JournalConfig config =
-          JournalConfig.defaults(unfinished).withPartitions(identity.partitions());
-      JournalRestore.write(config, identity, restorable, floor(chosen()), written);
-      Files.move(unfinished, data.resolve(JOURNAL), StandardCopyOption.ATOMIC_MOVE);
-    } catch (IOException e) {
-      throw cannotWrite(data, e);
-    } catch (UncheckedIOException e) {
-      throw cannotWrite(data, Objects.requireNonNull(e.getCause()));
-    } finally {
-      discard(unfinished);
+    try (UnfinishedRestore target = UnfinishedRestore.begin(data)) {
+      write(target, written);
     }
   }
 
-  private static VecraftException cannotWrite(Path data, IOException cause) {
-    return new VecraftException(
-        ErrorCode.UNAVAILABLE,
-        String.valueOf(JournalRestore.cannotWrite(data, cause).getMessage()));
-  }
-
-  private static void discard(Path unfinished) {
+  /** The same into a directory that was marked before the archive was read. */
+  public void write(UnfinishedRestore target, LongConsumer written) {
+    requirePossible(target.data());
     try {
-      ScratchDirectory.delete(unfinished);
+      ClusterIdentity identity = newIdentity();
+      JournalConfig config =
+          JournalConfig.defaults(target.folder()).withPartitions(identity.partitions());
+      JournalRestore.write(config, identity, restorable, floor(chosen()), written);
+      target.complete();
     } catch (IOException e) {
-      LOG.warn("{} is left behind; the next restore deletes it: {}", unfinished, e.toString());
+      throw UnfinishedRestore.cannotWrite(target.data(), e);
+    } catch (UncheckedIOException e) {
+      throw UnfinishedRestore.cannotWrite(target.data(), Objects.requireNonNull(e.getCause()));
     }
   }
 
@@ -190,10 +177,7 @@ public final class DatabaseRestore {
   public void requirePossible(Path data) {
     requireClock();
     requireNoMove();
-    if (Files.exists(data.resolve(JOURNAL))) {
-      throw new VecraftException(
-          ErrorCode.CONFLICT, "there is a database in " + data + " already; choose another place");
-    }
+    UnfinishedRestore.requireNoDatabase(data);
   }
 
   /** Above every timestamp that the archived cluster can have returned to a client. */

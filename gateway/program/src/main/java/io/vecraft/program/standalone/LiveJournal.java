@@ -1,6 +1,5 @@
 package io.vecraft.program.standalone;
 
-import com.google.common.base.Suppliers;
 import io.vecraft.common.CloseStack;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
@@ -12,7 +11,6 @@ import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.api.WholeJournal;
 import io.vecraft.journal.archive.ArchiveRetention;
 import io.vecraft.journal.archive.Archiver;
-import io.vecraft.journal.archive.ClusterArchive;
 import io.vecraft.journal.archive.ExtendedJournal;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.CatalogSource;
@@ -36,7 +34,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,8 +51,7 @@ final class LiveJournal implements ServedJournal {
   private final Partitions partitions;
   private final SystemProjection projection;
 
-  /** Opens the archive once. */
-  private final Optional<Supplier<ClusterArchive>> cluster;
+  private final Optional<ClaimedArchive> cluster;
 
   private ArchiveApi archive =
       new NoArchive("this server has no archive: start it with --archive PLACE");
@@ -73,12 +69,14 @@ final class LiveJournal implements ServedJournal {
     this.clock = clock;
     this.partitions = partitions;
     this.projection = projection;
+    var directory = new DataDirectory(config.dataDirectory(), true, journal.identity());
     this.cluster =
-        config.archive().map(settings -> Suppliers.memoize(() -> cluster(settings, journal)));
+        config.archive().map(settings -> new ClaimedArchive(settings, directory, journal));
   }
 
   static LiveJournal open(StandaloneConfig config, CloseStack opened) {
-    Path directory = Standalone.directory(config.dataDirectory().resolve("journal"));
+    UnfinishedRestore.requireNone(config.dataDirectory());
+    Path directory = Standalone.directory(config.dataDirectory().resolve(DataDirectory.JOURNAL));
     Partitions partitions =
         ClusterIdentity.read(directory)
             .map(ClusterIdentity::partitions)
@@ -196,10 +194,11 @@ final class LiveJournal implements ServedJournal {
   }
 
   /** The archive need not answer: the archiver opens it, and tries again when that fails. */
-  private ArchiveApi archive(
-      ArchiveSettings settings, Supplier<ClusterArchive> opener, Metrics metrics) {
+  private ArchiveApi archive(ArchiveSettings settings, ClaimedArchive opener, Metrics metrics) {
     var archiver =
-        new Archiver(Archiver.Source.of(journal, clock, partitions), opener, settings.interval());
+        new Archiver(Archiver.Source.of(journal, clock, partitions), opener, settings.interval())
+            .guardedBy(opener);
+    opener.register(metrics);
     ArchiveRetention retention =
         opened
             .add(
@@ -224,11 +223,6 @@ final class LiveJournal implements ServedJournal {
   @Override
   public Optional<WholeJournal> whole() {
     return cluster.flatMap(opener -> ExtendedJournal.of(journal, opener));
-  }
-
-  private static ClusterArchive cluster(ArchiveSettings settings, JournalServer journal) {
-    ClusterIdentity identity = journal.identity();
-    return settings.create().cluster(identity.clusterId().toString(), identity.incarnation());
   }
 
   /** Last: replay would take the cores from what is still to be started. */

@@ -55,6 +55,32 @@ public final class Archive {
     return new Archive(store, program);
   }
 
+  /** The archive that a place has or may get; the store is not asked. */
+  public static Archive at(ObjectStore store, String program) {
+    return new Archive(store, program);
+  }
+
+  /** Whether it has been created. */
+  public boolean exists() {
+    return exists(store);
+  }
+
+  /** Whether the place has any object of a cluster. */
+  public boolean has(String clusterId) {
+    try {
+      return !store.folders(folder(clusterId)).isEmpty();
+    } catch (StoreException e) {
+      if (e.kind() == Kind.MISSING) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  static String folder(String clusterId) {
+    return CLUSTERS + "/" + clusterId;
+  }
+
   /** Whether the place is an archive, of a format that this program reads. */
   private static boolean exists(ObjectStore store) {
     try {
@@ -72,7 +98,7 @@ public final class Archive {
   public ClusterArchive cluster(String clusterId, long incarnation) {
     return new ClusterArchive(
         store,
-        CLUSTERS + "/" + clusterId + "/" + ClusterArchive.folder(incarnation),
+        folder(clusterId) + "/" + ClusterArchive.folder(incarnation),
         clusterId,
         incarnation,
         program);
@@ -93,7 +119,7 @@ public final class Archive {
    * @param clusterId that of one of the {@link #clusters}
    */
   public List<ClusterArchive> incarnations(String clusterId) {
-    return store.folders(CLUSTERS + "/" + clusterId).stream()
+    return store.folders(folder(clusterId)).stream()
         .flatMap(folder -> ClusterArchive.incarnation(folder).stream().boxed())
         .sorted()
         .map(incarnation -> cluster(clusterId, incarnation))

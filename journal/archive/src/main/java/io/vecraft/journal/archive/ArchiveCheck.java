@@ -58,6 +58,9 @@ public final class ArchiveCheck {
   }
 
   private List<String> check(LongConsumer read) {
+    attempt(() -> Claims.list(archive).fork())
+        .flatMap(fork -> fork.map(Fork::advise))
+        .ifPresent(problems::add);
     List<Snapshot> snapshots = snapshots();
     attempt(() -> point.gaps(point.mark().stamp()))
         .flatMap(gaps -> gaps.flatMap(MomentGaps::problem))

@@ -15,11 +15,16 @@ record ArchiveState(String reason, String message) {
   static final String ARCHIVING = "Archiving";
   static final String BEHIND = "Behind";
   static final String GAP = "Gap";
+  static final String MISSING = "Missing";
+  static final String FORKED = "Forked";
 
   private static final long BEHIND_MS = 60_000;
 
   /** Begins the last part of {@code archive_problem} while a gap prevents a restore. */
   private static final String GAP_PREFIX = "the archive has a gap: ";
+
+  private static final String MISSING_PREFIX = "the archive is missing: ";
+  private static final String FORK_PREFIX = "the archive has a fork: ";
 
   boolean isReady() {
     return reason.equals(ARCHIVING);
@@ -32,14 +37,20 @@ record ArchiveState(String reason, String message) {
    * @return empty if no journal node reports an archive
    */
   static Optional<ArchiveState> of(JsonNode cluster) {
+    return ofProblem(cluster, MISSING, MISSING_PREFIX)
+        .or(() -> ofProblem(cluster, FORKED, FORK_PREFIX))
+        .or(() -> ofProblem(cluster, GAP, GAP_PREFIX))
+        .or(() -> ofLag(cluster));
+  }
+
+  private static Optional<ArchiveState> ofProblem(JsonNode cluster, String reason, String prefix) {
     return cluster
         .path("journal_nodes")
         .valueStream()
         .map(node -> node.path("archive_problem").asText())
-        .filter(problem -> problem.contains(GAP_PREFIX))
+        .filter(problem -> problem.contains(prefix))
         .findFirst()
-        .map(problem -> new ArchiveState(GAP, problem.substring(problem.indexOf(GAP_PREFIX))))
-        .or(() -> ofLag(cluster));
+        .map(problem -> new ArchiveState(reason, problem.substring(problem.indexOf(prefix))));
   }
 
   private static Optional<ArchiveState> ofLag(JsonNode cluster) {

@@ -135,7 +135,7 @@ public final class DirectoryStore implements ObjectStore {
       if (Files.isDirectory(root)) {
         return Stream.empty();
       }
-      throw failure("the directory " + root + " is missing", e);
+      throw new StoreException(Kind.MISSING, "the directory " + root + " is missing", e);
     } catch (IOException e) {
       throw failure(directory + " cannot be listed", e);
     }

@@ -2,6 +2,8 @@ package io.vecraft.journal.log.server;
 
 import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
+import java.io.UncheckedIOException;
+import java.util.stream.Stream;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.catalog.Partitions;
@@ -23,20 +25,33 @@ import java.util.UUID;
  * @param incarnation from 1; raised by a restore and by an accepted loss, so that what was given
  *     out before (tokens, checkpoints) is recognised
  * @param partitions those that the journal was made with; the SYSTEM log names those added since
- * @param ancestors ids of the clusters that this one was restored from, the oldest first
+ * @param ancestors ids of the clusters that this one was restored or copied from, the oldest first
+ * @param formerIds that the directory had before it got this one, the oldest first
  */
 public record ClusterIdentity(
-    UUID clusterId, long incarnation, Partitions partitions, List<UUID> ancestors) {
-  static final String FILE = "identity";
+    UUID clusterId,
+    long incarnation,
+    Partitions partitions,
+    List<UUID> ancestors,
+    List<UUID> formerIds) {
+  public static final String FILE = "identity";
   private static final int FORMAT = 1;
   private static final String ANCESTORS = "ancestors";
-  private static final int MAX_BYTES = 4096;
+  private static final String FORMER_IDS = "former_ids";
+  private static final int MAX_BYTES = 1 << 16;
 
   public ClusterIdentity {
     ancestors = List.copyOf(ancestors);
+    formerIds = List.copyOf(formerIds);
     if (incarnation < 1) {
       throw new IllegalArgumentException("incarnation " + incarnation + " below 1");
     }
+  }
+
+  /** The identity of a directory that has had no other. */
+  public ClusterIdentity(
+      UUID clusterId, long incarnation, Partitions partitions, List<UUID> ancestors) {
+    this(clusterId, incarnation, partitions, ancestors, List.of());
   }
 
   /** The identity of a cluster that was not restored from another one. */
@@ -50,7 +65,34 @@ public record ClusterIdentity(
   }
 
   ClusterIdentity nextIncarnation() {
-    return new ClusterIdentity(clusterId, incarnation + 1, partitions, ancestors);
+    return new ClusterIdentity(clusterId, incarnation + 1, partitions, ancestors, formerIds);
+  }
+
+  /** The id in the headers of segments, which stays when the directory gets a new identity. */
+  UUID segmentId() {
+    return formerIds.isEmpty() ? clusterId : formerIds.getFirst();
+  }
+
+  /**
+   * Gives the directory of a journal with one replica a new id. Only this file changes.
+   *
+   * @throws VecraftException {@code unavailable} while a server uses the directory
+   */
+  public static ClusterIdentity renew(Path directory) {
+    try (DirectoryLock _ = DirectoryLock.take(directory, "lock")) {
+      ClusterIdentity old = read(directory).orElseThrow();
+      var renewed =
+          new ClusterIdentity(
+              UUID.randomUUID(),
+              old.incarnation,
+              old.partitions,
+              List.of(old.clusterId),
+              Stream.concat(old.formerIds.stream(), Stream.of(old.clusterId)).toList());
+      renewed.write(new DiskFiles(), directory);
+      return renewed;
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot write to " + directory, e);
+    }
   }
 
   /**
@@ -90,14 +132,23 @@ public record ClusterIdentity(
           UUID.fromString(values.getOrDefault("cluster_id", "")),
           Long.parseLong(values.getOrDefault("incarnation", "")),
           new Partitions(Integer.parseInt(values.getOrDefault("data_partitions", ""))),
-          Splitter.on(',')
-              .omitEmptyStrings()
-              .splitToStream(values.getOrDefault(ANCESTORS, ""))
-              .map(UUID::fromString)
-              .toList());
+          ids(values, ANCESTORS),
+          ids(values, FORMER_IDS));
     } catch (IllegalArgumentException e) {
       throw CheckedFile.damaged(path, e.toString());
     }
+  }
+
+  private static List<UUID> ids(Map<String, String> values, String key) {
+    return Splitter.on(',')
+        .omitEmptyStrings()
+        .splitToStream(values.getOrDefault(key, ""))
+        .map(UUID::fromString)
+        .toList();
+  }
+
+  private static String line(String key, List<UUID> ids) {
+    return ids.isEmpty() ? "" : key + "=" + Joiner.on(',').join(ids) + "\n";
   }
 
   /** Writes the identity, atomically and durably. */
@@ -105,9 +156,7 @@ public record ClusterIdentity(
     String text =
         "format=%d\ncluster_id=%s\nincarnation=%d\ndata_partitions=%d\n"
             .formatted(FORMAT, clusterId, incarnation, partitions.dataPartitions());
-    if (!ancestors.isEmpty()) {
-      text += ANCESTORS + "=" + Joiner.on(',').join(ancestors) + "\n";
-    }
-    CheckedFile.write(files, directory, FILE, text);
+    CheckedFile.write(
+        files, directory, FILE, text + line(ANCESTORS, ancestors) + line(FORMER_IDS, formerIds));
   }
 }

@@ -155,7 +155,7 @@ public record JournalConfig(
   SegmentSettings segments(int number, ClusterIdentity identity) {
     return new SegmentSettings(
         directory.resolve(JournalOpener.FOLDER + "%03d".formatted(number)),
-        identity.clusterId(),
+        identity.segmentId(),
         identity.incarnation(),
         number,
         segmentBytes,

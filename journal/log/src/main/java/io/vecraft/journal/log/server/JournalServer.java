@@ -384,6 +384,8 @@ public final class JournalServer implements JournalApi, AutoCloseable {
   public StatusResponse status() {
     return StatusResponse.newBuilder()
         .setClusterId(opened.identity().clusterId().toString())
+        .addAllFormerClusterIds(
+            opened.identity().formerIds().stream().map(String::valueOf).toList())
         .setIncarnation(opened.identity().incarnation())
         .addAllPartitions(partitions.all().stream().map(oldSegments::describe).toList())
         .addDisks(disk())

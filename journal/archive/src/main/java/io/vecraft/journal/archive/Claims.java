@@ -1,0 +1,119 @@
+package io.vecraft.journal.archive;
+
+import io.vecraft.journal.archive.format.Claim;
+import io.vecraft.journal.archive.format.Claim.Kind;
+import io.vecraft.journal.archive.format.Claim.Writer;
+import io.vecraft.journal.archive.store.StoreException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The claims of a database as they were listed, from {@code c/ID/claims}. They apply to all of its
+ * incarnations, and are never deleted.
+ */
+public final class Claims {
+  private static final int PAGE = 1_000;
+
+  private final ClusterArchive archive;
+  private final List<String> names;
+
+  private Claims(ClusterArchive archive, List<String> names) {
+    this.archive = archive;
+    this.names = List.copyOf(names);
+  }
+
+  /** Lists them; a place that does not exist has none. */
+  public static Claims list(ClusterArchive archive) {
+    var names = new ArrayList<String>();
+    try {
+      List<String> page;
+      do {
+        page = archive.store().list(folder(archive), names.isEmpty() ? "" : names.getLast(), PAGE);
+        names.addAll(page);
+      } while (page.size() == PAGE);
+    } catch (StoreException e) {
+      if (e.kind() != StoreException.Kind.MISSING) {
+        throw e;
+      }
+    }
+    names.removeIf(name -> Kind.of(name).isEmpty());
+    return new Claims(archive, names);
+  }
+
+  private static String folder(ClusterArchive archive) {
+    return Archive.folder(archive.clusterId()) + "/claims";
+  }
+
+  /** Their names, the oldest first. */
+  public List<String> names() {
+    return names;
+  }
+
+  /** The claim with a name, also if the listing is older than it. */
+  public Optional<Claim> find(String name) {
+    String path = folder(archive) + "/" + name;
+    try {
+      return Optional.of(Claim.read(path, name, archive.store().get(path)));
+    } catch (StoreException e) {
+      if (e.kind() != StoreException.Kind.MISSING) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /** The claim of the directory that may write. */
+  public Optional<Claim> holder() {
+    return of(Kind.AUTOMATIC, Kind.MANUAL).max(Comparator.naturalOrder()).flatMap(this::find);
+  }
+
+  /** The name of the newest manual claim; empty text if there is none. */
+  public String lastManual() {
+    return of(Kind.MANUAL).max(Comparator.naturalOrder()).orElse("");
+  }
+
+  private Stream<String> of(Kind... kinds) {
+    return names.stream().filter(name -> List.of(kinds).contains(Kind.of(name).orElseThrow()));
+  }
+
+  /** The forks that are not settled, the oldest first. */
+  public List<Claim> forks() {
+    String settled = lastManual();
+    var forks = new ArrayList<Claim>();
+    of(Kind.FORK, Kind.SEPARATED)
+        .filter(name -> name.compareTo(settled) > 0)
+        .flatMap(name -> find(name).stream())
+        .forEach(claim -> {
+          forks.removeIf(earlier -> earlier.writer().isAt(claim.writer()));
+          if (claim.kind() == Kind.FORK) {
+            forks.add(claim);
+          }
+        });
+    return forks;
+  }
+
+  /** The earliest fork that is not settled. */
+  public Optional<Fork> fork() {
+    return forks().stream()
+        .min(Comparator.comparingLong(Claim::common))
+        .map(claim -> new Fork(archive.clusterId(), claim.writer(), claim.common()));
+  }
+
+  /**
+   * Writes a claim that is later than those listed.
+   *
+   * @param after name of another claim that it is later than; may be empty
+   * @param common as in {@link Claim}
+   */
+  public Claim add(Kind kind, Writer writer, String origin, long common, String after) {
+    String last =
+        Stream.concat(names.stream(), Stream.of(after)).max(Comparator.naturalOrder()).orElse("");
+    var claim = new Claim(Claim.name(kind, Instant.now(), last), writer, origin, common);
+    archive.store().put(folder(archive) + "/" + claim.name(), claim.write(archive.program()));
+    return claim;
+  }
+}

@@ -1,0 +1,123 @@
+package io.vecraft.journal.archive.format;
+
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * A statement about which data directory writes the archive of a database.
+ *
+ * @param name of its object, {@code MILLIS-RANDOM.KIND}: later ones have greater names
+ * @param origin how the database came to be, as in {@code restored from ID}
+ * @param common of a fork: the last version that both journals share; 0 if that is not known
+ */
+public record Claim(String name, Writer writer, String origin, long common) {
+  private static final int MILLIS_DIGITS = 15;
+
+  /** What is stated. */
+  public enum Kind {
+    /** A server has begun to archive, or has found that its directory was moved. */
+    AUTOMATIC,
+    /** An operator has chosen the directory, which settles all earlier forks. */
+    MANUAL,
+    /** The directory was refused, and may be the one that the archive is meant for. */
+    FORK,
+    /** The directory has its own identity now, which settles its earlier forks. */
+    SEPARATED;
+
+    private String suffix() {
+      return "." + name().toLowerCase(Locale.ROOT);
+    }
+
+    /** The kind of the claim with a name; empty for any other object. */
+    public static Optional<Kind> of(String name) {
+      return Arrays.stream(values())
+          .filter(kind -> name.endsWith(kind.suffix()))
+          .filter(_ -> name.matches("[0-9]{" + MILLIS_DIGITS + "}-.*"))
+          .findFirst();
+    }
+  }
+
+  /**
+   * A data directory.
+   *
+   * @param fingerprint stays when the directory is renamed or mounted elsewhere, and differs in a
+   *     copy of its files
+   * @param place where it finds the archive
+   */
+  public record Writer(String machine, String directory, String fingerprint, String place) {
+    public Writer {
+      // An object has one value a line.
+      directory = directory.replaceAll("\\R", " ");
+      place = place.replaceAll("\\R", " ");
+    }
+
+    /** Whether both have the same path on the same machine. */
+    public boolean isAt(Writer other) {
+      return machine.equals(other.machine) && directory.equals(other.directory);
+    }
+
+    @Override
+    public String toString() {
+      return directory + " on " + machine;
+    }
+  }
+
+  /**
+   * A new name.
+   *
+   * @param after the name is greater than this one, whatever the clock says; may be empty
+   */
+  public static String name(Kind kind, Instant now, String after) {
+    long millis = Math.max(now.toEpochMilli(), after.isEmpty() ? 0 : millis(after) + 1);
+    return String.format(
+        Locale.ROOT, "%0" + MILLIS_DIGITS + "d-%s%s", millis, UUID.randomUUID(), kind.suffix());
+  }
+
+  private static long millis(String name) {
+    return Long.parseLong(name.substring(0, MILLIS_DIGITS));
+  }
+
+  public Kind kind() {
+    return Kind.of(name).orElseThrow();
+  }
+
+  /** Its object. */
+  public byte[] write(String program) {
+    var values = new LinkedHashMap<String, String>();
+    values.put("format", Integer.toString(Formats.CURRENT));
+    values.put("program", program);
+    values.put("machine", writer.machine());
+    values.put("directory", writer.directory());
+    values.put("fingerprint", writer.fingerprint());
+    values.put("place", writer.place());
+    values.put("origin", origin);
+    values.put("common", Long.toString(common));
+    return TextObject.write(values);
+  }
+
+  /**
+   * The claim in an object.
+   *
+   * @param path for errors
+   * @throws io.vecraft.common.error.VecraftException {@code data_damaged}
+   */
+  public static Claim read(String path, String name, byte[] content) {
+    Map<String, String> values = TextObject.read(path, content);
+    Formats.require(
+        path, TextObject.number(path, values, "format"), values.getOrDefault("program", ""));
+    return new Claim(
+        name,
+        new Writer(
+            values.getOrDefault("machine", ""),
+            values.getOrDefault("directory", ""),
+            values.getOrDefault("fingerprint", ""),
+            values.getOrDefault("place", "")),
+        values.getOrDefault("origin", ""),
+        TextObject.number(path, values, "common"));
+  }
+}
