@@ -18,6 +18,7 @@ public final class ClusterAccess {
   private final CatalogSource catalogs;
   private final Barriers barriers;
   private final Replicas replicas;
+  private final long startStamp;
   private final AtomicLong catalogOffset = new AtomicLong();
 
   /**
@@ -30,6 +31,21 @@ public final class ClusterAccess {
       SamplingClock clock,
       CatalogSource catalogs,
       Supplier<? extends List<? extends StorageNodeView>> nodes) {
+    this(journal, clock, catalogs, nodes, 0);
+  }
+
+  /**
+   * Access to a cluster that is this process alone.
+   *
+   * @param startStamp adopted by the clock, and not below anything acknowledged before the start
+   */
+  public ClusterAccess(
+      JournalApi journal,
+      SamplingClock clock,
+      CatalogSource catalogs,
+      Supplier<? extends List<? extends StorageNodeView>> nodes,
+      long startStamp) {
+    this.startStamp = startStamp;
     this.journal = journal;
     this.clock = clock;
     this.catalogs = catalogs;
@@ -55,6 +71,11 @@ public final class ClusterAccess {
 
   public Replicas replicas() {
     return replicas;
+  }
+
+  /** No read of the present is answered from below this stamp; 0 in a cluster of processes. */
+  public long startStamp() {
+    return startStamp;
   }
 
   /** The catalog with every SYSTEM record up to the barrier's offset. */

@@ -64,7 +64,8 @@ public final class Replicas {
   }
 
   /**
-   * A replica about as fresh as the freshest, of these the one with the fewest reads under way.
+   * A replica about as fresh as the freshest, of these the one with the fewest reads under way. One
+   * that is starting or being rebuilt is taken only if no current one will do.
    *
    * @param enough those that have reached it are preferred: a session's token, the stamp to read at
    */
@@ -74,14 +75,26 @@ public final class Replicas {
       return all.stream().findFirst();
     }
     List<ShardReader> reached = all.stream().filter(r -> r.frontier() >= enough).toList();
-    List<ShardReader> candidates = reached.isEmpty() ? all : reached;
+    List<ShardReader> candidates = preferCurrent(reached.isEmpty() ? all : reached);
     long best = candidates.stream().mapToLong(ShardReader::frontier).max().orElse(0);
     long similar = Stamp.millis(best) - SIMILAR_MILLIS;
     return least(candidates.stream().filter(r -> Stamp.millis(r.frontier()) >= similar).toList());
   }
 
-  /** One of those with the fewest reads under way, in turn. */
-  private Optional<ShardReader> least(List<ShardReader> readers) {
+  /** The current ones, or all if none is current. */
+  private static List<ShardReader> preferCurrent(List<ShardReader> readers) {
+    for (ShardReader reader : readers) {
+      if (!reader.isCurrent()) {
+        List<ShardReader> current = readers.stream().filter(ShardReader::isCurrent).toList();
+        return current.isEmpty() ? readers : current;
+      }
+    }
+    return readers;
+  }
+
+  /** One of those with the fewest reads under way, in turn; a current one if there is one. */
+  private Optional<ShardReader> least(List<ShardReader> candidates) {
+    List<ShardReader> readers = preferCurrent(candidates);
     if (readers.size() <= 1) {
       return readers.stream().findFirst();
     }

@@ -1,5 +1,8 @@
 package io.vecraft.coordinator;
 
+import java.util.List;
+import java.util.stream.Collectors;
+
 /**
  * A remark on a request that was answered, but probably not as it was meant.
  *
@@ -13,4 +16,24 @@ public record Warning(String code, String field, String message) {
 
   /** An operand of a filter has another type than its field is declared with. */
   public static final String OPERAND_TYPE = "operand_type";
+
+  /** The answer comes from a replica that is starting or being rebuilt. */
+  public static final String REPLICA_CATCHING_UP = "replica_catching_up";
+
+  /** The message of an error, which has no field for warnings, with theirs. */
+  public static String appended(String message, List<Warning> warnings) {
+    return warnings.stream()
+        .map(w -> "; " + w.message())
+        .collect(Collectors.joining("", message, ""));
+  }
+
+  /** The warning of an answer that was read from a replica that is not current. */
+  public static Warning catchingUp(String collection, String node) {
+    return new Warning(
+        REPLICA_CATCHING_UP,
+        "consistency_level",
+        ("the answer may lack acknowledged writes: the replica of collection %s on %s is starting"
+                + " or being rebuilt, and no other one is current; a strong read waits for it")
+            .formatted(collection, node));
+  }
 }

@@ -55,6 +55,7 @@ public final class FakeCluster {
   final SamplingClock clock = new SamplingClock(new CountingClock());
   public volatile LongConsumer beforeClosing = stamp -> {};
   public volatile Catalog catalog = Catalog.empty(new Partitions(2));
+  public long startStamp;
   private long systemOffset;
 
   public ClusterAccess access() {
@@ -77,7 +78,8 @@ public final class FakeCluster {
             return catalog;
           }
         },
-        () -> views);
+        () -> views,
+        startStamp);
   }
 
   /** A stamp that was given and stored, as of an acknowledged write. */

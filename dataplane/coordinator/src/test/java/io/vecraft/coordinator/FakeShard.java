@@ -44,6 +44,7 @@ public final class FakeShard implements ShardReader {
   public final AtomicInteger pins = new AtomicInteger();
   public volatile long frontier;
   public volatile long safePoint;
+  public volatile long currentFrom;
   public volatile boolean paused;
 
   /** Searches stand still while it is closed. */
@@ -101,6 +102,11 @@ public final class FakeShard implements ShardReader {
   @Override
   public long safePoint() {
     return safePoint;
+  }
+
+  @Override
+  public long currentFrom() {
+    return currentFrom;
   }
 
   @Override

@@ -1,8 +1,10 @@
 package io.vecraft.coordinator.read;
 
 import io.vecraft.common.Deadline;
+import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.ClusterAccess;
+import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.read.CollectionDescription.ReplicaDescription;
 import io.vecraft.coordinator.read.CollectionDescription.ShardDescription;
 import io.vecraft.journal.catalog.Catalog;
@@ -29,25 +31,54 @@ final class CollectionDescriber {
     this.planner = planner;
   }
 
-  CollectionDescription describe(String collection) {
+  CollectionDescription describe(String collection, Deadline deadline) {
     Optional<CollectionState> known = cluster.catalogs().current().collection(collection);
     return description(
-        known.orElseGet(() -> cluster.catalogs().refresh().requireCollection(collection)));
+        known.orElseGet(() -> cluster.catalogs().refresh().requireCollection(collection)),
+        deadline);
   }
 
-  List<CollectionDescription> list() {
+  List<CollectionDescription> list(Deadline deadline) {
     Catalog catalog = cluster.catalogs().refresh();
-    return catalog.collections().stream().map(this::description).toList();
+    return catalog.collections().stream().map(c -> description(c, deadline)).toList();
   }
 
-  private CollectionDescription description(CollectionState collection) {
+  /** Waits until the numbers are not those of a state from before the start of a single node. */
+  private void awaitReplay(CollectionState collection, Deadline deadline) {
+    if (!planner.isReplaying(collection)) {
+      return;
+    }
+    try {
+      var unused =
+          planner.plan(
+              collection.getDefinition().getName(),
+              ReadOptions.of(ConsistencyLevel.EVENTUAL, deadline),
+              ReadPlanner.ShardChoice.ALL);
+    } catch (VecraftException e) {
+      // A collection whose replicas have failed, or that was dropped meanwhile, is still described.
+      if (e.code() == ErrorCode.NOT_READY || e.code() == ErrorCode.DEADLINE_EXCEEDED) {
+        throw e;
+      }
+    }
+  }
+
+  private CollectionDescription description(CollectionState collection, Deadline deadline) {
+    awaitReplay(collection, deadline);
+    List<Warning> warnings = List.of();
     long now = System.nanoTime();
     var shards = new ArrayList<ShardDescription>();
     long records = 0;
     for (var placement : collection.getPlacementsList()) {
       var id = new ShardId(collection.getId(), placement.getShard());
+      List<ShardReader> readers = cluster.replicas().of(id);
+      if (!readers.isEmpty() && readers.stream().noneMatch(ShardReader::isCurrent)) {
+        warnings =
+            List.of(
+                Warning.catchingUp(
+                    collection.getDefinition().getName(), readers.getFirst().node()));
+      }
       List<ReplicaDescription> replicas =
-          cluster.replicas().of(id).stream().flatMap(r -> replica(r, now).stream()).toList();
+          readers.stream().flatMap(r -> replica(r, now).stream()).toList();
       records +=
           replicas.stream()
               .max(Comparator.comparingLong(ReplicaDescription::frontier))
@@ -57,7 +88,7 @@ final class CollectionDescriber {
           new ShardDescription(
               placement.getShard(), placement.getPartition(), placement.getEpoch(), replicas));
     }
-    return new CollectionDescription(collection, records, shards);
+    return new CollectionDescription(collection, records, shards, warnings);
   }
 
   /** Empty for a replica in another process that does not answer. */

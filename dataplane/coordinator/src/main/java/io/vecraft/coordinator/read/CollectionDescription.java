@@ -1,5 +1,6 @@
 package io.vecraft.coordinator.read;
 
+import io.vecraft.coordinator.Warning;
 import io.vecraft.proto.journal.CollectionState;
 import java.util.List;
 
@@ -9,9 +10,10 @@ import java.util.List;
  * @param state definition, id and placements as the catalog has them
  * @param records live records at the frontier of each shard's freshest replica
  * @param shards by shard number
+ * @param warnings says so if the records were counted on a replica that is not current
  */
 public record CollectionDescription(
-    CollectionState state, long records, List<ShardDescription> shards) {
+    CollectionState state, long records, List<ShardDescription> shards, List<Warning> warnings) {
   /**
    * One shard.
    *

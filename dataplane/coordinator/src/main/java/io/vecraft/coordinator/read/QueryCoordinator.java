@@ -1,9 +1,11 @@
 package io.vecraft.coordinator.read;
 
+import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.CheckedFilter;
 import io.vecraft.coordinator.ClusterAccess;
+import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.read.ReadPlanner.ShardChoice;
 import io.vecraft.journal.catalog.ShardHash;
 import io.vecraft.journal.clock.Stamp;
@@ -104,7 +106,8 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
         records,
         missing,
         ConsistencyInfo.of(
-            plan, request.options(), parts.indexVersion(), parts.parts().size(), false));
+            plan, request.options(), parts.indexVersion(), parts.parts().size(), false),
+        plan.warnings());
   }
 
   @Override
@@ -122,7 +125,7 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
         count,
         ConsistencyInfo.of(
             plan, request.options(), parts.indexVersion(), parts.parts().size(), false),
-        checked.warnings());
+        plan.warningsAnd(checked.warnings()));
   }
 
   @Override
@@ -157,7 +160,10 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
     if (versions.isEmpty() && request.cursor().isEmpty()) {
       throw new VecraftException(
           ErrorCode.RECORD_NOT_FOUND,
-          "collection %s has no history of record %s".formatted(request.collection(), request.id()),
+          Warning.appended(
+              "collection %s has no history of record %s"
+                  .formatted(request.collection(), request.id()),
+              plan.warnings()),
           "id");
     }
     Optional<String> cursor = Optional.empty();
@@ -168,7 +174,8 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
     return new HistoryAnswer(
         versions,
         cursor,
-        ConsistencyInfo.of(plan, request.options(), parts.indexVersion(), 1, false));
+        ConsistencyInfo.of(plan, request.options(), parts.indexVersion(), 1, false),
+        plan.warnings());
   }
 
   private static long stampOf(String cursor) {
@@ -194,13 +201,13 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
   }
 
   @Override
-  public CollectionDescription describe(String collection) {
-    return descriptions.describe(collection);
+  public CollectionDescription describe(String collection, Deadline deadline) {
+    return descriptions.describe(collection, deadline);
   }
 
   @Override
-  public List<CollectionDescription> list() {
-    return descriptions.list();
+  public List<CollectionDescription> list(Deadline deadline) {
+    return descriptions.list(deadline);
   }
 
   /** Ends open scrolls. */

@@ -1,5 +1,6 @@
 package io.vecraft.coordinator.read;
 
+import io.vecraft.common.Deadline;
 import io.vecraft.common.error.VecraftException;
 import java.util.List;
 
@@ -9,8 +10,8 @@ import java.util.List;
  * <p>Calls run on the caller's thread and may block up to the deadline, unless {@link
  * #answersAtOnce} says otherwise. Safe for concurrent use. Errors are {@link VecraftException}s:
  * {@code collection_not_found}, {@code snapshot_expired}, {@code stamp_in_future}, {@code
- * staleness_exceeded}, {@code deadline_exceeded}, {@code unavailable}, and those of the request's
- * fields.
+ * staleness_exceeded}, {@code deadline_exceeded}, {@code not_ready}, {@code unavailable}, and those
+ * of the request's fields.
  */
 public interface QueryProcessor {
 
@@ -32,8 +33,9 @@ public interface QueryProcessor {
   /** Fails with {@code record_not_found} when the record never existed inside the window. */
   HistoryAnswer history(HistoryRequestSpec request);
 
-  CollectionDescription describe(String collection);
+  /** On a single node it waits, as reads do, for what was acknowledged before the start. */
+  CollectionDescription describe(String collection, Deadline deadline);
 
   /** All collections by ascending id. */
-  List<CollectionDescription> list();
+  List<CollectionDescription> list(Deadline deadline);
 }

@@ -1,9 +1,11 @@
 package io.vecraft.coordinator.read;
 
+import io.vecraft.coordinator.Warning;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What a read is to do: every target is read as of one stamp.
@@ -15,6 +17,7 @@ import java.util.List;
  * @param asOf the stamp S
  * @param stalenessNanos upper bound of what S lacks
  * @param synced whether the journal was asked
+ * @param warnings says so if S is that of a replica that is not current
  */
 record ReadPlan(
     CollectionState collection,
@@ -22,7 +25,13 @@ record ReadPlan(
     int shardsTotal,
     long asOf,
     long stalenessNanos,
-    boolean synced) {
+    boolean synced,
+    List<Warning> warnings) {
+
+  /** The warnings of the plan, then others. */
+  List<Warning> warningsAnd(List<Warning> others) {
+    return warnings.isEmpty() ? others : Stream.concat(warnings.stream(), others.stream()).toList();
+  }
 
   /**
    * One shard of a read.

@@ -4,6 +4,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.Barriers;
 import io.vecraft.coordinator.ClusterAccess;
+import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.read.ReadPlan.Target;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.CollectionState;
@@ -23,9 +24,10 @@ import java.util.stream.Collectors;
  *
  * <p>A read that needs no waiting is planned from what the process has ({@link #atOnce}): S is the
  * smallest frontier of the replicas chosen, if it is at or above the floor (session token, stamp
- * required, the collection's creation) and, for a bounded read, above a sample of the clock that is
- * young enough. Every other read asks the journal for a barrier first; its stamp is S of a strong
- * read, and what proves that a stamp which a client brought is not in the future.
+ * required, the collection's creation, the start of a single node) and, for a bounded read, above a
+ * sample of the clock that is young enough. Every other read asks the journal for a barrier first;
+ * its stamp is S of a strong read, and what proves that a stamp which a client brought is not in
+ * the future.
  */
 final class ReadPlanner {
   /** How often a collection may be dropped and made again under a reader's feet. */
@@ -65,7 +67,6 @@ final class ReadPlanner {
     requireExisted(collection, options);
     List<ShardId> shards = shards(collection, wanted);
     List<Target> targets = new ArrayList<>(shards.size());
-    long frontier = Long.MAX_VALUE;
     long floor = floor(collection, options);
     long enough = floor;
     if (bounded(options)) {
@@ -77,8 +78,10 @@ final class ReadPlanner {
         return Optional.empty();
       }
       targets.add(new Target(shard, reader.get()));
-      frontier = Math.min(frontier, reader.get().frontier());
     }
+    // Before the frontiers are read: a replica may become current in between.
+    List<Warning> warnings = warnings(collection, targets, options);
+    long frontier = frontier(targets, Long.MAX_VALUE);
     if (frontier < floor) {
       return Optional.empty();
     }
@@ -88,7 +91,39 @@ final class ReadPlanner {
       return Optional.empty();
     }
     return Optional.of(
-        new ReadPlan(collection, targets, shards.size(), asOf, staleness(asOf, age), false));
+        new ReadPlan(
+            collection, targets, shards.size(), asOf, staleness(asOf, age), false, warnings));
+  }
+
+  /** The smallest frontier of the targets. */
+  private static long frontier(List<Target> targets, long withoutTargets) {
+    long frontier = Long.MAX_VALUE;
+    for (Target target : targets) {
+      frontier = Math.min(frontier, target.reader().frontier());
+    }
+    return targets.isEmpty() ? withoutTargets : frontier;
+  }
+
+  private static List<Warning> warnings(
+      CollectionState collection, List<Target> targets, ReadOptions options) {
+    if (exactly(options)) {
+      return List.of();
+    }
+    for (Target target : targets) {
+      if (!target.reader().isCurrent()) {
+        return List.of(
+            Warning.catchingUp(collection.getDefinition().getName(), target.reader().node()));
+      }
+    }
+    return List.of();
+  }
+
+  /** Whether a shard of the collection lacks what was acknowledged before a single node's start. */
+  boolean isReplaying(CollectionState collection) {
+    long start = cluster.startStamp();
+    return collection.getCreatedStamp() < start
+        && shards(collection, ShardChoice.ALL).stream()
+            .anyMatch(shard -> cluster.replicas().appliedBy(shard, start).isEmpty());
   }
 
   private ReadPlan afterBarrier(
@@ -96,6 +131,14 @@ final class ReadPlanner {
     try {
       return synced(name, options, wanted, startedNanos);
     } catch (VecraftException e) {
+      if (e.code() == ErrorCode.DEADLINE_EXCEEDED
+          && cluster.catalogs().current().collection(name).filter(this::isReplaying).isPresent()) {
+        throw new VecraftException(
+            ErrorCode.NOT_READY,
+            ("collection %s is still being replayed from the journal after the start of the server,"
+                    + " and the deadline has passed; try again, or allow more time")
+                .formatted(name));
+      }
       if (bounded(options) && e.code() == ErrorCode.DEADLINE_EXCEEDED) {
         throw new VecraftException(
             ErrorCode.STALENESS_EXCEEDED,
@@ -129,15 +172,14 @@ final class ReadPlanner {
             .of(collection, reach)
             .map(waits -> waits.targets(options.allowPartial()))
             .orElseGet(() -> awaitShards(shards, reach, barrier.stamp(), options));
-    long asOf = reach;
-    if (!exactly(options)) {
-      asOf = targets.stream().mapToLong(t -> t.reader().frontier()).min().orElse(reach);
-    }
+    List<Warning> warnings = warnings(collection, targets, options);
+    long asOf = exactly(options) ? reach : frontier(targets, reach);
     long age =
         asOf >= barrier.stamp() && options.asOf().isEmpty()
             ? 0
             : cluster.clock().samples().ageNanos(asOf, started);
-    return new ReadPlan(collection, targets, shards.size(), asOf, staleness(asOf, age), true);
+    return new ReadPlan(
+        collection, targets, shards.size(), asOf, staleness(asOf, age), true, warnings);
   }
 
   private record Routed(CollectionState collection, Barriers.Barrier barrier) {}
@@ -259,12 +301,13 @@ final class ReadPlanner {
   }
 
   /** The smallest S that the read may have. */
-  private static long floor(CollectionState collection, ReadOptions options) {
+  private long floor(CollectionState collection, ReadOptions options) {
     if (options.asOf().isPresent()) {
       return options.asOf().getAsLong();
     }
     return Math.max(
-        collection.getCreatedStamp(), Math.max(options.sessionStamp(), options.minRequiredStamp()));
+        Math.max(collection.getCreatedStamp(), cluster.startStamp()),
+        Math.max(options.sessionStamp(), options.minRequiredStamp()));
   }
 
   private static void requireExisted(CollectionState collection, ReadOptions options) {

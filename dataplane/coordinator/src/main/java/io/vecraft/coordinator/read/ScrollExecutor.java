@@ -130,7 +130,7 @@ final class ScrollExecutor implements AutoCloseable {
         records,
         cursor,
         ConsistencyInfo.of(plan, request.options(), indexVersion, shards, false),
-        checked.warnings());
+        plan.warningsAnd(checked.warnings()));
   }
 
   /** Unpins the stamps of open scrolls. */

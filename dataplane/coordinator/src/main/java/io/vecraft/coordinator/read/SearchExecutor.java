@@ -97,7 +97,7 @@ final class SearchExecutor {
       ConsistencyInfo info =
           ConsistencyInfo.of(
               plan, request.options(), k.operationsApplied(), plan.targets().size(), true);
-      return answer(cached.get(), info, checked.warnings(), started);
+      return answer(cached.get(), info, plan.warningsAnd(checked.warnings()), started);
     }
     String metric = plan.collection().getDefinition().getMetric();
     SearchSpec search = request.search().with(checked.filter());
@@ -116,7 +116,7 @@ final class SearchExecutor {
         result,
         ConsistencyInfo.of(
             plan, request.options(), parts.indexVersion(), parts.parts().size(), false),
-        checked.warnings(),
+        plan.warningsAnd(checked.warnings()),
         started);
   }
 

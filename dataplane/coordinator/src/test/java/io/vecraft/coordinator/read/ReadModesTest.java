@@ -397,14 +397,16 @@ class ReadModesTest {
   void collectionsAreDescribedWithTheirReplicas() {
     cluster.write("docs", "x", 1, 1);
     search(at(ConsistencyLevel.STRONG));
-    CollectionDescription docs = query.describe("docs");
+    CollectionDescription docs = query.describe("docs", soon());
     assertThat(docs.state()).isEqualTo(cluster.catalog.requireCollection("docs"));
     assertThat(docs.records()).isEqualTo(1);
     assertThat(docs.shards()).hasSize(3);
     assertThat(docs.shards().getFirst().replicas())
         .extracting(CollectionDescription.ReplicaDescription::node)
         .containsExactlyInAnyOrder("a", "b");
-    assertThat(query.list()).extracting(CollectionDescription::state).containsExactly(docs.state());
-    assertCode(ErrorCode.COLLECTION_NOT_FOUND, () -> query.describe("nope"));
+    assertThat(query.list(soon()))
+        .extracting(CollectionDescription::state)
+        .containsExactly(docs.state());
+    assertCode(ErrorCode.COLLECTION_NOT_FOUND, () -> query.describe("nope", soon()));
   }
 }

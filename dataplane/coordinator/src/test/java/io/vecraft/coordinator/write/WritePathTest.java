@@ -6,6 +6,7 @@ import static io.vecraft.coordinator.write.RealCluster.strong;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.read.ConsistencyLevel;
@@ -297,7 +298,13 @@ class WritePathTest {
         cluster.writes.upsert(request("w"), "default", List.of(upsert("a")), Ack.JOURNAL);
     assertThat(outcomes(answer)).containsExactly(Outcome.WRITTEN);
     assertThat(get("default", "a")).isPresent();
-    assertThat(cluster.query.describe("default").state().getDefinition().getMetric())
+    assertThat(
+            cluster
+                .query
+                .describe("default", Deadline.afterMillis(30_000))
+                .state()
+                .getDefinition()
+                .getMetric())
         .isEqualTo("cosine");
   }
 

@@ -45,6 +45,9 @@ final class ReplicaRegistry {
   /** The newest catalog seen, before its collections are opened. Written by the follower alone. */
   private volatile Catalog newest;
 
+  /** What replicas have to reach after the start of the node. Guarded by {@code opening}. */
+  private long startGoal;
+
   /** Set once, when the node begins to close. */
   private volatile boolean closing;
 
@@ -131,8 +134,19 @@ final class ReplicaRegistry {
   /** Registers a replica: readers find it from here on. */
   void add(ShardReplica replica) {
     assert !leaving.contains(replica.shard()) : replica.shard() + " still has files to remove";
-    ShardReplica before = replicas.put(replica.shard(), replica);
-    assert before == null : replica.shard() + " has two replicas";
+    synchronized (opening) {
+      replica.catchUpTo(startGoal);
+      ShardReplica before = replicas.put(replica.shard(), replica);
+      assert before == null : replica.shard() + " has two replicas";
+    }
+  }
+
+  /** No replica, present or to come, is current before it has reached the stamp. */
+  void catchUpTo(long stamp) {
+    synchronized (opening) {
+      startGoal = stamp;
+      replicas.values().forEach(replica -> replica.catchUpTo(stamp));
+    }
   }
 
   /** The collection of a replica has been dropped: none of its shards is opened again. */

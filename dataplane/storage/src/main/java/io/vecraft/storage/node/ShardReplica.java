@@ -69,6 +69,12 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
   private volatile boolean compacting;
   private volatile boolean diverged;
 
+  /** Whether a rebuild has begun whose replay has not been seen at the end of the journal yet. */
+  private volatile boolean rebuilt;
+
+  /** What the node has to reach after its start. */
+  private volatile long startGoal;
+
   ShardReplica(
       String node,
       ShardState state,
@@ -303,6 +309,7 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
     base = older.appliedStamp();
     replay = from;
     mounted = new MountedShard(older);
+    rebuilt = true;
     health = health.become(ReplicaHealth.REBUILDING);
     old.retire();
     return true;
@@ -362,6 +369,26 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
   @Override
   public long knownStamp() {
     return Math.max(frontier(), replay.knownStamp());
+  }
+
+  /** The replica is not current before its frontier has reached the stamp. */
+  void catchUpTo(long stamp) {
+    startGoal = stamp;
+  }
+
+  @Override
+  public long currentFrom() {
+    if (rebuilt) {
+      endCatchingUp();
+    }
+    return rebuilt || health != ReplicaHealth.WHOLE ? Long.MAX_VALUE : startGoal;
+  }
+
+  private synchronized void endCatchingUp() {
+    endRebuild();
+    if (health == ReplicaHealth.WHOLE && replay.hasReachedEnd()) {
+      rebuilt = false;
+    }
   }
 
   @Override

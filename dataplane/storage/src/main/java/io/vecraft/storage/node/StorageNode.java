@@ -1,6 +1,7 @@
 package io.vecraft.storage.node;
 
 import io.vecraft.common.Deadline;
+import io.vecraft.common.HeldDirectory;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.memory.DamagedBlockException;
 import io.vecraft.journal.api.JournalApi;
@@ -47,6 +48,7 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
   private static final long EARLY_REPLAY_MS = 50;
 
   private final StorageConfig config;
+  private final HeldDirectory directory;
   private final OutcomeResolver resolver;
   private final CatalogFollower follower;
   private final ReplicaRegistry registry;
@@ -69,8 +71,11 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
    */
   private volatile List<ReplicaGroup> prepared = List.of();
 
+  private volatile boolean checkpointsAtClose;
+
   private StorageNode(StorageConfig config, JournalApi journal, StampClock clock) {
     this.config = config;
+    this.directory = HeldDirectory.open(config.directory());
     this.follower = new CatalogFollower(journal, config.partitions(), this::changed);
     this.registry =
         new ReplicaRegistry(config.name(), follower::catalog, Catalog.empty(config.partitions()));
@@ -112,7 +117,12 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
    */
   public static StorageNode prepare(StorageConfig config, JournalApi journal, StampClock clock) {
     StorageNode node = new StorageNode(config, journal, clock);
-    node.prepare();
+    try {
+      node.prepare();
+    } catch (RuntimeException e) {
+      node.directory.close();
+      throw e;
+    }
     return node;
   }
 
@@ -206,6 +216,21 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
       prepared.forEach(group -> group.replay().applySome(soon));
     });
     tasks.later(FIRST_ANSWERS, this::begin);
+  }
+
+  /**
+   * No replica is {@linkplain ShardReader#isCurrent current} before it has reached the stamp.
+   *
+   * @param stamp not below what was acknowledged before the start; {@link Long#MAX_VALUE} until
+   *     that is known
+   */
+  public void catchUpTo(long stamp) {
+    registry.catchUpTo(stamp);
+  }
+
+  /** Has {@link #close} write checkpoints, as far as that takes only a few seconds. */
+  public void checkpointAtClose() {
+    checkpointsAtClose = true;
   }
 
   /** What the loader of replicas asks for. */
@@ -388,6 +413,8 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
 
   private void checkpoint(ShardReplica replica) {
     try {
+      // Files are written by name, and a directory that took the place of ours is another node's.
+      directory.requireInPlace();
       replica.checkpoint();
     } catch (DamagedBlockException e) {
       repair.damaged(replica, e);
@@ -429,9 +456,14 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
     compactor.close();
     repairs.close();
     tasks.close();
+    linkers.close();
+    if (checkpointsAtClose) {
+      checkpointsAtClose = false;
+      LastCheckpoint.write(replays.all(), registry.all(), this::checkpoint);
+    }
     follower.close();
     replays.close();
-    linkers.close();
     registry.dropAll();
+    directory.close();
   }
 }

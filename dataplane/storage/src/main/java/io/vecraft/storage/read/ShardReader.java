@@ -44,6 +44,20 @@ public interface ShardReader {
   long knownStamp();
 
   /**
+   * The frontier from which on the replica counts as current. Below it the replica is starting or
+   * being rebuilt, and may lack any number of acknowledged writes; {@link Long#MAX_VALUE} while it
+   * is not known how far it has to come.
+   */
+  default long currentFrom() {
+    return 0;
+  }
+
+  /** Whether the frontier has reached {@link #currentFrom}. */
+  default boolean isCurrent() {
+    return frontier() >= currentFrom();
+  }
+
+  /**
    * Waits until the frontier has reached {@code stamp}; pulls from the journal on the caller's
    * thread what is missing. Does not ask the journal to close: the caller has done so.
    *

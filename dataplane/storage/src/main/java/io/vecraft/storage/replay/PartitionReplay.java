@@ -72,6 +72,7 @@ public final class PartitionReplay implements AutoCloseable {
   private volatile Optional<Throwable> failure = Optional.empty();
   private volatile long knownStamp;
   private volatile long appliedOffset;
+  private volatile boolean reachedEnd;
   private volatile Optional<Waiting> undecided = Optional.empty();
 
   /** An undecided transaction and since when (monotonic nanoseconds) it holds the frontier back. */
@@ -253,6 +254,9 @@ public final class PartitionReplay implements AutoCloseable {
           publish();
         }
         hooks.applied();
+        if (!more) {
+          reachedEnd = true;
+        }
         if (more && deadline.passed()) {
           break;
         }
@@ -433,6 +437,16 @@ public final class PartitionReplay implements AutoCloseable {
   /** The history up to here is complete and applied. */
   public long frontier() {
     return merge.frontier();
+  }
+
+  /** Whether it has, at least once, applied all that the journal was known to have. */
+  public boolean hasReachedEnd() {
+    return reachedEnd;
+  }
+
+  /** Whether the replay closes idle partitions itself, as it does where the journal is local. */
+  public boolean closesPartitions() {
+    return settings.closes();
   }
 
   /** The largest stamp seen in the partitions. */

@@ -79,11 +79,13 @@ final class NodeStates {
       long safePoint = reader.safePoint();
       long known = Math.max(frontier, reader.knownStamp());
       boolean compacting = reader.isCompacting();
+      long currentFrom = reader.currentFrom();
       boolean readable = state.hasOperationsApplied();
       if (readable
           && state.getFrontier() == frontier
           && state.getSafePoint() == safePoint
           && state.getKnownStamp() == known
+          && state.getCurrentFrom() == currentFrom
           && state.getCompacting() == compacting) {
         return false;
       }
@@ -94,6 +96,7 @@ final class NodeStates {
               .setFrontier(frontier)
               .setSafePoint(safePoint)
               .setKnownStamp(known)
+              .setCurrentFrom(currentFrom)
               .setCompacting(compacting);
       operationsApplied(reader, frontier)
           .ifPresent(operations -> {

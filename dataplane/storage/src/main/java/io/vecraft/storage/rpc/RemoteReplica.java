@@ -22,6 +22,7 @@ final class RemoteReplica {
   /** These also fall: they come from the watch alone. */
   private volatile long versionsBound = Long.MAX_VALUE;
 
+  private volatile long currentFrom;
   private volatile boolean compacting;
 
   RemoteReplica(ShardId id, long startId, ReplicaState state) {
@@ -38,6 +39,7 @@ final class RemoteReplica {
     }
     versionsBound = state.hasVersionsBound() ? state.getVersionsBound() : Long.MAX_VALUE;
     compacting = state.getCompacting();
+    currentFrom = state.getCurrentFrom();
     raise(known, state.getKnownStamp());
     raise(safePoint, state.getSafePoint());
     raise(frontier, state.getFrontier());
@@ -86,6 +88,10 @@ final class RemoteReplica {
 
   long knownStamp() {
     return Math.max(known.get(), frontier.get());
+  }
+
+  long currentFrom() {
+    return currentFrom;
   }
 
   long versionsBound() {

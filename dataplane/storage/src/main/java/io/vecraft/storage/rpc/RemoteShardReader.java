@@ -102,6 +102,11 @@ final class RemoteShardReader implements ShardReader {
   }
 
   @Override
+  public long currentFrom() {
+    return replica.currentFrom();
+  }
+
+  @Override
   public boolean isCompacting() {
     return replica.isCompacting();
   }

@@ -69,7 +69,7 @@ public final class CollectionService {
     CollectionDefinition definition =
         params.definition(name, embeddings).toBuilder().setOwner(call.owner().orElse("")).build();
     CollectionAdmin.Created done = admin.create(call.writeContext(), definition);
-    return new Changed(describe(done.state()), done.created(), done.stamp());
+    return new Changed(describe(call, done.state()), done.created(), done.stamp());
   }
 
   public Changed alter(Call call, String name, CollectionParams params) {
@@ -77,7 +77,7 @@ public final class CollectionService {
     requirePool(catalog.get(), name, params);
     CollectionAdmin.Changed done =
         admin.alter(call.writeContext(), call.owner(), name, params.alteration());
-    return new Changed(describe(done.state()), false, done.stamp());
+    return new Changed(describe(call, done.state()), false, done.stamp());
   }
 
   /** A pool that a collection is to be in has a node, unless the collection is in it already. */
@@ -115,7 +115,12 @@ public final class CollectionService {
   public void compact(Call call, String name) {
     call.principal().require(Action.ADMIN, name);
     // A description, which asks every replica, also finds what was created a moment ago.
-    long id = catalog.get().collection(name).orElseGet(() -> query.describe(name).state()).getId();
+    long id =
+        catalog
+            .get()
+            .collection(name)
+            .orElseGet(() -> query.describe(name, call.deadline()).state())
+            .getId();
     var failures = new ArrayList<VecraftException>();
     for (StorageNodeView node : storage.get()) {
       try {
@@ -155,13 +160,18 @@ public final class CollectionService {
   }
 
   /** The definition that was acknowledged, with what is known of the shards already. */
-  private CollectionDescription describe(CollectionState state) {
+  private CollectionDescription describe(Call call, CollectionState state) {
     try {
-      CollectionDescription known = query.describe(state.getDefinition().getName());
-      return new CollectionDescription(state, known.records(), known.shards());
+      CollectionDescription known =
+          query.describe(state.getDefinition().getName(), call.deadline());
+      return new CollectionDescription(state, known.records(), known.shards(), known.warnings());
     } catch (VecraftException e) {
+      if (e.code() == ErrorCode.NOT_READY) {
+        // The collection has records, which must not be reported as 0. A retry gets the answer.
+        throw new VecraftException(ErrorCode.OUTCOME_UNKNOWN, e.reason());
+      }
       // The shards open their replicas after the collection is acknowledged.
-      return new CollectionDescription(state, 0, List.of());
+      return new CollectionDescription(state, 0, List.of(), List.of());
     }
   }
 

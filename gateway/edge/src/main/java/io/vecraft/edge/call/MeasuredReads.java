@@ -1,5 +1,6 @@
 package io.vecraft.edge.call;
 
+import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.read.ChecksumAnswer;
@@ -156,12 +157,12 @@ public final class MeasuredReads implements QueryProcessor {
   }
 
   @Override
-  public CollectionDescription describe(String collection) {
-    return query.describe(collection);
+  public CollectionDescription describe(String collection, Deadline deadline) {
+    return query.describe(collection, deadline);
   }
 
   @Override
-  public List<CollectionDescription> list() {
-    return query.list();
+  public List<CollectionDescription> list(Deadline deadline) {
+    return query.list(deadline);
   }
 }

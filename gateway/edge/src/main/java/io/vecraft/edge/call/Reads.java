@@ -2,6 +2,7 @@ package io.vecraft.edge.call;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.read.ChecksumAnswer;
 import io.vecraft.coordinator.read.ChecksumRequestSpec;
 import io.vecraft.coordinator.read.CollectionDescription;
@@ -33,7 +34,9 @@ public final class Reads {
     GetAnswer answer = get(call, collection, List.of(id), include, read);
     if (answer.records().isEmpty()) {
       throw new VecraftException(
-          ErrorCode.RECORD_NOT_FOUND, "no record " + id + " in collection " + collection, "id");
+          ErrorCode.RECORD_NOT_FOUND,
+          Warning.appended("no record " + id + " in collection " + collection, answer.warnings()),
+          "id");
     }
     return answer;
   }
@@ -81,12 +84,12 @@ public final class Reads {
 
   public CollectionDescription describe(Call call, String collection) {
     call.principal().require(Action.READ, collection);
-    return query.describe(collection);
+    return query.describe(collection, call.deadline());
   }
 
   /** The collections that the caller may read. */
   public List<CollectionDescription> list(Call call) {
-    return query.list().stream()
+    return query.list(call.deadline()).stream()
         .filter(
             d -> call.principal().grants().allow(Action.READ, d.state().getDefinition().getName()))
         .toList();

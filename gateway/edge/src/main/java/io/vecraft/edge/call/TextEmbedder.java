@@ -13,6 +13,9 @@ import java.util.function.Supplier;
 
 /** Turns texts into vectors by the provider of their collection. Safe for concurrent use. */
 public final class TextEmbedder {
+  /** How long a collection is looked for that the catalog of this process does not have yet. */
+  private static final long LOOKUP_MS = 30_000;
+
   private final Supplier<Catalog> catalog;
   private final QueryProcessor query;
   private final EmbeddingProviders providers;
@@ -68,7 +71,7 @@ public final class TextEmbedder {
         .get()
         .collection(collection)
         // Our catalog may be behind; the query processor asks the journal before it gives up.
-        .orElseGet(() -> query.describe(collection).state())
+        .orElseGet(() -> query.describe(collection, Deadline.afterMillis(LOOKUP_MS)).state())
         .getDefinition()
         .getEmbeddingJson();
   }

@@ -226,6 +226,7 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
                     .setQuantization(definition.getQuantization())
                     .setLayout(definition.getLayout()))
             .setOwner(definition.getOwner())
+            .addAllWarnings(Convert.warnings(description.warnings(), ""))
             .setCreated(description.state().getCreatedStamp())
             .setSchemaVersion(description.state().getSchemaStamp())
             .setRecords(description.records());

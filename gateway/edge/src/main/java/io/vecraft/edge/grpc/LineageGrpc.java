@@ -104,7 +104,10 @@ final class LineageGrpc extends LineageServiceGrpc.LineageServiceImplBase {
                       ? Optional.empty()
                       : Optional.of(QueryBody.cursor(request.getCursor(), "cursor")),
                   convert.read(request.getRead(), call.headers()));
-          var response = HistoryResponse.newBuilder().setCursor(answer.cursor().orElse(""));
+          var response =
+              HistoryResponse.newBuilder()
+                  .setCursor(answer.cursor().orElse(""))
+                  .addAllWarnings(Convert.warnings(answer.warnings(), ""));
           for (VersionView v : answer.versions()) {
             var version =
                 RecordVersion.newBuilder()

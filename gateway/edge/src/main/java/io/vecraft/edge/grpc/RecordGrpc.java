@@ -218,7 +218,10 @@ final class RecordGrpc extends RecordServiceGrpc.RecordServiceImplBase {
                   convert.checks().ids(request.getIdsList(), "ids"),
                   include,
                   convert.read(request.getRead(), call.headers()));
-          var response = GetResponse.newBuilder().addAllMissing(answer.missing());
+          var response =
+              GetResponse.newBuilder()
+                  .addAllMissing(answer.missing())
+                  .addAllWarnings(Convert.warnings(answer.warnings(), ""));
           answer
               .records()
               .forEach(r ->

@@ -165,12 +165,15 @@ final class CollectionRoutes {
 
   private Answer list(Exchange x, byte[] body) {
     JsonOut out = new JsonOut(4_096).object().array("collections");
-    for (CollectionDescription description : reads.list(x.call())) {
+    List<CollectionDescription> all = reads.list(x.call());
+    for (CollectionDescription description : all) {
       out.object();
       description(out, description);
       out.endObject();
     }
-    return Answer.json(200, out.endArray().endObject());
+    // Clients show the warnings at the top of a response.
+    Writers.warnings(out.endArray(), all.stream().flatMap(d -> d.warnings().stream()).toList());
+    return Answer.json(200, out.endObject());
   }
 
   private Answer checksums(Exchange x, byte[] body) {
@@ -235,6 +238,7 @@ final class CollectionRoutes {
         .forEach(shard ->
             shard(out, description.state().getPlacements(shard.shard()), shard.replicas()));
     out.endArray();
+    Writers.warnings(out, description.warnings());
   }
 
   /** A shard: its freshest replica first, as if it were the only one, then all of them. */

@@ -125,6 +125,7 @@ final class RecordRoutes {
     JsonOut out = new JsonOut(4_096).object();
     Writers.record(out, answer.records().getFirst(), include);
     Writers.consistency(out, answer.consistency());
+    Writers.warnings(out, answer.warnings());
     return writers.read(out.endObject(), answer.consistency());
   }
 
@@ -142,6 +143,7 @@ final class RecordRoutes {
     answer.missing().forEach(out::text);
     out.endArray();
     Writers.consistency(out, answer.consistency());
+    Writers.warnings(out, answer.warnings());
     return writers.read(out.endObject(), answer.consistency());
   }
 
@@ -219,6 +221,7 @@ final class RecordRoutes {
     }
     out.endArray().text("cursor", answer.cursor());
     Writers.consistency(out, answer.consistency());
+    Writers.warnings(out, answer.warnings());
     return writers.read(out.endObject(), answer.consistency());
   }
 

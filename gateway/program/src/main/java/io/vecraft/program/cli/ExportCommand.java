@@ -10,6 +10,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,7 +20,10 @@ import picocli.CommandLine.Parameters;
 /** Writes every record of one instant to a file that can be imported again. */
 @Command(
     name = "export",
-    description = "Write the records of a collection, all of one instant, as JSON lines.")
+    description = {
+      "Write the records of a collection, all of one instant, as JSON lines.",
+      "Without --level it reads at level strong: every acknowledged write is included."
+    })
 final class ExportCommand extends ClientCommand {
   @Parameters(index = "0", paramLabel = "COLLECTION", description = "What to export.")
   String collection = "";
@@ -115,11 +119,7 @@ final class ExportCommand extends ClientCommand {
     filter.ifPresent(f -> body.set("filters", SearchCommand.filter(f)));
     read.body(body);
     OptionalLong total =
-        OptionalLong.of(
-            api.send(read.headers(RestClient.Call.of("POST", path + "count").body(body)))
-                .body()
-                .path("count")
-                .asLong());
+        OptionalLong.of(count(api, RestClient.Call.of("POST", path + "count").body(body)));
     body.put("limit", page);
     body.putArray("include").add("metadata");
     if (!noVectors) {
@@ -139,8 +139,27 @@ final class ExportCommand extends ClientCommand {
     return count;
   }
 
+  private long count(RestClient api, RestClient.Call call) {
+    try {
+      return api.send(fresh(call)).body().path("count").asLong();
+    } catch (ApiException e) {
+      if (read.level.isEmpty() && Set.of("unavailable", "deadline_exceeded").contains(e.code())) {
+        throw new AdvisedException(
+            e,
+            "If the journal is down, --level eventual exports what the replicas have, which may"
+                + " lack acknowledged writes.");
+      }
+      throw e;
+    }
+  }
+
   private RestClient.Call scroll(String path, ObjectNode body) {
-    return read.headers(RestClient.Call.of("POST", path + "scroll").body(body));
+    return fresh(RestClient.Call.of("POST", path + "scroll").body(body));
+  }
+
+  /** A copy that silently lacks writes is worse than one that takes longer. */
+  private RestClient.Call fresh(RestClient.Call call) {
+    return read.headers(read.level.isEmpty() ? call.header("X-Consistency-Level", "strong") : call);
   }
 
   /** Writes the records of a page one a line, each with the very bytes of the answer. */

@@ -161,7 +161,7 @@ final class JournalServeCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw new UsageException(Optional.ofNullable(e.getMessage()).orElse("bad setting"));
     }
-    Running running = Running.closing(process);
+    Running running = Running.closing(DirectoryWatch.start(data).guarding(process));
     new Output(spec.commandLine().getOut())
         .line("Vecraft journal node %s is ready at %s", node.name, process.address());
     return running.await();

@@ -152,13 +152,17 @@ final class StandaloneCommand implements Callable<Integer> {
       return showPast(config, out);
     }
     Standalone server = Standalone.start(config);
+    DirectoryWatch watch =
+        DirectoryWatch.start(
+            config.dataDirectory().resolve("journal"), config.dataDirectory().resolve("nodes"));
     String endpoint = edge.endpoint(server.port());
     EndpointFile published = EndpointFile.publish(config.dataDirectory(), endpoint, exitWhenUnused);
     Running running =
-        Running.closing(() -> {
-          published.withdraw();
-          server.close();
-        });
+        Running.closing(
+            watch.guarding(() -> {
+              published.withdraw();
+              server.close();
+            }));
     out.line("Vecraft is ready at %s", endpoint);
     out.line("Data: %s", config.dataDirectory());
     archive.place.ifPresent(place -> out.line("Archive: %s", place));

@@ -85,7 +85,7 @@ final class StorageCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     ServerLog.install();
     StorageProcess process = StorageProcess.start(node.settings(), settings());
-    Running running = Running.closing(process);
+    Running running = Running.closing(DirectoryWatch.start(data).guarding(process));
     new Output(spec.commandLine().getOut())
         .line("Vecraft storage node %s is ready at %s", node.name, process.address());
     return running.await();

@@ -38,6 +38,7 @@ final class ReplayStatus implements AutoCloseable {
   }
 
   static ReplayStatus start(StorageNode storage, StampClock clock) {
+    storage.catchUpTo(Long.MAX_VALUE);
     var status = new ReplayStatus(storage, clock);
     status.loop.wake();
     status.loop.start();
@@ -54,6 +55,7 @@ final class ReplayStatus implements AutoCloseable {
       goal = ask();
     }
     if (goal != 0) {
+      storage.catchUpTo(goal);
       problem = behind(goal);
     }
     if (problem.isEmpty()) {
@@ -64,7 +66,8 @@ final class ReplayStatus implements AutoCloseable {
 
   private long ask() throws InterruptedException {
     try {
-      return clock.ask().get(ANSWER_SECONDS, TimeUnit.SECONDS);
+      // A stamp that is adopted: the journal closes its partitions there at once.
+      return clock.agreed().get(ANSWER_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
       return 0;
     }

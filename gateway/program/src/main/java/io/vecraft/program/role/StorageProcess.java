@@ -79,7 +79,7 @@ public final class StorageProcess implements AutoCloseable {
     }
   }
 
-  /** Starts it; returns once it serves reads, as stale as its checkpoints. */
+  /** Starts it; returns once it serves reads, which say so until it has caught up. */
   public static StorageProcess start(NodeSettings common, Settings settings) {
     Node node = Node.open("storage", common);
     try {
@@ -125,13 +125,15 @@ public final class StorageProcess implements AutoCloseable {
             Attempts.until(
                 "the journal",
                 () -> Attempts.once(() -> StorageNode.open(config, journal.journal(), clock))));
+    storage.checkpointAtClose();
+    // Before the port is open: no reader may take a replica for current until then.
+    ReplayStatus replay = node.add(ReplayStatus.start(storage, clock));
     var service = new GrpcStorageService(storage, StorageRpcSettings.defaults());
     var placement = new GrpcPlacementService(storage, StorageRpcSettings.defaults());
     InternalServer server = node.serve(List.of(service, placement));
     // Closed before the server, which else waits for watches that never end.
     node.add(service);
     NodeMetrics.storage(node.metrics(), storage);
-    ReplayStatus replay = node.add(ReplayStatus.start(storage, clock));
     node.serveOps(
         List.of(
             replay.check(),

@@ -75,8 +75,8 @@ public final class Standalone implements AutoCloseable {
   }
 
   /**
-   * Starts it; returns once the port is open. It answers, and says how stale, before replay has
-   * ended.
+   * Starts it; returns once the port is open. Reads wait until what was acknowledged before the
+   * start is replayed.
    *
    * @throws VecraftException {@code data_damaged} when the journal is damaged and the loss is not
    *     accepted, {@code unavailable} when another process uses the directory
@@ -100,6 +100,7 @@ public final class Standalone implements AutoCloseable {
             .orElseGet(() -> LiveJournal.open(config, opened));
     JournalApi journal = served.journal();
     SamplingClock clock = served.clock();
+    long startStamp = clock.latest();
     var resources =
         new ProcessResources(
             (int) config.limit(EngineLimit.MEMORY_PERCENT), config.dataDirectory());
@@ -133,7 +134,7 @@ public final class Standalone implements AutoCloseable {
     ProcessMetrics.limits(metrics, config);
     ResourceMetrics.register(metrics, resources);
     served.beforeServing(nodes, metrics);
-    var cluster = new ClusterAccess(journal, clock, served.catalogs(), () -> nodes);
+    var cluster = new ClusterAccess(journal, clock, served.catalogs(), () -> nodes, startStamp);
     var query =
         opened.add(new QueryCoordinator(EngineConfigs.query(config.engineLimits()), cluster));
     var requestIds = RequestIdGuard.with(journal);
@@ -162,6 +163,9 @@ public final class Standalone implements AutoCloseable {
             opened.add(Telemetry.ofEnvironment("standalone", "standalone")).tracing());
     GatewayServer gateway = opened.add(GatewayServer.start(gatewayConfig(config), parts));
     served.serving(nodes);
+    if (config.past().isEmpty()) {
+      nodes.forEach(StorageNode::checkpointAtClose);
+    }
     return new Standalone(opened, gateway, nodes, clock);
   }
 

@@ -121,7 +121,8 @@ public final class GrpcQueryService implements BindableService {
     @Override
     public void describe(DescribeRequest request, StreamObserver<Description> observer) {
       calls.answer(
-          observer, deadline -> WireAnswers.toWire(query.describe(request.getCollection())));
+          observer,
+          deadline -> WireAnswers.toWire(query.describe(request.getCollection(), deadline)));
     }
 
     @Override
@@ -130,7 +131,7 @@ public final class GrpcQueryService implements BindableService {
           observer,
           deadline -> {
             var answer = ListResult.newBuilder();
-            query.list().forEach(d -> answer.addCollections(WireAnswers.toWire(d)));
+            query.list(deadline).forEach(d -> answer.addCollections(WireAnswers.toWire(d)));
             return answer.build();
           });
     }

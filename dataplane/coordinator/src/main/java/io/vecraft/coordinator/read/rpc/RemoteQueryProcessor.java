@@ -74,7 +74,7 @@ public final class RemoteQueryProcessor implements QueryProcessor, AutoCloseable
    *
    * @param channels the processes that there are just now: asked before every call, so it must be
    *     quick, and the same channel for the same process
-   * @param callTimeout of calls that have no deadline: descriptions of collections
+   * @param callTimeout the longest that a description of collections may take
    */
   public RemoteQueryProcessor(Supplier<List<Channel>> channels, Duration callTimeout) {
     this.peers = new QueryPeers(channels);
@@ -159,17 +159,20 @@ public final class RemoteQueryProcessor implements QueryProcessor, AutoCloseable
   }
 
   @Override
-  public CollectionDescription describe(String collection) {
+  public CollectionDescription describe(String collection, Deadline deadline) {
     return WireAnswers.fromWire(
         call(
             QueryServiceGrpc.getDescribeMethod(),
             DescribeRequest.newBuilder().setCollection(collection).build(),
-            callDeadline()));
+            callDeadline(deadline)));
   }
 
   @Override
-  public List<CollectionDescription> list() {
-    return call(QueryServiceGrpc.getListMethod(), ListRequest.getDefaultInstance(), callDeadline())
+  public List<CollectionDescription> list(Deadline deadline) {
+    return call(
+            QueryServiceGrpc.getListMethod(),
+            ListRequest.getDefaultInstance(),
+            callDeadline(deadline))
         .getCollectionsList()
         .stream()
         .map(WireAnswers::fromWire)
@@ -181,8 +184,10 @@ public final class RemoteQueryProcessor implements QueryProcessor, AutoCloseable
     return peers.inTurn().stream().anyMatch(QueryPeers.Peer::answers);
   }
 
-  private Deadline callDeadline() {
-    return Deadline.afterMillis(callTimeout.toMillis());
+  private Deadline callDeadline(Deadline deadline) {
+    return deadline.remainingNanos() < callTimeout.toNanos()
+        ? deadline
+        : Deadline.afterMillis(callTimeout.toMillis());
   }
 
   private record Answer<A>(A value, QueryPeers.Peer peer) {}

@@ -121,6 +121,7 @@ final class WireAnswers {
     var wire =
         GetResult.newBuilder()
             .addAllMissing(answer.missing())
+            .addAllWarnings(toWire(answer.warnings()))
             .setConsistency(toWire(answer.consistency()));
     answer.records().forEach(record -> wire.addRecords(WireReads.toWire(record)));
     return wire.build();
@@ -130,7 +131,8 @@ final class WireAnswers {
     return new GetAnswer(
         WireReads.fromWire(answer.getRecordsList()),
         answer.getMissingList(),
-        fromWire(answer.getConsistency()));
+        fromWire(answer.getConsistency()),
+        fromWire(answer.getWarningsList()));
   }
 
   static ScrollResult toWire(ScrollAnswer answer) {
@@ -165,7 +167,10 @@ final class WireAnswers {
   }
 
   static HistoryResult toWire(HistoryAnswer answer) {
-    var wire = HistoryResult.newBuilder().setConsistency(toWire(answer.consistency()));
+    var wire =
+        HistoryResult.newBuilder()
+            .setConsistency(toWire(answer.consistency()))
+            .addAllWarnings(toWire(answer.warnings()));
     answer.versions().forEach(version -> wire.addVersions(WireReads.toWire(version)));
     answer.cursor().ifPresent(wire::setCursor);
     return wire.build();
@@ -175,7 +180,8 @@ final class WireAnswers {
     return new HistoryAnswer(
         answer.getVersionsList().stream().map(WireReads::fromWire).toList(),
         answer.hasCursor() ? Optional.of(answer.getCursor()) : Optional.empty(),
-        fromWire(answer.getConsistency()));
+        fromWire(answer.getConsistency()),
+        fromWire(answer.getWarningsList()));
   }
 
   static ChecksumsResult toWire(ChecksumAnswer answer) {
@@ -217,7 +223,8 @@ final class WireAnswers {
     var wire =
         Description.newBuilder()
             .setState(description.state().toByteString())
-            .setRecords(description.records());
+            .setRecords(description.records())
+            .addAllWarnings(toWire(description.warnings()));
     for (ShardDescription shard : description.shards()) {
       var s =
           Description.Shard.newBuilder()
@@ -254,7 +261,8 @@ final class WireAnswers {
                       shard.getPartition(),
                       shard.getEpoch(),
                       shard.getReplicasList().stream().map(WireAnswers::fromWire).toList()))
-              .toList());
+              .toList(),
+          fromWire(description.getWarningsList()));
     } catch (InvalidProtocolBufferException e) {
       throw new VecraftException(
           ErrorCode.UNAVAILABLE, "the description of a collection cannot be read");

@@ -1,5 +1,6 @@
 package io.vecraft.journal.log.raft;
 
+import io.vecraft.common.FileIdentity;
 import io.vecraft.journal.log.segment.FatalError;
 import io.vecraft.journal.log.segment.FileAccess;
 import java.io.IOException;
@@ -16,7 +17,8 @@ import java.util.List;
  *   <li>before a vote is answered ({@link VoteGuard}): the term and the vote
  *   <li>when a leader becomes known, this replica itself included, which Ratis tells before the
  *       leader's first message leaves and before a follower's first answer does: the term
- *   <li>by the log's writer before it takes anything as flushed: new and renamed log segments
+ *   <li>by the log's writer before it takes anything as flushed: new and renamed log segments; a
+ *       directory that was deleted, moved or replaced is noticed here, before an entry counts
  *   <li>after a change of members is applied: the file with the members
  * </ul>
  *
@@ -29,6 +31,10 @@ final class DirectorySync {
   private final FatalError fatal;
   private final Path root;
   private final Path current;
+
+  /** Ratis keeps a lock file in the directory open, which keeps its number from being reused. */
+  private final FileIdentity identity;
+
   private List<Path> synced = List.of();
 
   /**
@@ -36,7 +42,8 @@ final class DirectorySync {
    *
    * @param root of the group; what is in {@code current} is the log, the term and the vote
    */
-  DirectorySync(FileAccess files, FatalError fatal, Path root) {
+  DirectorySync(FileAccess files, FatalError fatal, Path root) throws IOException {
+    this.identity = FileIdentity.of(root);
     this.files = files;
     this.fatal = fatal;
     this.root = root;
@@ -70,11 +77,12 @@ final class DirectorySync {
   /** Syncs if there are other names than at the last time. */
   synchronized void syncNewNames() {
     try {
+      identity.requireInPlace();
       if (!files.list(current).equals(synced)) {
         sync();
       }
     } catch (IOException e) {
-      fatal.die("cannot list " + current, e);
+      fatal.die("cannot write to " + current, e);
     }
   }
 }

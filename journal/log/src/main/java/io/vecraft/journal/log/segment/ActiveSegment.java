@@ -115,6 +115,16 @@ final class ActiveSegment implements AutoCloseable {
     flushedEnd = end;
   }
 
+  /** Fails if the file has lost records, as when an earlier copy was written over it. */
+  void requireUncut() throws IOException {
+    long size = file.size();
+    if (size < end) {
+      throw new IOException(
+          "%s was overwritten while it was in use: it has %d of %d bytes"
+              .formatted(segment.path(), size, end));
+    }
+  }
+
   /** Shows everything written to readers, durable or not. */
   void show() {
     flushedEnd = end;

@@ -2,6 +2,7 @@ package io.vecraft.journal.log.segment;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.vecraft.common.FileIdentity;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,6 +16,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The file system of the operating system. */
@@ -36,18 +38,19 @@ public final class DiskFiles implements FileAccess {
   public OpenFile create(Path file) throws IOException {
     return new Channel(
         FileChannel.open(
-            file,
-            StandardOpenOption.CREATE_NEW,
-            StandardOpenOption.READ,
-            StandardOpenOption.WRITE));
+            file, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE),
+        Optional.of(FileIdentity.of(file)));
   }
 
   @Override
   public OpenFile open(Path file, boolean writable) throws IOException {
+    if (!writable) {
+      return new Channel(FileChannel.open(file, StandardOpenOption.READ), Optional.empty());
+    }
+    FileIdentity identity = FileIdentity.of(file);
     return new Channel(
-        writable
-            ? FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)
-            : FileChannel.open(file, StandardOpenOption.READ));
+        FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE),
+        Optional.of(identity));
   }
 
   @Override
@@ -116,7 +119,8 @@ public final class DiskFiles implements FileAccess {
     return bytes.get();
   }
 
-  private record Channel(FileChannel channel) implements OpenFile {
+  /** An open file; only one that is written has an identity. */
+  private record Channel(FileChannel channel, Optional<FileIdentity> identity) implements OpenFile {
     @Override
     public void write(ByteBuffer source, long position) throws IOException {
       long at = position;
@@ -152,6 +156,13 @@ public final class DiskFiles implements FileAccess {
     @Override
     public void sync() throws IOException {
       channel.force(false);
+    }
+
+    @Override
+    public void requireInPlace() throws IOException {
+      if (identity.isPresent()) {
+        identity.get().requireInPlace();
+      }
     }
 
     @Override

@@ -14,7 +14,7 @@ public interface FatalError {
   FatalError HALT =
       (what, cause) -> {
         Logger log = LoggerFactory.getLogger(FatalError.class);
-        log.error("fatal: {}; the process ends", what, cause);
+        log.error("fatal: {}: {}; the process ends", what, cause.getMessage(), cause);
         Runtime.getRuntime().halt(70);
       };
 

@@ -58,6 +58,9 @@ public interface FileAccess {
     /** Makes content and length durable. Never to be retried after a failure. */
     void sync() throws IOException;
 
+    /** Fails if the name that it was opened by leads to another file by now, or to none. */
+    default void requireInPlace() throws IOException {}
+
     @Override
     void close() throws IOException;
   }

@@ -63,6 +63,11 @@ final class FlushMark implements AutoCloseable {
     file.write(buffer, 0);
   }
 
+  /** Fails if the partition's directory is not the one that the mark was opened in. */
+  void requireInPlace() throws IOException {
+    file.requireInPlace();
+  }
+
   void sync() throws IOException {
     file.sync();
   }

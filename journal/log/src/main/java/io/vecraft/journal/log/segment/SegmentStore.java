@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
  * The decided records of a partition on disk: sealed segments and the one that is being written.
  *
  * <p>One thread writes; any may read what is flushed. A write, flush or seal that fails is fatal:
- * {@link FatalError} ends the process, and the store accepts no further writes.
+ * {@link FatalError} ends the process, and the store accepts no further writes. So is a directory
+ * that was deleted, moved or replaced: no later start would find what is written now.
  *
  * <p>It has two modes. With {@link #append} every batch is durable when it returns, and a crash
  * cuts at most a torn last batch. With {@link #write} batches become durable at the next {@link
@@ -156,6 +157,7 @@ public final class SegmentStore implements AutoCloseable {
     checkUsable();
     ActiveSegment active = view.active().orElseThrow();
     try {
+      mark.requireInPlace();
       SealedSegment sealed = active.seal(files, snapshot);
       synchronized (this) {
         var all = new ArrayList<>(view.sealed());
@@ -203,10 +205,14 @@ public final class SegmentStore implements AutoCloseable {
     }
     try {
       ActiveSegment active = view.active().isPresent() ? view.active().get() : create(first);
-      active.write(batch, entries);
       if (durable) {
+        active.requireUncut();
+        active.write(batch, entries);
         active.flush(mark);
+        // After the sync: a file that is in place now has the batch.
+        active.file().requireInPlace();
       } else {
+        active.write(batch, entries);
         active.show();
       }
     } catch (IOException e) {
@@ -229,6 +235,7 @@ public final class SegmentStore implements AutoCloseable {
   }
 
   private ActiveSegment create(Record first) throws IOException {
+    mark.requireInPlace();
     int previousCrc = view.sealed().isEmpty() ? 0 : view.sealed().getLast().footer().lastCrc();
     var header =
         new SegmentHeader(
@@ -294,6 +301,7 @@ public final class SegmentStore implements AutoCloseable {
         if (removed.isEmpty()) {
           return 0;
         }
+        mark.requireInPlace();
         SegmentFooter last = removed.getLast().footer();
         new LogStart(last.lastOffset() + 1, last.lastCrc()).write(files, settings.directory());
         view =

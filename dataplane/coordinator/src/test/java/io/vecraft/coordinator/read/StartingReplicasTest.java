@@ -1,0 +1,142 @@
+package io.vecraft.coordinator.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.vecraft.common.Deadline;
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.FakeCluster;
+import io.vecraft.coordinator.Warning;
+import io.vecraft.storage.read.Include;
+import io.vecraft.storage.read.SearchSpec;
+import java.util.List;
+import java.util.Optional;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Reads while a replica has yet to replay what was acknowledged before its start. */
+class StartingReplicasTest {
+  private final FakeCluster cluster = new FakeCluster();
+  private final FakeCluster.Node starting = cluster.node("starting");
+  private long written;
+
+  @BeforeEach
+  void writeTwoRecordsOfWhichTheReplicaHasOne() {
+    cluster.collection("docs", 2, 1, "l2");
+    starting.shard(0).frontier = cluster.write("docs", "early", 0, 1);
+    written = cluster.write("docs", "late", 1, 0);
+  }
+
+  private static ReadOptions at(ConsistencyLevel level) {
+    return ReadOptions.of(level, Deadline.afterMillis(30_000));
+  }
+
+  private static CountAnswer count(QueryProcessor query, ReadOptions options) {
+    return query.count(new CountRequestSpec("docs", Optional.empty(), options));
+  }
+
+  @ParameterizedTest
+  @EnumSource(ConsistencyLevel.class)
+  void aSingleNodeWaitsAtEveryLevel(ConsistencyLevel level) throws Exception {
+    cluster.startStamp = written;
+    try (var wired = Wiring.ONE_PROCESS.wire(cluster, QueryConfig.defaults())) {
+      assertThat(wired.query.answersAtOnce("docs", at(level))).isFalse();
+      CountAnswer answer = count(wired.query, at(level));
+      assertThat(answer.count()).isEqualTo(2);
+      assertThat(answer.warnings()).isEmpty();
+      assertThat(wired.query.answersAtOnce("docs", at(ConsistencyLevel.EVENTUAL))).isTrue();
+    }
+  }
+
+  @Test
+  void aSingleNodeNamesItsReplayWhenTheDeadlinePasses() throws Exception {
+    cluster.startStamp = written;
+    starting.shard(0).paused = true;
+    try (var wired = Wiring.ONE_PROCESS.wire(cluster, QueryConfig.defaults())) {
+      for (ConsistencyLevel level : ConsistencyLevel.values()) {
+        assertReplaying(() -> count(wired.query, ReadOptions.of(level, Deadline.afterMillis(500))));
+      }
+      assertReplaying(() -> wired.query.describe("docs", Deadline.afterMillis(500)));
+      assertReplaying(() -> wired.query.list(Deadline.afterMillis(500)));
+
+      starting.shard(0).paused = false;
+      assertThat(wired.query.describe("docs", Deadline.afterMillis(30_000)).records()).isEqualTo(2);
+    }
+  }
+
+  private static void assertReplaying(ThrowingCallable read) {
+    assertThatThrownBy(read)
+        .isInstanceOfSatisfying(
+            VecraftException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_READY))
+        .hasMessageContaining("docs is still being replayed");
+  }
+
+  @ParameterizedTest
+  @EnumSource(Wiring.class)
+  void everyAnswerOfAStartingReplicaInAClusterSaysSo(Wiring wiring) throws Exception {
+    starting.shard(0).currentFrom = written;
+    try (var wired = wiring.wire(cluster, QueryConfig.defaults())) {
+      QueryProcessor query = wired.query;
+      ReadOptions eventual = at(ConsistencyLevel.EVENTUAL);
+      var search =
+          new SearchSpec(new float[] {1, 1}, 10, 0, false, Optional.empty(), Include.METADATA);
+      var searchRequest = new SearchRequestSpec("docs", search, Optional.empty(), eventual);
+      assertThat(
+              List.of(
+                  count(query, eventual).warnings(),
+                  query.search(searchRequest).warnings(),
+                  // The second one comes from the cache.
+                  query.search(searchRequest).warnings(),
+                  query
+                      .get(new GetRequestSpec("docs", List.of("late"), Include.ALL, eventual))
+                      .warnings(),
+                  query
+                      .scroll(
+                          new ScrollRequestSpec(
+                              "docs",
+                              Optional.empty(),
+                              10,
+                              Optional.empty(),
+                              Include.ALL,
+                              eventual))
+                      .warnings(),
+                  query
+                      .history(
+                          new HistoryRequestSpec("docs", "early", 10, Optional.empty(), eventual))
+                      .warnings(),
+                  query.describe("docs", eventual.deadline()).warnings()))
+          .containsOnly(List.of(Warning.catchingUp("docs", "starting")));
+      assertThatThrownBy(() ->
+              query.history(new HistoryRequestSpec("docs", "late", 10, Optional.empty(), eventual)))
+          .hasMessageContaining("may lack acknowledged writes");
+
+      CountAnswer strong = count(query, at(ConsistencyLevel.STRONG));
+      assertThat(strong.count()).isEqualTo(2);
+      assertThat(strong.warnings()).isEmpty();
+      assertThat(count(query, eventual).warnings()).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(Wiring.class)
+  void aStartingReplicaIsNotReadWhileAnotherIsCurrent(Wiring wiring) throws Exception {
+    var two = new FakeCluster();
+    FakeCluster.Node behind = two.node("behind");
+    FakeCluster.Node current = two.node("current");
+    two.collection("docs", 2, 1, "l2");
+    // The frontiers are a few milliseconds apart, which by itself lets both share the reads.
+    current.shard(0).frontier = two.write("docs", "a", 1, 0);
+    behind.shard(0).currentFrom = current.shard(0).frontier;
+    try (var wired = wiring.wire(two, QueryConfig.defaults())) {
+      for (int i = 0; i < 10; i++) {
+        CountAnswer answer = count(wired.query, at(ConsistencyLevel.EVENTUAL));
+        assertThat(answer.count()).isEqualTo(1);
+        assertThat(answer.warnings()).isEmpty();
+      }
+    }
+  }
+}
