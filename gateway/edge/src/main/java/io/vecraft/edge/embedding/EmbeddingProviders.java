@@ -1,8 +1,11 @@
 package io.vecraft.edge.embedding;
 
+import com.google.common.base.Suppliers;
+import java.net.http.HttpClient;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /** Makes the provider that a collection's settings ask for. Safe for many threads. */
 public final class EmbeddingProviders {
@@ -10,10 +13,12 @@ public final class EmbeddingProviders {
   private static final int PROVIDERS_MAX = 1_024;
 
   private final EmbeddingPolicy policy;
+  private final Supplier<HttpClient> client;
   private final Map<String, EmbeddingProvider> providers = new ConcurrentHashMap<>();
 
   public EmbeddingProviders(EmbeddingPolicy policy) {
     this.policy = policy;
+    this.client = Suppliers.memoize(() -> OpenAiEmbeddingProvider.client(policy));
   }
 
   /**
@@ -52,7 +57,8 @@ public final class EmbeddingProviders {
   private EmbeddingProvider make(String embeddingJson) {
     return switch (EmbeddingSettings.parse(embeddingJson, policy)) {
       case EmbeddingSettings.Hashing(int dimension) -> new HashingEmbedder(dimension);
-      case EmbeddingSettings.OpenAi settings -> new OpenAiEmbeddingProvider(settings, policy);
+      case EmbeddingSettings.OpenAi settings ->
+          new OpenAiEmbeddingProvider(settings, policy, client.get());
     };
   }
 }

@@ -9,6 +9,8 @@ import com.google.common.base.Utf8;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.net.Proxies;
+import io.vecraft.common.net.TrustedAuthorities;
 import io.vecraft.common.net.WholeAnswer;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -22,6 +24,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
@@ -43,6 +46,7 @@ import java.util.concurrent.TimeUnit;
 final class OpenAiEmbeddingProvider implements EmbeddingProvider {
   private static final JsonMapper MAPPER = JsonMapper.builder().build();
   private static final long ANSWER_BYTES_MAX = 256L << 20;
+  private static final int PROXY_REFUSES = 407;
   private static final Set<Integer> PASSING = Set.of(408, 409, 429);
 
   /** What services answer to a batch that is too large; 400 has many other causes as well. */
@@ -57,22 +61,31 @@ final class OpenAiEmbeddingProvider implements EmbeddingProvider {
   private static final long PAUSE_MS = 100;
   private static final long PAUSE_MS_MAX = 5_000;
 
-  private static final HttpClient CLIENT =
-      HttpClient.newBuilder()
-          // No offer to upgrade to HTTP/2: some model servers drop the body of such a request.
-          .version(HttpClient.Version.HTTP_1_1)
-          .connectTimeout(Duration.ofSeconds(5))
-          .followRedirects(HttpClient.Redirect.NEVER)
-          .build();
+  private static final Proxies PROXIES = new Proxies(System.getenv());
 
+  private final HttpClient client;
   private final EmbeddingSettings.OpenAi settings;
   private final EmbeddingPolicy policy;
   private volatile int textsPerCall;
 
-  OpenAiEmbeddingProvider(EmbeddingSettings.OpenAi settings, EmbeddingPolicy policy) {
+  OpenAiEmbeddingProvider(
+      EmbeddingSettings.OpenAi settings, EmbeddingPolicy policy, HttpClient client) {
+    this.client = client;
     this.settings = settings;
     this.policy = policy;
     this.textsPerCall = policy.textsPerCallMax();
+  }
+
+  /** A client that the providers of a server can share. */
+  static HttpClient client(EmbeddingPolicy policy) {
+    return HttpClient.newBuilder()
+        // No offer to upgrade to HTTP/2: some model servers drop the body of such a request.
+        .version(HttpClient.Version.HTTP_1_1)
+        .connectTimeout(Duration.ofSeconds(5))
+        .followRedirects(HttpClient.Redirect.NEVER)
+        .proxy(PROXIES)
+        .sslContext(TrustedAuthorities.context(policy.keyDirectory()))
+        .build();
   }
 
   /** One try: the vectors, or why there are none. */
@@ -204,16 +217,24 @@ final class OpenAiEmbeddingProvider implements EmbeddingProvider {
             .header("Accept", "application/json")
             .POST(HttpRequest.BodyPublishers.ofByteArray(body(texts)));
     settings.apiKey().ifPresent(ref -> request.header("Authorization", "Bearer " + ref.secret()));
+    Optional<Proxies.Route> proxy = PROXIES.route(settings.url());
+    proxy
+        .flatMap(Proxies.Route::authorization)
+        .ifPresent(value -> request.header("Proxy-Authorization", value));
     try {
       HttpResponse<byte[]> answer =
           WholeAnswer.of(
-              CLIENT,
+              client,
               request.build(),
               HttpResponse.BodyHandlers.limiting(
                   HttpResponse.BodyHandlers.ofByteArray(), ANSWER_BYTES_MAX));
       int status = answer.statusCode();
       if (status == 200) {
         return read(answer.body(), texts.size());
+      }
+      if (status == PROXY_REFUSES && proxy.isPresent()) {
+        return new Try.Failed(
+            proxy.get() + " needs another user or password", false, OptionalLong.empty());
       }
       if (status >= 400 && status < 500 && !PASSING.contains(status)) {
         return new Try.Refused(status, ServiceRefusal.message(status, answer.body()));
@@ -230,8 +251,17 @@ final class OpenAiEmbeddingProvider implements EmbeddingProvider {
             "the embedding provider did not answer %d texts within %d ms"
                 .formatted(texts.size(), TimeUnit.NANOSECONDS.toMillis(timeout)));
       }
+      Optional<String> refusal = TrustedAuthorities.refusal(e);
+      if (refusal.isPresent()) {
+        return new Try.Failed(
+            "the embedding provider answers, but %s; name its authority in SSL_CERT_FILE of the server, or put it into %s next to the keys"
+                .formatted(refusal.get(), TrustedAuthorities.FILE),
+            false,
+            OptionalLong.empty());
+      }
       return new Try.Failed(
-          "the embedding provider does not answer: " + e.getClass().getSimpleName(),
+          "the embedding provider does not answer%s: %s"
+              .formatted(proxy.map(p -> " through " + p).orElse(""), e.getClass().getSimpleName()),
           true,
           OptionalLong.empty());
     } catch (InterruptedException e) {

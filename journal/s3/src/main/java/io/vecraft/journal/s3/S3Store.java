@@ -1,25 +1,33 @@
 package io.vecraft.journal.s3;
 
 import com.google.common.hash.Hashing;
+import io.vecraft.common.net.TrustedAuthorities;
 import io.vecraft.journal.archive.store.ObjectStore;
 import io.vecraft.journal.archive.store.StoreException;
 import io.vecraft.journal.archive.store.StoreException.Kind;
+import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
+import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
+import software.amazon.awssdk.regions.providers.SystemSettingsRegionProvider;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.S3Configuration;
+import software.amazon.awssdk.services.s3.model.DeleteObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
@@ -31,8 +39,7 @@ import software.amazon.awssdk.services.s3.model.PutObjectRequest;
  * one piece, and the MD5 of a body as its checksum.
  */
 public final class S3Store implements ObjectStore {
-  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(60);
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+  private static final Logger LOG = LoggerFactory.getLogger(S3Store.class);
   private static final String SEPARATOR = "/";
   private static final int PAGE = 1_000;
 
@@ -44,7 +51,10 @@ public final class S3Store implements ObjectStore {
   private static final int MISSING = 404;
   private static final int CONDITION_FAILED = 412;
   private static final int CONFLICT = 409;
+  private static final int SERVER_ERROR = 500;
   private static final int NOT_IMPLEMENTED = 501;
+
+  private static final AtomicBoolean WARNED_OF_VERSIONS = new AtomicBoolean();
 
   private final S3Location location;
   private final S3Client client;
@@ -62,19 +72,18 @@ public final class S3Store implements ObjectStore {
   public static S3Store open(S3Location location, Optional<Path> credentials) {
     S3ClientBuilder client =
         S3Client.builder()
-            .httpClientBuilder(
-                UrlConnectionHttpClient.builder()
-                    .connectionTimeout(CONNECT_TIMEOUT)
-                    .socketTimeout(CALL_TIMEOUT))
+            .httpClient(HttpConnections.client(credentials))
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-            .overrideConfiguration(o -> o.apiCallTimeout(CALL_TIMEOUT));
+            .overrideConfiguration(o ->
+                o.apiCallTimeout(HttpConnections.CALL_TIMEOUT)
+                    .retryStrategy(retries -> retries.retryOnException(S3Store::isConflict)));
     location
         .endpoint()
         .ifPresent(endpoint ->
             client
                 .endpointOverride(endpoint)
-                .region(ANY_REGION)
+                .region(configuredRegion())
                 .serviceConfiguration(
                     S3Configuration.builder()
                         .pathStyleAccessEnabled(true)
@@ -89,6 +98,17 @@ public final class S3Store implements ObjectStore {
     }
   }
 
+  /** The SDK's own search would end by asking the metadata service of EC2. */
+  private static Region configuredRegion() {
+    try {
+      return new AwsRegionProviderChain(
+              new SystemSettingsRegionProvider(), new AwsProfileRegionProvider())
+          .getRegion();
+    } catch (SdkException e) {
+      return ANY_REGION;
+    }
+  }
+
   @Override
   public void put(String name, byte[] content) {
     call(name, "cannot be written", () -> client.putObject(request(name, content), body(content)));
@@ -96,26 +116,44 @@ public final class S3Store implements ObjectStore {
 
   @Override
   public boolean putIfAbsent(String name, byte[] content) {
-    return call(
-        name,
-        "cannot be written",
-        () -> {
-          try {
-            client.putObject(
-                request(name, content).toBuilder().ifNoneMatch("*").build(), body(content));
-            return true;
-          } catch (AwsServiceException e) {
-            if (e.statusCode() == CONDITION_FAILED || e.statusCode() == CONFLICT) {
-              return false;
-            }
-            if (e.statusCode() == NOT_IMPLEMENTED) {
-              // The store has no conditions. Callers look for the object first.
-              client.putObject(request(name, content), body(content));
-              return true;
-            }
-            throw e;
-          }
-        });
+    // Some stores ignore or refuse the condition, and would replace the object.
+    return call(name, "cannot be written", () -> !exists(name) && putConditionally(name, content));
+  }
+
+  private boolean exists(String name) {
+    try {
+      client.headObject(r -> r.bucket(location.bucket()).key(location.key(name)));
+      return true;
+    } catch (AwsServiceException e) {
+      // This answer has no body; the write that follows returns the reason of a refusal.
+      if (e.statusCode() < SERVER_ERROR) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  private boolean putConditionally(String name, byte[] content) {
+    try {
+      client.putObject(request(name, content).toBuilder().ifNoneMatch("*").build(), body(content));
+      return true;
+    } catch (AwsServiceException e) {
+      if (e.statusCode() == CONDITION_FAILED) {
+        return false;
+      }
+      if (e.statusCode() == NOT_IMPLEMENTED) {
+        client.putObject(request(name, content), body(content));
+        return true;
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Another write of the name was in progress. It may have failed, so the object may be missing.
+   */
+  private static boolean isConflict(Throwable failure) {
+    return failure instanceof AwsServiceException e && e.statusCode() == CONFLICT;
   }
 
   @SuppressWarnings("deprecation") // S3 checks bodies by their MD5.
@@ -136,10 +174,30 @@ public final class S3Store implements ObjectStore {
     return call(
         name,
         "cannot be read",
-        () ->
-            client
+        () -> {
+          try {
+            return client
                 .getObjectAsBytes(r -> r.bucket(location.bucket()).key(location.key(name)))
-                .asByteArray());
+                .asByteArray();
+          } catch (AwsServiceException e) {
+            if (e.statusCode() == FORBIDDEN && isUnlisted(name)) {
+              throw new StoreException(
+                  Kind.MISSING, "%s/%s cannot be read: it is missing".formatted(location, name), e);
+            }
+            throw e;
+          }
+        });
+  }
+
+  /** Stores may answer 403 for a missing object to a caller who may list only a prefix. */
+  private boolean isUnlisted(String name) {
+    String key = location.key(name);
+    try {
+      return client.listObjectsV2(within(key).maxKeys(1).build()).contents().stream()
+          .noneMatch(object -> object.key().equals(key));
+    } catch (AwsServiceException e) {
+      return false;
+    }
   }
 
   @Override
@@ -179,10 +237,26 @@ public final class S3Store implements ObjectStore {
 
   @Override
   public void delete(String name) {
-    call(
-        name,
-        "cannot be deleted",
-        () -> client.deleteObject(r -> r.bucket(location.bucket()).key(location.key(name))));
+    DeleteObjectResponse deleted;
+    try {
+      deleted =
+          call(
+              name,
+              "cannot be deleted",
+              () -> client.deleteObject(r -> r.bucket(location.bucket()).key(location.key(name))));
+    } catch (StoreException e) {
+      // AWS answers 204 for a missing object, Google 404.
+      if (e.kind() == Kind.MISSING) {
+        return;
+      }
+      throw e;
+    }
+    if (Boolean.TRUE.equals(deleted.deleteMarker()) && !WARNED_OF_VERSIONS.getAndSet(true)) {
+      LOG.warn(
+          "the bucket of {} is versioned: deleted objects stay and are billed, unless a lifecycle"
+              + " rule has NoncurrentVersionExpiration and ExpiredObjectDeleteMarker",
+          location);
+    }
   }
 
   private <T> T call(String name, String what, Supplier<T> action) {
@@ -193,11 +267,27 @@ public final class S3Store implements ObjectStore {
           kind(e), "%s/%s %s: %s%s".formatted(location, name, what, reason(e), advice(e)), e);
     } catch (SdkException e) {
       throw new StoreException(
-          Kind.UNAVAILABLE,
-          "%s/%s %s: %s; check the endpoint, the network and that credentials are set"
-              .formatted(location, name, what, e.getMessage()),
-          e);
+          Kind.UNAVAILABLE, "%s/%s %s: %s".formatted(location, name, what, unreachable(e)), e);
     }
+  }
+
+  private String unreachable(SdkException e) {
+    Optional<String> refusal = TrustedAuthorities.refusal(e);
+    if (refusal.isPresent()) {
+      return "the store answers, but %s; name its authority in AWS_CA_BUNDLE, or put it into %s next to the credentials"
+          .formatted(refusal.get(), TrustedAuthorities.FILE);
+    }
+    URI url =
+        location
+            .endpoint()
+            .orElseGet(() ->
+                URI.create(
+                    "https://s3.%s.amazonaws.com"
+                        .formatted(client.serviceClientConfiguration().region())));
+    return "%s; check the endpoint, %s and that credentials are set"
+        .formatted(
+            e.getMessage(),
+            HttpConnections.PROXIES.route(url).map(String::valueOf).orElse("the network"));
   }
 
   private static Kind kind(AwsServiceException e) {
@@ -209,6 +299,13 @@ public final class S3Store implements ObjectStore {
   }
 
   private static String advice(AwsServiceException e) {
+    if (code(e).equals("InvalidObjectState")) {
+      return "; it is in a storage class such as Glacier that cannot be read at once: restore it"
+          + " to a class that can, and remove the lifecycle rule that moved it";
+    }
+    if (Set.of("AuthorizationHeaderMalformed", "PermanentRedirect").contains(code(e))) {
+      return "; add the region of the bucket to the URL: ?region=REGION";
+    }
     if (kind(e) != Kind.REFUSED) {
       return "";
     }

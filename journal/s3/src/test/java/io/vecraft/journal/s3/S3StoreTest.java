@@ -110,8 +110,9 @@ class S3StoreTest extends ObjectStoreContract {
         exchange -> {
           exchange.getRequestBody().readAllBytes();
           boolean conditional = exchange.getRequestHeaders().containsKey("If-None-Match");
-          written.addAndGet(conditional ? 0 : 1);
-          exchange.sendResponseHeaders(conditional ? 501 : 200, -1);
+          boolean writes = exchange.getRequestMethod().equals("PUT");
+          written.addAndGet(writes && !conditional ? 1 : 0);
+          exchange.sendResponseHeaders(!writes ? 404 : conditional ? 501 : 200, -1);
           exchange.close();
         });
     store.start();
