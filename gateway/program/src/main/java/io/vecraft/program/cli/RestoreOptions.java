@@ -26,9 +26,7 @@ final class RestoreOptions {
       names = "--restore-to",
       paramLabel = "MOMENT",
       defaultValue = "latest",
-      description =
-          "A time such as 2026-01-31T12:00:00Z, a version, a snapshot's name, or latest. Default:"
-              + " ${DEFAULT-VALUE}.")
+      description = Moments.HELP + " Also a snapshot's name, or latest. Default: ${DEFAULT-VALUE}.")
   String moment = "latest";
 
   @Option(

@@ -1,6 +1,10 @@
 package io.vecraft.program.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vecraft.program.standalone.ArchivedDatabases;
+import io.vecraft.journal.archive.ClusterArchive;
+import io.vecraft.common.error.VecraftException;
+import java.util.ArrayList;
 import io.vecraft.program.standalone.UnfinishedRestore;
 import io.vecraft.journal.archive.ArchiveCheck;
 import io.vecraft.journal.archive.RecoverablePoint;
@@ -31,6 +35,7 @@ import picocli.CommandLine.Spec;
       SnapshotCalls.ListAll.class,
       SnapshotCalls.Show.class,
       SnapshotCalls.Delete.class,
+      SnapshotInfo.class,
       SnapshotCommand.Restore.class,
       SnapshotCommand.Verify.class,
       CommandLine.HelpCommand.class
@@ -87,8 +92,7 @@ final class SnapshotCommand implements Runnable {
         paramLabel = "MOMENT",
         defaultValue = "latest",
         description =
-            "A time such as 2026-01-31T12:00:00Z, a version, a snapshot's name, or latest."
-                + " Default: ${DEFAULT-VALUE}.")
+            Moments.HELP + " Also a snapshot's name, or latest. Default: ${DEFAULT-VALUE}.")
     String to = "latest";
 
     @Option(
@@ -137,8 +141,10 @@ final class SnapshotCommand implements Runnable {
       name = "verify",
       mixinStandardHelpOptions = true,
       sortOptions = false,
-      description =
-          "Read the whole archive and check that every moment can be restored. Ends with 1 if not.")
+      description = {
+        "Read the whole archive and check that every moment can be restored. Ends with 1 if not.",
+        "Without --cluster it checks every database of the archive."
+      })
   static final class Verify implements Callable<Integer> {
     @Spec CommandSpec spec = CommandSpec.create();
 
@@ -166,7 +172,47 @@ final class SnapshotCommand implements Runnable {
     @Override
     public Integer call() throws IOException {
       Output out = new Output(spec.commandLine().getOut());
-      RecoverablePoint point = DatabaseRestore.point(source.at("latest"));
+      ArchivedDatabases archive = ArchivedDatabases.of(source.at("latest").archive());
+      // Any other moment is that of one database.
+      boolean ofAll = source.cluster.isEmpty() && restored.orElse("latest").equals("latest");
+      List<ClusterArchive> all = archive.newest();
+      if (ofAll && all.size() > 1) {
+        return verifyEach(all, out);
+      }
+      return verify(source.cluster, out) ? ExitCodes.OK : ExitCodes.FAILURE;
+    }
+
+    private int verifyEach(List<ClusterArchive> all, Output out) throws IOException {
+      var failed = new ArrayList<String>();
+      boolean anyUsed = all.stream().anyMatch(ArchiveCheck::wasUsed);
+      for (ClusterArchive database : all) {
+        out.line("Database %s:", database.clusterId());
+        try {
+          if (anyUsed && !ArchiveCheck.wasUsed(database)) {
+            out.line("It has no records, and is not checked.");
+          } else if (!verify(Optional.of(database.clusterId()), out)) {
+            failed.add(database.clusterId());
+          }
+        } catch (VecraftException e) {
+          out.line("%s", e.reason());
+          failed.add(database.clusterId());
+        }
+        out.line("");
+      }
+      if (failed.isEmpty()) {
+        out.line("No problem was found in the %d databases.", all.size());
+        return ExitCodes.OK;
+      }
+      out.line(
+          "Databases with problems: %s. --cluster ID checks one; delete the folder c/ID of one that"
+              + " you no longer need.",
+          String.join(", ", failed));
+      return ExitCodes.FAILURE;
+    }
+
+    private boolean verify(Optional<String> cluster, Output out) throws IOException {
+      ArchiveSettings archive = source.at("latest").archive();
+      RecoverablePoint point = DatabaseRestore.point(new Past(archive, "latest", cluster));
       List<String> problems;
       try (Progress progress =
           Progress.onStandardError("objects", OptionalLong.of(ArchiveCheck.objects(point)))) {
@@ -174,7 +220,7 @@ final class SnapshotCommand implements Runnable {
       }
       problems.forEach(problem -> out.line("%s", problem));
       if (!problems.isEmpty()) {
-        return ExitCodes.FAILURE;
+        return false;
       }
       Optional<String> gaps = ArchiveCheck.formerGaps(point);
       gaps.ifPresent(gap ->
@@ -184,9 +230,9 @@ final class SnapshotCommand implements Runnable {
           "Every %smoment up to %s can be restored.",
           gaps.isPresent() ? "other " : "", point.instant());
       if (restored.isPresent()) {
-        restore(source.at(restored.get()), out);
+        restore(new Past(archive, restored.get(), cluster), out);
       }
-      return ExitCodes.OK;
+      return true;
     }
 
     private void restore(Past past, Output out) throws IOException {

@@ -1,6 +1,8 @@
 package io.vecraft.program.standalone;
 
 import java.util.Optional;
+import io.vecraft.journal.archive.Fork;
+import io.vecraft.journal.archive.Claims;
 import io.vecraft.common.CloseStack;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
@@ -9,7 +11,6 @@ import io.vecraft.edge.call.StampText;
 import io.vecraft.edge.metrics.Metrics;
 import io.vecraft.journal.api.ArchiveApi;
 import io.vecraft.journal.api.JournalApi;
-import io.vecraft.journal.archive.Archive;
 import io.vecraft.journal.archive.ArchivedJournal;
 import io.vecraft.journal.archive.ClusterArchive;
 import io.vecraft.journal.archive.EndedClock;
@@ -25,8 +26,6 @@ import io.vecraft.storage.read.ShardReader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,8 +75,30 @@ final class PastJournal implements ServedJournal {
 
   /** The journal at the moment that is asked for. */
   static ArchivedJournal journal(Past past, RecoverablePoint point) {
-    return ArchivedJournal.at(point, end(past.moment(), point))
+    long end = end(past.moment(), point);
+    Claims.list(point.archive())
+        .fork()
+        .filter(fork -> end > fork.common())
+        .ifPresent(fork -> report(fork, past, end));
+    return ArchivedJournal.at(point, end)
         .withKeysOf(ArchivedJournal.at(point, point.mark().stamp()));
+  }
+
+  /** After a fork, the newest moment may be that of a copy: the caller has to name a moment. */
+  private static void report(Fork fork, Past past, long end) {
+    if (past.moment().equals(LATEST)) {
+      throw new VecraftException(
+          ErrorCode.CONFLICT,
+          "%s. Name the moment: %sversion %d for all that the archive has"
+              .formatted(
+                  fork.describe(),
+                  fork.common() == 0
+                      ? ""
+                      : "version " + fork.common() + " for what both share, or ",
+                  end),
+          "moment");
+    }
+    LOG.warn("{}", fork.describe());
   }
 
   private static long end(String moment, RecoverablePoint point) {
@@ -105,47 +126,7 @@ final class PastJournal implements ServedJournal {
 
   /** The archive of the cluster that is asked for. */
   static ClusterArchive cluster(Past past) {
-    return cluster(past.archive().open(), past);
-  }
-
-  private static ClusterArchive cluster(Archive archive, Past past) {
-    List<ClusterArchive> all = archive.clusters();
-    List<ClusterArchive> wanted = past.cluster().map(name -> named(archive, all, name)).orElse(all);
-    if (wanted.size() == 1) {
-      return wanted.getFirst();
-    }
-    String ids = all.stream().map(c -> names(archive, c)).collect(Collectors.joining(", "));
-    throw new VecraftException(
-        wanted.isEmpty() ? ErrorCode.NOT_FOUND : ErrorCode.INVALID_ARGUMENT,
-        all.isEmpty()
-            ? "the archive " + archive + " is empty"
-            : "choose a cluster of the archive %s: %s".formatted(archive, ids),
-        "archive_cluster");
-  }
-
-  /** {@code ID} names the newest incarnation of a cluster, {@code ID/N} any. */
-  private static List<ClusterArchive> named(
-      Archive archive, List<ClusterArchive> newest, String name) {
-    return Stream.concat(
-            newest.stream().filter(c -> c.clusterId().equals(name)),
-            newest.stream()
-                .filter(c -> name.startsWith(c.clusterId() + "/"))
-                .flatMap(c -> archive.incarnations(c.clusterId()).stream())
-                .filter(c -> fullName(c).equals(name)))
-        .toList();
-  }
-
-  private static String names(Archive archive, ClusterArchive newest) {
-    String earlier =
-        archive.incarnations(newest.clusterId()).stream()
-            .filter(c -> c.incarnation() < newest.incarnation())
-            .map(PastJournal::fullName)
-            .collect(Collectors.joining(", "));
-    return newest.clusterId() + (earlier.isEmpty() ? "" : " (before a loss: " + earlier + ")");
-  }
-
-  private static String fullName(ClusterArchive cluster) {
-    return cluster.clusterId() + "/" + cluster.incarnation();
+    return ArchivedDatabases.choose(past);
   }
 
   @Override

@@ -216,6 +216,7 @@ class DatabaseRestoreTest {
 
     Path left = Files.createDirectories(directory.resolve("new/journal.restoring/partition-001"));
     Files.writeString(left.resolve("half"), "written by a process that was killed");
+    assertThatThrownBy(() -> start("new", false)).hasMessageContaining("was interrupted");
     restore("latest", "new");
     try (Standalone server = start("new", false)) {
       ok(new RawHttp(server.port()).send("GET", "/v1/collections/a", ""));
@@ -272,7 +273,7 @@ class DatabaseRestoreTest {
     String id = archive().create().clusters().getFirst().clusterId();
 
     assertThatThrownBy(() -> restore("latest", Optional.of(id + "/3"), "restored"))
-        .hasMessageEndingWith("%s (before a loss: %s/1)", id, id);
+        .hasMessageContainingAll("Database " + id + "\n", "Database " + id + "/1 (before a loss)");
     for (String name : List.of(id, id + "/1")) {
       restore("latest", Optional.of(name), name);
       try (Standalone server = start(name, false)) {

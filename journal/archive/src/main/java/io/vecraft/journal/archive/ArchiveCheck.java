@@ -1,5 +1,6 @@
 package io.vecraft.journal.archive;
 
+import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.archive.format.LogName;
 import io.vecraft.journal.archive.format.Snapshot;
@@ -28,6 +29,23 @@ public final class ArchiveCheck {
   private ArchiveCheck(RecoverablePoint point) {
     this.point = point;
     this.archive = point.archive();
+  }
+
+  /**
+   * Whether records were ever written to a collection of a database. A server that was only
+   * started, and a cluster that never became ready, leave one without.
+   */
+  public static boolean wasUsed(ClusterArchive archive) {
+    String logs =
+        Archive.folder(archive.clusterId())
+            + "/"
+            + ClusterArchive.folder(archive.incarnation())
+            + "/log";
+    return archive.store().folders(logs).size() > 1
+        || !archive.all(ClusterArchive.BASES).isEmpty()
+        || archive.newestMark().stream()
+            .flatMap(mark -> mark.lastOffsets().entrySet().stream())
+            .anyMatch(last -> last.getKey() != Partitions.SYSTEM && last.getValue() > 0);
   }
 
   /** How many objects with records {@link #run} reads. */

@@ -25,6 +25,15 @@ class ArchiveStateTest {
   }
 
   @Test
+  void aVanishedOrForkedArchiveIsReportedAtOnce() throws JsonProcessingException {
+    String node = "{\"archive_lag_ms\":9,\"archive_problem\":\"%s\"}";
+    String missing = "the archive is missing: database 1 was archived to s3://b";
+    String fork = "the archive has a fork: two data directories have the identity 1";
+    assertThat(of(node.formatted(missing))).contains(new ArchiveState("Missing", missing));
+    assertThat(of(node.formatted(fork))).contains(new ArchiveState("Forked", fork));
+  }
+
+  @Test
   void aGapIsReportedAlthoughUploadsAreOnTime() throws JsonProcessingException {
     String node = "{\"archive_lag_ms\":9,\"archive_problem\":\"PROBLEM\"}";
     String gap = "the archive has a gap: records 1 to 7 of partition 3 are missing";
