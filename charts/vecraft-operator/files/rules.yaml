@@ -174,6 +174,24 @@ groups:
         annotations:
           summary: The archive of {{ $labels.namespace }}/{{ $labels.app_kubernetes_io_instance }} has a gap, and the newest data cannot be restored
           description: The condition ArchiveReady and GET /v1/archive name the missing records, the collections and the remedy.
+      - alert: VecraftArchiveMissing
+        expr: >-
+          max by (namespace, app_kubernetes_io_instance)
+          (vecraft_archive_missing) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The archive of {{ $labels.namespace }}/{{ $labels.app_kubernetes_io_instance }} has vanished, and nothing is archived
+          description: Put its objects back, or begin a new archive with the command that the condition ArchiveReady names.
+      - alert: VecraftArchiveForked
+        expr: >-
+          max by (namespace, app_kubernetes_io_instance)
+          (vecraft_archive_forked) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Two clusters with the identity of {{ $labels.namespace }}/{{ $labels.app_kubernetes_io_instance }} have written to its archive
+          description: Volumes were cloned or rolled back. The condition ArchiveReady names the last common version and the remedy.
       - alert: VecraftArchiveNotCleaned
         expr: >-
           max by (namespace, app_kubernetes_io_instance, pod)

@@ -21,6 +21,8 @@ final class Tellings {
           "vecraft_archive_lag_seconds",
           "vecraft_archive_cleaning_failures",
           "vecraft_archive_gap",
+          "vecraft_archive_missing",
+          "vecraft_archive_forked",
           "vecraft_archive_bytes_total");
 
   private final KubernetesClient client;
