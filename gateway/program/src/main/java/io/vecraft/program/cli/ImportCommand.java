@@ -82,14 +82,6 @@ final class ImportCommand extends ClientCommand {
   int concurrency = 4;
 
   @Option(
-      names = "--limit",
-      defaultValue = "9223372036854775807",
-      hideParamSyntax = true,
-      paramLabel = "N",
-      description = "Only the first N records.")
-  long limit = Long.MAX_VALUE;
-
-  @Option(
       names = "--restart",
       description = "Start over instead of resuming an interrupted import.")
   boolean restart;
@@ -132,9 +124,9 @@ final class ImportCommand extends ClientCommand {
                 ImportTarget.declared(
                     wanted.definition(exported, Optional.empty()).path("schema")));
     if (duplicates == Duplicates.REFUSE) {
-      refuseDuplicates(types);
+      refuseDuplicates(target, types);
     }
-    try (RecordSource source = read.open(file, types)) {
+    try (RecordSource source = read.open(file, types, target.embeds())) {
       source.notices().forEach(err()::println);
       if (source.first().isEmpty() && exported.isEmpty()) {
         throw new UsageException(
@@ -169,7 +161,7 @@ final class ImportCommand extends ClientCommand {
     if (!Files.isRegularFile(file)) {
       throw new UsageException(file + " is not a regular file: save what it delivers to one");
     }
-    if (batch < 1 || concurrency < 1 || limit < 1) {
+    if (batch < 1 || concurrency < 1 || read.limit < 1) {
       throw new UsageException("--batch, --concurrency and --limit must be at least 1");
     }
   }
@@ -201,8 +193,8 @@ final class ImportCommand extends ClientCommand {
     additions.requireStored(target);
     Map<String, FieldType> types = target.types();
     types.putAll(additions.types());
-    try (RecordSource source = read.open(file, types)) {
-      additions.requireRecords(file, source, limit);
+    try (RecordSource source = read.open(file, types, target.embeds())) {
+      additions.requireRecords(file, source);
     }
     target.extend(additions.fields());
     err().printf("Added to the schema of %s: %s%n", target.name(), additions);
@@ -236,11 +228,11 @@ final class ImportCommand extends ClientCommand {
         fromStart);
   }
 
-  private void refuseDuplicates(Map<String, FieldType> types) {
-    try (RecordSource source = read.open(file, types);
+  private void refuseDuplicates(ImportTarget target, Map<String, FieldType> types) {
+    try (RecordSource source = read.open(file, types, target.embeds());
         DuplicateIds ids = new DuplicateIds();
         ReadProgress checked = ReadProgress.of(file)) {
-      for (long row = 0; row < limit && source.hasNext(); row++) {
+      while (source.hasNext()) {
         checked.accept(source.fractionRead());
         ImportRecord record = source.next();
         ids.add(record.id(), record.place().number());
@@ -299,7 +291,7 @@ final class ImportCommand extends ClientCommand {
     } else {
       noteRowNumbers(target, source);
     }
-    ImportRun run = new ImportRun(api, target.name(), batch, concurrency, limit);
+    ImportRun run = new ImportRun(api, target.name(), batch, concurrency, read.limit);
     long records;
     try {
       records = run.run(source, state);

@@ -53,6 +53,11 @@ final class ImportTarget {
     return description.map(d -> d.path("id").asText()).orElse("");
   }
 
+  /** Whether it makes vectors of texts; one that does not exist yet is created so if need be. */
+  boolean embeds() {
+    return description.map(d -> d.hasNonNull("embedding")).orElse(true);
+  }
+
   void create(ObjectNode definition) {
     api.send(RestClient.Call.of("PUT", path()).body(definition));
     created = true;

@@ -79,24 +79,46 @@ final class ReadFileOptions {
       description = "Leave out records that have neither a vector nor a text.")
   boolean skipEmpty;
 
+  @Option(
+      names = "--limit",
+      defaultValue = "9223372036854775807",
+      hideParamSyntax = true,
+      paramLabel = "N",
+      description = "Only the first N records.")
+  long limit = Long.MAX_VALUE;
+
   /**
    * Opens a file; the caller closes it.
    *
    * @param types declared types of metadata fields
+   * @param embeds whether the collection can make vectors of texts
    */
-  RecordSource open(Path file, Map<String, FieldType> types) {
+  RecordSource open(Path file, Map<String, FieldType> types, boolean embeds) {
+    RecordSource source = open(file, options().withTypes(types));
+    if (embeds || source.passedOver().isEmpty()) {
+      return source;
+    }
+    source.close();
+    return open(file, options(Optional.empty()).withTypes(types));
+  }
+
+  private RecordSource open(Path file, ImportOptions options) {
     try (ReadProgress checked = ReadProgress.of(file)) {
       return RecordSources.open(
-          file, format.orElseGet(() -> ImportFormat.of(file)), options().withTypes(types), checked);
+          file, format.orElseGet(() -> ImportFormat.of(file)), options, limit, checked);
     }
   }
 
   /** These options without types; equal options have equal texts. */
   ImportOptions options() {
+    return options(textField.isEmpty() ? Optional.empty() : Optional.of(textField));
+  }
+
+  private ImportOptions options(Optional<String> text) {
     return new ImportOptions(
         idField,
         vectorField,
-        textField.isEmpty() ? Optional.empty() : Optional.of(textField),
+        text,
         idPrefix,
         Map.of(),
         encoding.map(ReadFileOptions::charset),

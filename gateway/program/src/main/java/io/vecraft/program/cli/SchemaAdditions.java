@@ -71,13 +71,13 @@ record SchemaAdditions(Map<String, String> fields) {
    *
    * @throws ImportException names the record
    */
-  void requireRecords(Path file, RecordSource source, long limit) {
+  void requireRecords(Path file, RecordSource source) {
     Map<String, String> known =
         types().entrySet().stream()
             .collect(Collectors.toMap(Map.Entry::getKey, type -> type.getValue().text()));
     SchemaValidator validator = SchemaValidator.of(MetadataSchema.of(known));
     try (ReadProgress checked = ReadProgress.of(file)) {
-      for (long row = 0; row < limit && source.hasNext(); row++) {
+      while (source.hasNext()) {
         checked.accept(source.fractionRead());
         require(validator, file, source.next());
       }

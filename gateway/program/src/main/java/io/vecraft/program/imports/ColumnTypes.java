@@ -53,11 +53,13 @@ final class ColumnTypes {
   }
 
   /**
-   * Reads all rows.
+   * Reads all rows, so that the types do not depend on the limit.
    *
+   * @param limit a fault after so many records ends the scan and is not reported
    * @param checked takes how much of the table has been read
    */
-  void scan(DoubleConsumer checked) throws IOException {
+  void scan(long limit, DoubleConsumer checked) throws IOException {
+    long records = 0;
     try (TableInput.Rows rows = table.open()) {
       Optional<TableInput.Row> next = rows.next();
       for (long row = 1; next.isPresent(); row++) {
@@ -68,8 +70,13 @@ final class ColumnTypes {
             && !next.get().isBlank()
             && !(skipEmpty && columns.isEmpty(next.get()))) {
           scan(next.get());
+          records++;
         }
         next = rows.next();
+      }
+    } catch (ImportException e) {
+      if (records < limit) {
+        throw e;
       }
     }
     decide();

@@ -20,14 +20,17 @@ final class FileSource implements RecordSource {
   private Optional<ImportRecord> ahead;
   private volatile double fraction;
   private long skipped;
+  private long left;
   private Optional<ImportRecord> measured = Optional.empty();
 
   /**
    * Takes over the reader, and closes it when its first record cannot be read.
    *
    * @param skipEmpty whether records without a vector or text are left out
+   * @param limit nothing is read after so many records
    */
-  FileSource(Path file, RecordReader reader, boolean skipEmpty) throws IOException {
+  FileSource(Path file, RecordReader reader, boolean skipEmpty, long limit) throws IOException {
+    this.left = limit;
     this.file = file;
     this.reader = reader;
     this.skipEmpty = skipEmpty;
@@ -93,6 +96,11 @@ final class FileSource implements RecordSource {
   }
 
   @Override
+  public Optional<String> passedOver() {
+    return reader.passedOver();
+  }
+
+  @Override
   public Optional<ImportRecord> first() {
     return first;
   }
@@ -111,7 +119,7 @@ final class FileSource implements RecordSource {
   public ImportRecord next() {
     ImportRecord record = ahead.orElseThrow(NoSuchElementException::new);
     try {
-      ahead = read();
+      ahead = --left > 0 ? read() : Optional.empty();
     } catch (IOException e) {
       throw ImportException.unreadable(file, " after " + record.place(), e);
     }

@@ -71,7 +71,7 @@ final class JsonReader implements RecordReader {
   JsonReader(Path file, ImportOptions options) throws IOException {
     this.file = file;
     this.text = new TextFile(file, options, false);
-    this.records = new JsonRecords(options);
+    this.records = JsonRecords.ofJson(options);
     Values found = new Lines(new LineReader(file, text.open()));
     Optional<ObjectNode> ahead;
     try {
@@ -235,6 +235,11 @@ final class JsonReader implements RecordReader {
     String column =
         e.getLocation() == null ? "" : " (column " + e.getLocation().getColumnNr() + ")";
     return message + column + hint;
+  }
+
+  @Override
+  public Optional<String> passedOver() {
+    return records.passedOver();
   }
 
   @Override

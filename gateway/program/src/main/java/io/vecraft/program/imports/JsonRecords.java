@@ -25,9 +25,22 @@ final class JsonRecords {
   private final ImportOptions options;
   private final Times times;
   private final List<String> notices = new ArrayList<>();
+  private final boolean isJson;
+  private OtherVectors others = OtherVectors.NONE;
   private long row;
 
-  JsonRecords(ImportOptions options) {
+  /** For the objects of a JSON file, which may be arranged in ways that are no records. */
+  static JsonRecords ofJson(ImportOptions options) {
+    return new JsonRecords(options, true);
+  }
+
+  /** For the rows of a table or of arrays. */
+  static JsonRecords ofRows(ImportOptions options) {
+    return new JsonRecords(options, false);
+  }
+
+  private JsonRecords(ImportOptions options, boolean isJson) {
+    this.isJson = isJson;
     this.options = options;
     this.times = new Times(options.dateFormat());
   }
@@ -35,10 +48,28 @@ final class JsonRecords {
   /** Takes notice of the form of the first object. */
   void note(ObjectNode first) {
     Collection<String> names = names(first);
-    if (!isVector(first.get(FieldNames.find(names, options.vectorField()).orElse("")))) {
-      usualVector(first)
-          .ifPresent(name -> notices.add("The vectors are in field %s.".formatted(name)));
+    if (FieldNames.find(names, options.vectorField()).filter(first::hasNonNull).isPresent()) {
+      return;
     }
+    if (usualVector(first).isEmpty()) {
+      List<String> lists = names.stream().filter(name -> isFloats(first.path(name))).toList();
+      // The text may be among the fields of the metadata.
+      List<String> fields = new ArrayList<>(names);
+      METADATA.forEach(name -> first.path(name).fieldNames().forEachRemaining(fields::add));
+      others = OtherVectors.of(lists, fields, options);
+      others.notice().ifPresent(notices::add);
+    }
+    usualVector(first)
+        .ifPresent(name -> notices.add("The vectors are in field %s.".formatted(name)));
+  }
+
+  private static boolean isFloats(JsonNode json) {
+    return isVector(json) && json.valueStream().anyMatch(JsonNode::isFloatingPointNumber);
+  }
+
+  /** See {@link RecordSource#passedOver}. */
+  Optional<String> passedOver() {
+    return others.passedOver();
   }
 
   List<String> notices() {
@@ -56,12 +87,17 @@ final class JsonRecords {
       }
       object.remove("version");
     }
-    if (object.path(options.idField()).isObject()) {
+    if (isJson && object.path(options.idField()).isObject()) {
       throw new ImportException(where + " is not a record" + hint(object));
     }
     Optional<JsonNode> given = take(object, options.idField());
     String id = id(given, where);
     row++;
+    if (given.isPresent()
+        && options.textField().filter(options.idField()::equalsIgnoreCase).isPresent()) {
+      // In a list of words, the id is the text too.
+      object.set(options.textField().get(), given.get());
+    }
     Optional<float[]> vector =
         beside.or(() -> take(object, options.vectorField()).map(json -> vector(json, where)));
     if (vector.isEmpty()) {
@@ -125,6 +161,7 @@ final class JsonRecords {
 
   private Optional<String> usualVector(ObjectNode object) {
     return FieldNames.usualVectorOfObject(names(object), options)
+        .or(others::taken)
         .filter(name -> isVector(object.get(name)));
   }
 
@@ -246,19 +283,29 @@ final class JsonRecords {
   }
 
   /** What may help when an object is not a record. */
-  private static String hint(ObjectNode object) {
+  private String hint(ObjectNode object) {
+    return isJson ? arrangement(object).orElseGet(() -> fields(object)) : fields(object);
+  }
+
+  private static Optional<String> arrangement(ObjectNode object) {
     List<JsonNode> values = object.properties().stream().map(Map.Entry::getValue).toList();
     boolean columns = !values.isEmpty() && values.stream().allMatch(JsonNode::isObject);
     if (columns || (object.has("columns") && object.has("data"))) {
-      return ": it holds columns, not records; pandas writes records with"
-          + " df.to_json(FILE, orient='records', lines=True)";
+      return Optional.of(
+          ": it holds columns, not records; pandas writes records with"
+              + " df.to_json(FILE, orient='records', lines=True)");
     }
     for (Map.Entry<String, JsonNode> field : object.properties()) {
       if (field.getValue().isArray() && field.getValue().path(0).isObject()) {
-        return ": the records seem to be in its field %s; take them out with jq -c '.%s[]'"
-            .formatted(Vectors.shortened(field.getKey()), Vectors.shortened(field.getKey()));
+        return Optional.of(
+            ": the records seem to be in its field %s; take them out with jq -c '.%s[]'"
+                .formatted(Vectors.shortened(field.getKey()), Vectors.shortened(field.getKey())));
       }
     }
+    return Optional.empty();
+  }
+
+  private static String fields(ObjectNode object) {
     return object.isEmpty()
         ? ""
         : "; its fields are "

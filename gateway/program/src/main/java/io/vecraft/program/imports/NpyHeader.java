@@ -169,7 +169,10 @@ record NpyHeader(
             case 4 -> from.getFloat(at);
             default -> from.getDouble(at);
           };
-      case 'u' -> (double) unsigned(from, at);
+      case 'u' -> {
+        long bits = unsigned(from, at);
+        yield (bits >>> 1) * 2.0 + (bits & 1);
+      }
       default -> (double) integer(from, at);
     };
   }
@@ -184,8 +187,8 @@ record NpyHeader(
     };
   }
 
-  private double unsigned(ByteBuffer from, int at) {
-    long value = integer(from, at);
-    return bytes == 8 ? (value >>> 1) * 2.0 + (value & 1) : value & ((1L << (8 * bytes)) - 1);
+  /** The bits of the integer without a sign at a byte of a buffer. */
+  long unsigned(ByteBuffer from, int at) {
+    return integer(from, at) & (-1L >>> (Long.SIZE - Byte.SIZE * bytes));
   }
 }

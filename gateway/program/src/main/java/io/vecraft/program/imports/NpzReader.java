@@ -2,16 +2,13 @@ package io.vecraft.program.imports;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.LongNode;
-import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -74,7 +71,11 @@ final class NpzReader implements RecordReader {
         case 'S' -> text(bytes.array(), StandardCharsets.UTF_8);
         case 'b' -> BooleanNode.valueOf(bytes.get(0) != 0);
         case 'i' -> LongNode.valueOf(header.integer(bytes, 0));
-        default -> number(header.number(bytes, 0), header);
+        case 'u' -> Numbers.unsigned(header.unsigned(bytes, 0));
+        default -> {
+          double number = header.number(bytes, 0);
+          yield header.bytes() == 8 ? Numbers.of(number) : Numbers.of((float) number);
+        }
       };
     }
 
@@ -87,19 +88,6 @@ final class NpzReader implements RecordReader {
       return TextNode.valueOf(padded.substring(0, end));
     }
 
-    private static JsonNode number(double number, NpyHeader header) {
-      if (!Double.isFinite(number)) {
-        return NullNode.getInstance();
-      }
-      if (header.kind() == 'u') {
-        return DecimalNode.valueOf(new BigDecimal(number).setScale(0));
-      }
-      return DecimalNode.valueOf(
-          header.bytes() == 8
-              ? BigDecimal.valueOf(number)
-              : new BigDecimal(Float.toString((float) number)));
-    }
-
     @Override
     public void close() throws IOException {
       in.close();
@@ -108,7 +96,7 @@ final class NpzReader implements RecordReader {
 
   NpzReader(Path file, ImportOptions options) throws IOException {
     this.file = file;
-    this.records = new JsonRecords(options);
+    this.records = JsonRecords.ofRows(options);
     this.zip = new ZipFile(file.toFile());
     try {
       Map<String, Column> arrays = open();

@@ -1,55 +1,31 @@
 package io.vecraft.program.imports;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.LongNode;
-import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import dev.hardwood.InputFile;
 import dev.hardwood.metadata.CompressionCodec;
 import dev.hardwood.reader.ParquetFileReader;
 import dev.hardwood.reader.RowReader;
 import dev.hardwood.row.PqList;
-import dev.hardwood.row.PqMap;
-import dev.hardwood.row.PqStruct;
 import dev.hardwood.schema.SchemaNode;
 import java.io.IOException;
-import java.math.BigDecimal;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.LocalDateTime;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /** The rows of a Parquet file. */
 final class ParquetReader implements RecordReader {
-  private static final Set<CompressionCodec> READABLE =
-      EnumSet.of(
-          CompressionCodec.UNCOMPRESSED,
-          CompressionCodec.SNAPPY,
-          CompressionCodec.GZIP,
-          CompressionCodec.ZSTD);
-
-  /** What pandas calls the index of a table when it has no name. */
-  private static final String INDEX = "__index_level_0__";
+  private static final String RECOMPRESS = "save it with df.to_parquet(FILE, compression='gzip')";
 
   /** The library logs which instructions it uses; held here so that its level stays. */
   private static final Logger LIBRARY = Logger.getLogger("dev.hardwood");
@@ -62,8 +38,12 @@ final class ParquetReader implements RecordReader {
   private final ParquetFileReader parquet;
   private final RowReader rows;
   private final JsonRecords records;
+  private final List<SchemaNode> fields;
   private final List<String> names;
+  private final int[] metadata;
+  private final Optional<PandasFooter.Range> index;
   private final Optional<String> vector;
+  private final Optional<String> passedOver;
   private final Optional<DimensionColumns> dimensions;
   private final List<String> notices = new ArrayList<>();
   private final long count;
@@ -71,23 +51,38 @@ final class ParquetReader implements RecordReader {
 
   ParquetReader(Path file, ImportOptions options) throws IOException {
     this.file = file;
-    this.records = new JsonRecords(options);
+    this.records = JsonRecords.ofRows(options);
     this.parquet = open(file);
     try {
       refuseCompression();
-      List<SchemaNode> fields = parquet.getFileSchema().getRootNode().children();
+      fields = parquet.getFileSchema().getRootNode().children();
       names = fields.stream().map(SchemaNode::name).toList();
       count = parquet.getFileMetaData().numRows();
-      List<String> lists =
+      List<SchemaNode> lists =
           fields.stream()
               .filter(field -> field instanceof SchemaNode.GroupNode group && group.isList())
-              .map(SchemaNode::name)
               .toList();
-      vector =
-          FieldNames.find(lists, options.vectorField())
-              .or(() -> FieldNames.usualVector(lists, options));
-      dimensions = vector.isPresent() ? Optional.empty() : DimensionColumns.find(names);
-      note(options);
+      List<String> listNames = lists.stream().map(SchemaNode::name).toList();
+      Optional<String> named =
+          FieldNames.find(listNames, options.vectorField())
+              .or(() -> FieldNames.usualVector(listNames, options));
+      dimensions = named.isPresent() ? Optional.empty() : DimensionColumns.find(names);
+      List<String> floats =
+          named.isPresent() || dimensions.isPresent()
+              ? List.of()
+              : lists.stream()
+                  .filter(list -> ParquetValues.isFloat(ParquetValues.element(list)))
+                  .map(SchemaNode::name)
+                  .toList();
+      OtherVectors others = OtherVectors.of(floats, names, options);
+      vector = named.or(others::taken);
+      passedOver = others.passedOver();
+      others.notice().ifPresent(notices::add);
+      metadata = IntStream.range(0, names.size()).filter(this::isMetadata).toArray();
+      PandasFooter pandas = new PandasFooter(parquet.getFileMetaData().keyValueMetadata());
+      refuseColumns(pandas);
+      index = index(pandas);
+      note(options, pandas);
       rows = parquet.rowReader();
     } catch (RuntimeException e) {
       parquet.close();
@@ -107,19 +102,54 @@ final class ParquetReader implements RecordReader {
   }
 
   private void refuseCompression() {
-    parquet.getFileMetaData().rowGroups().stream()
+    if (parquet.getFileMetaData().rowGroups().stream()
         .flatMap(group -> group.columns().stream())
-        .map(column -> column.metaData().codec())
-        .filter(codec -> !READABLE.contains(codec))
-        .findFirst()
-        .ifPresent(codec -> {
-          throw new ImportException(
-              "%s is compressed with %s, which cannot be read; save it with df.to_parquet(FILE, compression='zstd')"
-                  .formatted(file, codec));
-        });
+        .anyMatch(column -> column.metaData().codec() == CompressionCodec.LZO)) {
+      throw new ImportException(
+          "%s is compressed with LZO, which cannot be read; %s".formatted(file, RECOMPRESS));
+    }
   }
 
-  private void note(ImportOptions options) {
+  private void refuseColumns(PandasFooter pandas) {
+    if (Set.copyOf(names).size() < names.size()) {
+      String twice =
+          names.stream().filter(n -> names.indexOf(n) != names.lastIndexOf(n)).toList().getFirst();
+      throw new ImportException(
+          "%s has two columns named '%s': rename one of them".formatted(file, twice));
+    }
+    for (SchemaNode field : fields) {
+      if (ParquetValues.isMisread(field)) {
+        throw new ImportException(
+            "%s: column %s is a map of structs that begin with nested lists, which cannot be read; use upload in Python, or save the table as JSON lines"
+                .formatted(file, field.name()));
+      }
+    }
+    for (String name : pandas.columnsOf("period[")) {
+      if (names.contains(name) && isMetadata(names.indexOf(name))) {
+        throw unknownType(name, "period");
+      }
+    }
+  }
+
+  private ImportException unknownType(String column, @Nullable String type) {
+    return new ImportException(
+        "%s: column %s has values of type %s, which metadata cannot hold; convert them to texts or numbers, or drop the column"
+            .formatted(file, column, type));
+  }
+
+  private Optional<PandasFooter.Range> index(PandasFooter pandas) {
+    Optional<PandasFooter.Range> range = pandas.range().filter(r -> !names.contains(r.name()));
+    if (range.isPresent() && range.get().size() != count) {
+      // Programs that filter a file copy its footer unchanged.
+      notices.add(
+          "The index %s is left out: it has %d values, the file %d rows."
+              .formatted(range.get().name(), range.get().size(), count));
+      return Optional.empty();
+    }
+    return range;
+  }
+
+  private void note(ImportOptions options, PandasFooter pandas) {
     vector
         .filter(name -> !name.equals(options.vectorField()))
         .ifPresent(name -> notices.add("The vectors are in column %s.".formatted(name)));
@@ -127,12 +157,37 @@ final class ParquetReader implements RecordReader {
         notices.add(
             "The vectors are in the %d columns %s to %s."
                 .formatted(found.columns().size(), found.first(), found.last())));
-    if (names.contains(INDEX)) {
+    if (names.stream().anyMatch(PandasFooter::isNamelessIndex)) {
       notices.add("The column of the index, which has no name, is left out.");
+    }
+    List<String> binary =
+        IntStream.of(metadata)
+            .mapToObj(fields::get)
+            .filter(ParquetValues::hasBytes)
+            .map(SchemaNode::name)
+            .toList();
+    if (!binary.isEmpty()) {
+      notices.add(
+          "Bytes are stored as text where they are UTF-8, else as base64: %s."
+              .formatted(FieldNames.list(binary)));
+    }
+    List<String> durations = pandas.columnsOf("timedelta64");
+    if (!durations.isEmpty()) {
+      notices.add(
+          "Durations are stored as integers, in the unit of their column: %s."
+              .formatted(FieldNames.list(durations)));
     }
   }
 
   private ImportException unreadable(RuntimeException e) {
+    for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+      if (cause instanceof LinkageError) {
+        return new ImportException(
+            "%s: the native library for its compression does not load (%s); %s"
+                .formatted(file, cause.getMessage(), RECOMPRESS),
+            e);
+      }
+    }
     return new ImportException(
         "%s: the Parquet data after row %d is damaged".formatted(file, row), e);
   }
@@ -149,15 +204,7 @@ final class ParquetReader implements RecordReader {
       }
       rows.next();
       numbers = vector(where);
-      object = JsonNodeFactory.instance.objectNode();
-      for (int i = 0; i < names.size(); i++) {
-        if (isMetadata(i) && !rows.isNull(i)) {
-          JsonNode value = json(rows.getValue(i));
-          if (!value.isNull()) {
-            object.set(names.get(i), value);
-          }
-        }
-      }
+      object = object();
     } catch (ImportException e) {
       throw e;
     } catch (RuntimeException e) {
@@ -167,9 +214,27 @@ final class ParquetReader implements RecordReader {
     return Optional.of(records.toRecord(object, numbers, place, where));
   }
 
+  private ObjectNode object() {
+    ObjectNode object = JsonNodeFactory.instance.objectNode();
+    index.ifPresent(range -> object.put(range.name(), range.at(row)));
+    for (int column : metadata) {
+      try {
+        JsonNode value =
+            ParquetValues.json(
+                rows.isNull(column) ? null : rows.getValue(column), fields.get(column));
+        if (!value.isNull()) {
+          object.set(names.get(column), value);
+        }
+      } catch (ParquetValues.UnknownTypeException e) {
+        throw unknownType(names.get(column), e.getMessage());
+      }
+    }
+    return object;
+  }
+
   private boolean isMetadata(int column) {
     String name = names.get(column);
-    return !name.equals(INDEX)
+    return !PandasFooter.isNamelessIndex(name)
         && vector.filter(name::equals).isEmpty()
         && dimensions.filter(found -> found.columns().contains(column)).isEmpty();
   }
@@ -179,7 +244,8 @@ final class ParquetReader implements RecordReader {
       List<Integer> columns = dimensions.get().columns();
       float[] numbers = new float[columns.size()];
       for (int i = 0; i < numbers.length; i++) {
-        numbers[i] = number(rows.getValue(columns.get(i)), i, where);
+        int column = columns.get(i);
+        numbers[i] = number(rows.getValue(column), fields.get(column), i, where);
       }
       return Optional.of(Vectors.checked(numbers, where));
     }
@@ -188,71 +254,26 @@ final class ParquetReader implements RecordReader {
       return Optional.empty();
     }
     PqList list = rows.getList(column);
+    SchemaNode element = ParquetValues.element(fields.get(column));
     float[] numbers = new float[list.size()];
     for (int i = 0; i < numbers.length; i++) {
-      numbers[i] = number(list.get(i), i, where);
+      numbers[i] = number(list.get(i), element, i, where);
     }
     return Optional.of(Vectors.checked(numbers, where));
   }
 
-  private static float number(@Nullable Object value, int at, String where) {
+  private static float number(@Nullable Object value, SchemaNode node, int at, String where) {
     if (value instanceof Number number) {
-      return number.floatValue();
+      return ParquetValues.isUnsigned(node)
+          ? ParquetValues.json(number, node).floatValue()
+          : number.floatValue();
     }
     throw new ImportException(where + ": number " + at + " of the vector is not a number");
   }
 
-  private static JsonNode json(@Nullable Object value) {
-    return switch (value) {
-      case null -> NullNode.getInstance();
-      case String text -> TextNode.valueOf(text);
-      case Boolean bool -> BooleanNode.valueOf(bool);
-      case Integer number -> LongNode.valueOf(number);
-      case Long number -> LongNode.valueOf(number);
-      case Float number -> decimal(number.isNaN() || number.isInfinite(), number.toString());
-      case Double number -> decimal(number.isNaN() || number.isInfinite(), number.toString());
-      case BigDecimal number -> DecimalNode.valueOf(number);
-      case Instant time -> TextNode.valueOf(time.toString());
-      case LocalDateTime time ->
-          TextNode.valueOf(DateTimeFormatter.ISO_INSTANT.format(time.toInstant(ZoneOffset.UTC)));
-      case byte[] bytes -> text(bytes);
-      case PqList list -> {
-        ArrayNode array = JsonNodeFactory.instance.arrayNode(list.size());
-        for (int i = 0; i < list.size(); i++) {
-          array.add(json(list.get(i)));
-        }
-        yield array;
-      }
-      case PqStruct struct -> {
-        ObjectNode object = JsonNodeFactory.instance.objectNode();
-        for (int i = 0; i < struct.getFieldCount(); i++) {
-          if (!struct.isNull(i)) {
-            object.set(struct.getFieldName(i), json(struct.getValue(i)));
-          }
-        }
-        yield object;
-      }
-      case PqMap map -> {
-        ObjectNode object = JsonNodeFactory.instance.objectNode();
-        map.getEntries()
-            .forEach(entry -> object.set(String.valueOf(entry.getKey()), json(entry.getValue())));
-        yield object;
-      }
-      default -> TextNode.valueOf(value.toString());
-    };
-  }
-
-  private static JsonNode decimal(boolean missing, String number) {
-    return missing ? NullNode.getInstance() : DecimalNode.valueOf(new BigDecimal(number));
-  }
-
-  private static JsonNode text(byte[] bytes) {
-    try {
-      return TextNode.valueOf(
-          StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
-    } catch (CharacterCodingException e) {
-      return TextNode.valueOf(java.util.Base64.getEncoder().encodeToString(bytes));
-    }
+  @Override
+  public Optional<String> passedOver() {
+    return passedOver;
   }
 
   @Override

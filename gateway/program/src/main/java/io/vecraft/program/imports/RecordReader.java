@@ -23,6 +23,11 @@ interface RecordReader extends Closeable {
     return OptionalLong.empty();
   }
 
+  /** See {@link RecordSource#passedOver}. */
+  default Optional<String> passedOver() {
+    return Optional.empty();
+  }
+
   default List<String> notices() {
     return List.of();
   }

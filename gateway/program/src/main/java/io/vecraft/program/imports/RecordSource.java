@@ -27,6 +27,11 @@ public interface RecordSource extends Iterator<ImportRecord>, AutoCloseable {
    */
   List<String> notices();
 
+  /** The only field with lists of floats, where it became metadata because there is a text. */
+  default Optional<String> passedOver() {
+    return Optional.empty();
+  }
+
   /** The first record of the file, however far it has been read; empty when it holds none. */
   Optional<ImportRecord> first();
 

@@ -35,12 +35,14 @@ final class TableReader implements RecordReader {
   private record Layout(TableHeader header, TableColumns columns, ColumnTypes types) {}
 
   /**
+   * @param limit faults after so many records are not reported
    * @param checked takes how much of the table has been checked
    */
-  TableReader(TableInput table, ImportOptions options, DoubleConsumer checked) throws IOException {
+  TableReader(TableInput table, ImportOptions options, long limit, DoubleConsumer checked)
+      throws IOException {
     this.table = table;
     this.options = options;
-    List<TableInput.Row> first = firstRows(table);
+    List<TableInput.Row> first = firstRows(table, limit);
     notices.addAll(table.notices());
     if (first.isEmpty()) {
       layout = Optional.empty();
@@ -54,14 +56,14 @@ final class TableReader implements RecordReader {
       TableColumns columns = TableColumns.find(table, header, first, options);
       notices.addAll(columns.notices());
       ColumnTypes types = new ColumnTypes(table, header, columns, options);
-      types.scan(checked);
+      types.scan(limit, checked);
       notices.addAll(types.notices());
       layout = Optional.of(new Layout(header, columns, types));
     }
     rows = table.open();
   }
 
-  private static List<TableInput.Row> firstRows(TableInput table) throws IOException {
+  private static List<TableInput.Row> firstRows(TableInput table, long limit) throws IOException {
     List<TableInput.Row> first = new ArrayList<>();
     try (TableInput.Rows rows = table.open()) {
       Optional<TableInput.Row> next = rows.next();
@@ -70,6 +72,11 @@ final class TableReader implements RecordReader {
           first.add(next.get());
         }
         next = rows.next();
+      }
+    } catch (ImportException e) {
+      // The scan reports the fault if a title pushes it among the wanted rows.
+      if (first.size() <= limit) {
+        throw e;
       }
     }
     return first;

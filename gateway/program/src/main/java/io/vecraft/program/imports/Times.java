@@ -51,6 +51,11 @@ final class Times {
     return usual.isPresent() ? usual : given.flatMap(format -> parse(format, text));
   }
 
+  /** A time of day, always with its seconds: {@code 10:30:00}, {@code 10:30:00.500}. */
+  static String ofDay(LocalTime time) {
+    return time.getSecond() == 0 && time.getNano() == 0 ? time + ":00" : time.toString();
+  }
+
   private static Optional<String> parse(DateTimeFormatter format, String text) {
     try {
       TemporalAccessor parsed = format.parse(text);

@@ -2,19 +2,14 @@ package io.vecraft.program.imports;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.LocalDateTime;
-import java.time.LocalTime;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 import org.dhatim.fastexcel.reader.Cell;
-import org.dhatim.fastexcel.reader.CellType;
 import org.dhatim.fastexcel.reader.ExcelReaderException;
 import org.dhatim.fastexcel.reader.ReadableWorkbook;
 import org.dhatim.fastexcel.reader.ReadingOptions;
@@ -30,7 +25,6 @@ final class XlsxInput implements TableInput {
   private static final long TEXT_BYTES_MAX = 1L << 30;
 
   private static final int SAMPLE_ROWS = 30;
-  private static final Pattern NOT_SHOWN = Pattern.compile("\"[^\"]*\"|\\\\.|\\[[^\\]]*\\]");
 
   private final Path file;
   private final ReadableWorkbook workbook;
@@ -140,8 +134,8 @@ final class XlsxInput implements TableInput {
         BitSet texts = new BitSet();
         for (int i = 0; i < next.getCellCount(); i++) {
           Optional<Cell> cell = next.getOptionalCell(i);
-          cells.add(cell.map(XlsxInput::text).orElse(""));
-          texts.set(i, cell.filter(XlsxInput::isText).isPresent());
+          cells.add(cell.map(XlsxCells::text).orElse(""));
+          texts.set(i, cell.filter(XlsxCells::isText).isPresent());
         }
         return Optional.of(new Row(next.getRowNum(), cells, texts::get));
       } catch (ExcelReaderException e) {
@@ -153,45 +147,6 @@ final class XlsxInput implements TableInput {
     public void close() {
       stream.close();
     }
-  }
-
-  private static boolean isText(Cell cell) {
-    return cell.getValue() instanceof String || isTime(cell);
-  }
-
-  private static String text(Cell cell) {
-    if (cell.getType() == CellType.ERROR || cell.getValue() == null) {
-      return "";
-    }
-    if (isTime(cell)) {
-      LocalDateTime time = cell.asDate();
-      return time.toLocalTime().equals(LocalTime.MIDNIGHT)
-          ? time.toLocalDate().toString()
-          : DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(time);
-    }
-    return switch (cell.getValue()) {
-      case java.math.BigDecimal number -> {
-        java.math.BigDecimal plain = number.stripTrailingZeros();
-        yield (plain.scale() < 0 ? plain.setScale(0) : plain).toPlainString();
-      }
-      case Object other -> other.toString();
-    };
-  }
-
-  /** Whether a number is shown as a date or time. */
-  private static boolean isTime(Cell cell) {
-    if (!(cell.getValue() instanceof java.math.BigDecimal)) {
-      return false;
-    }
-    Integer id = cell.getDataFormatId();
-    String format = cell.getDataFormatString();
-    if (format == null) {
-      return id != null && ((id >= 14 && id <= 22) || (id >= 45 && id <= 47));
-    }
-    String shown = NOT_SHOWN.matcher(format).replaceAll("");
-    return !format.equalsIgnoreCase("General")
-        && shown.chars().anyMatch(c -> "dDmMyYhHsS".indexOf(c) >= 0)
-        && shown.chars().noneMatch(c -> c == '#' || c == '0' && !shown.contains("s"));
   }
 
   @Override

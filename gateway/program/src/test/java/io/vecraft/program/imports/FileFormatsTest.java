@@ -224,9 +224,8 @@ class FileFormatsTest {
     assertThat(imported.notes()).contains("column embedding").contains("index");
     assertThat(Imported.read(resource("vectors-snappy.parquet")).vector(0))
         .containsExactly(0.5f, 1);
-    assertThatThrownBy(() -> Imported.read(resource("vectors-brotli.parquet")))
-        .hasMessageContaining("BROTLI")
-        .hasMessageContaining("compression='zstd'");
+    assertThat(Imported.read(resource("vectors-brotli.parquet")).vector(0))
+        .containsExactly(0.5f, 1);
     assertThatThrownBy(() -> Imported.read(write("a.parquet", "PAR1 and more")))
         .hasMessageContaining("is not a whole Parquet file");
   }

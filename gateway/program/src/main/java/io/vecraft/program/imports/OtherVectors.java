@@ -1,0 +1,45 @@
+package io.vecraft.program.imports;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What becomes of lists of floats in a file where no field has a name of vectors. The only such
+ * list is the vector, unless the records have a text: it may then be coordinates or scores, and the
+ * user decides.
+ *
+ * @param taken the field that is the vector
+ * @param passedOver the field that would be the vector without the text
+ * @param notice names the lists that become metadata
+ */
+record OtherVectors(Optional<String> taken, Optional<String> passedOver, Optional<String> notice) {
+  static final OtherVectors NONE =
+      new OtherVectors(Optional.empty(), Optional.empty(), Optional.empty());
+
+  /**
+   * @param lists the fields that hold lists of floats
+   * @param fields all fields
+   */
+  static OtherVectors of(List<String> lists, Collection<String> fields, ImportOptions options) {
+    if (lists.isEmpty()) {
+      return NONE;
+    }
+    boolean isDefault = options.vectorField().equals(ImportOptions.defaults().vectorField());
+    Optional<String> only =
+        isDefault && lists.size() == 1 ? Optional.of(lists.getFirst()) : Optional.empty();
+    Optional<String> text = options.textField().flatMap(name -> FieldNames.find(fields, name));
+    if (text.isEmpty()) {
+      return new OtherVectors(only, Optional.empty(), Optional.empty());
+    }
+    return new OtherVectors(
+        Optional.empty(),
+        only,
+        Optional.of(
+            "warning: the texts in %s are embedded; the numbers in %s become metadata. If they are the vectors, use --vector-field %s."
+                .formatted(
+                    text.get(),
+                    FieldNames.list(lists),
+                    lists.size() == 1 ? lists.getFirst() : "FIELD")));
+  }
+}
