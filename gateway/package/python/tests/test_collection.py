@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 import numpy as np
+import pandas as pd
 import pytest
 
 import vecraft
@@ -69,3 +72,35 @@ def test_answers_become_tables(books: vecraft.Collection) -> None:
     books.delete(frame["id"])
     assert books.upload(frame).written == 3
     assert books.get("a").vector == [1, 0, 0, 0]
+
+
+@pytest.mark.parametrize(
+    ("values", "typed"),
+    [
+        ([10, 9.99], None),
+        ([[10], [9.99], []], None),
+        ([{"a": 1}, {"a": 1.5}], None),
+        ([{"a": 1}, {"b": [2**63]}], [{"a": 1, "b": None}, {"a": None, "b": [2**63]}]),
+        ([{}, None], None),
+        ([2**60 + 1, None], None),
+        ([2**64 - 1, 1, None], None),
+        ([2**63, -1, None], None),
+        ([True, None], None),
+        ([[0.5, None, 1, 2], None], None),
+        ([10**40, 1], [str(10**40), "1"]),
+        ([2**60 + 1, 0.5], [str(2**60 + 1), "0.5"]),
+        ([[1, 2], ["a"]], ["[1, 2]", '["a"]']),
+        ([True, 2], ["true", "2"]),
+    ],
+)
+def test_tables_have_the_values_whichever_record_comes_first(
+    values: list[Any], typed: list[Any] | None, docs: vecraft.Collection
+) -> None:
+    docs.upload({"vector": [1, 0, 0, 0], "x": value} for value in values)
+    records = sorted(docs.scroll(), key=lambda record: record.id)
+    for step in (1, -1):
+        rows = vecraft.Records(records[::step])
+        assert rows.to_arrow()["x"].to_pylist()[::step] == (typed or values)
+        assert rows.to_polars()["x"].to_list()[::step] == (typed or values)
+        assert [None if x is pd.NA else x for x in rows.to_pandas()["x"].tolist()][::step] == values
+        assert rows._repr_html_().count("<tr>") == len(values) + 1

@@ -16,6 +16,7 @@ import pandas as pd
 import polars as pl
 import pyarrow as pa
 import pytest
+import scipy.sparse
 from vecraft_client import VecraftClient, _upload, upload
 
 import vecraft
@@ -146,6 +147,116 @@ def test_an_interrupted_upload_continues_at_its_checkpoint(
     assert not checkpoint.exists()
 
 
+def interrupt_after(rows: list[Any], docs: vecraft.Collection, checkpoint: Path) -> None:
+    def interrupted() -> Iterator[Any]:
+        yield from rows
+        raise KeyboardInterrupt
+
+    with pytest.raises(KeyboardInterrupt):
+        docs.upload(interrupted(), checkpoint=checkpoint)
+
+
+FIRST = [{"id": f"a{i}", "vector": [1, 0, 0, i]} for i in range(N)]
+OTHERS = {
+    "other ids": ([{**row, "id": f"b{i}"} for i, row in enumerate(FIRST)], 0),
+    "other vectors": ([{**row, "vector": [2, 0, 0, 0]} for row in FIRST], 0),
+    "sorted": (FIRST[::-1], 0),
+    "fewer rows": ([{"id": "b", "vector": [1, 0, 0, 0]}], 0),
+    "a later row changed": ([*FIRST[:1_500], {**FIRST[1_500], "n": 1}, *FIRST[1_501:]], 1_000),
+}
+
+
+@pytest.mark.parametrize("other", OTHERS)
+def test_a_checkpoint_skips_no_row_of_other_data(
+    other: str, docs: vecraft.Collection, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    rows, same = OTHERS[other]
+    interrupt_after(FIRST, docs, tmp_path / "upload.json")
+    assert docs.upload(iter(rows), checkpoint=tmp_path / "upload.json").written == len(rows) - same
+    assert f"Writing from row {same}" in capsys.readouterr().err
+    stored = {r.id: {"id": r.id, "vector": r.vector, **r.metadata} for r in docs.scroll()}
+    assert [stored[row["id"]] for row in rows] == rows
+
+
+def test_a_checkpoint_outlasts_further_interruptions(
+    docs: vecraft.Collection, tmp_path: Path
+) -> None:
+    for rows in (1_100, 2_100, 1_100):
+        interrupt_after(FIRST[:rows], docs, tmp_path / "upload.json")
+    assert docs.upload(FIRST, checkpoint=tmp_path / "upload.json").written == 500
+    assert docs.count() == N
+
+
+def test_a_checkpoint_without_digests_skips_nothing(
+    docs: vecraft.Collection, tmp_path: Path
+) -> None:
+    checkpoint = tmp_path / "upload.json"
+    checkpoint.write_text(json.dumps({"collection": str(docs.info().raw["id"]), "rows": 2_000}))
+    assert docs.upload(FIRST, checkpoint=checkpoint).written == N
+
+
+SQUARE = np.arange(16, dtype="f4").reshape(4, 4)
+IDS = ["a", "b", "c", "d"]
+SMALL = pd.DataFrame({"id": IDS, "vector": list(SQUARE)})
+BY_ID = SMALL[["vector"]].set_axis(IDS)
+PARTS: dict[str, dict[str, Any]] = {
+    "a Series": {"data": SMALL.vector, "ids": SMALL.id},
+    "a Series with an index": {"data": SMALL.set_index("id").vector},
+    "the index as ids": {"data": BY_ID, "ids": BY_ID.index},
+    "a Series of records": {"data": pd.Series(SMALL.to_dict("records"))},
+    "a Series of Polars": {"data": pl.Series(SQUARE), "ids": pl.Series(IDS)},
+    "a column of Arrow": {"data": pa.table(SMALL)["vector"], "ids": pa.array(IDS)},
+    "a sparse matrix": {"data": scipy.sparse.coo_matrix(SQUARE), "ids": SMALL[["id"]]},
+    "sparse vectors": {"data": SMALL[["id"]], "vectors": scipy.sparse.csr_array(SQUARE)},
+    "sparse rows": {"data": list(scipy.sparse.csr_matrix(SQUARE)), "ids": IDS},
+    "vectors in a frame": {"data": SMALL[["id"]], "vectors": pd.DataFrame(SQUARE)},
+    "vectors in a square of Polars": {"data": SMALL[["id"]], "vectors": pl.DataFrame(SQUARE)},
+    "vectors in a table of one column": {"data": SMALL[["id"]], "vectors": SMALL[["vector"]]},
+    "vectors alone in a frame": {"vectors": pl.DataFrame(SQUARE), "ids": IDS},
+    "numbered columns": {"data": pd.DataFrame(SQUARE).assign(id=IDS)},
+    "a column for each dimension": {"data": pd.DataFrame(SQUARE).add_prefix("dim_"), "ids": IDS},
+}
+
+
+def assert_small(docs: vecraft.Collection) -> None:
+    assert {r.id: (r.vector, r.metadata) for r in docs.scroll()} == {
+        id: (vector, {}) for id, vector in zip(IDS, SQUARE.tolist(), strict=True)
+    }
+
+
+@pytest.mark.filterwarnings("error::vecraft.VecraftWarning")
+@pytest.mark.parametrize("shape", PARTS)
+def test_columns_and_matrices_arrive_by_rows(shape: str, docs: vecraft.Collection) -> None:
+    docs.upload(**PARTS[shape])
+    assert_small(docs)
+    assert docs.search(scipy.sparse.csr_matrix(SQUARE)[0], k=1)[0].id == "a"
+
+
+@pytest.mark.parametrize(
+    "table", [pa.table(SMALL), SMALL.set_index("id"), pl.from_pandas(SMALL).rename({"id": "ID"})]
+)
+def test_upsert_takes_the_tables_of_upload(table: Any, docs: vecraft.Collection) -> None:
+    docs.upsert(table)
+    assert_small(docs)
+
+
+def test_a_data_set_of_hugging_face_arrives(docs: vecraft.Collection) -> None:
+    import datasets
+
+    whole = datasets.Dataset.from_pandas(SMALL)
+    transformed = whole.with_transform(lambda part: {"id": part["id"], "emb": part["vector"]})
+    for data in (whole.shuffle(1), whole.with_format("numpy"), transformed):
+        assert docs.upload(data).written == 4
+        assert_small(docs)
+        docs.delete(IDS)
+    assert [item.id for item in docs.upsert(whole.select([2])).results] == ["c"]
+    docs.upload(whole.to_iterable_dataset())
+    docs.upload(whole["vector"], ids=whole["id"])
+    assert_small(docs)
+    with pytest.raises(vecraft.VecraftError, match="give one of them: train"):
+        docs.upload(datasets.DatasetDict({"train": whole}))
+
+
 @pytest.mark.parametrize(
     ("arguments", "message"),
     [
@@ -153,6 +264,9 @@ def test_an_interrupted_upload_continues_at_its_checkpoint(
         ({"data": "text"}, "is not a table"),
         ({"data": VECTORS, "ids": [1, 2]}, "2 ids for 2500 rows"),
         ({"data": iter(({}, {})), "vectors": iter(VECTORS)}, "fewer or more vectors than rows"),
+        ({"data": pl.LazyFrame({"vector": [[1]]})}, r"collect\(\)"),
+        ({"data": SMALL[["id", "id", "vector"]]}, "two columns are named 'id'"),
+        ({"data": pa.table({"gap": [pa.MonthDayNano([1, 2, 3])]})}, "gap has values of type month"),
         ({"data": [1]}, "row 0: 1 is not a record"),
         ({"data": [{"id": None, "vector": [1]}]}, "row 0: an id is text"),
     ],

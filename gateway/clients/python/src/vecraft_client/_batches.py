@@ -7,7 +7,8 @@ from collections.abc import Iterable, Iterator
 from typing import Any
 
 from . import _values
-from ._writes import Records, record_of, records_of, upsert_json
+from ._rows import records_of
+from ._writes import Records, record_of, upsert_json
 from .errors import InvalidValueError, VecraftError
 from .models import BatchResult, DeleteResult
 

@@ -37,6 +37,11 @@ class Progress:
             self._next = time.monotonic() + _INTERVAL_SECONDS
             self._print(self._line())
 
+    def skip(self, rows: int) -> None:
+        """Notes that so many more rows were written by an earlier call."""
+        self._first += rows
+        self.add(rows)
+
     def close(self) -> None:
         """Ends the bar or the line."""
         if self._bar is not None:

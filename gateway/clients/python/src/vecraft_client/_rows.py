@@ -1,8 +1,4 @@
-"""Data of any shape as rows: tables, arrays, and iterables of records or of parts of a table.
-
-Rows come as they are needed, so that a large table is never converted as a whole. The libraries
-are known by what their objects can do; none is imported here, but pyarrow for streams of others.
-"""
+"""Data of any shape as rows: tables, arrays, and iterables of records or of parts of a table."""
 
 from __future__ import annotations
 
@@ -10,12 +6,27 @@ from collections.abc import Iterable, Iterator, Mapping
 from itertools import zip_longest
 from typing import Any
 
-from . import _values
-from ._writes import Upsert
+from . import _tables, _values
+from ._fields import Fields, with_plain_columns
+from ._writes import Records, Upsert
 
-#: Rows of a table that are converted at once.
-_PART = 1_000
-_FLOATS = ("halffloat", "float", "double")
+#: Rows of a sparse matrix that are made dense at once.
+_DENSE_ROWS = 100
+
+
+def records_of(records: Records) -> Iterable[Any]:
+    """Records one by one: of a list, a table, or one record alone."""
+    if (rows := _tables.table_rows(records)) is not None:
+        return map(Fields().named, map(with_plain_columns, rows))
+    if isinstance(records, (Upsert, Mapping)):
+        return [records]
+    if hasattr(records, "to_dicts"):
+        return list(records.to_dicts())
+    if hasattr(records, "columns") and hasattr(records, "to_dict"):
+        return list(records.to_dict("records"))
+    if isinstance(records, (str, bytes)) or not isinstance(records, Iterable):
+        raise _values.refused(f"{_values.shown(records)} is not a list of records", "vectors")
+    return records
 
 
 def rows_of(data: Any, vectors: Any = None, ids: Any = None) -> tuple[Iterator[Any], int | None]:
@@ -23,22 +34,31 @@ def rows_of(data: Any, vectors: Any = None, ids: Any = None) -> tuple[Iterator[A
 
     ``vectors`` and ``ids`` are columns that the data does not have.
     """
+    if data is None and vectors is None:
+        raise _values.refused("give a table, records or vectors", "data")
+    total = _length(vectors if data is None else data)
     if data is None:
         data, vectors = vectors, None
-        if data is None:
-            raise _values.refused("give a table, records or vectors", "data")
+        if (table := _tables.table_rows(data)) is not None:
+            data = map(_of_numbers, table)
+    if hasattr(data, "iloc") and ids is data.index:
+        data = data.reset_index(drop=True)
     columns = {"vector": vectors, "id": ids}
     given = {name: column for name, column in columns.items() if column is not None}
-    total = _length(data)
     for name, column in given.items():
         if total is not None and _length(column) not in (None, total):
             raise _values.refused(f"{_length(column)} {name}s for {total} rows", f"{name}s")
-    return (_joined(_rows(data), given) if given else _rows(data)), total
+    rows = _rows(data)
+    return (_joined(rows, given) if given else rows), total
 
 
 def _length(data: Any) -> int | None:
     if isinstance(data, (Upsert, Mapping)):
         return 1
+    if hasattr(data, "tocsr"):
+        return int(data.shape[0])
+    if hasattr(data, "schema_arrow"):
+        return int(data.metadata.num_rows)
     try:
         return len(data)
     except TypeError:
@@ -48,7 +68,7 @@ def _length(data: Any) -> int | None:
 def _joined(rows: Iterator[Any], columns: dict[str, Any]) -> Iterator[Any]:
     """Each row with its value of every column; all must end together."""
     end = object()
-    for row, *cells in zip_longest(rows, *map(_column, columns.values()), fillvalue=end):
+    for row, *cells in zip_longest(rows, *map(_column, columns.values(), columns), fillvalue=end):
         if any(item is end for item in (row, *cells)):
             names = " and ".join(f"{name}s" for name in columns)
             raise _values.refused(f"there are fewer or more {names} than rows", "data")
@@ -59,25 +79,56 @@ def _joined(rows: Iterator[Any], columns: dict[str, Any]) -> Iterator[Any]:
         yield {**row, **dict(zip(columns, cells, strict=True))}
 
 
-def _column(values: Any) -> Any:
-    """The values of a column; those of Arrow as Python has them."""
-    if hasattr(values, "to_pylist"):
-        return _arrow_values(values.combine_chunks() if hasattr(values, "chunks") else values)
+def _column(values: Any, name: str) -> Any:
+    """The values of a column, or the rows of a matrix, which may be a table of numbers."""
+    if _tables.is_column(values):
+        return _tables.column_values(values, name)
+    if (rows := _tables.table_rows(values, index=False)) is not None:
+        return (_cells(row, name) for row in rows)
     if isinstance(values, (str, bytes)) or not isinstance(values, Iterable):
         raise _values.refused(f"{_values.shown(values)} is not a list", "data")
     return _array(values)
 
 
+def _cells(row: _tables.Row, name: str) -> Any:
+    cells = list(row.values())
+    is_value = len(cells) == 1 and (name == "id" or hasattr(cells[0], "__len__"))
+    return cells[0] if is_value else cells
+
+
+def _of_numbers(row: _tables.Row) -> _tables.Row:
+    """A row of numbers alone is a vector, whatever the names of its columns."""
+    is_vector = all(isinstance(cell, (int, float)) for cell in row.values())
+    return {"vector": list(row.values())} if is_vector else row
+
+
 def _rows(data: Any) -> Iterator[Any]:
+    if _tables.is_column(data):
+        return _column_rows(data)
+    if (rows := _tables.table_rows(data)) is not None:
+        return map(with_plain_columns, rows)
     if isinstance(data, (Upsert, Mapping)):
         return iter([data])
-    if (rows := _table_rows(data)) is not None:
-        return rows
     if _is_matrix(data):
         return ({"vector": row} for row in _array(data))
     if isinstance(data, (str, bytes)) or not isinstance(data, Iterable):
-        raise _values.refused(f"{_values.shown(data)} is not a table or a list of records", "data")
+        advice = "; give the result of its collect()" if hasattr(data, "collect") else ""
+        raise _values.refused(
+            f"{_values.shown(data)} is not a table or a list of records{advice}", "data"
+        )
     return _items(data)
+
+
+def _column_rows(column: Any) -> Iterator[Any]:
+    """The rows of one column of records, texts or vectors, with its index if it has one."""
+    values = _tables.column_values(column, "data")
+    indexes = _tables.table_rows(column.to_frame().iloc[:, :0]) if hasattr(column, "iloc") else None
+    for value in values:
+        index = next(indexes, {}) if indexes else {}
+        if isinstance(value, Mapping):
+            yield {**index, **value}
+        else:
+            yield {**index, "text" if isinstance(value, str) else "vector": value}
 
 
 def _items(items: Iterable[Any]) -> Iterator[Any]:
@@ -98,48 +149,13 @@ def _is_matrix(data: Any) -> bool:
 
 
 def _array(values: Any) -> Any:
-    """A tensor of PyTorch as an array; others as they are."""
-    return values.detach().cpu().float().numpy() if hasattr(values, "detach") else values
-
-
-def _table_rows(data: Any) -> Iterator[Any] | None:
-    """The rows of a table as dictionaries; None when it is no table."""
-    if hasattr(data, "iloc") and hasattr(data, "columns"):
-        return _pandas_rows(data)
-    if hasattr(data, "iter_slices"):
-        return (row for part in data.iter_slices(_PART) for row in part.to_dicts())
-    if hasattr(data, "to_batches"):
-        return (row for batch in data.to_batches() for row in _arrow_rows(batch))
-    if hasattr(data, "to_pylist") and hasattr(data, "schema"):
-        return _arrow_rows(data)
-    if hasattr(data, "__arrow_c_stream__"):
-        import pyarrow
-
-        reader = pyarrow.RecordBatchReader.from_stream(data)
-        return (row for batch in reader for row in _arrow_rows(batch))
-    return None
-
-
-def _pandas_rows(table: Any) -> Iterator[Any]:
-    by_index = "id" not in table.columns and table.index.name == "id"
-    for start in range(0, len(table), _PART):
-        part = table.iloc[start : start + _PART]
-        yield from (part.reset_index() if by_index else part).to_dict("records")
-
-
-def _arrow_rows(batch: Any) -> Iterator[Any]:
-    names = batch.schema.names
-    for start in range(0, batch.num_rows, _PART):
-        part = batch.slice(start, _PART)
-        columns = [_arrow_values(part.column(i)) for i in range(len(names))]
-        yield from (dict(zip(names, row, strict=True)) for row in zip(*columns, strict=True))
-
-
-def _arrow_values(column: Any) -> Any:
-    """The values of a column; vectors as arrays, which is much faster, where NumPy is installed."""
-    if str(getattr(column.type, "value_type", "")) in _FLOATS:
-        try:
-            return column.to_numpy(zero_copy_only=False)
-        except ImportError:
-            pass
-    return column.to_pylist()
+    """A tensor of PyTorch as an array, a sparse matrix as dense rows; others as they are."""
+    if hasattr(values, "tocsr"):
+        matrix = values.tocsr()
+        parts = (matrix[at : at + _DENSE_ROWS] for at in range(0, matrix.shape[0], _DENSE_ROWS))
+        return (row for part in parts for row in part.toarray())
+    if hasattr(values, "detach"):
+        tensor = values.detach().cpu()
+        # NumPy has no bfloat16.
+        return (tensor.float() if "float" in str(tensor.dtype) else tensor).numpy()
+    return values

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import os
 import re
 import sys
@@ -17,6 +16,8 @@ from pathlib import Path
 from typing import Any
 
 from . import _calls, _show, _values, _writes
+from ._checkpoint import Checkpoint
+from ._fields import Fields
 from ._progress import Progress
 from ._rows import rows_of
 from ._sync import Operations
@@ -37,7 +38,6 @@ _TEXTS = 128
 
 #: How long a request is repeated while the server is busy or away.
 _PATIENCE_SECONDS = 120.0
-_CHECKPOINT_SECONDS = 1.0
 _BUCKETS = 256
 _RECORD = re.compile(r"vectors\[(\d+)]\.?(.*)")
 
@@ -96,23 +96,24 @@ def upload(
     Args:
         client: a client or a session.
         collection: the name of the collection, which must exist.
-        data: a table of pandas, Polars or Arrow, an array with a vector in each row, or an
-            iterable of records, vectors or parts of a table.
+        data: a table of pandas, Polars, Arrow or Hugging Face, one column of it, a matrix with a
+            vector in each row, or an iterable of records, vectors or parts of a table.
         vectors: the vectors of the rows, when ``data`` has none.
         ids: the ids of the rows, when ``data`` has none.
         skip_bad_rows: leaves out rows that cannot be written and lists them in the result; else
             the first one ends the upload.
         start: the first row to write, to continue an upload that was interrupted.
         checkpoint: a file that keeps how far the upload has come. The same call continues there,
-            also in another process; the file is deleted at the end.
+            also in another process; other rows than the stored ones are written. The file is
+            deleted at the end.
         concurrency: requests at the same time.
         progress: whether to show it; by default in terminals and notebooks.
     """
     rows, total = rows_of(data, vectors, ids)
-    saved = _Checkpoint(Path(checkpoint), client, collection) if checkpoint else None
-    if saved and saved.rows > start:
-        start = saved.rows
-        print(f"Continuing at row {start} ({saved.path})", file=sys.stderr)
+    saved = None
+    if checkpoint:
+        identity = client.get_collection(collection).raw.get("id", collection)
+        saved = Checkpoint(Path(checkpoint), str(identity))
     return _Upload(client, collection, skip_bad_rows, start, saved).run(
         islice(rows, start, None), concurrency, Progress(total, start, progress)
     )
@@ -143,7 +144,7 @@ class _Upload:
         collection: str,
         skip_bad_rows: bool,
         start: int,
-        checkpoint: _Checkpoint | None,
+        checkpoint: Checkpoint | None,
     ) -> None:
         self._client = client
         self._collection = _values.collection_name(collection)
@@ -153,6 +154,7 @@ class _Upload:
         self._run = uuid.uuid4().hex
         self._write: Callable[[array[float]], bytes] = _values.packed_json
         self._ids = _SeenIds()
+        self._fields = Fields(lambda: client.get_collection(collection))
         self._sent: dict[Future[BatchResult | None], _Batch] = {}
         self._stopping = False
         self._next = start
@@ -164,15 +166,14 @@ class _Upload:
         began = time.monotonic()
         pool = ThreadPoolExecutor(max(1, concurrency), "vecraft-upload")
         try:
-            for batch in self._batches(rows):
+            for count, batch in enumerate(self._unstored(self._batches(rows), progress)):
                 if any(not batch.rows.keys().isdisjoint(sent.rows) for sent in self._sent.values()):
                     # A later row must not be overtaken by an earlier one with its id.
                     self._collect(0, progress)
                 self._sent[pool.submit(self._deliver, batch)] = batch
                 self._next = batch.end
                 # The first batch goes alone: when it is refused, nothing is stored.
-                first = batch.start == self._start
-                self._collect(0 if first else concurrency - 1, progress)
+                self._collect(concurrency - 1 if count else 0, progress)
             self._collect(0, progress)
         except BaseException as error:
             self._stop(error, progress)
@@ -189,6 +190,27 @@ class _Upload:
             conflicts=sorted(self._conflicts),
             seconds=time.monotonic() - began,
         )
+
+    def _unstored(self, batches: Iterator[_Batch], progress: Progress) -> Iterator[_Batch]:
+        """The batches from the first that the checkpoint does not hold."""
+        saved = self._checkpoint
+        announced = False
+        for batch in batches:
+            records = (row.json for row in batch.rows.values())
+            if saved and saved.holds(batch.start, batch.end, records):
+                self._next = batch.end
+                self._rejected.clear()
+                progress.skip(batch.end - batch.start)
+                continue
+            if saved and saved.rows and not announced:
+                announced = True
+                print(
+                    f"Continuing at row {batch.start} ({saved.path})"
+                    if batch.start >= saved.rows
+                    else f"Writing from row {batch.start}: {saved.path} is of other data",
+                    file=sys.stderr,
+                )
+            yield batch
 
     def _batches(self, rows: Iterator[Any]) -> Iterator[_Batch]:
         batch = _Batch(self._start)
@@ -211,8 +233,10 @@ class _Upload:
             yield batch
 
     def _encoded(self, number: int, given: Any) -> _Row | None:
-        if isinstance(given, Mapping) and "id" not in given:
-            given = {**given, "id": number}
+        if isinstance(given, Mapping):
+            given = self._fields.named(given)
+            if "id" not in given:
+                given = {**given, "id": number}
         record = None
         try:
             record = _writes.record_of(given, "")
@@ -355,32 +379,3 @@ class _SeenIds:
                     rows.append(row)
                 seen.add(value)
         return sorted(rows)
-
-
-class _Checkpoint:
-    """A file with the number of rows that are stored."""
-
-    def __init__(self, path: Path, client: Operations, collection: str) -> None:
-        self.path = path
-        self._collection = str(client.get_collection(collection).raw.get("id", collection))
-        self._saved = time.monotonic()
-        self.rows = 0
-        if path.exists():
-            try:
-                before = json.loads(path.read_text())
-                if before["collection"] == self._collection:
-                    self.rows = int(before["rows"])
-            except (ValueError, KeyError, TypeError):
-                raise _values.refused(
-                    f"{path} is not a checkpoint of an upload", "checkpoint"
-                ) from None
-
-    def save(self, rows: int, now: bool = False) -> None:
-        if now or time.monotonic() - self._saved >= _CHECKPOINT_SECONDS:
-            self._saved = time.monotonic()
-            part = self.path.with_name(self.path.name + ".part")
-            part.write_text(json.dumps({"collection": self._collection, "rows": rows}))
-            part.replace(self.path)
-
-    def delete(self) -> None:
-        self.path.unlink(missing_ok=True)

@@ -72,6 +72,20 @@ def rfc3339(value: datetime) -> str:
     return text[:-6] + "Z" if text.endswith("+00:00") else text
 
 
+class Float32(float):
+    """A number that was a 32-bit float."""
+
+    __slots__ = ()
+
+    def shortest(self) -> float:
+        """The number with the fewest digits that is the same 32-bit float: 0.7, not 0.69999999."""
+        for digits in (6, 7, 8):
+            number = float(f"{self:.{digits}g}")
+            if array("f", [number])[0] == self:
+                return number
+        return float(f"{self:.9g}")
+
+
 class _Converter:
     """Turns a value into what JSON has; ``time_value`` says how a time is written."""
 
@@ -90,6 +104,10 @@ class _Converter:
             return value
         if kind is float:
             return self._float(value, field)
+        if kind is Float32:
+            return self._float(value.shortest(), field)
+        if kind is array and value.typecode == "f":
+            return self.convert(list(map(Float32, value)), field)
         if isinstance(value, Mapping):
             return self._mapping(value, field)
         if isinstance(value, _LISTS):
@@ -135,6 +153,8 @@ class _Converter:
             return [self.convert(item, f"{field}[{i}]") for i, item in enumerate(value)]
         if callable(getattr(value, "item", None)):
             plain = value.item()
+            if str(getattr(value, "dtype", "")).endswith(("float16", "float32")):
+                plain = Float32(plain)
             if isinstance(plain, (bool, int, float, str)):
                 return self.convert(plain, field)
         raise refused(
@@ -217,6 +237,8 @@ def _size(value: Any) -> int:
 
 def floats_of(vector: Any, field: str = "vector") -> array[float]:
     """The vector as 32-bit floats, which is what Vecraft keeps. One row of a table is a vector."""
+    if hasattr(vector, "toarray"):
+        vector = vector.toarray()
     if _is_number_array(vector):
         floats = array("f", vector.astype("f4").tobytes())
         if math.isfinite(sum(floats)):

@@ -195,21 +195,6 @@ _EXPORTED = frozenset({"id", "vector", "metadata", "version"})
 _VERSION = re.compile(r"\d{17,19}")
 
 
-def records_of(records: Records) -> Iterable[Any]:
-    """Records one by one: of a list, a table of pandas or Polars, or one record alone."""
-    if isinstance(records, (Upsert, Mapping)):
-        return [records]
-    if hasattr(records, "to_dicts"):
-        rows: Iterable[Any] = records.to_dicts()
-        return rows
-    if hasattr(records, "columns") and hasattr(records, "to_dict"):
-        rows = records.to_dict("records")
-        return rows
-    if isinstance(records, (str, bytes)) or not isinstance(records, Iterable):
-        raise _values.refused(f"{_values.shown(records)} is not a list of records", "vectors")
-    return records
-
-
 def record_of(record: Any, at: str) -> Upsert:
     """A record, also one that was read, or out of a dictionary.
 

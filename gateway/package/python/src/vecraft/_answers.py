@@ -10,6 +10,8 @@ from typing import TYPE_CHECKING, Any, TypeVar
 
 from vecraft_client import Record, SearchResponse, SearchResult
 
+from . import _frames
+
 if TYPE_CHECKING:
     import pandas
     import polars
@@ -30,38 +32,29 @@ class _Rows(list[T]):
 
     def to_pandas(self) -> pandas.DataFrame:
         """The rows as a DataFrame."""
-        import pandas
-
-        return pandas.DataFrame(self._columns())
+        return _frames.to_pandas(self._columns())
 
     def to_arrow(self) -> pyarrow.Table:
         """The rows as an Arrow table. A column with values of several types has them as JSON."""
-        import pyarrow
-
-        columns: dict[str, Any] = {}
-        for name, values in self._columns().items():
-            kind = None
-            if name == "vector":
-                kind = pyarrow.list_(pyarrow.float32(), len(next(filter(None, values))))
-            columns[name] = pyarrow.array(_of_one_type(values), kind)
-        return pyarrow.table(columns)
+        return _frames.to_arrow(self._columns(), self._dimension())
 
     def to_polars(self) -> polars.DataFrame:
         """The rows as a DataFrame of Polars. Values of several types in a column are JSON."""
-        import polars
+        return _frames.to_polars(self._columns(), self._dimension())
 
-        return polars.DataFrame(
-            {name: _of_one_type(values) for name, values in self._columns().items()}
-        )
+    def _dimension(self) -> int | None:
+        return next((len(item.vector) for item in self if item.vector is not None), None)
 
     def _columns(self) -> dict[str, list[Any]]:
         own = self._fields
-        if any(item.vector is not None for item in self):
+        if self._dimension():
             own += ("vector",)
         columns = {name: [getattr(item, name) for item in self] for name in own}
         fields = dict.fromkeys(field for item in self for field in item.metadata)
         for field in fields:
-            name = f"metadata.{field}" if field in own else field
+            name = field
+            while name in own or (name != field and name in fields):
+                name = f"metadata.{name}"
             columns[name] = [item.metadata.get(field) for item in self]
         return columns
 
@@ -119,17 +112,6 @@ class Scroll(Iterable[Record]):
         return _table(first._columns(), None if len(first) == _ROWS_SHOWN else 0)
 
 
-def _of_one_type(values: list[Any]) -> list[Any]:
-    """The values, as JSON where their types have no common one."""
-    kinds = {float if type(value) is int else type(value) for value in values if value is not None}
-    if len(kinds) <= 1:
-        return values
-    return [
-        value if value is None or isinstance(value, str) else json.dumps(value, ensure_ascii=False)
-        for value in values
-    ]
-
-
 def _table(columns: dict[str, list[Any]], more: int | None) -> str:
     """An HTML table. What users wrote is text in it, never markup."""
     cells = [map(_cell, values) for values in columns.values()]
@@ -147,7 +129,11 @@ def _cell(value: Any) -> str:
         text = ""
     elif isinstance(value, float):
         text = f"{value:.4g}"
-    elif isinstance(value, list) and len(value) > _NUMBERS_SHOWN and isinstance(value[0], float):
+    elif (
+        isinstance(value, list)
+        and len(value) > _NUMBERS_SHOWN
+        and all(isinstance(number, float) for number in value[:_NUMBERS_SHOWN])
+    ):
         first = ", ".join(f"{number:.4g}" for number in value[:_NUMBERS_SHOWN])
         text = f"[{first}, ... {len(value)} numbers]"
     else:

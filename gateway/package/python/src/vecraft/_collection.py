@@ -52,10 +52,10 @@ class Collection:
     ) -> UploadResult:
         """Writes a table, arrays or any number of records.
 
-        A table of pandas, Polars or Arrow, or an iterable of dictionaries, has the fields ``id``,
-        and ``vector``, ``embedding`` or ``text``; all others are metadata. An array has a vector in
-        each row. Rows without an id have their number as id. Of rows with the same id the last one
-        stays.
+        A table of pandas, Polars, Arrow or Hugging Face, or an iterable of dictionaries, has the
+        fields ``id``, and ``vector`` or ``text``, which are found as ``vecraft import`` finds them;
+        all others are metadata, a named index too. A matrix has a vector in each row. Rows without
+        an id have their number as id. Of rows with the same id the last one stays.
 
         Args:
             data: the rows, or an iterable of parts of them.
@@ -65,7 +65,8 @@ class Collection:
                 the first one ends the upload.
             start: the first row to write, to continue an upload that was interrupted.
             checkpoint: a file that keeps how far the upload has come. The same call continues
-                there, also after a restart; the file is deleted at the end.
+                there, also after a restart; other rows than the stored ones are written. The file
+                is deleted at the end.
             progress: whether to show it; by default in terminals and notebooks.
         """
         return upload(

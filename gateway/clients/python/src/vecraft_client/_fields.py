@@ -1,0 +1,164 @@
+"""Which fields of a row are its id, vector and text, found as ``vecraft import`` finds them."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from functools import lru_cache
+from typing import Any
+
+from . import _values
+from ._warn import warn
+from .errors import InvalidValueError
+from .models import Collection
+
+_VECTORS = ("vector", "embedding", "embeddings", "vectors", "emb", "embs", "vec", "dense_vector")
+_NUMBERED = re.compile(r"(.*?)[\s_.\-\[]*([0-9]{1,7})]?")
+_DIMENSION = re.compile(r"|dim|dimension|d|v|vec|vector|e|emb|embedding|x|f|feature|feat|component")
+#: So many numbers look like a vector, whatever their name.
+_MANY = 16
+
+
+@dataclass(frozen=True)
+class _Names:
+    """What the names of the fields say."""
+
+    id: Any
+    text: Any
+    vectors: tuple[Any, ...]
+    dimensions: tuple[Any, ...]
+
+
+@lru_cache(maxsize=16)
+def _names(fields: tuple[Any, ...]) -> _Names:
+    lower = {str(field).strip().lower(): field for field in reversed(fields)}
+
+    def find(name: str) -> Any:
+        return name if name in fields else lower.get(name)
+
+    vectors = tuple(find(name) for name in _VECTORS if name in lower)
+    return _Names(find("id"), find("text"), vectors, _dimensions(lower))
+
+
+def _dimensions(lower: dict[str, Any]) -> tuple[Any, ...]:
+    """The longest series of numbered fields without a gap, from 0 or 1."""
+    series: dict[str, dict[int, Any]] = {}
+    for name, field in lower.items():
+        if numbered := _NUMBERED.fullmatch(name):
+            series.setdefault(numbered[1], {})[int(numbered[2])] = field
+    whole = [
+        tuple(fields[number] for number in sorted(fields))
+        for prefix, fields in series.items()
+        if len(fields) >= (2 if _DIMENSION.fullmatch(prefix) else _MANY)
+        and min(fields) <= 1
+        and max(fields) - min(fields) == len(fields) - 1
+    ]
+    return max(whole, key=len, default=())
+
+
+class Fields:
+    """Renames the fields of the rows of one call to ``id``, ``vector`` and ``text``.
+
+    Where the collection embeds texts, a row with a text needs no vector, so that numbers under
+    another name remain metadata. Without ``describe`` the collection is taken to embed them.
+    """
+
+    def __init__(self, describe: Callable[[], Collection] | None = None) -> None:
+        self._describe = describe and lru_cache(maxsize=1)(describe)
+        self._warn = lru_cache(maxsize=_MANY)(warn)
+        self._list: Any = None
+
+    def named(self, given: Mapping[Any, Any]) -> Mapping[Any, Any]:
+        """The row with the usual names; the given one is not changed."""
+        if "id" in given and _is_given(given.get("vector")):
+            return given
+        row = dict(given)
+        names = _names(tuple(row))
+        if names.id not in (None, "id"):
+            self._take_id(row, names.id)
+        if _is_given(row.get("vector")):
+            return row
+        if (vector := self._take_vector(row, names)) is not None:
+            row["vector"] = vector
+        elif isinstance(text := row.get(names.text), str):
+            row["text"] = text
+        return row
+
+    def _embeds(self) -> bool:
+        return self._describe is None or bool(self._describe().raw.get("embedding"))
+
+    def _replaces_text(self, vector: Any) -> bool:
+        if self._describe is None:
+            return False
+        return not self._embeds() or len(vector) == self._describe().dimension
+
+    def _take_id(self, row: dict[Any, Any], name: Any) -> None:
+        try:
+            row["id"] = _values.record_id(row[name])
+            del row[name]
+        except InvalidValueError:
+            self._warn(f"field {name} is not the id where it is neither a text nor an integer")
+
+    def _take_vector(self, row: dict[Any, Any], names: _Names) -> Any:
+        has_text = names.text is not None
+        for name in names.vectors:
+            if _is_numbers(row[name]) and (not has_text or self._replaces_text(row[name])):
+                return row.pop(name)
+        if _is_given(row.get("embedding")):
+            return row.pop("embedding")
+        if names.dimensions and not (has_text and self._embeds()):
+            return [row.pop(name) for name in names.dimensions]
+        lists = [name for name, value in row.items() if _is_floats(value)]
+        if has_text and (lists or names.dimensions) and self._embeds():
+            long = [str(name) for name in lists if len(row[name]) >= _MANY]
+            if len(names.dimensions) >= _MANY:
+                long.append(f"{names.dimensions[0]} to {names.dimensions[-1]}")
+            if long:
+                self._warn(
+                    f"the texts are embedded; the numbers in {', '.join(long)} become metadata."
+                    " If they are the vectors, name the column vector"
+                )
+            return None
+        # The first choice holds, so that a gap does not make another column the vector.
+        if self._list is None and len(lists) == 1:
+            self._list = lists[0]
+        elif self._list is None:
+            return None
+        return row.pop(self._list) if _is_numbers(row.get(self._list)) else None
+
+
+def _is_given(value: Any) -> bool:
+    return value is not None and (hasattr(value, "__len__") or not _values.is_missing(value))
+
+
+def _is_numbers(value: Any) -> bool:
+    is_list = (
+        hasattr(value, "__len__") and hasattr(value, "tolist") and getattr(value, "ndim", 1) > 0
+    )
+    if not (is_list or isinstance(value, (list, tuple))) or len(value) == 0:
+        return False
+    first = next(iter(value))
+    return hasattr(first, "__float__") and not isinstance(first, (str, bool))
+
+
+def _is_floats(value: Any) -> bool:
+    if not _is_numbers(value) or len(value) < 2:
+        return False
+    return any(
+        isinstance(number, float) or "float" in str(getattr(number, "dtype", ""))
+        for number in value
+    )
+
+
+def with_plain_columns(row: dict[Any, Any]) -> dict[Any, Any]:
+    """The row of a table, where a column that only has the name of a record's field is metadata."""
+    plain = {
+        name: row.pop(name)
+        for name, kind in (("collection", ()), ("metadata", Mapping), ("text", str))
+        if _is_given(row.get(name)) and not isinstance(row[name], kind)
+    }
+    if plain:
+        inner = row.get("metadata")
+        row["metadata"] = {**plain, **inner} if isinstance(inner, Mapping) else plain
+    return row
