@@ -86,13 +86,17 @@ final class SlimJars {
     foreign.addAll(PROCESSORS);
     foreign.addAll(OTHER_LINUX);
     foreign.removeAll(own);
-    foreign.remove(System.getProperty("os.arch"));
+    foreign.remove(normal(System.getProperty("os.arch")));
     return foreign;
   }
 
   private static boolean names(String path, Set<String> words) {
-    String normal = path.toLowerCase(Locale.ROOT).replace("x86_64", "amd64").replace("aarch_64", "aarch64");
-    return !Collections.disjoint(Set.copyOf(List.of(normal.split("[^a-z0-9]+"))), words);
+    return !Collections.disjoint(Set.copyOf(List.of(normal(path).split("[^a-z0-9]+"))), words);
+  }
+
+  /** One word for each processor: Java itself calls it amd64 on Linux and x86_64 on macOS. */
+  private static String normal(String text) {
+    return text.toLowerCase(Locale.ROOT).replace("x86_64", "amd64").replace("aarch_64", "aarch64");
   }
 
   private static void copy(Path jar, Path target, Set<String> foreign) throws IOException {

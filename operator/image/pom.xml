@@ -78,6 +78,7 @@
                   <permission><file>/opt/java/bin/*</file><mode>755</mode></permission>
                   <permission><file>/opt/java/lib/jspawnhelper</file><mode>755</mode></permission>
                   <permission><file>/lib*/**</file><mode>755</mode></permission>
+                  <permission><file>/**/ld-linux*</file><mode>755</mode></permission>
                   <!-- A new volume gets the mode of the folder that it covers. -->
                   <permission><file>/data</file><mode>777</mode></permission>
                   <permission><file>/tmp</file><mode>777</mode></permission>
@@ -92,14 +93,14 @@
                   <arg>/opt/vecraft/lib/vecraft-program.jar</arg>
                 </entrypoint>
                 <args><arg>--help</arg></args>
-                <environment><LANG>C.UTF-8</LANG></environment>
+                <environment><LANG>C.UTF-8</LANG><LC_ALL>C.UTF-8</LC_ALL></environment>
                 <user>65532:65532</user>
                 <workingDirectory>/</workingDirectory>
                 <creationTime>EPOCH</creationTime>
                 <format>Docker</format>
                 <labels>
                   <org.opencontainers.image.title>Vecraft</org.opencontainers.image.title>
-                  <org.opencontainers.image.licenses>Apache-2.0</org.opencontainers.image.licenses>
+                  <org.opencontainers.image.licenses>Apache-2.0 AND GPL-2.0-only WITH Classpath-exception-2.0 AND (EPL-2.0 OR LGPL-2.1-only) AND BSD-2-Clause AND BSD-3-Clause AND MIT AND MIT-0 AND CC0-1.0 AND LGPL-2.1-or-later AND GPL-3.0-or-later WITH GCC-exception-3.1</org.opencontainers.image.licenses>
                 </labels>
               </container>
               <allowInsecureRegistries>false</allowInsecureRegistries>

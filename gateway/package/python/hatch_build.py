@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import platform
 import re
+import struct
 import subprocess
 import sys
 import zipfile
@@ -15,6 +16,11 @@ from typing import Any
 from hatchling.builders.hooks.plugin.interface import BuildHookInterface
 
 NATIVE = (".so", ".dylib", ".jnilib")
+GLIBCXX_OF_MANYLINUX = 19
+"""GLIBCXX_3.4.19 is the newest C++ library that manylinux_2_17 may rely on."""
+MACH_O_64 = b"\xcf\xfa\xed\xfe"
+MACH_O_VERSION_OFFSETS = {0x24: 8, 0x32: 12}
+"""Where the commands LC_VERSION_MIN_MACOSX and LC_BUILD_VERSION have the oldest macOS."""
 
 
 class BuildHook(BuildHookInterface[Any]):
@@ -47,11 +53,31 @@ def tag(program: Path) -> str:
     """The platforms that the native code runs on."""
     machine = platform.machine()
     if sys.platform == "darwin":
-        return f"macosx_11_0_{machine}"
-    needed = max(
-        int(minor) for code in natives(program) for minor in re.findall(rb"GLIBC_2\.(\d+)", code)
-    )
-    return f"manylinux_2_{needed}_{machine}"
+        return f"macosx_{max(11, *map(macos_needed, natives(program)))}_0_{machine}"
+    return f"manylinux_2_{max(map(glibc_needed, natives(program)))}_{machine}"
+
+
+def glibc_needed(code: bytes) -> int:
+    """The minor version of the oldest GNU C library whose systems run the code."""
+    cxx = map(int, re.findall(rb"GLIBCXX_3\.4\.(\d+)", code))
+    if max(cxx, default=0) > GLIBCXX_OF_MANYLINUX:
+        # The JDK of a distribution needs its C++ library, which older systems lack.
+        return int(platform.libc_ver()[1].split(".")[1])
+    return max(map(int, re.findall(rb"GLIBC_2\.(\d+)", code)), default=0)
+
+
+def macos_needed(code: bytes) -> int:
+    """The major version of the oldest macOS that runs the code; 0 if it names none."""
+    if not code.startswith(MACH_O_64):
+        return 0
+    (commands,) = struct.unpack_from("<I", code, 16)
+    start = 32
+    for _ in range(commands):
+        command, size = struct.unpack_from("<II", code, start)
+        if offset := MACH_O_VERSION_OFFSETS.get(command):
+            return int(struct.unpack_from("<I", code, start + offset)[0]) >> 16
+        start += size
+    return 0
 
 
 def natives(program: Path) -> Iterator[bytes]:

@@ -1,0 +1,65 @@
+"""The system files of the container image, in a root that has nothing else."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from program import HOME, Program
+
+SYSTEM = HOME / "operator/image/system"
+
+
+def lay_out(root: Path, library: Path) -> subprocess.CompletedProcess[str]:
+    """Runs the script for a runtime whose only library is linked to that one."""
+    for folder in ("bin", "lib"):
+        (root / "opt/java" / folder).mkdir(parents=True, exist_ok=True)
+    linking = ["cc", "-shared", "-xc", "/dev/null", "-Wl,--no-as-needed", f"-L{library.parent}"]
+    subprocess.run(
+        [*linking, f"-l:{library.name}", "-o", root / "opt/java/lib/libjvm.so"], check=True
+    )
+    return subprocess.run([SYSTEM, root], capture_output=True, text=True)
+
+
+def test_libraries_of_a_distributions_jdk_come_with_licences(tmp_path: Path) -> None:
+    done = lay_out(tmp_path, Path("libz.so.1"))
+    assert done.returncode == 0, done.stderr
+    assert list(tmp_path.rglob("libz.so.1"))
+    licences = tmp_path / "opt/vecraft/licenses"
+    assert "libz.so.1: zlib" in (licences / "PACKAGES.txt").read_text()
+    assert list(licences.glob("zlib*"))
+
+
+def test_a_missing_library_stops_the_build(tmp_path: Path) -> None:
+    library = tmp_path / "libelsewhere.so"
+    subprocess.run(["cc", "-shared", "-xc", "/dev/null", "-o", library], check=True)
+    done = lay_out(tmp_path / "root", library)
+    assert done.returncode == 1
+    assert "libjvm.so needs libelsewhere.so which this machine lacks" in done.stderr
+
+
+@pytest.mark.long
+def test_the_runtime_starts_and_reads_utf8(program: Program, tmp_path: Path) -> None:
+    """Needs the right to mount in a namespace."""
+    java = program.run("java-home").stdout.strip()
+    runtime = tmp_path / "opt/java"
+    subprocess.run(
+        [f"{java}/bin/jlink", "--add-modules=java.base", "--output", runtime], check=True
+    )
+    subprocess.run([SYSTEM, tmp_path], check=True)
+    (tmp_path / "proc").mkdir()
+    script = (
+        'mount --rbind /proc "$1/proc"; exec "$2" "$1" /opt/java/bin/java -XshowSettings -version'
+    )
+    chroot = shutil.which("chroot", path=f"{os.defpath}:/usr/sbin:/sbin") or "chroot"
+    started = subprocess.run(
+        ["unshare", "--map-root-user", "--mount", "sh", "-ec", script, "sh", tmp_path, chroot],
+        env={"PATH": os.environ["PATH"], "LC_ALL": "C.UTF-8"},
+        capture_output=True,
+        text=True,
+    )
+    assert "sun.jnu.encoding = UTF-8" in started.stderr, started.stderr

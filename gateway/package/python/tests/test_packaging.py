@@ -1,0 +1,46 @@
+"""The steps of packaging that depend on the platform, with the jars of the built program."""
+
+from __future__ import annotations
+
+import platform
+import runpy
+import subprocess
+import zipfile
+from pathlib import Path
+
+import pytest
+
+PACKAGE = Path(__file__).resolve().parents[2]
+HOME = PACKAGE.parents[1]
+HOOK = runpy.run_path(str(PACKAGE / "python/hatch_build.py"))
+WITH_NATIVE_CODE = ("sqlite-jdbc", "zstd-jni", "snappy-java")
+
+
+def slim(folder: Path, system: str, processor: str) -> Path:
+    """Lays out the jars with native code as on that platform."""
+    subprocess.run([HOME / "vecraft", "build"], check=True)
+    built = HOME / "gateway/program/target/dist/lib"
+    jars = [max(built.glob(f"{name}-*.jar")) for name in WITH_NATIVE_CODE]
+    for jar in jars:
+        (folder / jar.name).symlink_to(jar)
+    with zipfile.ZipFile(folder / "program.jar", "w") as program:
+        names = " \n ".join(jar.name for jar in jars)
+        program.writestr("META-INF/MANIFEST.MF", f"Manifest-Version: 1.0\nClass-Path: {names}\n")
+    java = subprocess.check_output([HOME / "vecraft", "java-home"], text=True).strip()
+    options = [f"-Dos.name={system}", f"-Dos.arch={processor}"]
+    arguments = [PACKAGE / "SlimJars.java", folder / "lib", folder / "program.jar"]
+    subprocess.run([f"{java}/bin/java", *options, *arguments], check=True)
+    return folder
+
+
+@pytest.mark.parametrize(("processor", "oldest"), [("x86_64", 10), ("aarch64", 11)])
+def test_a_mac_keeps_its_native_libraries(tmp_path: Path, processor: str, oldest: int) -> None:
+    libraries = list(HOOK["natives"](slim(tmp_path, "Mac OS X", processor)))
+    assert len(libraries) == len(WITH_NATIVE_CODE)
+    assert min(map(HOOK["macos_needed"], libraries)) == oldest
+
+
+def test_a_new_cxx_library_raises_the_tag_of_the_wheel(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(platform, "libc_ver", lambda: ("glibc", "2.36"))
+    assert HOOK["glibc_needed"](b"GLIBC_2.2.5\0GLIBC_2.17\0GLIBCXX_3.4.19\0") == 17
+    assert HOOK["glibc_needed"](b"GLIBC_2.2.5\0GLIBC_2.17\0GLIBCXX_3.4.30\0") == 36
