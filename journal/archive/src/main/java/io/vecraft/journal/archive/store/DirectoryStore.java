@@ -14,17 +14,29 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Objects as files below a directory, on a disk or a network file system. A file gets its name when
  * it is complete and synced; names that begin with a dot are unfinished files.
  */
 public final class DirectoryStore implements ObjectStore {
+  private static final Logger LOG = LoggerFactory.getLogger(DirectoryStore.class);
   private static final String UNFINISHED = ".";
 
+  /**
+   * EINVAL, ENOTSUP and ENOSYS of some FUSE and shared-folder mounts; Java has only their texts.
+   */
+  private static final Pattern NO_DIRECTORY_SYNC =
+      Pattern.compile("(Invalid argument|Operation not supported|Function not implemented).*");
+
   private final Path root;
+  private final AtomicBoolean warnedOfSync = new AtomicBoolean();
 
   /** A store below a directory, which the first object creates. */
   public DirectoryStore(Path directory) {
@@ -94,6 +106,18 @@ public final class DirectoryStore implements ObjectStore {
         folder = folder.getParent()) {
       try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
         channel.force(true);
+      } catch (IOException e) {
+        // Any other failure, such as an error of the disk, means that the name may be lost.
+        if (!NO_DIRECTORY_SYNC.matcher(String.valueOf(e.getMessage())).matches()) {
+          throw e;
+        }
+        if (!warnedOfSync.getAndSet(true)) {
+          LOG.warn(
+              "the file system of {} cannot sync directories ({}): whether the newest files"
+                  + " survive a loss of power depends on it alone",
+              root,
+              e.getMessage());
+        }
       }
     }
   }

@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class DirectoryStoreTest extends ObjectStoreContract {
@@ -23,6 +25,16 @@ class DirectoryStoreTest extends ObjectStoreContract {
       Files.createDirectory(directory.resolve("a"));
       Files.writeString(directory.resolve("a/.unfinished"), "half");
       assertThat(store.list("a", "", 9)).isEmpty();
+    }
+  }
+
+  /** Linux refuses to sync /proc/self, and its entry root leads to the real file system. */
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void aDirectoryThatCannotBeSyncedDoesNotFailAWrite() {
+    try (var store = new DirectoryStore(Path.of("/proc/self"))) {
+      store.put("root" + directory + "/a/1", new byte[] {7});
+      assertThat(directory.resolve("a/1")).hasBinaryContent(new byte[] {7});
     }
   }
 
