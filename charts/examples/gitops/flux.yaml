@@ -23,6 +23,8 @@ spec:
   chart:
     spec:
       chart: charts/vecraft-operator
+      # By default only a new version in Chart.yaml would cause an upgrade.
+      reconcileStrategy: Revision
       sourceRef: {kind: GitRepository, name: vecraft}
 ---
 apiVersion: source.toolkit.fluxcd.io/v1

@@ -70,8 +70,9 @@ spec:
                   \ nowhere."
                 properties:
                   credentialsSecret:
-                    description: "Secret with accessKeyId and secretAccessKey; may\
-                      \ be replaced."
+                    description: "Secret with accessKeyId and secretAccessKey, and\
+                      \ ca.crt if the store has a private authority; may be replaced.\
+                      \ With serviceAccount it may have ca.crt alone."
                     type: "string"
                   intervalSeconds:
                     default: 10
@@ -1276,7 +1277,8 @@ spec:
                         type: "array"
                       secret:
                         description: "Secret with the API keys of the services. Collections\
-                          \ name its entries in spec.embedding.apiKey. It can be created,\
+                          \ name its entries in spec.embedding.apiKey; the entry ca.crt\
+                          \ holds private authorities of the services. It can be created,\
                           \ changed and deleted at any time."
                         maxLength: 253
                         minLength: 1

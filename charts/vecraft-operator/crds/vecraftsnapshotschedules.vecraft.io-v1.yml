@@ -69,7 +69,8 @@ spec:
                 type: "integer"
               schedule:
                 description: "Cron expression: minute, hour, day of month, month,\
-                  \ day of week. '0 3 * * 0' is every Sunday at 3:00."
+                  \ day of week. '0 3 * * 0' is every Sunday at 3:00. Or @hourly,\
+                  \ @daily, @weekly, @monthly, @yearly."
                 maxLength: 100
                 minLength: 1
                 type: "string"

@@ -26,7 +26,9 @@ public record ArchiveSpec(
         @Pattern(ArchiveSpec.URL)
         @JsonPropertyDescription("s3://BUCKET/PREFIX?region=REGION, and &endpoint=URL if not AWS.")
         String url,
-    @JsonPropertyDescription("Secret with accessKeyId and secretAccessKey; may be replaced.")
+    @JsonPropertyDescription(
+            "Secret with accessKeyId and secretAccessKey, and ca.crt if the store has a private"
+                + " authority; may be replaced. With serviceAccount it may have ca.crt alone.")
         @Nullable String credentialsSecret,
     @JsonPropertyDescription(
             "Service account of the journal and storage Pods, if that gives access to the bucket.")

@@ -30,7 +30,8 @@ public record GatewayEmbeddingSpec(
     @Size(min = 1, max = 253)
         @JsonPropertyDescription(
             "Secret with the API keys of the services. Collections name its entries in"
-                + " spec.embedding.apiKey. It can be created, changed and deleted at any time.")
+                + " spec.embedding.apiKey; the entry ca.crt holds private authorities of the services."
+                + " It can be created, changed and deleted at any time.")
         @Nullable String secret) {
   public GatewayEmbeddingSpec {
     allowedUrls = List.copyOf(allowedUrls);

@@ -37,7 +37,7 @@ public record ScheduleSpec(
         @Size(min = 1, max = 100)
         @JsonPropertyDescription(
             "Cron expression: minute, hour, day of month, month, day of week. '0 3 * * 0' is every"
-                + " Sunday at 3:00.")
+                + " Sunday at 3:00. Or @hourly, @daily, @weekly, @monthly, @yearly.")
         String schedule,
     @Size(min = 1, max = 64)
         @JsonPropertyDescription("Time zone of the schedule, such as Europe/Berlin. Default: UTC.")

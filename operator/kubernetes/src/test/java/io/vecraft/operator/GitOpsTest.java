@@ -58,10 +58,16 @@ class GitOpsTest {
   }
 
   @Test
+  void fluxFollowsTheCommitsOfTheChart() throws IOException {
+    JsonNode chart =
+        document("flux.yaml", "HelmRelease", "vecraft-operator").at("/spec/chart/spec");
+    assertThat(chart.path("reconcileStrategy").asText()).isEqualTo("Revision");
+  }
+
+  @Test
   void bothKnowEveryKind() throws IOException {
     ConfigMap settings =
-        YAML.unmarshal(
-            YAML.asYaml(document("argocd.yaml", "ConfigMap", "argocd-cm")), ConfigMap.class);
+        JSON.treeToValue(documents("argocd-health.yaml").getFirst(), ConfigMap.class);
     assertThat(settings.getData().keySet())
         .containsExactlyInAnyOrderElementsOf(
             KINDS.stream()
@@ -95,7 +101,8 @@ class GitOpsTest {
           """)
   void argoSaysHowAResourceIs(String resource, String health) throws IOException {
     String script =
-        document("argocd.yaml", "ConfigMap", "argocd-cm")
+        documents("argocd-health.yaml")
+            .getFirst()
             .path("data")
             .path("resource.customizations.health.vecraft.io_VecraftCluster")
             .asText();

@@ -10,6 +10,8 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -20,6 +22,16 @@ import java.util.Optional;
 final class CronTimes {
   private static final CronParser PARSER =
       new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX));
+
+  private static final Map<String, String> MACROS =
+      Map.of(
+          "@HOURLY", "0 * * * *",
+          "@DAILY", "0 0 * * *",
+          "@MIDNIGHT", "0 0 * * *",
+          "@WEEKLY", "0 0 * * 0",
+          "@MONTHLY", "0 0 1 * *",
+          "@YEARLY", "0 0 1 1 *",
+          "@ANNUALLY", "0 0 1 1 *");
 
   /** No time zone changes its clocks by more at once, but for a change of the date line. */
   private static final int CHANGE_HOURS_MAX = 3;
@@ -35,7 +47,7 @@ final class CronTimes {
   }
 
   /**
-   * Reads an expression with five fields.
+   * Reads an expression with five fields, or a macro such as {@code @daily}.
    *
    * @param zone empty: UTC
    * @throws IllegalArgumentException if one of them is none, or the expression has no times
@@ -49,7 +61,8 @@ final class CronTimes {
           "timeZone \"%s\" is not a time zone such as Europe/Berlin".formatted(zone.orElse("")), e);
     }
     try {
-      var times = new CronTimes(ExecutionTime.forCron(PARSER.parse(expression).validate()), in);
+      var times =
+          new CronTimes(ExecutionTime.forCron(PARSER.parse(plain(expression)).validate()), in);
       if (times.next(Instant.EPOCH).isEmpty()) {
         throw new IllegalArgumentException("it never occurs");
       }
@@ -60,6 +73,12 @@ final class CronTimes {
               .formatted(expression, e.getMessage()),
           e);
     }
+  }
+
+  /** Rewrites what a CronJob accepts and the parser does not. To the parser, SUN is always 7. */
+  private static String plain(String expression) {
+    String text = expression.strip().toUpperCase(Locale.ROOT);
+    return MACROS.getOrDefault(text, text).replace('?', '*').replaceAll("SUN-(?!SUN)", "0-");
   }
 
   /** The first time after an instant; empty if there is none. */

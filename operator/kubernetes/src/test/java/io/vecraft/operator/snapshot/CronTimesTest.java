@@ -39,6 +39,34 @@ class CronTimesTest {
     assertThat(times.last(Instant.parse(expected))).contains(Instant.parse(expected));
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          0 3 * * SUN-THU     | 0 3 * * 0,1,2,3,4
+          0 3 * * sun-sat/2   | 0 3 * * 0,2,4,6
+          0 3 * * FRI-SUN     | 0 3 * * 0,5,6
+          0 3 * * SUN-MON,FRI | 0 3 * * 0,1,5
+          0 3 ? * MON         | 0 3 * * 1
+          0 3 13 * ?          | 0 3 13 * *
+          @hourly             | 0 * * * *
+          @daily              | 0 0 * * *
+          @weekly             | 0 0 * * SUN
+          @monthly            | 0 0 1 * *
+          @yearly             | 0 0 1 JAN *
+          """)
+  void theSpellingsOfACronJobMeanTheSame(String spelling, String plain) {
+    CronTimes given = CronTimes.of(spelling, Optional.empty());
+    CronTimes expected = CronTimes.of(plain, Optional.empty());
+    Instant at = Instant.parse("2026-12-24T05:00:00Z");
+    for (int run = 0; run < 15; run++) {
+      assertThat(given.next(at)).isEqualTo(expected.next(at));
+      assertThat(given.last(at)).isEqualTo(expected.last(at));
+      at = expected.next(at).orElseThrow();
+    }
+  }
+
   /** Whatever the clocks do: what comes next is the last one once it has come. */
   @ParameterizedTest
   @ValueSource(strings = {"30 2 * * *", "0 * * * *", "*/20 1-3 * * *", "0 3 * * 0", "59 23 1 * *"})
