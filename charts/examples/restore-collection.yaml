@@ -10,7 +10,7 @@ spec:
   template:
     spec:
       restartPolicy: Never
-      # For a workload identity: name the cluster's archive.serviceAccount, and remove the two AWS_ variables below.
+      # For a workload identity: name the cluster's archive.serviceAccount, and remove the two variables with keys of AWS below.
       # serviceAccountName: archive
       automountServiceAccountToken: false
       securityContext:
@@ -42,6 +42,9 @@ spec:
             - name: AWS_SECRET_ACCESS_KEY
               valueFrom:
                 secretKeyRef: {name: archive, key: secretAccessKey}
+            # Read only if the store has a private authority.
+            - name: AWS_CA_BUNDLE
+              value: /etc/vecraft/archive/ca.crt
           # The collection is read into memory and into /data.
           resources:
             requests: {cpu: 50m, memory: 512Mi}
@@ -53,8 +56,11 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /data}
             - {name: tmp, mountPath: /tmp}
+            - {name: authority, mountPath: /etc/vecraft/archive, readOnly: true}
       volumes:
         - name: data
           emptyDir: {}
         - name: tmp
           emptyDir: {}
+        - name: authority
+          secret: {secretName: archive, optional: true, items: [{key: ca.crt, path: ca.crt}]}
