@@ -43,12 +43,7 @@ public final class Journals {
     this.subscriptions = inFlight.subscriptions();
   }
 
-  /** What a request did, as far as the caller may read it. */
-  public Lineage.RequestTrace operation(Call call, String requestId) {
-    return operation(call, requestId, Optional.empty());
-  }
-
-  /** The same, or a page of it. */
+  /** What a request did, or a page of it, as far as the caller may read it. */
   public Lineage.RequestTrace operation(Call call, String requestId, Optional<Lineage.Page> page) {
     if (!CallFactory.isRequestId(requestId)) {
       throw Checks.invalid("a request id is 1 to 128 of A-Z a-z 0-9 . _ : -", "request_id");

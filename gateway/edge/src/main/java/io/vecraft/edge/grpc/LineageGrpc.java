@@ -10,7 +10,6 @@ import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.Journals;
 import io.vecraft.edge.call.Reads;
 import io.vecraft.edge.limits.Limit;
-import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.proto.api.DecidedOperation;
 import io.vecraft.proto.api.DecidedRecord;
 import io.vecraft.proto.api.GetOperationRequest;
@@ -34,7 +33,6 @@ import io.vecraft.proto.journal.Record;
 import io.vecraft.storage.read.VersionView;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /** {@code LineageService}. */
 final class LineageGrpc extends LineageServiceGrpc.LineageServiceImplBase {
@@ -44,19 +42,12 @@ final class LineageGrpc extends LineageServiceGrpc.LineageServiceImplBase {
   private final Convert convert;
   private final Journals journals;
   private final Reads reads;
-  private final Supplier<Catalog> catalog;
 
-  LineageGrpc(
-      GrpcRunner runner,
-      Convert convert,
-      Journals journals,
-      Reads reads,
-      Supplier<Catalog> catalog) {
+  LineageGrpc(GrpcRunner runner, Convert convert, Journals journals, Reads reads) {
     this.runner = runner;
     this.convert = convert;
     this.journals = journals;
     this.reads = reads;
-    this.catalog = catalog;
   }
 
   @Override
@@ -64,11 +55,18 @@ final class LineageGrpc extends LineageServiceGrpc.LineageServiceImplBase {
     runner.read(
         out,
         call -> {
-          Lineage.RequestTrace trace = journals.operation(call.call(), request.getRequestId());
+          Optional<String> cursor = Optional.of(request.getCursor()).filter(c -> !c.isEmpty());
+          Optional<Lineage.Page> page =
+              request.getLimit() == 0 && cursor.isEmpty()
+                  ? Optional.empty()
+                  : Optional.of(new Lineage.Page(limit(request.getLimit()), cursor));
+          Lineage.RequestTrace trace =
+              journals.operation(call.call(), request.getRequestId(), page);
           return RequestTrace.newBuilder()
               .setRequestId(trace.requestId())
               .setPrincipal(trace.principal())
               .setTraceId(trace.traceId())
+              .setCursor(trace.cursor().orElse(""))
               .addAllOperations(trace.operations().stream().map(LineageGrpc::operation).toList())
               .build();
         });
@@ -178,11 +176,9 @@ final class LineageGrpc extends LineageServiceGrpc.LineageServiceImplBase {
           PullResponse page =
               journals.records(
                   call.call(), request.getPartition(), from, limit(request.getLimit()));
-          Catalog names = catalog.get();
           boolean asJson = request.getMetadataAsJson();
           return ReadPartitionResponse.newBuilder()
-              .addAllRecords(
-                  page.getRecordsList().stream().map(r -> record(r, names, asJson)).toList())
+              .addAllRecords(page.getRecordsList().stream().map(r -> record(r, asJson)).toList())
               .setNextOffset(page.getNextOffset())
               .setFirstOffset(page.getFirstOffset())
               .setLastOffset(page.getLastOffset())
@@ -191,7 +187,7 @@ final class LineageGrpc extends LineageServiceGrpc.LineageServiceImplBase {
         });
   }
 
-  private static LogRecord record(Record record, Catalog names, boolean asJson) {
+  private LogRecord record(Record record, boolean asJson) {
     var message =
         LogRecord.newBuilder()
             .setOffset(record.getOffset())
@@ -200,21 +196,19 @@ final class LineageGrpc extends LineageServiceGrpc.LineageServiceImplBase {
             .setPrincipal(record.getPrincipal())
             .setTraceId(record.getTraceId());
     for (Operation operation : record.getOperationsList()) {
-      message.addOperations(operation(operation, names, asJson));
+      message.addOperations(operation(operation, asJson));
     }
     return message.build();
   }
 
-  private static LogOperation operation(Operation operation, Catalog names, boolean asJson) {
+  private LogOperation operation(Operation operation, boolean asJson) {
     var message =
         LogOperation.newBuilder()
             .setKind(operation.getKindCase().name().toLowerCase(Locale.ROOT))
             .setCollectionId(operation.getCollectionId())
             .setShard(operation.getShard())
             .setShardEpoch(operation.getShardEpoch());
-    names
-        .collection(operation.getCollectionId())
-        .ifPresent(c -> message.setCollection(c.getDefinition().getName()));
+    journals.collection(operation).ifPresent(message::setCollection);
     switch (operation.getKindCase()) {
       case UPSERT -> {
         message.setId(operation.getUpsert().getId());

@@ -56,12 +56,12 @@ final class LineageRoutes {
 
   List<Route> routes() {
     return List.of(
-        read("/v1/operations/{request_id}", List.of(), this::operation),
+        read("/v1/operations/{request_id}", List.of("limit", "cursor"), this::operation),
         new Route(
             POST,
             "/v1/operations/get",
             Route.Kind.READ,
-            List.of(),
+            List.of("limit", "cursor"),
             (Route.Handler.Blocking) this::operationOfBody),
         read("/v1/journal", List.of(), this::partitions),
         new Route(

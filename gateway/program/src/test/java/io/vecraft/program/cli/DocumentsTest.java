@@ -82,6 +82,7 @@ class DocumentsTest {
               .map(MatchResult::group)
               .takeWhile(word -> !word.matches("[#&|>].*"))
               .map(word -> word.replaceAll("['\"]", ""))
+              .map(word -> word.equals("VERSION") ? "942810413465600003" : word)
               .skip(1)
               .toList();
       if (!OF_THE_LAUNCHER.contains(words.getFirst())) {
