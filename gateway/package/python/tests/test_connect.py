@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 import contextlib
+import errno
 import json
 import multiprocessing
 import os
+import pickle
 import signal
 import subprocess
 import sys
 import time
+from concurrent.futures import ProcessPoolExecutor
 from pathlib import Path
 
 import pytest
@@ -114,7 +117,24 @@ def test_a_server_is_found_by_its_address(folder: Path, docs: vecraft.Collection
     [
         ("echo \"Unknown option: '--exit-when-unused'\"; exit 2", "program_too_old", "update it"),
         ("echo '{}'; echo 'error: no space left'; exit 1", "server_start_failed", "no space left"),
-        ("exit 3", "server_start_failed", "without a message"),
+        ("exit 3", "server_start_failed", "status 3 without a message"),
+        ("echo 'Data: here'; kill -9 $$", "server_start_failed", "a signal .Killed"),
+        (
+            "echo 'Invalid value for --port'; echo 'Usage: x'; echo \"Try 'vecraft'\"; exit 2",
+            "server_start_failed",
+            "start: Invalid value for --port .its output",
+        ),
+        (
+            "echo 'Picked up JAVA_TOOL_OPTIONS: -Xx'; echo 'Unrecognized option'; exit 1",
+            "server_start_failed",
+            "JAVA_TOOL_OPTIONS: -Xx; Unrecognized option",
+        ),
+        (
+            """echo '{"level":"ERROR","formattedMessage":"fatal: no disk"}'; """
+            "echo 'API keys are required; the first one is in admin.key'; exit 70",
+            "server_start_failed",
+            "start: fatal: no disk .its output",
+        ),
         ("echo 'error: journal is in use by process 7'; exit 1", "folder_in_use", "process 7"),
     ],
 )
@@ -137,3 +157,60 @@ def test_a_missing_program_and_a_file_are_named(
     (tmp_path / "file").touch()
     with pytest.raises(vecraft.ServerStartError, match="is a file"):
         vecraft.connect(tmp_path / "file")
+
+
+def test_a_damaged_folder_is_named_as_the_cause(tmp_path: Path) -> None:
+    (tmp_path / "journal").mkdir()
+    (tmp_path / "journal/clock").write_text("something else")
+    with pytest.raises(vecraft.ServerStartError, match="clock: both slots are damaged"):
+        vecraft.connect(tmp_path)
+
+
+def test_a_read_only_file_system_stops_a_folder_but_not_the_program(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def refuse(*arguments: object) -> None:
+        raise OSError(errno.EROFS, os.strerror(errno.EROFS))
+
+    for file in ("program/bin/vecraft", "program/lib/vecraft-program.jar"):
+        (tmp_path / file).parent.mkdir(parents=True)
+        (tmp_path / file).touch()
+    with monkeypatch.context() as read_only:
+        read_only.setattr(_program, "PACKAGE", tmp_path)
+        read_only.setattr(os, "utime", refuse)
+        read_only.setattr(os, "open", refuse)
+        assert _program.command() == [str(tmp_path / "program/bin/vecraft")]
+        with pytest.raises(vecraft.ServerStartError, match="Read-only file system"):
+            vecraft.connect(tmp_path)
+
+
+def test_a_second_connect_sees_what_the_first_has_written(
+    folder: Path, docs: vecraft.Collection
+) -> None:
+    for written in range(1, 11):
+        docs.upsert({"id": written, "vector": [1, 0, 0, 0]})
+        with vecraft.connect(folder) as second:
+            assert second.collection(docs.name).info().records == written
+
+
+def _write_and_count(db: vecraft.Database, docs: vecraft.Collection) -> int:
+    docs.upsert({"id": "worker", "vector": [0, 0, 0, 1]})
+    return db.collection(docs.name).count()
+
+
+@pytest.mark.parametrize("by_address", [False, True])
+def test_a_database_and_a_collection_are_arguments_of_a_pool(
+    by_address: bool, folder: Path, docs: vecraft.Collection
+) -> None:
+    key = (folder / "admin.key").read_text().strip()
+    endpoint = json.loads((folder / "endpoint.json").read_text())["endpoint"]
+    context = multiprocessing.get_context("spawn")
+    with (
+        vecraft.connect(endpoint if by_address else folder, api_key=key) as db,
+        ProcessPoolExecutor(1, context) as pool,
+    ):
+        own = db.collection(docs.name)
+        own.upsert({"id": "parent", "vector": [1, 0, 0, 0]})
+        assert pool.submit(_write_and_count, db, own).result() == 2
+        pickle.loads(pickle.dumps(db)).close()
+        assert db.client.count(own.name, consistency_level="strong") == 2

@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 import os
 from collections.abc import AsyncIterator, Iterable, Mapping, Sequence
-from functools import partial
 from types import TracebackType
 from typing import Any, TypeVar
 
@@ -14,6 +13,7 @@ import httpx
 from . import _batches, _call, _calls, _values, models
 from ._call import Call
 from ._endpoint import address, endpoint_of, no_connection
+from ._proxy import proxy_for
 from ._tokens import LastWrite, TokenHolder, stamp_of
 from ._types import Filter, Json, Moment, RecordId, Vector
 from ._warn import warn
@@ -407,6 +407,8 @@ class AsyncVecraftClient(AsyncOperations):
 
     Its reads see its own writes. A call that fails for a reason that may pass is repeated with the
     same request id, so that a write happens once however often its answer is lost.
+
+    It can be pickled; the copy connects again, with the same API key, and sees the same writes.
     """
 
     def __init__(
@@ -439,16 +441,35 @@ class AsyncVecraftClient(AsyncOperations):
         self._last_write = LastWrite() if read_your_writes else None
         self._timeout_seconds = timeout_seconds
         self._time_limit = _call.time_limit(timeout_seconds)
-        self._connect = partial(
-            httpx.AsyncClient,
-            base_url=endpoint_of(endpoint),
-            headers=headers,
-            timeout=timeout_seconds,
-            verify=verify,
-            transport=transport,
+        self._url = endpoint_of(endpoint)
+        self._headers = headers
+        self._verify = verify
+        self._transport = transport
+        self._connect()
+
+    def _connect(self) -> None:
+        transport = self._transport
+        self._proxy = proxy_for(self._url) if transport is None else None
+        if self._proxy is not None:
+            try:
+                transport = httpx.AsyncHTTPTransport(verify=self._verify, proxy=self._proxy.url)
+            except (ImportError, ValueError, httpx.InvalidURL) as e:
+                raise self._proxy.unusable(self._url, e) from None
+        self._http = httpx.AsyncClient(
+            base_url=self._url,
+            headers=self._headers,
+            timeout=self._timeout_seconds,
+            # With a transport, httpx chooses no proxy by itself.
+            transport=transport or httpx.AsyncHTTPTransport(verify=self._verify),
         )
-        self._http = self._connect()
         self._process = os.getpid()
+
+    def __getstate__(self) -> dict[str, Any]:
+        return {name: value for name, value in vars(self).items() if name != "_http"}
+
+    def __setstate__(self, state: dict[str, Any]) -> None:
+        vars(self).update(state)
+        self._connect()
 
     def __repr__(self) -> str:
         return f"{type(self).__name__}({address(self._http.base_url)!r})"
@@ -549,17 +570,22 @@ class AsyncVecraftClient(AsyncOperations):
             raise VecraftError("the client is closed", code="client_closed")
         if self._process != os.getpid():
             # A process that was forked must not use the connections of its parent.
-            self._http = self._connect()
-            self._process = os.getpid()
+            self._connect()
         url = self._http.base_url
         error: VecraftError
         try:
             return await self._http.request(
                 call.method, call.path, content=call.body, headers=headers, params=call.query
             )
-        except httpx.ConnectError as e:
+        except (httpx.ConnectError, httpx.ConnectTimeout, httpx.ProxyError) as e:
             # Its long chain of causes says nothing more.
-            message = no_connection(url, str(e))
+            cause = str(e) or "timed out"
+            message = (
+                f"no connection to {address(url)} through {self._proxy}: {cause.rstrip('.')}."
+                f" {self._proxy.advice(url)}"
+                if self._proxy
+                else no_connection(url, cause)
+            )
             return ConnectionFailedError(message, code="unreachable", request_id=request_id)
         except (httpx.ReadTimeout, httpx.WriteTimeout) as e:
             error = ResponseTimeoutError(

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ipaddress
 import os
 import re
 
@@ -12,7 +13,6 @@ from ._values import refused, shown
 DEFAULT_PORT = 8750
 _SCHEME = re.compile(r"[A-Za-z][A-Za-z0-9+.-]*://")
 _HOST_AND_PORT = re.compile(r"(?:\[[^]]*]|[^:/]*):\d+")
-_LOCAL = frozenset({"localhost", "127.0.0.1", "::1", "0.0.0.0"})
 
 
 def endpoint_of(endpoint: str | httpx.URL | None) -> httpx.URL:
@@ -47,12 +47,21 @@ def address(url: httpx.URL) -> str:
     return str(url.copy_with(username=None, password=None)).rstrip("/")
 
 
+def is_local(url: httpx.URL) -> bool:
+    """Whether the address is one of this machine's loopback interface."""
+    try:
+        host = ipaddress.ip_address(url.host)
+    except ValueError:
+        return f".{url.host.rstrip('.')}".endswith(".localhost")
+    return host.is_loopback or host.is_unspecified
+
+
 def no_connection(url: httpx.URL, cause: str) -> str:
     """What to say when no connection could be made."""
     message = f"no connection to {address(url)}: {cause.rstrip('.')}."
     if "certificate" in cause.lower() or "ssl" in cause.lower():
         return message
-    if url.host in _LOCAL:
+    if is_local(url):
         port = "" if url.port == DEFAULT_PORT else f" --port {url.port or 80}"
         return f"{message} Start a server with: ./vecraft standalone --data ./data{port}"
     return f"{message} Check the address and that the server runs"

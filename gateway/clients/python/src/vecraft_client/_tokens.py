@@ -29,6 +29,9 @@ class TokenHolder:
         self._token = token
         self._stamp = 0
 
+    def __reduce__(self) -> tuple[type[TokenHolder], tuple[str | None]]:
+        return TokenHolder, (self.token,)
+
     @property
     def token(self) -> str | None:
         with self._lock:
@@ -51,10 +54,14 @@ class LastWrite:
     had ended when its call began.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, token: str | None = None, stamp: int = 0) -> None:
         self._lock = threading.Lock()
-        self._token: str | None = None
-        self._stamp = 0
+        self._token = token
+        self._stamp = stamp
+
+    def __reduce__(self) -> tuple[type[LastWrite], tuple[str | None, int]]:
+        with self._lock:
+            return LastWrite, (self._token, self._stamp)
 
     @property
     def token(self) -> str | None:

@@ -2,16 +2,24 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import re
 from collections.abc import Mapping
+from pathlib import Path
 from types import TracebackType
 from typing import Any
 
-from vecraft_client import NotFoundError, VecraftClient
+from vecraft_client import (
+    AuthenticationError,
+    NotFoundError,
+    PermissionDeniedError,
+    VecraftClient,
+    VecraftError,
+)
 
 from ._collection import Collection
-from ._folder import Folder, folder_of
+from ._folder import folder_of
 from ._transport import FolderTransport
 
 _ADDRESS = re.compile(r"[A-Za-z][A-Za-z0-9+.-]*://.*|(\[[^]/]*]|[^:/\\]+):\d+")
@@ -30,7 +38,7 @@ def connect(
         target: a folder such as ``./data``, which is created if necessary, or an address such as
             ``http://db:8750``. The folder's server is started if none runs. It listens on this
             machine alone, requires the key in ``admin.key`` of the folder, and ends with the last
-            process that uses it.
+            process that uses it. Reads see every write that was acknowledged before this call.
         api_key: of a server; without one, that of the environment's VECRAFT_API_KEY.
         timeout_seconds: of one request.
         start_timeout_seconds: how long a server may take to start. In a checkout it is built first.
@@ -39,28 +47,49 @@ def connect(
         client = VecraftClient(target, api_key=api_key, timeout_seconds=timeout_seconds)
         return Database(client, None)
     folder = folder_of(target)
-    folder.attach(start_timeout_seconds)
-    client = VecraftClient(
-        folder.endpoint(start_timeout_seconds),
-        api_key=folder.api_key() if api_key is None else api_key,
-        timeout_seconds=timeout_seconds,
-        transport=FolderTransport(folder, start_timeout_seconds),
-    )
-    return Database(client, folder)
+    was_running = folder.attach(start_timeout_seconds)
+    transport = FolderTransport(folder.path, start_timeout_seconds, folder)
+    try:
+        client = VecraftClient(
+            folder.endpoint(start_timeout_seconds),
+            api_key=folder.api_key() if api_key is None else api_key,
+            timeout_seconds=timeout_seconds,
+            transport=transport,
+        )
+        if was_running:
+            _await_writes(client)
+    except BaseException:
+        transport.close()
+        raise
+    return Database(client, folder.path)
+
+
+def _await_writes(client: VecraftClient) -> None:
+    """Waits until what others have written is visible; a server that has just started does so."""
+    # A key that is refused is reported by the first call that needs it.
+    with contextlib.suppress(AuthenticationError, PermissionDeniedError):
+        for collection in client.list_collections():
+            try:
+                client.count(collection.name, consistency_level="strong")
+            except VecraftError as error:
+                # Neither answers from an earlier state, and the other collections stay usable.
+                if error.code not in ("collection_not_found", "data_damaged"):
+                    raise
 
 
 class Database:
-    """The collections of one server. Safe for use by many threads."""
+    """The collections of one server. Safe for use by many threads.
 
-    def __init__(self, client: VecraftClient, folder: Folder | None) -> None:
+    It can be pickled, as can its collections; the copy connects again, with the same API key.
+    """
+
+    def __init__(self, client: VecraftClient, folder: Path | None) -> None:
         #: The client that all calls go through, for transactions, sessions and the rest of the API.
         self.client = client
         self._folder = folder
 
     def __repr__(self) -> str:
-        return (
-            f"Database({str(self._folder.path)!r})" if self._folder else f"Database({self.client})"
-        )
+        return f"Database({str(self._folder)!r})" if self._folder else f"Database({self.client})"
 
     def create_collection(
         self,
@@ -112,10 +141,7 @@ class Database:
 
     def close(self) -> None:
         """Closes the connections. A folder's server that no other process uses has then ended."""
-        folder, self._folder = self._folder, None
         self.client.close()
-        if folder is not None:
-            folder.detach()
 
     def __enter__(self) -> Database:
         return self

@@ -3,6 +3,9 @@
 The server keeps its address in ``endpoint.json``. Locks on bytes of ``endpoint.lock`` say whether
 that is still true and whether a process uses the server; the operating system drops them with
 their process, however it ends. The server's side is the Java class EndpointFile.
+
+A folder is known by the identity of that file, not by its path: once the path leads to another
+file or to none, the folder was deleted, moved or replaced, and its server ends.
 """
 
 from __future__ import annotations
@@ -23,6 +26,7 @@ from pathlib import Path
 from vecraft_client import VecraftError
 
 from . import _program
+from ._output import cause_of_end
 
 try:
     import fcntl
@@ -40,6 +44,8 @@ _STOP_SECONDS = 30.0
 _NOTICE_SECONDS = 5.0
 #: Between the start of a server and its entry in endpoint.json.
 _PUBLISH_SECONDS = 10.0
+#: A server notices within this time that its folder is gone.
+_NOTICE_GONE_SECONDS = 5.0
 
 
 class ServerStartError(VecraftError):
@@ -55,6 +61,7 @@ class _LockFile:
 
     def __init__(self, path: Path) -> None:
         self._file = os.open(path, os.O_RDWR | os.O_CREAT, 0o666)
+        self.identity = os.fstat(self._file)
 
     def take(self, byte: int, *, shared: bool) -> bool:
         """Takes a lock, or changes its kind; False while another process holds it."""
@@ -94,17 +101,26 @@ class Folder:
         self.path = path
         self._mutex = threading.Lock()
         self._locks: _LockFile | None = None
+        #: Of endpoint.lock, while the folder is in use.
+        self._identity: os.stat_result | None = None
+        self._gone = False
         self._endpoint = ""
         self._ends_unused = False
         self._users = 0
         #: The server, if this process has started it.
         self._server: subprocess.Popen[bytes] | None = None
 
-    def attach(self, timeout_seconds: float) -> None:
-        """Adds a user of this process; the first one finds or starts the server."""
+    def attach(self, timeout_seconds: float) -> bool:
+        """Adds a user of this process; the first one finds or starts the server.
+
+        Returns:
+            Whether the server was running already.
+        """
         with self._mutex:
+            before = self._server
             self._connect(timeout_seconds)
             self._users += 1
+            return self._server is before or self._server is None
 
     def detach(self) -> None:
         """Removes a user; after the last one of all processes, waits for the server's end."""
@@ -112,6 +128,7 @@ class Folder:
             self._users -= 1
             if self._users == 0 and self._locks is not None:
                 locks, self._locks = self._locks, None
+                self._identity = None
                 locks.release(_USERS)
                 if self._ends_unused and _await_end(locks) and self._server is not None:
                     self._server.wait()
@@ -121,9 +138,43 @@ class Folder:
     def endpoint(self, timeout_seconds: float) -> str:
         """Where the server listens. One that was killed is started again."""
         with self._mutex:
+            self._require_in_place()
             if self._locks is None or not self._locks.is_held_elsewhere(_SERVER):
                 self._connect(timeout_seconds)
             return self._endpoint
+
+    def is_gone(self) -> bool:
+        """Whether the folder was deleted, moved or replaced while it was in use. That is final."""
+        if not self._gone and (identity := self._identity) is not None:
+            try:
+                if not os.path.samestat(identity, os.stat(self.path / "endpoint.lock")):
+                    self._gone = True
+            except (FileNotFoundError, NotADirectoryError):
+                self._gone = True
+        return self._gone
+
+    def abandon(self) -> None:
+        """Releases a folder that is gone, so that it can be opened where it is now."""
+        with self._mutex:
+            self._abandon()
+
+    def _abandon(self) -> None:
+        if self._locks is not None:
+            self._locks.close()
+            self._locks = None
+        if self._server is not None:
+            with contextlib.suppress(subprocess.TimeoutExpired):
+                self._server.wait(_NOTICE_GONE_SECONDS)
+            self.leave()
+
+    def _require_in_place(self) -> None:
+        if self.is_gone():
+            self._abandon()
+            raise ServerStartError(
+                f"{self.path} was deleted, moved or replaced while it was open: call"
+                " vecraft.connect again to open what is there now",
+                code="folder_changed",
+            )
 
     def leave(self) -> None:
         """Leaves the server to itself; without this Python warns of a process that still runs."""
@@ -147,20 +198,30 @@ class Folder:
             return ""
 
     def _connect(self, timeout_seconds: float) -> None:
-        locks = self._locks or _LockFile(self.path / "endpoint.lock")
+        self._require_in_place()
+        try:
+            locks = self._locks or _LockFile(self.path / "endpoint.lock")
+        except OSError as error:
+            raise _unusable(self.path, error) from None
         self._locks = None
+        self._identity = locks.identity
         give_up = time.monotonic() + timeout_seconds
         try:
             # A server holds this byte once it has decided to end.
             while not (locks.take(_USERS, shared=True) and self._find_or_start(locks, give_up)):
+                self._require_in_place()
                 if time.monotonic() > give_up:
                     raise ServerStartError(
-                        f"the server of {self.path} is not ready within {timeout_seconds:.0f} s",
+                        f"the server of {self.path} is not ready within {timeout_seconds:.0f} s"
+                        " (start_timeout_seconds): it is still starting or stopping, see"
+                        f" {self.path / 'server.log'}",
                         code="server_start_failed",
                     )
                 time.sleep(_POLL_SECONDS)
         except BaseException:
             locks.close()
+            if self._users == 0:
+                self._identity = None
             raise
         self._locks = locks
 
@@ -190,7 +251,11 @@ class Folder:
         log = self.path / "server.log"
         arguments = ["standalone", "--data", str(self.path), "--host", "127.0.0.1", "--port", "0"]
         try:
-            with log.open("wb") as output:
+            output = log.open("wb")
+        except OSError as error:
+            raise _unusable(self.path, error) from None
+        try:
+            with output:
                 server = subprocess.Popen(
                     [*_program.command(), *arguments, "--require-keys", "--exit-when-unused"],
                     stdin=subprocess.DEVNULL,
@@ -207,6 +272,8 @@ class Folder:
             while server.poll() is None and time.monotonic() < give_up:
                 if locks.is_held_elsewhere(_SERVER) and self._read():
                     return True
+                if self.is_gone():
+                    break
                 if time.monotonic() > notice:
                     notice = give_up
                     print(f"Starting the server; its output is in {log}", file=sys.stderr)
@@ -217,10 +284,13 @@ class Folder:
         if server.returncode is None:
             _end(server)
             return False
-        return self._may_be_found(locks, log.read_text(errors="replace"), log)
+        self._server = None
+        return self._may_be_found(locks, server.returncode, log)
 
-    def _may_be_found(self, locks: _LockFile, output: str, log: Path) -> bool:
+    def _may_be_found(self, locks: _LockFile, status: int, log: Path) -> bool:
         """Reads why the server ended: another one may have been first."""
+        self._require_in_place()
+        output = log.read_text(errors="replace")
         if owner := re.search(r"in use by process (\d+)", output):
             give_up = time.monotonic() + _PUBLISH_SECONDS
             while time.monotonic() < give_up:
@@ -237,12 +307,19 @@ class Folder:
                 f"the program {_program.command()[0]} is older than this package: update it",
                 code="program_too_old",
             )
-        lines = [line for line in output.splitlines() if line and not line.startswith("{")]
-        cause = lines[-1].removeprefix("error: ") if lines else "it ended without a message"
+        cause = cause_of_end(output, status)
         raise ServerStartError(
             f"the server of {self.path} did not start: {cause} (its output is in {log})",
             code="server_start_failed",
         )
+
+
+def _unusable(folder: Path, error: OSError) -> ServerStartError:
+    return ServerStartError(
+        f"{folder} cannot be opened: {error.strerror}; a database needs a folder that it can write"
+        " to, also for reading",
+        code="folder_not_writable",
+    )
 
 
 def _end(server: subprocess.Popen[bytes]) -> None:
@@ -251,6 +328,7 @@ def _end(server: subprocess.Popen[bytes]) -> None:
 
 
 _folders: dict[Path, Folder] = {}
+_folders_mutex = threading.Lock()
 
 
 def folder_of(path: str | os.PathLike[str]) -> Folder:
@@ -260,13 +338,20 @@ def folder_of(path: str | os.PathLike[str]) -> Folder:
             "a server can be started on Linux and macOS only: connect to an address",
             code="unsupported_platform",
         )
+    with _folders_mutex:
+        for known in [known for known in _folders.values() if known.is_gone()]:
+            known.abandon()
+            del _folders[known.path]
     folder = Path(path).expanduser()
     try:
         folder.mkdir(parents=True, exist_ok=True)
     except FileExistsError:
         raise ServerStartError(f"{folder} is a file, not a folder", code="not_a_folder") from None
+    except OSError as error:
+        raise _unusable(folder, error) from None
     real = folder.resolve()
-    return _folders.setdefault(real, Folder(real))
+    with _folders_mutex:
+        return _folders.setdefault(real, Folder(real))
 
 
 def _await_end(locks: _LockFile) -> bool:
@@ -291,6 +376,8 @@ def _leave_all() -> None:
 
 
 def _forget_all() -> None:
+    global _folders_mutex
+    _folders_mutex = threading.Lock()
     for folder in _folders.values():
         folder.forget()
 

@@ -46,11 +46,12 @@ def restore_times(jars: Path) -> None:
     """Gives the jars their time again, which installers do not keep.
 
     The program starts faster with its archive of loaded classes, which is valid only for jars of
-    the same time. Without the right to change them it starts without that archive.
+    the same time. Where they cannot be changed, as on a read-only file system, it starts without
+    that archive.
     """
     if (jars / "vecraft-program.jar").stat().st_mtime == JAR_TIME:
         return
-    with contextlib.suppress(PermissionError):
+    with contextlib.suppress(OSError):
         for jar in jars.glob("*.jar"):
             os.utime(jar, (JAR_TIME, JAR_TIME))
 

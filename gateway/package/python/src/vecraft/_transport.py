@@ -3,23 +3,31 @@
 from __future__ import annotations
 
 import os
+from pathlib import Path
 
 import httpx
 
-from ._folder import Folder
+from ._folder import Folder, ServerStartError, folder_of
 
 
 class FolderTransport(httpx.BaseTransport):
     """Sends requests to the server of a folder, which is started again if it was killed."""
 
-    def __init__(self, folder: Folder, start_timeout_seconds: float) -> None:
-        self._folder = folder
+    def __init__(self, path: Path, start_timeout_seconds: float, folder: Folder | None) -> None:
+        """Takes over the use of an attached folder; without one, the first request finds it."""
+        self._path = path
         self._start_timeout_seconds = start_timeout_seconds
+        self._folder = folder
+        self._attached = folder is not None
         self._http = httpx.HTTPTransport()
         self._process = os.getpid()
 
+    def __reduce__(self) -> tuple[type[FolderTransport], tuple[Path, float, None]]:
+        # Nothing is opened while it is unpickled: an error there makes a pool of processes hang.
+        return FolderTransport, (self._path, self._start_timeout_seconds, None)
+
     def handle_request(self, request: httpx.Request) -> httpx.Response:
-        server = httpx.URL(self._folder.endpoint(self._start_timeout_seconds))
+        server = httpx.URL(self._opened().endpoint(self._start_timeout_seconds))
         if self._process != os.getpid():
             # A process that was forked must not use the connections of its parent.
             self._http = httpx.HTTPTransport()
@@ -29,5 +37,19 @@ class FolderTransport(httpx.BaseTransport):
             request.headers["Host"] = f"{server.host}:{server.port}"
         return self._http.handle_request(request)
 
+    def _opened(self) -> Folder:
+        if self._folder is None:
+            if not (self._path / "endpoint.lock").exists():
+                raise ServerStartError(
+                    f"{self._path} holds no database here: call vecraft.connect in this process",
+                    code="folder_changed",
+                )
+            # It is not attached: a copy is seldom closed, and must not delay the original's close.
+            self._folder = folder_of(self._path)
+        return self._folder
+
     def close(self) -> None:
         self._http.close()
+        attached, self._attached = self._attached, False
+        if attached and self._folder is not None:
+            self._folder.detach()

@@ -91,6 +91,9 @@ final class Connection implements AutoCloseable {
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(CONNECT_LIMIT)
             .executor(threads);
+    if (settings.endpoint().isLocal()) {
+      client.proxy(HttpClient.Builder.NO_PROXY);
+    }
     settings.tls().ifPresent(client::sslContext);
     http = client.build();
   }

@@ -1,9 +1,12 @@
 package io.vecraft.client;
 
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.ProxySelector;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Locale;
-import java.util.Set;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** The address of a server: scheme, host, port and the path before {@code /v1}. */
@@ -13,8 +16,8 @@ record Endpoint(URI uri) {
   private static final int DEFAULT_PORT = 8750;
   private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*://.*");
   private static final Pattern HOST_AND_PORT = Pattern.compile("(?:\\[[^]]*]|[^:/]*):\\d+(?:/.*)?");
-  private static final Set<String> LOCAL_HOSTS =
-      Set.of("localhost", "127.0.0.1", "[::1]", "0.0.0.0");
+  private static final Pattern LOCAL_HOST =
+      Pattern.compile("(?i)(.*\\.)?localhost\\.?|127(\\.\\d+){3}|\\[::1?]|0\\.0\\.0\\.0");
 
   /**
    * Reads an address. {@code db:8750} means HTTP, and {@code db} has port 8750.
@@ -44,10 +47,30 @@ record Endpoint(URI uri) {
     return URI.create(uri + path);
   }
 
+  /** Whether it is this machine, which no proxy can reach. */
+  boolean isLocal() {
+    return LOCAL_HOST.matcher(uri.getHost()).matches();
+  }
+
+  /** The proxy that the JVM's settings choose, in the way of the JDK's HTTP client. */
+  private Optional<String> proxy() {
+    return Optional.ofNullable(ProxySelector.getDefault())
+        .filter(selector -> !isLocal())
+        .flatMap(selector -> selector.select(uri).stream().findFirst())
+        .filter(proxy -> proxy.type() == Proxy.Type.HTTP)
+        .map(proxy -> (InetSocketAddress) proxy.address())
+        .map(address -> address.getHostString() + ":" + address.getPort());
+  }
+
   /** What to say when no connection could be made. */
   String unreachable(String cause) {
+    Optional<String> proxy = proxy();
+    if (proxy.isPresent()) {
+      return "no connection to %s through the proxy %s: %s; check -D%s.proxyHost, or add %s to -Dhttp.nonProxyHosts"
+          .formatted(uri, proxy.get(), cause, uri.getScheme(), uri.getHost());
+    }
     String message = "no connection to " + uri + ": " + cause;
-    if (!LOCAL_HOSTS.contains(uri.getHost())) {
+    if (!isLocal()) {
       return message + "; check the address and that the server runs";
     }
     int port = uri.getPort() == -1 ? 80 : uri.getPort();

@@ -217,7 +217,9 @@ final class RestClient implements AutoCloseable {
   private ApiException failure(VecraftException e) {
     String requestId = e.requestId().orElse("");
     if (e.getCause() instanceof IOException broken) {
-      return new ApiException(0, "unreachable", reason(broken), "", requestId);
+      // The client knows which proxy it used; starting a server would not help then.
+      String reason = e.reason().contains(" through the proxy ") ? e.reason() : reason(broken);
+      return new ApiException(0, "unreachable", reason, "", requestId);
     }
     String message = e.reason();
     if (e.status() == 401) {
