@@ -7,6 +7,7 @@ import io.vecraft.index.memory.DamagedBlockException;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.replay.PartitionReplay;
+import io.vecraft.storage.replay.ReplayGate;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,6 +65,43 @@ class ReplicaRepairTest {
       await(() -> replica.replay() != rebuilding);
       replica.awaitFrontier(now, Deadline.afterMillis(60_000));
       assertThat(replica.count(Optional.empty(), now)).isEqualTo(40);
+    }
+    journal.close();
+    assertThat(failures).isEmpty();
+  }
+
+  @Test
+  void aReplicaIsNotCurrentWhileItStartsOrIsRebuilt() {
+    TestJournal journal = new TestJournal(directory.resolve("journal"));
+    CollectionState collection = journal.create("c", 2, 1, Map.of());
+    write(journal, collection, 0, 30);
+    var held = new AtomicBoolean(true);
+    ReplayGate gate =
+        new ReplayGate() {
+          @Override
+          public boolean mayApply(int partition, Deadline deadline) {
+            return !held.get();
+          }
+        };
+    StorageConfig config =
+        StorageConfig.of("node", directory.resolve("node"), journal.partitions, failures::add);
+    try (StorageNode node = StorageNode.open(config.withGate(gate), journal.api(), journal.clock)) {
+      node.catchUpTo(journal.barrier());
+      ShardReplica replica = node.registry().find(new ShardId(collection.getId(), 0)).orElseThrow();
+      assertThat(replica.isCurrent()).isFalse();
+      held.set(false);
+      await(replica::isCurrent);
+      assertThat(replica.stats().records()).isEqualTo(30);
+
+      held.set(true);
+      write(journal, collection, 30, 40);
+      PartitionReplay before = replica.replay();
+      node.loader().damaged(replica, damage("rows"));
+      await(() -> replica.replay() != before);
+      assertThat(replica.isCurrent()).isFalse();
+      held.set(false);
+      await(replica::isCurrent);
+      assertThat(replica.stats().records()).isEqualTo(40);
     }
     journal.close();
     assertThat(failures).isEmpty();

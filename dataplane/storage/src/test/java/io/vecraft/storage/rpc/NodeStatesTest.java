@@ -33,6 +33,7 @@ class NodeStatesTest {
                     switch (method.getName()) {
                       case "shard" -> SHARD;
                       case "frontier", "knownStamp" -> frontier;
+                      case "currentFrom" -> 0L;
                       case "isCompacting" -> compacting;
                       case "safePoint", "operationsApplied", "versionsBound" -> 1L;
                       default -> throw new UnsupportedOperationException(method.getName());
