@@ -1,5 +1,6 @@
 package io.vecraft.program.standalone;
 
+import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.archive.Archive;
 import io.vecraft.journal.archive.Claims;
 import io.vecraft.journal.archive.ClusterArchive;
@@ -83,17 +84,21 @@ public final class ArchiveClaim {
   public Taken take() {
     boolean isNew = !archive.has(directory.id());
     Claims claims = list();
-    var taken =
-        new Taken(
-            isNew,
-            claims
-                .holder()
-                .map(Claim::writer)
-                .filter(w -> directory.isSingleNode() && !w.isAt(self)),
-            claims.fork());
+    Taken taken = found(isNew, claims);
     Archive unused = Archive.create(store, ArchiveSettings.version());
     claims.add(Kind.MANUAL, self, directory.origin(), 0, known().map(Entry::claim).orElse(""));
     return taken;
+  }
+
+  /** A new claim also replaces one that is damaged. */
+  private Taken found(boolean isNew, Claims claims) {
+    try {
+      Optional<Writer> holder = claims.holder().map(Claim::writer);
+      return new Taken(
+          isNew, holder.filter(w -> directory.isSingleNode() && !w.isAt(self)), claims.fork());
+    } catch (VecraftException e) {
+      return new Taken(isNew, Optional.empty(), Optional.empty());
+    }
   }
 
   ClusterArchive cluster() {

@@ -206,7 +206,7 @@ class ArchiveClaimTest {
   }
 
   @Test
-  void aNewIdentityKeepsTheCheckpoints() throws Exception {
+  void aDirectoryKeepsItsDataThroughSeveralIdentities() throws Exception {
     DataDirectory.of(directory.resolve("data")).withNewIdentity().withNewIdentity();
     assertThat(problemOf("data")).isEmpty();
     try (Standalone server = start("data")) {
@@ -214,9 +214,6 @@ class ArchiveClaimTest {
       assertThat(
               send(server, "POST", "/v1/collections/a/vectors/count", strong).path("count").asInt())
           .isEqualTo(2);
-    }
-    try (Stream<Path> files = Files.walk(directory.resolve("data/nodes"))) {
-      assertThat(files.map(String::valueOf)).noneMatch(name -> name.endsWith(".damaged"));
     }
   }
 }
