@@ -56,7 +56,7 @@ def ticks(rng: random.Random, unit: str, low_s: int, high_s: int) -> tuple[int, 
     shown = rng.choice([u for u in DIGITS if DIGITS[u] <= DIGITS[unit]])
     count = rng.choice([low_s // 60 * 60, rng.randint(low_s, high_s)]) * 10 ** DIGITS[shown]
     count += rng.randint(1, 999) if shown != "s" else 0
-    return count * 10 ** (DIGITS[unit] - DIGITS[shown]), str(np.datetime64(count, shown))
+    return count * 10 ** (DIGITS[unit] - DIGITS[shown]), str(np.array(count, f"M8[{shown}]"))
 
 
 def timestamp(unit: str, zone: str | None) -> Kind:
@@ -184,7 +184,7 @@ def random_sample(rng: random.Random, rows: int) -> Sample:
     columns[rng.choice(["id", "ID", "Id"])] = pa.array(ids, id_type)
     number = rng.choice(["float16", "float32", "float64", "int8", "uint8", "uint32"])
     largest = {"uint8": 255, "uint32": 4_000_000_000}.get(number, 100)
-    vectors = [[largest, rng.randrange(100)] for _ in ids]
+    vectors = [[float(largest), float(rng.randrange(100))] for _ in ids]
     columns[rng.choice(["vector", "Vector", "Embedding", "emb"])] = pa.array(
         list(np.array(vectors, number)), pa.list_(pa.type_for_alias(number), rng.choice([-1, 2]))
     )

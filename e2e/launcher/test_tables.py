@@ -18,7 +18,6 @@ import pyarrow.parquet as pq
 import pytest
 import vecraft
 
-
 from program import SEED, Server
 from random_tables import Sample, random_sample
 
@@ -108,7 +107,7 @@ def comparable(value: Any, midnight: str = "") -> Any:
 def assert_holds(stored: Stored, sample: Sample, route: str, midnight: str = "") -> None:
     assert stored.keys() == sample.records.keys(), route
     for id, (vector, fields) in sample.records.items():
-        assert np.array_equal(np.float32(stored[id][0]), np.float32(vector)), (route, id)
+        assert np.array_equal(np.array(stored[id][0], "f4"), np.array(vector, "f4")), (route, id)
         assert stored[id][1].keys() <= fields.keys(), (route, id)
         for name, expected in fields.items():
             found = comparable(stored[id][1].get(name))
@@ -150,9 +149,11 @@ def test_import_and_upload_store_a_random_table_with_its_values(
     frame = pl.from_arrow(table.select(names))
     assert_holds(target.uploaded(frame), Sample(table, records), "Polars", midnight)
 
-    # What leaves as a table arrives again with the same values.
-    read = target.db.collection(target.names[1]).scroll()
-    expected = comparable(metadata(uploaded))
+    # What leaves as a table arrives again with the same values. Few rows are taken, because a
+    # struct gets the keys of the maps of all rows, and would outgrow the limit of metadata.
+    read = target.db.collection(target.names[1]).get(list(uploaded)[:40])
+    expected = comparable({record.id: record.metadata for record in read})
+    assert len(expected) == 40
     for left in (read.to_arrow(), read.to_polars(), read.to_pandas()):
         assert comparable(metadata(target.uploaded(left))) == expected, type(left)
 
@@ -167,7 +168,7 @@ def test_filters_find_the_values_of_a_frame_on_both_routes(target: Target) -> No
             "p": np.array([0.1, 0.7], "float32"),
             "q": pd.array([None, 0.7], "Float32"),
             "size": pd.Categorical([None, 3]),
-            "at": pd.to_datetime(["2024-03-01 01:00:00.5", None]).tz_localize("Europe/Berlin"),
+            "at": pd.to_datetime(["2024-03-01 01:00:00.5", "NaT"]).tz_localize("Europe/Berlin"),
             "day": [datetime.date(2024, 3, 1), None],
             "wait": pd.to_timedelta([1, 2], "s").as_unit("ms"),
             "raw": [b"ab", b"\xff"],

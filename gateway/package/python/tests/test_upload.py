@@ -240,6 +240,12 @@ def test_upsert_takes_the_tables_of_upload(table: Any, docs: vecraft.Collection)
     assert_small(docs)
 
 
+def test_an_index_that_metadata_cannot_hold_is_reported(docs: vecraft.Collection) -> None:
+    with pytest.warns(vecraft.VecraftWarning, match=r"index bin is left out: .* Interval\("):
+        docs.upload(SMALL.assign(bin=pd.cut([1, 2, 3, 4], 2)).set_index("bin"))
+    assert_small(docs)
+
+
 def test_a_data_set_of_hugging_face_arrives(docs: vecraft.Collection) -> None:
     import datasets
 

@@ -103,7 +103,7 @@ def _levels(table: Any) -> list[tuple[Any, Any]]:
                 _values.metadata_of({"": values_of(level[:1].to_series(), str(name))})
                 levels.append((name, level.to_series()))
             except InvalidValueError:
-                warn(f"the index {name} is left out: metadata cannot hold {level.dtype}")
+                warn(f"the index {name} is left out: metadata cannot hold {level[0]!r}")
     return levels
 
 

@@ -231,6 +231,13 @@ class FileFormatsTest {
   }
 
   @Test
+  void aTypeThatJsonLacksIsRefused() {
+    // DuckDB wrote the file; Arrow writes no intervals.
+    assertThatThrownBy(() -> Imported.read(resource("interval.parquet")))
+        .hasMessageContaining("column wait has values of type INTERVAL");
+  }
+
+  @Test
   void aSheetIsReadWithItsTypes() throws IOException {
     String sheet =
         "<worksheet"
