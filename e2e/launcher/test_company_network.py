@@ -13,6 +13,7 @@ from pathlib import Path
 import pytest
 
 from company import EXPIRES, HOST, OTHER_HOST, PROXY_USER, REGION, Company
+from machine import needs
 from program import Environment, Program, until
 
 NO_KEYS: Environment = {"AWS_ACCESS_KEY_ID": None, "AWS_SECRET_ACCESS_KEY": None}
@@ -20,6 +21,7 @@ NO_KEYS: Environment = {"AWS_ACCESS_KEY_ID": None, "AWS_SECRET_ACCESS_KEY": None
 
 @pytest.fixture
 def company(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Company]:
+    needs("openssl", "openssl", "version")
     with contextlib.closing(Company(tmp_path_factory.mktemp("company"))) as made:
         yield made
 

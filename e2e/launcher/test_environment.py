@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 
+from machine import IN_NAMESPACE, LINUX_ONLY, needs, needs_mounts
 from program import HOME, LAUNCHER, TIMEOUT_S, Environment, Program, Server
 
 NO_LOCALE: Environment = {name: None for name in os.environ if name.startswith(("LC_", "LANG"))}
@@ -23,7 +24,7 @@ def as_bytes(text: str, encoding: str) -> str:
 def latin1(tmp_path_factory: pytest.TempPathFactory) -> Environment:
     """An installed locale whose character set is Latin-1."""
     folder = tmp_path_factory.mktemp("locales")
-    subprocess.run(["localedef", "-i", "de_DE", "-f", "ISO-8859-1", folder / LATIN1], check=True)
+    needs("the package locales", "localedef", "-i", "de_DE", "-f", "ISO-8859-1", folder / LATIN1)
     return {**NO_LOCALE, "LOCPATH": f"{folder}:/usr/lib/locale", "LANG": LATIN1}
 
 
@@ -78,6 +79,7 @@ def test_bytes_that_cannot_be_decoded_are_refused(shared_server: Server) -> None
     assert ids_of(shared_server, "undecodable") == ["Bern", "Zürich"]
 
 
+@LINUX_ONLY
 def test_a_directory_that_cannot_be_decoded_gets_no_twin(tmp_path: Path) -> None:
     directory = tmp_path / as_bytes("Müller", "latin-1")
     directory.mkdir()
@@ -86,6 +88,7 @@ def test_a_directory_that_cannot_be_decoded_gets_no_twin(tmp_path: Path) -> None
     assert list(tmp_path.iterdir()) == [directory]
 
 
+@LINUX_ONLY
 def test_unusual_ids_are_taken_literally(shared_server: Server) -> None:
     fill(shared_server, "literal", "@@a", "@a", "Z\ufffdrich")
     shared_server.run("delete", "literal", "@@a", "Z\ufffdrich")
@@ -131,7 +134,7 @@ def test_commands_with_an_engine_get_the_flags_of_a_server(
 
 @pytest.mark.parametrize("variable", ["JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"])
 def test_options_for_other_programs_do_not_stop_a_command(program: Program, variable: str) -> None:
-    options = '-XX:+UseG1GC -Xms2g -Xshare:off "-XX:ErrorFile=two words" -XX:MaxPermSize=256m'
+    options = '-XX:+UseG1GC\n-Xms2g -Xshare:off "-XX:ErrorFile=two words" -XX:MaxPermSize=256m'
     flags = jvm_flags(program, "status", env={variable: options})
     assert "-XX:+UseSerialGC" in flags and "-XX:ErrorFile=two words" in flags
 
@@ -179,16 +182,15 @@ def test_an_unusable_temporary_directory_is_no_damage(program: Program, tmp_path
 
 @pytest.mark.long
 def test_a_server_runs_with_a_noexec_temporary_directory(tmp_path: Path) -> None:
-    """Needs the right to mount in a namespace. The checkout and TMPDIR may be below /tmp."""
+    needs_mounts()
+    # The checkout and TMPDIR may be below /tmp, and stay executable.
     script = """
         mount --rbind "$1" "$1"; mount --rbind "$2" "$2"
         mount --rbind /tmp /tmp; mount -o remount,bind,noexec /tmp
         cd "$2"; TMPDIR=$2 exec "$3" train"""
     done = subprocess.run(
         [
-            "unshare",
-            "--map-root-user",
-            "--mount",
+            *IN_NAMESPACE,
             "sh",
             "-ec",
             script,

@@ -9,9 +9,18 @@ from pathlib import Path
 
 import pytest
 
+from machine import IN_NAMESPACE, LINUX_ONLY, needs, needs_mounts
 from program import HOME, Program
 
 SYSTEM = HOME / "operator/image/system"
+
+pytestmark = LINUX_ONLY
+
+
+@pytest.fixture(autouse=True)
+def tools() -> None:
+    needs("a C compiler", "cc", "--version")
+    needs("a system with Debian's packages", "dpkg-query", "-W", "zlib1g")
 
 
 def lay_out(root: Path, library: Path) -> subprocess.CompletedProcess[str]:
@@ -44,7 +53,7 @@ def test_a_missing_library_stops_the_build(tmp_path: Path) -> None:
 
 @pytest.mark.long
 def test_the_runtime_starts_and_reads_utf8(program: Program, tmp_path: Path) -> None:
-    """Needs the right to mount in a namespace."""
+    needs_mounts()
     java = program.run("java-home").stdout.strip()
     runtime = tmp_path / "opt/java"
     subprocess.run(
@@ -57,7 +66,7 @@ def test_the_runtime_starts_and_reads_utf8(program: Program, tmp_path: Path) -> 
     )
     chroot = shutil.which("chroot", path=f"{os.defpath}:/usr/sbin:/sbin") or "chroot"
     started = subprocess.run(
-        ["unshare", "--map-root-user", "--mount", "sh", "-ec", script, "sh", tmp_path, chroot],
+        [*IN_NAMESPACE, "sh", "-ec", script, "sh", tmp_path, chroot],
         env={"PATH": os.environ["PATH"], "LC_ALL": "C.UTF-8"},
         capture_output=True,
         text=True,
