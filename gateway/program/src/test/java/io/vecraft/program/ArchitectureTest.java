@@ -28,7 +28,7 @@ class ArchitectureTest {
     CATALOG("journal.catalog", COMMON, CLOCK),
     LOG("journal.log", COMMON, CLOCK, CATALOG),
     ARCHIVE("journal.archive proto.archive", COMMON, CLOCK, CATALOG),
-    S3("journal.s3", ARCHIVE),
+    S3("journal.s3", COMMON, ARCHIVE),
     CLIENT("journal.client", COMMON, CLOCK, CATALOG),
     INDEX("index"),
     STORAGE("storage proto.storage", COMMON, CLOCK, CATALOG, CLIENT, INDEX),
