@@ -173,7 +173,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The archive of {{ $labels.namespace }}/{{ $labels.app_kubernetes_io_instance }} has a gap, and the newest data cannot be restored
-          description: The condition ArchiveReady and GET /v1/archive name the missing records, the collections and the remedy.
+          description: The condition ArchiveReady and GET /v1/archive name the missing records and the collections, and say whether a full backup is being written or has failed.
       - alert: VecraftArchiveMissing
         expr: >-
           max by (namespace, app_kubernetes_io_instance)

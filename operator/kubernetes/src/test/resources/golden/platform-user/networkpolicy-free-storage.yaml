@@ -39,6 +39,11 @@ spec:
           app.kubernetes.io/component: "control"
           app.kubernetes.io/instance: "free"
           app.kubernetes.io/name: "vecraft"
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/component: "journal"
+          app.kubernetes.io/instance: "free"
+          app.kubernetes.io/name: "vecraft"
     ports:
     - port: 9000
       protocol: "TCP"

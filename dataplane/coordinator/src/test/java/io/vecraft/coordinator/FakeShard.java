@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import io.vecraft.storage.read.VersionPage;
 
 /** A replica whose records are versions in a list, and whose frontier moves as the test says. */
 public final class FakeShard implements ShardReader {
@@ -193,6 +194,11 @@ public final class FakeShard implements ShardReader {
     var visible = at(asOf);
     var rest = afterId.isEmpty() ? visible : visible.tailMap(afterId.get(), false);
     return rest.values().stream().limit(limit).map(FakeShard::view).toList();
+  }
+
+  @Override
+  public List<RecordView> byVersion(VersionPage page, long asOf) {
+    throw new UnsupportedOperationException("the coordinator makes no full backups");
   }
 
   @Override

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import com.google.common.primitives.Longs;
 
 /**
  * Finds the stamp S of a read and replicas that have reached it.
@@ -306,7 +307,7 @@ final class ReadPlanner {
       return options.asOf().getAsLong();
     }
     return Math.max(
-        Math.max(collection.getCreatedStamp(), cluster.startStamp()),
+        Longs.max(collection.getCreatedStamp(), collection.getHistoryFrom(), cluster.startStamp()),
         Math.max(options.sessionStamp(), options.minRequiredStamp()));
   }
 
@@ -319,6 +320,16 @@ final class ReadPlanner {
                   collection.getDefinition().getName(),
                   Stamp.instant(options.asOf().getAsLong()),
                   Stamp.instant(collection.getCreatedStamp())),
+          "as_of");
+    }
+    if (options.asOf().isPresent() && options.asOf().getAsLong() < collection.getHistoryFrom()) {
+      throw new VecraftException(
+          ErrorCode.SNAPSHOT_EXPIRED,
+          "%s is before %s, the moment of the full backup that collection %s was restored from"
+              .formatted(
+                  Stamp.instant(options.asOf().getAsLong()),
+                  Stamp.instant(collection.getHistoryFrom()),
+                  collection.getDefinition().getName()),
           "as_of");
     }
   }

@@ -34,6 +34,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import io.vecraft.storage.read.VersionPage;
 
 /**
  * A replica of a shard. While its stored blocks are damaged, or it is being rebuilt after that, it
@@ -420,6 +421,11 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
   public List<RecordView> scroll(
       Optional<Filter> filter, Optional<String> afterId, int limit, long asOf, Include include) {
     return read(asOf, m -> m.reads().scroll(filter, afterId, limit, asOf, include));
+  }
+
+  @Override
+  public List<RecordView> byVersion(VersionPage page, long asOf) {
+    return read(asOf, m -> m.reads().byVersion(page, asOf));
   }
 
   @Override

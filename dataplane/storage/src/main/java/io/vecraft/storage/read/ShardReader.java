@@ -89,6 +89,9 @@ public interface ShardReader {
   List<RecordView> scroll(
       Optional<Filter> filter, Optional<String> afterId, int limit, long asOf, Include include);
 
+  /** Records by ascending version; those of one version are always in the same order. */
+  List<RecordView> byVersion(VersionPage page, long asOf);
+
   /** How many records match. */
   long count(Optional<Filter> filter, long asOf);
 

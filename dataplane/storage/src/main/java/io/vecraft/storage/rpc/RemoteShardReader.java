@@ -34,6 +34,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import io.vecraft.proto.storage.ByVersionRequest;
+import io.vecraft.storage.read.VersionPage;
 
 /**
  * A replica of a storage node in another process. Calls block; interrupting the caller ends them.
@@ -174,6 +176,22 @@ final class RemoteShardReader implements ShardReader {
     afterId.ifPresent(request::setAfterId);
     return records(
         node.call(replica, StorageServiceGrpc.getScrollMethod(), request.build(), due()), asOf);
+  }
+
+  @Override
+  public List<RecordView> byVersion(VersionPage page, long asOf) {
+    ByVersionRequest request =
+        ByVersionRequest.newBuilder()
+            .setShard(shard)
+            .setAsOf(asOf)
+            .setPartition(page.partition())
+            .setFromVersion(page.from())
+            .setSkip(page.skip())
+            .setBytes(page.bytes())
+            .setInclude(WireReads.toWire(page.include()))
+            .build();
+    return records(
+        node.call(replica, StorageServiceGrpc.getByVersionMethod(), request, due()), asOf);
   }
 
   private List<RecordView> records(RecordsResponse answer, long asOf) {

@@ -55,9 +55,13 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
+import io.vecraft.proto.storage.ByVersionRequest;
+import io.vecraft.storage.read.VersionPage;
 
 /** The calls of {@link GrpcStorageService}, each on the thread that it comes on. */
 final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase {
+  private static final int PAGE_BYTES_MAX = 8 << 20;
+
   private static final long SHORTEST_HEARTBEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /** How long a wait goes on after whoever asked has gone. */
@@ -226,6 +230,24 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
                       request.getLimit(),
                       request.getAsOf(),
                       WireReads.fromWire(request.getInclude())));
+        });
+  }
+
+  @Override
+  public void byVersion(ByVersionRequest request, StreamObserver<RecordsResponse> observer) {
+    calls.answer(
+        observer,
+        deadline -> {
+          NodeStates.Replica replica = readable(request.getShard(), request.getAsOf());
+          var page =
+              new VersionPage(
+                  request.getPartition(),
+                  Math.max(1, request.getFromVersion()),
+                  WireReads.notNegative(request.getSkip(), "skip"),
+                  Math.clamp(request.getBytes(), 1, PAGE_BYTES_MAX),
+                  WireReads.fromWire(request.getInclude()));
+          return records(
+              replica, request.getAsOf(), replica.reader().byVersion(page, request.getAsOf()));
         });
   }
 

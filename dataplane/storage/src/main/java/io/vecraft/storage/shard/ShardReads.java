@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.roaringbitmap.PeekableIntIterator;
+import io.vecraft.journal.clock.Stamp;
+import io.vecraft.storage.read.VersionPage;
 
 /**
  * Reads of a shard's records at a stamp, which must not be above what has been applied. Safe for
@@ -24,6 +26,9 @@ public final class ShardReads {
   private static final int NONE = VersionTable.NONE;
   private static final byte[] NO_BYTES = {};
   private static final float[] NO_VECTOR = {};
+
+  /** About what a record takes on the heap without its contents. */
+  private static final int VIEW_BYTES = 128;
 
   private final ShardState state;
   private final VersionTable rows;
@@ -73,6 +78,31 @@ public final class ShardReads {
       if (row != NONE && (narrowing.isEmpty() || narrowing.get().matches(row))) {
         found.add(view(row, include));
       }
+    }
+    return found;
+  }
+
+  /** Records by ascending version, those of one version in the order of their operations. */
+  public List<RecordView> byVersion(VersionPage page, long stamp) {
+    List<RecordView> found = new ArrayList<>();
+    int skipped = 0;
+    long bytes = 0;
+    int end = rows.firstAbove(stamp);
+    for (int row = rows.firstAbove(page.from() - 1); row < end && bytes < page.bytes(); row++) {
+      if (Stamp.slot(rows.begin(row)) != page.partition() || !rows.visible(row, stamp)) {
+        continue;
+      }
+      if (rows.begin(row) == page.from() && skipped < page.skip()) {
+        skipped++;
+        continue;
+      }
+      RecordView record = view(row, page.include());
+      found.add(record);
+      bytes +=
+          VIEW_BYTES
+              + record.id().length()
+              + record.metadata().length
+              + (long) record.vector().length * Float.BYTES;
     }
     return found;
   }

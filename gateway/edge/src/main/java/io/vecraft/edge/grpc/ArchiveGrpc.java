@@ -73,6 +73,7 @@ final class ArchiveGrpc extends ArchiveServiceGrpc.ArchiveServiceImplBase {
         .setName(snapshot.getName())
         .setHlc(snapshot.getStamp())
         .setExpiresMs(snapshot.getExpiresMs())
+        .setProblem(snapshot.getProblem())
         .build();
   }
 

@@ -80,6 +80,9 @@ final class ArchiveRoutes {
     if (snapshot.getExpiresMs() != 0) {
       out.text("expires", Instant.ofEpochMilli(snapshot.getExpiresMs()).toString());
     }
+    if (!snapshot.getProblem().isEmpty()) {
+      out.text("problem", snapshot.getProblem());
+    }
   }
 
   private Answer describe(Exchange x, byte[] body) {

@@ -18,6 +18,9 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import io.vecraft.journal.archive.ArchiveHealer;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import java.util.Map;
 
 /**
  * The commands that create, show and delete snapshots: through a server, or with {@code --from} in
@@ -67,6 +70,18 @@ final class SnapshotCalls {
     return json;
   }
 
+  /** The snapshots, with the problem of each that cannot be restored. */
+  private static ArrayNode json(Snapshots archive, List<Snapshot> snapshots) {
+    Map<String, String> problems = archive.problems(snapshots);
+    ArrayNode list = RestClient.JSON.createArrayNode();
+    for (Snapshot snapshot : snapshots) {
+      ObjectNode json = json(snapshot);
+      Optional.ofNullable(problems.get(snapshot.name())).ifPresent(why -> json.put("problem", why));
+      list.add(json);
+    }
+    return list;
+  }
+
   private static void table(JsonNode snapshots, Output out) {
     List<List<String>> rows = new ArrayList<>();
     for (JsonNode snapshot : snapshots) {
@@ -74,9 +89,17 @@ final class SnapshotCalls {
           List.of(
               snapshot.path("name").asText(),
               snapshot.path("time").asText(),
-              snapshot.path("expires").asText("-")));
+              snapshot.path("expires").asText("-"),
+              snapshot.has("problem") ? "no" : "yes"));
     }
-    out.table(List.of("SNAPSHOT", "MOMENT", "EXPIRES"), rows);
+    out.table(List.of("SNAPSHOT", "MOMENT", "EXPIRES", "RESTORABLE"), rows);
+    for (JsonNode snapshot : snapshots) {
+      if (snapshot.has("problem")) {
+        out.line(
+            "%s cannot be restored: %s",
+            snapshot.path("name").asText(), snapshot.path("problem").asText());
+      }
+    }
   }
 
   private static String path(String name) {
@@ -95,6 +118,10 @@ final class SnapshotCalls {
       try {
         return api.send(call).body();
       } catch (ApiException e) {
+        if (String.valueOf(e.getMessage()).contains(ArchiveHealer.WRITING)) {
+          // It takes as long as the database is large, and the server ends one that is stuck.
+          end = System.nanoTime() + UPLOAD_MAX.toNanos();
+        }
         if (!e.code().equals("deadline_exceeded") || System.nanoTime() - end > 0) {
           throw e;
         }
@@ -201,9 +228,8 @@ final class SnapshotCalls {
 
     private static JsonNode inArchive(Direct archive) {
       ObjectNode answer = RestClient.object();
-      var list = answer.putArray("snapshots");
-      archive.open().list().forEach(snapshot -> list.add(json(snapshot)));
-      return answer;
+      Snapshots snapshots = archive.open();
+      return answer.set("snapshots", json(snapshots, snapshots.list()));
     }
   }
 
@@ -217,13 +243,17 @@ final class SnapshotCalls {
 
     @Override
     int run(RestClient api, Output out) {
-      JsonNode snapshot = direct != null ? json(direct.open().get(name)) : api.get(path(name));
+      JsonNode snapshot = direct != null ? inArchive(direct.open()) : api.get(path(name));
       if (connection.json) {
         out.json(snapshot);
       } else {
         table(RestClient.JSON.createArrayNode().add(snapshot), out);
       }
       return ExitCodes.OK;
+    }
+
+    private JsonNode inArchive(Snapshots snapshots) {
+      return json(snapshots, List.of(snapshots.get(name))).get(0);
     }
   }
 

@@ -24,6 +24,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+import io.vecraft.journal.archive.RestorableMoments;
 
 /** Names moments of an archive, and restores them. */
 @Command(
@@ -226,9 +227,15 @@ final class SnapshotCommand implements Runnable {
       gaps.ifPresent(gap ->
           out.line(
               "Moments with collections that were dropped since may be lost, because %s.", gap));
-      out.line(
-          "Every %smoment up to %s can be restored.",
-          gaps.isPresent() ? "other " : "", point.instant());
+      if (point.hasFullBackup()) {
+        out.line(
+            "A full backup has healed a gap. Every snapshot and these moments can be restored:");
+        RestorableMoments.of(point).ranges().forEach(range -> out.line("  %s", range));
+      } else {
+        out.line(
+            "Every %smoment up to %s can be restored.",
+            gaps.isPresent() ? "other " : "", point.instant());
+      }
       if (restored.isPresent()) {
         restore(new Past(archive, restored.get(), cluster), out);
       }

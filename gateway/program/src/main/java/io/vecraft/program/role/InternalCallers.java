@@ -31,7 +31,8 @@ final class InternalCallers {
           ClockServiceGrpc.SERVICE_NAME, ALL,
           JournalAdminServiceGrpc.SERVICE_NAME, Set.of(CONTROL),
           ArchiveServiceGrpc.SERVICE_NAME, Set.of(GATEWAY),
-          StorageServiceGrpc.SERVICE_NAME, Set.of(STORAGE, QUERY, GATEWAY),
+          // Journal nodes read shards for a full backup, and repeat that until all nodes permit it.
+          StorageServiceGrpc.SERVICE_NAME, Set.of(STORAGE, QUERY, GATEWAY, JOURNAL),
           // Storage nodes copy checkpoints from each other.
           PlacementServiceGrpc.SERVICE_NAME, Set.of(STORAGE, CONTROL),
           QueryServiceGrpc.SERVICE_NAME, Set.of(GATEWAY));

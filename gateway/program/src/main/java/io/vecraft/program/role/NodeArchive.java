@@ -14,6 +14,10 @@ import io.vecraft.program.standalone.NoArchive;
 import io.vecraft.program.standalone.ServedArchive;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import io.vecraft.journal.archive.ArchiveHealer;
+import java.util.Optional;
+import io.vecraft.program.standalone.PinnedShards;
+import io.vecraft.journal.archive.ShardStates;
 
 /** The archiver of a journal node, if an archive is configured. */
 final class NodeArchive {
@@ -50,10 +54,21 @@ final class NodeArchive {
     ArchiveRetention retention =
         node.add(archive.retention(opener, journal.dedupWindow(), cleans, node.time()))
             .start(settings.archiveCleaning());
-    var status = new ArchiverStatus(archiver, retention, all.clock(), node.time());
+    // The next leader of SYSTEM finds a gap in the archive, so no node keeps it in a file.
+    var rules =
+        new ArchiveHealer.Rules(archive.window(), settings.archiveCleaning(), Optional.empty());
+    var healer = new ArchiveHealer(archiver, opener, () -> shards(node), rules);
+    var status = new ArchiverStatus(archiver, retention, healer, all.clock(), node.time());
     status.register(node.metrics());
     journal.archived(status);
     node.add(archiver).start();
-    return new ServedArchive(opener, archiver, retention, all.clock());
+    node.add(healer).start();
+    return new ServedArchive(opener, archiver, retention, healer, all.clock());
+  }
+
+  /** Connects to the storage nodes, which a journal node does not need otherwise. */
+  private static ShardStates shards(Node node) {
+    StorageNodes nodes = StorageNodes.follow(node);
+    return new PinnedShards(nodes::now).closing(nodes);
   }
 }

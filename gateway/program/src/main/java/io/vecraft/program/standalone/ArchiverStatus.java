@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import io.vecraft.journal.archive.ArchiveHealer;
 
 /**
  * How far an archiver is, for the journal and as metrics.
@@ -21,7 +22,11 @@ import java.util.stream.Stream;
  * @param time of the machine: the other clock advances only when this process asks it
  */
 public record ArchiverStatus(
-    Archiver archiver, ArchiveRetention retention, StampClock clock, MachineTime time)
+    Archiver archiver,
+    ArchiveRetention retention,
+    ArchiveHealer healer,
+    StampClock clock,
+    MachineTime time)
     implements ArchiveProgress {
   private static final double MILLIS = Duration.ofSeconds(1).toMillis();
 
@@ -40,16 +45,16 @@ public record ArchiverStatus(
         });
     metrics.gauge(
         "vecraft_archive_recoverable_seconds",
-        "Newest moment that can be read from the archive, in seconds since 1970; 0: none is known",
-        () -> archiver.recoverable().map(Instant::toEpochMilli).orElse(0L) / MILLIS);
+        "Newest moment that can be restored from the archive, in seconds since 1970; 0: none is known",
+        () -> healer.recoverable().map(Instant::toEpochMilli).orElse(0L) / MILLIS);
     metrics.gauge(
         "vecraft_archive_cleaning_failures",
         "Hourly cleanings of the archive that have failed since the last one that succeeded",
         () -> retention.outcome().failures());
     metrics.gauge(
         "vecraft_archive_gap",
-        "1 if a gap in the archive prevents a restore of the newest moment; checked hourly",
-        () -> retention.gap().isPresent() ? 1 : 0);
+        "1 if a gap in the archive prevents a restore of the newest moment",
+        () -> healer.gap().isPresent() ? 1 : 0);
     metrics.counter("vecraft_archive_bytes_total", "Bytes written to the archive", archiver::bytes);
   }
 
@@ -71,7 +76,7 @@ public record ArchiverStatus(
 
   @Override
   public Optional<String> problem() {
-    return Stream.concat(archiver.problem().stream(), retention.gap().stream())
+    return Stream.concat(archiver.problem().stream(), healer.gap().stream())
         .reduce((upload, gap) -> upload + "; " + gap);
   }
 }

@@ -36,6 +36,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import io.vecraft.journal.archive.ArchiveHealer;
 
 /**
  * The journal in the data directory, with its clock and the metadata store, which is a projection:
@@ -177,7 +178,7 @@ final class LiveJournal implements ServedJournal {
   public void beforeServing(List<StorageNode> nodes, Metrics metrics) {
     config
         .archive()
-        .ifPresent(settings -> archive = archive(settings, cluster.orElseThrow(), metrics));
+        .ifPresent(settings -> archive = archive(settings, cluster.orElseThrow(), nodes, metrics));
     opened.add(
         new Retention(
             journal,
@@ -194,7 +195,8 @@ final class LiveJournal implements ServedJournal {
   }
 
   /** The archive need not answer: the archiver opens it, and tries again when that fails. */
-  private ArchiveApi archive(ArchiveSettings settings, ClaimedArchive opener, Metrics metrics) {
+  private ArchiveApi archive(
+      ArchiveSettings settings, ClaimedArchive opener, List<StorageNode> nodes, Metrics metrics) {
     var archiver =
         new Archiver(Archiver.Source.of(journal, clock, partitions), opener, settings.interval())
             .guardedBy(opener);
@@ -209,10 +211,19 @@ final class LiveJournal implements ServedJournal {
                     config.time()))
             .start(config.cleanup().archivePause());
     opened.add(archiver).start();
-    var status = new ArchiverStatus(archiver, retention, clock, config.time());
+    var rules =
+        new ArchiveHealer.Rules(
+            settings.window(),
+            config.cleanup().archivePause(),
+            Optional.of(config.dataDirectory().resolve("archive-gap")));
+    ArchiveHealer healer =
+        opened
+            .add(new ArchiveHealer(archiver, opener, () -> new PinnedShards(() -> nodes), rules))
+            .start();
+    var status = new ArchiverStatus(archiver, retention, healer, clock, config.time());
     status.register(metrics);
     journal.archived(status);
-    return new ServedArchive(opener, archiver, retention, clock);
+    return new ServedArchive(opener, archiver, retention, healer, clock);
   }
 
   @Override

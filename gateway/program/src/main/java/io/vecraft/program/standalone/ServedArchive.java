@@ -30,6 +30,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import io.vecraft.journal.archive.RestorableMoments;
+import io.vecraft.journal.archive.ArchiveHealer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** The archive of a running journal: its snapshots, and what it has. Safe for concurrent use. */
 public final class ServedArchive implements ArchiveApi {
@@ -43,6 +49,7 @@ public final class ServedArchive implements ArchiveApi {
   private final Supplier<ClusterArchive> opener;
   private final Archiver archiver;
   private final ArchiveRetention retention;
+  private final ArchiveHealer healer;
   private final StampClock clock;
 
   /**
@@ -65,7 +72,9 @@ public final class ServedArchive implements ArchiveApi {
       Supplier<ClusterArchive> opener,
       Archiver archiver,
       ArchiveRetention retention,
+      ArchiveHealer healer,
       StampClock clock) {
+    this.healer = healer;
     this.opener = opener;
     this.archiver = archiver;
     this.retention = retention;
@@ -93,14 +102,69 @@ public final class ServedArchive implements ArchiveApi {
             request.getRequestId());
     return answer(archive -> {
       var snapshots = new Snapshots(archive);
-      return message(
-          snapshots
-              .outcome(wanted)
-              .orElseGet(() -> create(snapshots, wanted, request.getStamp(), deadline)));
+      Optional<Snapshot> earlier = snapshots.outcome(wanted);
+      return earlier.isPresent()
+          ? messages(snapshots, List.of(earlier.get())).getFirst()
+          : message(create(snapshots, wanted, request.getStamp(), deadline)).build();
     });
   }
 
   private Snapshot create(Snapshots snapshots, Request wanted, long asked, Deadline deadline) {
+    long left = deadline.remainingNanos();
+    var patience =
+        new Deadline(deadline.nanos() - Math.clamp(left / ANSWER_PART, 0, ANSWER_NANOS_MAX));
+    // The archive may never get to the moment if its newest object is lost.
+    CompletableFuture<Void> healed = healer.heal();
+    if (asked == 0 && healer.gap().isPresent()) {
+      await(healed, wanted, patience);
+    }
+    try {
+      return add(snapshots, wanted, asked, patience);
+    } catch (VecraftException e) {
+      if (e.code() != ErrorCode.SNAPSHOT_EXPIRED) {
+        throw e;
+      }
+      if (asked != 0) {
+        throw e.about("at");
+      }
+    }
+    await(healer.heal(), wanted, patience);
+    return add(snapshots, wanted, asked, patience);
+  }
+
+  /** Waits until the present moment can be restored, which the request then takes. */
+  private void await(CompletableFuture<Void> healed, Request wanted, Deadline deadline) {
+    moments.invalidate(wanted.requestId());
+    try {
+      healed.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException e) {
+      throw new VecraftException(
+          ErrorCode.DEADLINE_EXCEEDED,
+          "there is no snapshot yet: " + obstacle().orElse("the archive is being checked"));
+    } catch (ExecutionException e) {
+      throw new VecraftException(
+          ErrorCode.UNAVAILABLE,
+          "no snapshot is created: " + obstacle().orElse(String.valueOf(e.getMessage())));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new VecraftException(ErrorCode.UNAVAILABLE, "interrupted");
+    }
+  }
+
+  /** What keeps the archive from having the present moment. */
+  private Optional<String> obstacle() {
+    return archiver
+        .problem()
+        .or(() ->
+            healer
+                .gap()
+                .map(gap ->
+                    gap.endsWith(ArchiveHealer.WRITING)
+                        ? "%s (%d records so far)".formatted(gap, healer.written())
+                        : gap));
+  }
+
+  private Snapshot add(Snapshots snapshots, Request wanted, long asked, Deadline deadline) {
     long now = Waits.await(clock.ask(), deadline, "the clock");
     if (asked > now) {
       throw new VecraftException(
@@ -111,32 +175,31 @@ public final class ServedArchive implements ArchiveApi {
     long stamp = asked == 0 ? moments.get(wanted.requestId(), unused -> now) : asked;
     Waits.await(clock.store(stamp), deadline, "the clock to store a timestamp");
     archiver.reach(stamp);
-    long left = deadline.remainingNanos();
-    var patience =
-        new Deadline(deadline.nanos() - Math.clamp(left / ANSWER_PART, 0, ANSWER_NANOS_MAX));
     RecoverablePoint point =
         snapshots
-            .await(stamp, patience)
+            .await(stamp, deadline)
             .orElseThrow(() ->
                 new VecraftException(
                     ErrorCode.DEADLINE_EXCEEDED,
                     "the archive does not have %s yet, and there is no snapshot%s"
                         .formatted(
                             Stamp.instant(stamp),
-                            archiver.problem().map(problem -> ": " + problem).orElse(""))));
-    try {
-      return snapshots.add(wanted, stamp, point);
-    } catch (VecraftException e) {
-      throw e.code() == ErrorCode.SNAPSHOT_EXPIRED ? e.about("at") : e;
-    }
+                            obstacle().map(problem -> ": " + problem).orElse(""))));
+    return snapshots.add(wanted, stamp, point);
   }
 
-  private static ArchivedSnapshot message(Snapshot snapshot) {
+  private static List<ArchivedSnapshot> messages(Snapshots snapshots, List<Snapshot> found) {
+    Map<String, String> problems = snapshots.problems(found);
+    return found.stream()
+        .map(s -> message(s).setProblem(problems.getOrDefault(s.name(), "")).build())
+        .toList();
+  }
+
+  private static ArchivedSnapshot.Builder message(Snapshot snapshot) {
     return ArchivedSnapshot.newBuilder()
         .setName(snapshot.name())
         .setStamp(snapshot.stamp())
-        .setExpiresMs(snapshot.expires().map(Instant::toEpochMilli).orElse(0L))
-        .build();
+        .setExpiresMs(snapshot.expires().map(Instant::toEpochMilli).orElse(0L));
   }
 
   @Override
@@ -147,9 +210,7 @@ public final class ServedArchive implements ArchiveApi {
           request.getName().isEmpty()
               ? snapshots.list()
               : List.of(snapshots.get(request.getName()));
-      return ListSnapshotsResponse.newBuilder()
-          .addAllSnapshots(found.stream().map(ServedArchive::message).toList())
-          .build();
+      return ListSnapshotsResponse.newBuilder().addAllSnapshots(messages(snapshots, found)).build();
     });
   }
 
@@ -173,7 +234,11 @@ public final class ServedArchive implements ArchiveApi {
     try {
       return answer(archive -> {
         RestorableMoments moments = RestorableMoments.of(archive);
-        moments.problem().ifPresent(answer::setProblem);
+        Optional<String> problem = moments.problem();
+        problem.ifPresent(answer::setProblem);
+        if (problem.isPresent() && healer.gap().isEmpty()) {
+          var unused = healer.heal();
+        }
         if (!moments.ranges().isEmpty()) {
           RestorableMoments.Range newest = moments.ranges().getLast();
           answer.setOldestStamp(newest.from()).setNewestStamp(newest.to());

@@ -20,6 +20,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
+import java.util.HashMap;
+import java.util.Map;
+import io.vecraft.journal.archive.RestorableMoments;
 
 /** The moments of an archived cluster that have names. */
 public final class Snapshots {
@@ -152,10 +156,18 @@ public final class Snapshots {
    * Adds a snapshot of a moment that the archive has.
    *
    * @throws VecraftException {@code conflict} if the name is in use, {@code snapshot_expired} if
-   *     the archive is about to delete the moment
+   *     the moment cannot be restored, or the archive is about to delete it
    */
   Snapshot add(Request request, long stamp, RecoverablePoint point) {
     point.requireKept(stamp);
+    Optional<String> problem = RestorableMoments.of(point).problem(stamp);
+    if (problem.isPresent()) {
+      throw new VecraftException(
+          ErrorCode.SNAPSHOT_EXPIRED,
+          "no snapshot is created, because %s cannot be restored: %s"
+              .formatted(Stamp.instant(stamp), problem.get()),
+          "moment");
+    }
     String name =
         request.name().isEmpty()
             ? "snapshot-" + TIME_IN_NAME.format(Stamp.instant(stamp)) + suffix(request)
@@ -170,6 +182,26 @@ public final class Snapshots {
         .orElseThrow(() ->
             new VecraftException(
                 ErrorCode.UNAVAILABLE, "snapshot " + name + " has just been deleted; try again"));
+  }
+
+  /** Why snapshots cannot be restored, by name; one that can has no entry. */
+  public Map<String, String> problems(List<Snapshot> snapshots) {
+    if (snapshots.isEmpty()) {
+      return Map.of();
+    }
+    Function<Snapshot, Optional<String>> problem = problem();
+    var problems = new HashMap<String, String>();
+    snapshots.forEach(s -> problem.apply(s).ifPresent(why -> problems.put(s.name(), why)));
+    return problems;
+  }
+
+  private Function<Snapshot, Optional<String>> problem() {
+    try {
+      RestorableMoments moments = RestorableMoments.of(archive);
+      return snapshot -> moments.problem(snapshot.stamp());
+    } catch (VecraftException e) {
+      return _ -> Optional.of(e.reason());
+    }
   }
 
   /** All, by name. */

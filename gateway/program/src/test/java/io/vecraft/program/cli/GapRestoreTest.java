@@ -22,8 +22,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 
-/** An archive is enabled after the journal was cut; the steps of "Gaps" in docs/recovery.md. */
+/** An archive is enabled after the journal was cut; a full backup heals it. */
 class GapRestoreTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final Duration PAUSE = Duration.ofMillis(200);
@@ -92,7 +94,7 @@ class GapRestoreTest {
             return api.get("/v1/journal").findValues("first_offset").stream()
                 .anyMatch(first -> first.asLong() > 1);
           });
-      // Exports must not depend on the speed of the machine.
+      // Reads must not depend on the speed of the machine.
       api.send(
           RestClient.Call.of("PATCH", DOCS)
               .body(RestClient.object().put("time_travel_window_s", 3_600)));
@@ -100,7 +102,7 @@ class GapRestoreTest {
   }
 
   @Test
-  void aGapIsReportedUntilItsCollectionsAreReplaced() throws IOException {
+  void shardsAndCollectionsComeBackFromAFullBackup() throws IOException {
     cutTheJournal();
     var archive = new ArchiveSettings(directory.resolve("archive").toString());
     String from = "--from=" + archive.place();
@@ -108,42 +110,37 @@ class GapRestoreTest {
     try (Standalone server =
             Standalone.start(config("data").archive(Optional.of(archive)).build());
         RestClient api = client(server)) {
-      await().atMost(PATIENCE).until(() -> metrics(api).contains("\nvecraft_archive_gap 1.0"));
+      String endpoint = "--endpoint=" + api.endpoint();
+      run(ExitCodes.OK, "snapshot", "create", "first", endpoint);
       // What the dashboard and the operator read.
       assertThat(metrics(api))
           .contains(
+              "\nvecraft_archive_gap 0.0",
               "\nvecraft_archive_bytes_total ",
               "\nvecraft_archive_lag_seconds{",
               "\nvecraft_archive_cleaning_failures ");
-      assertThat(api.get("/v1/cluster").findPath("archive_problem").asText())
-          .contains("the archive has a gap: ");
-      assertThat(run(ExitCodes.FAILURE, "snapshot", "restore", from, data, "--dry-run"))
-          .contains("before they were archived", "cannot be restored: docs.");
-      run(ExitCodes.FAILURE, "snapshot", "verify", from);
 
-      String endpoint = "--endpoint=" + api.endpoint();
-      String file = directory.resolve("docs.jsonl").toString();
-      run(ExitCodes.OK, "export", "docs", file, endpoint);
-      run(ExitCodes.OK, "import", file, "--collection=docs-new", endpoint);
-      run(ExitCodes.OK, "collection", "swap", "docs", "docs-new", endpoint);
-      run(ExitCodes.OK, "snapshot", "create", "both", endpoint);
       run(
           ExitCodes.OK,
           "collection",
           "restore",
           "docs",
           from,
-          "--to=both",
+          "--to=first",
           "--as=copy",
           data + "-copy",
           endpoint);
       assertThat(count(api, "copy")).isEqualTo(written);
-      run(ExitCodes.OK, "snapshot", "delete", "both", endpoint);
-      run(ExitCodes.OK, "collection", "drop", "docs-new", endpoint);
-      run(ExitCodes.OK, "snapshot", "create", endpoint);
-      await().atMost(PATIENCE).until(() -> metrics(api).contains("\nvecraft_archive_gap 0.0"));
+      write(api);
     }
-    assertThat(run(ExitCodes.OK, "snapshot", "verify", from)).contains("Every other moment");
+    MoreFiles.deleteRecursively(
+        directory.resolve("data/nodes"), RecursiveDeleteOption.ALLOW_INSECURE);
+    try (Standalone server =
+            Standalone.start(config("data").archive(Optional.of(archive)).build());
+        RestClient api = client(server)) {
+      await().atMost(PATIENCE).ignoreExceptions().until(() -> count(api, "docs") == written);
+    }
+    run(ExitCodes.OK, "snapshot", "verify", from);
     run(ExitCodes.OK, "snapshot", "restore", from, data);
     assertThat(run(ExitCodes.FAILURE, "snapshot", "restore", from, data, "--dry-run"))
         .contains("already");

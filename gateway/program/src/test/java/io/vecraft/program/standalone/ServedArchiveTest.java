@@ -38,6 +38,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import io.vecraft.journal.archive.ArchiveHealer;
 
 /** The archive of a journal with a single write. */
 class ServedArchiveTest {
@@ -63,7 +64,12 @@ class ServedArchiveTest {
     archiver = opened.add(archiver(partition -> true));
     var retention =
         settings().retention(this::cluster, Duration.ZERO, () -> true, MachineTime.SYSTEM);
-    archive = new ServedArchive(this::cluster, archiver, opened.add(retention), clock);
+    var rules = new ArchiveHealer.Rules(Duration.ZERO, Duration.ofHours(1), Optional.empty());
+    var healer =
+        new ArchiveHealer(archiver, this::cluster, () -> new PinnedShards(List::of), rules);
+    archive =
+        new ServedArchive(
+            this::cluster, archiver, opened.add(retention), opened.add(healer).start(), clock);
   }
 
   @AfterEach

@@ -16,6 +16,10 @@ import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import java.util.stream.Collectors;
+import java.util.HashMap;
+import com.google.common.collect.Sets;
+import java.util.TreeSet;
 
 /**
  * Reads everything that a restore, a cleaning or a search for changes would read. Each object has
@@ -51,10 +55,14 @@ public final class ArchiveCheck {
   /** How many objects with records {@link #run} reads. */
   public static long objects(RecoverablePoint point) {
     var check = new ArchiveCheck(point);
-    return check.ranges(check.snapshots()).entrySet().stream()
+    List<Snapshot> snapshots = check.snapshots();
+    Map<Integer, Set<Coverage>> earlier = check.beforeFullBackup(snapshots);
+    return check.ranges(snapshots).entrySet().stream()
         .mapToLong(p ->
             check.lineage(p.getKey()).size()
-                + p.getValue().stream().mapToLong(range -> range.objects().size()).sum())
+                + Sets.union(p.getValue(), earlier.getOrDefault(p.getKey(), Set.of())).stream()
+                    .mapToLong(range -> range.objects().size())
+                    .sum())
         .sum();
   }
 
@@ -88,9 +96,12 @@ public final class ArchiveCheck {
         problems.add("the moment of snapshot %s cannot be restored".formatted(snapshot.name()));
       }
     }
+    Map<Integer, Set<Coverage>> earlier = beforeFullBackup(snapshots);
     ranges(snapshots)
         .forEach((partition, all) -> {
-          all.forEach(range -> checkRange(partition, range, read));
+          all.forEach(range -> checkGap(partition, range));
+          Sets.union(all, earlier.getOrDefault(partition, Set.of()))
+              .forEach(range -> checkRange(partition, range, read));
           for (LogName name : lineage(partition)) {
             attempt(() -> archive.readLineage(partition, name));
             read.accept(1);
@@ -126,7 +137,7 @@ public final class ArchiveCheck {
     var ranges = new TreeMap<Integer, Set<Coverage>>();
     Stream.concat(
             Stream.of(point.mark().stamp(), log.begin()), snapshots.stream().map(Snapshot::stamp))
-        .filter(stamp -> log.find(stamp).isPresent())
+        .filter(stamp -> !log.isBeforeFullBackup(stamp) && log.find(stamp).isPresent())
         .forEach(stamp ->
             log.covering(stamp, point.mark().lastOffsets())
                 .forEach((partition, range) -> {
@@ -135,6 +146,37 @@ public final class ArchiveCheck {
                   all.addAll(log.ranges(stamp, partition));
                 }));
     return ranges;
+  }
+
+  /** What is read to show the moments before the newest full backup that can be restored. */
+  private Map<Integer, Set<Coverage>> beforeFullBackup(List<Snapshot> snapshots) {
+    ArchivedLog log = point.log();
+    if (!point.hasFullBackup()) {
+      return Map.of();
+    }
+    var ends = new TreeSet<Long>();
+    snapshots.forEach(snapshot -> ends.add(snapshot.stamp()));
+    for (RestorableMoments.Range range :
+        attempt(() -> RestorableMoments.of(point).ranges()).orElse(List.of())) {
+      ends.add(range.to());
+      // The moments before a base are read with another one.
+      log.bases().stream().map(base -> base.from() - 1).filter(range::has).forEach(ends::add);
+    }
+    // Ranges that begin alike differ in their length alone.
+    var longest = new HashMap<List<Object>, Map.Entry<Integer, Coverage>>();
+    ends.stream()
+        .filter(end -> log.isBeforeFullBackup(end) && log.find(end).isPresent())
+        .forEach(end ->
+            point
+                .covering(end)
+                .forEach((partition, range) ->
+                    longest.put(
+                        List.of(partition, range.first(), range.base()),
+                        Map.entry(partition, range.upTo(end)))));
+    return longest.values().stream()
+        .collect(
+            Collectors.groupingBy(
+                Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toSet())));
   }
 
   /** Objects of the lineage that exist or should, without those that a cleaning may delete now. */
@@ -150,13 +192,17 @@ public final class ArchiveCheck {
         .toList();
   }
 
-  private void checkRange(int partition, Coverage range, LongConsumer read) {
+  private void checkGap(int partition, Coverage range) {
     var reader = new ArchivedPartition(partition, archive, range, point.mark().stamp());
     attempt(() -> reader.gap(point.log()))
         .flatMap(gap -> gap.filter(g -> g.cause() == Gap.Cause.OBJECT_MISSING))
         .map(gap -> Gap.describe(List.of(gap)))
         .filter(gap -> problems.stream().noneMatch(problem -> problem.startsWith(gap)))
         .ifPresent(problems::add);
+  }
+
+  private void checkRange(int partition, Coverage range, LongConsumer read) {
+    var reader = new ArchivedPartition(partition, archive, range, point.mark().stamp());
     for (LogName name : range.objects()) {
       attempt(() -> reader.object(name));
       read.accept(1);

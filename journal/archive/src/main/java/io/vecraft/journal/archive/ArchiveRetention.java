@@ -56,7 +56,7 @@ public final class ArchiveRetention implements AutoCloseable {
   private static final int BYTES_PER_RECORD = 100;
 
   /** Offsets of an object of a base, which may be of empty records. */
-  private static final int OFFSETS_MAX = 1 << 17;
+  static final int OFFSETS_MAX = 1 << 17;
 
   private final Supplier<ClusterArchive> opener;
   private final Rules rules;
@@ -68,7 +68,6 @@ public final class ArchiveRetention implements AutoCloseable {
   private volatile boolean hasRun;
   private Optional<ClusterArchive> opened = Optional.empty();
   private volatile Outcome outcome = Outcome.NONE;
-  private volatile Optional<String> gap = Optional.empty();
 
   /**
    * What is kept.
@@ -145,10 +144,9 @@ public final class ArchiveRetention implements AutoCloseable {
    * @throws VecraftException when something is missing in the archive; nothing is deleted then
    */
   public synchronized void run() {
-    // A process that takes over runs soon: until then no process reports a gap.
+    // A process that takes over runs soon.
     hasRun = isResponsible.getAsBoolean();
     if (!hasRun) {
-      gap = Optional.empty();
       outcome = Outcome.NONE;
       return;
     }
@@ -174,22 +172,6 @@ public final class ArchiveRetention implements AutoCloseable {
     return outcome;
   }
 
-  /**
-   * Describes the gap that prevented a restore of the newest moment at the last run; empty if there
-   * was none, and while another process is responsible.
-   */
-  public Optional<String> gap() {
-    return gap;
-  }
-
-  /** Updates {@link #gap}; returns the gaps before the point that prevent its restore. */
-  private List<Gap> findGaps(ClusterArchive archive, Optional<RecoverablePoint> point) {
-    Optional<MomentGaps> gaps = point.flatMap(p -> p.gaps(p.mark().stamp()));
-    gap = point.isEmpty() ? RecoverablePoint.systemGap(archive) : gaps.flatMap(MomentGaps::problem);
-    gap.ifPresent(problem -> LOG.warn("{}", problem));
-    return gaps.map(MomentGaps::harmful).orElse(List.of());
-  }
-
   private void clean() {
     ClusterArchive archive = opened.orElseGet(opener);
     opened = Optional.of(archive);
@@ -197,11 +179,13 @@ public final class ArchiveRetention implements AutoCloseable {
       return;
     }
     Optional<RecoverablePoint> found = RecoverablePoint.findIfAny(archive);
-    List<Gap> gaps = findGaps(archive, found);
+
     if (rules.window().isZero()) {
       deleteExpired(archive);
       return;
     }
+    List<Gap> gaps =
+        found.flatMap(p -> p.gaps(p.mark().stamp())).map(MomentGaps::harmful).orElse(List.of());
     if (gaps.stream().anyMatch(g -> g.cause() == Gap.Cause.OBJECT_MISSING)) {
       // A base would make the gap permanent.
       throw new VecraftException(
@@ -276,6 +260,7 @@ public final class ArchiveRetention implements AutoCloseable {
         continue;
       }
       List<String> due = trash.objects().stream().filter(garbage::contains).toList();
+      new EarlierChanges(point).keepLineage(Set.copyOf(due));
       due.forEach(archive::deleteObject);
       archive.deleteObject(list.getKey());
       due.forEach(garbage::remove);

@@ -67,12 +67,17 @@ public final class Archiver implements AutoCloseable {
   private final Map<Integer, Long> archivedStamps = new ConcurrentHashMap<>();
   private final AtomicLong bytes = new AtomicLong();
   private final AtomicLong wanted = new AtomicLong();
+  private final AtomicLong doubts = new AtomicLong();
   private volatile Optional<Mark> recoverable = Optional.empty();
   private volatile Optional<String> problem = Optional.empty();
   private volatile boolean forked;
+  private volatile boolean isWorking;
+  private volatile boolean keepsMarks;
+  private volatile Runnable listener = () -> {};
   private volatile ArchiveGuard guard = ArchiveGuard.NONE;
 
   // Of the run in progress.
+  private boolean isCompared;
   private final Deque<Mark> marks = new ArrayDeque<>();
   private final Deque<Incomplete> incomplete = new ArrayDeque<>();
   private Optional<Mark> newest = Optional.empty();
@@ -151,6 +156,37 @@ public final class Archiver implements AutoCloseable {
     return this;
   }
 
+  /** Has a listener run whenever the archive has been compared with the journal. */
+  void onCompared(Runnable value) {
+    listener = value;
+  }
+
+  Source source() {
+    return source;
+  }
+
+  /** Whether the archive responded in the last run, and is that of this journal. */
+  boolean isWorking() {
+    return isWorking;
+  }
+
+  /** How often the archive has seemed to lack records; counted before a later mark is complete. */
+  long doubts() {
+    return doubts.get();
+  }
+
+  /**
+   * Keeps the marks so far, which show up to which moment the records before a gap are complete.
+   */
+  void keepMarks() {
+    keepsMarks = true;
+  }
+
+  /** A mark of now, which is not written. */
+  Mark now() {
+    return mark().mark();
+  }
+
   /** Starts to archive; the first run begins at once. */
   public Archiver start() {
     if (!source.isSingleNode()) {
@@ -169,10 +205,13 @@ public final class Archiver implements AutoCloseable {
 
   /** Archives everything that was acknowledged before the call; one call at a time. */
   synchronized void run() {
+    isCompared = false;
     try {
       archiveAll();
       problem = Optional.empty();
+
     } catch (RuntimeException e) {
+      isWorking = isCompared;
       problem = Optional.of(String.valueOf(e.getMessage()));
       throw e;
     }
@@ -199,6 +238,10 @@ public final class Archiver implements AutoCloseable {
       guard.forked();
       throw conflict.get();
     }
+    // A gap is reported now, and not after an upload that may take hours.
+    isCompared = true;
+    isWorking = true;
+    listener.run();
     for (PartitionStatus status : led) {
       attempt(failures, () -> archive(archive, status));
     }
@@ -211,13 +254,23 @@ public final class Archiver implements AutoCloseable {
 
   /** What is known about an archive does not hold for one that replaces it. */
   private void checkPlace() {
-    if (guard.check()) {
+    boolean isReplaced;
+    try {
+      isReplaced = guard.check();
+    } catch (RuntimeException e) {
+      // Nothing can be restored from a place that has vanished.
+      recoverable = Optional.empty();
+      incomplete.clear();
+      throw e;
+    }
+    if (isReplaced) {
       partitions.clear();
       marks.clear();
       incomplete.clear();
       newestCoversOffsets = false;
       recoverable = Optional.empty();
       opened = Optional.empty();
+      doubts.incrementAndGet();
     }
   }
 
@@ -363,7 +416,8 @@ public final class Archiver implements AutoCloseable {
                 p,
                 source.journal(),
                 archive,
-                Math.max(1, newest.map(m -> m.lastOffsets().getOrDefault(p, 0L)).orElse(0L))));
+                Math.max(1, newest.map(m -> m.lastOffsets().getOrDefault(p, 0L)).orElse(0L)),
+                doubts::incrementAndGet));
   }
 
   /** Whether a mark would only show that a moment has passed, which nothing waits for. */
@@ -375,9 +429,15 @@ public final class Archiver implements AutoCloseable {
 
   private void write(ClusterArchive archive, Mark mark) {
     archive.write(mark);
+    if (keepsMarks) {
+      keepsMarks = false;
+      marks.clear();
+    }
     boolean firstOfDay = newest.isEmpty() || day(newest.get()) != day(mark);
+    // The first mark after a snapshot shows that a later gap has none of its records.
+    boolean isWanted = !firstOfDay && newest.get().stamp() < wanted.get();
     newest = Optional.of(mark);
-    if (!firstOfDay) {
+    if (!firstOfDay && !isWanted) {
       marks.addLast(mark);
     }
     if (marks.size() > MARKS_KEPT) {
@@ -403,7 +463,12 @@ public final class Archiver implements AutoCloseable {
     return archiver == null ? 0 : archiver.next();
   }
 
-  /** The time of the newest mark that this process has found complete; empty before the first. */
+  /** The timestamp of the newest mark that this process has found complete; 0 before the first. */
+  long recoverableStamp() {
+    return recoverable.map(Mark::stamp).orElse(0L);
+  }
+
+  /** Its time; a gap may prevent its restore, which {@link ArchiveHealer} knows. */
   public Optional<Instant> recoverable() {
     return recoverable.map(mark -> Stamp.instant(mark.stamp()));
   }

@@ -123,7 +123,10 @@ public final class Changes {
   /** How many objects {@link #find} reads. */
   public static long objects(RecoverablePoint point) {
     return point.log().at(point.mark().stamp()).entrySet().stream()
-        .mapToLong(p -> p.getValue().objects().size() + point.archive().lineage(p.getKey()).size())
+        .mapToLong(p ->
+            p.getValue().objects().size()
+                + new EarlierChanges(point).objects(p.getKey()).size()
+                + point.archive().lineage(p.getKey()).size())
         .sum();
   }
 
@@ -169,6 +172,11 @@ public final class Changes {
         if (name.lastStamp() >= filter.from()) {
           add(partition, point.archive().readLineage(partition, name).records());
         }
+        read.accept(1);
+      }
+      var earlier = new EarlierChanges(point);
+      for (String object : earlier.objects(partition)) {
+        add(partition, earlier.read(object));
         read.accept(1);
       }
       ArchivedPartition reader = reader(partition, log);
@@ -221,7 +229,7 @@ public final class Changes {
         TransactionOutcome outcome = record.getOperations(0).getTransactionOutcome();
         // The first one counts.
         committed.putIfAbsent(outcome.getTransactionStamp(), outcome.getCommitted());
-      } else if (filter.accepts(record)) {
+      } else if (filter.accepts(record) && EarlierChanges.isOfRequest(record)) {
         record.getOperationsList().forEach(operation -> add(partition, record, operation));
       }
     }

@@ -211,6 +211,16 @@ public final class ClusterArchive {
     }
   }
 
+  /**
+   * An object with records; empty if it is missing.
+   *
+   * @param name in the folder of the cluster
+   */
+  Optional<LogObject> findObject(String name) {
+    String path = folder + "/" + name;
+    return found(path).map(content -> LogObject.read(path, content));
+  }
+
   /** Objects of the lineage of a partition, by last offset. */
   List<LogName> lineage(int partition) {
     return all(ofLineage(partition)).stream()

@@ -77,6 +77,7 @@ final class LineageWriter {
                 .setIdBytes(patch.getIdBytes())
                 .setPrecondition(patch.getPrecondition()));
       }
+      case TRANSACTION_OUTCOME -> stripped.setTransactionOutcome(operation.getTransactionOutcome());
       default -> stripped.setDelete(operation.getDelete());
     }
     return stripped.build();

@@ -7,8 +7,6 @@ import io.vecraft.journal.archive.format.LogName;
 import io.vecraft.journal.archive.format.LogObject;
 import io.vecraft.journal.archive.format.LogWriter;
 import io.vecraft.journal.archive.format.RecordSum;
-import io.vecraft.proto.journal.PullRequest;
-import io.vecraft.proto.journal.PullResponse;
 import io.vecraft.proto.journal.Record;
 import java.util.HashSet;
 import java.util.List;
@@ -31,17 +29,20 @@ final class PartitionArchiver {
   /** An object ends once it has this size. */
   static final int OBJECT_BYTES = 8 << 20;
 
-  private static final int PULL_BYTES = 1 << 20;
-
   private final int partition;
   private final JournalApi journal;
   private final ClusterArchive archive;
+  private final Runnable onGap;
 
   /** Objects that are known to agree with the journal, from {@code listFrom} on. */
   private Set<LogName> known = new HashSet<>();
 
   private final SmallObjects small = new SmallObjects();
   private long listFrom;
+
+  /** Whether the last listing lacked the newest records that were archived. */
+  private boolean endedEarly;
+
   private RecordSum total = RecordSum.ZERO;
   private volatile long next;
   private volatile long observed;
@@ -50,8 +51,11 @@ final class PartitionArchiver {
    * An archiver that continues where the archive ends.
    *
    * @param listFrom objects with records from this offset on are looked for first; at least 1
+   * @param onGap is run when records seem to be missing, before {@link #next} passes them
    */
-  PartitionArchiver(int partition, JournalApi journal, ClusterArchive archive, long listFrom) {
+  PartitionArchiver(
+      int partition, JournalApi journal, ClusterArchive archive, long listFrom, Runnable onGap) {
+    this.onGap = onGap;
     this.partition = partition;
     this.journal = journal;
     this.archive = archive;
@@ -101,6 +105,13 @@ final class PartitionArchiver {
       listFrom = 1;
       found = archive.log(partition, listFrom);
     }
+    // The leader of SYSTEM heals the archive, and learns only here what another leader has skipped.
+    Coverage newest = Coverage.newest(found);
+    boolean endsEarly = newest.last() < next() - 1;
+    if (newest.first() > Math.max(1, next()) || (endsEarly && !endedEarly)) {
+      onGap.run();
+    }
+    endedEarly = endsEarly;
     return found;
   }
 
@@ -138,6 +149,7 @@ final class PartitionArchiver {
           next,
           first - 1,
           partition);
+      onGap.run();
       next = first;
       total = RecordSum.ZERO;
     }
@@ -148,7 +160,9 @@ final class PartitionArchiver {
     boolean same =
         name.last() < first
             || (name.last() <= last
-                && pull(name.last(), 1).getRecords(0).equals(object.record(name.last())));
+                && LiveRecords.read(journal, partition, name.last(), 1)
+                    .getFirst()
+                    .equals(object.record(name.last())));
     if (!same) {
       throw new VecraftException(
           ErrorCode.CONFLICT,
@@ -183,32 +197,20 @@ final class PartitionArchiver {
     return object.content().length;
   }
 
-  /** An object of the records between two offsets, as far as they fit into one. */
   private LogWriter.Written object(long from, long upTo, RecordSum totalBefore) {
-    LogWriter writer = archive.writer(partition, totalBefore);
+    return object(journal, archive.writer(partition, totalBefore), partition, from, upTo);
+  }
+
+  /** An object of the records between two offsets, as far as they fit into one. */
+  static LogWriter.Written object(
+      JournalApi journal, LogWriter writer, int partition, long from, long upTo) {
     long at = from;
     while (at <= upTo && writer.size() < OBJECT_BYTES) {
-      PullResponse batch = pull(at, (int) Math.min(Integer.MAX_VALUE, upTo - at + 1));
-      if (batch.getRecordsCount() == 0) {
-        throw new VecraftException(
-            ErrorCode.UNAVAILABLE,
-            "record %d of partition %d cannot be read yet".formatted(at, partition));
-      }
-      for (Record record : batch.getRecordsList()) {
+      for (Record record : LiveRecords.read(journal, partition, at, upTo - at + 1)) {
         writer.add(record);
         at++;
       }
     }
     return writer.finish();
-  }
-
-  private PullResponse pull(long from, int records) {
-    return journal.pull(
-        PullRequest.newBuilder()
-            .setPartition(partition)
-            .setFromOffset(from)
-            .setMaxRecords(records)
-            .setMaxBytes(PULL_BYTES)
-            .build());
   }
 }

@@ -152,6 +152,11 @@ public record RecoverablePoint(ClusterArchive archive, Mark mark, ArchivedLog lo
         : Optional.of(ArchivedJournal.at(this, stamp).gaps());
   }
 
+  /** Whether a gap was healed by a full backup, so that moments before that may be missing. */
+  public boolean hasFullBackup() {
+    return log.era(Stamp.INFINITY) > 0;
+  }
+
   /** Its time. */
   public Instant instant() {
     return Stamp.instant(mark.stamp());

@@ -145,10 +145,10 @@ class ArchiveFaultsTest {
 
     ArchiveRetention retention = retention(0);
     assertThatThrownBy(retention::run).hasMessageContaining("nothing is deleted");
-    assertThat(retention.gap()).isPresent();
+    assertThat(RestorableMoments.of(cluster()).problem()).isPresent();
     reset(complete);
     retention.run();
-    assertThat(retention.gap()).isEmpty();
+    assertThat(RestorableMoments.of(cluster()).problem()).isEmpty();
     assertRestored(after);
   }
 
@@ -174,7 +174,7 @@ class ArchiveFaultsTest {
       long newest = write(60);
       ArchiveRetention retention = retention(period);
       retention.run();
-      assertThat(retention.gap()).isEmpty();
+      assertThat(RestorableMoments.of(cluster()).problem()).isEmpty();
       assertRestored(newest);
       assertRestored(kept);
       assertThat(verify()).isEmpty();
@@ -208,7 +208,7 @@ class ArchiveFaultsTest {
     assertThat(verify()).singleElement().asString().contains("has a gap", "Only moments up to");
     ArchiveRetention retention = retention(0);
     assertThatThrownBy(retention::run).hasMessageContaining("has a gap");
-    assertThat(retention.gap()).isPresent();
+    assertThat(RestorableMoments.of(cluster()).problem()).isPresent();
   }
 
   /** Leaves objects of every kind; returns the newest moment, which has a snapshot. */

@@ -22,6 +22,7 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import io.vecraft.proto.journal.CreateCollection;
 
 /**
  * The state of the SYSTEM log at one stamp: collections, placements, keys, and which controller may
@@ -112,7 +113,7 @@ public final class Catalog {
 
   private Catalog apply(Operation operation, long at) {
     return switch (operation.getKindCase()) {
-      case CREATE_COLLECTION -> create(operation.getCreateCollection().getDefinition(), at);
+      case CREATE_COLLECTION -> create(operation.getCreateCollection(), at);
       case ALTER_COLLECTION ->
           alter(
               operation.getAlterCollection().getCollectionId(),
@@ -145,7 +146,8 @@ public final class Catalog {
     };
   }
 
-  private Catalog create(CollectionDefinition definition, long at) {
+  private Catalog create(CreateCollection create, long at) {
+    CollectionDefinition definition = create.getDefinition();
     if (byName.containsKey(definition.getName())) {
       throw new VecraftException(
           COLLECTION_EXISTS, "collection " + definition.getName() + " exists", "name");
@@ -155,6 +157,7 @@ public final class Catalog {
             .setId(nextId)
             .setDefinition(definition)
             .setCreatedStamp(at)
+            .setHistoryFrom(create.getHistoryFrom())
             .setSchemaStamp(at);
     for (int shard = 0; shard < definition.getShards(); shard++) {
       state.addPlacements(

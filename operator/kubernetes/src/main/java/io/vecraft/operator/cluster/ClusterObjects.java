@@ -271,12 +271,17 @@ final class ClusterObjects {
                 Networks.policy(
                     names,
                     part,
-                    // Storage nodes copy checkpoints from each other.
+                    // Storage nodes copy checkpoints from each other. Journal nodes read full
+                    // backups.
                     Networks.from(
                         names,
                         PodParts.concat(
                             storageParts,
-                            List.of(Component.QUERY, Component.GATEWAY, Component.CONTROL)),
+                            List.of(
+                                Component.QUERY,
+                                Component.GATEWAY,
+                                Component.CONTROL,
+                                Component.JOURNAL)),
                         Ports.INTERNAL),
                     Networks.fromAnywhere(Ports.OPS)))),
         Networks.budget(names, part, plan.replicas(), 1));

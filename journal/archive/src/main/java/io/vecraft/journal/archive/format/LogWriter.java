@@ -41,6 +41,7 @@ public final class LogWriter {
   private static final int LEVEL = 1;
 
   private static final int HASH_DIGITS = 16;
+  private static final int COMPRESSION_MAX = 4;
 
   private final int partition;
   private final boolean sparse;
@@ -50,6 +51,7 @@ public final class LogWriter {
   private final LogFooter.Builder footer = LogFooter.newBuilder();
   private final Set<Long> requests = new TreeSet<>(Long::compareUnsigned);
   private RecordSum sum = RecordSum.ZERO;
+  private long rawBytes;
 
   // The block that is being filled.
   private final ByteArrayOutputStream block = new ByteArrayOutputStream();
@@ -130,9 +132,12 @@ public final class LogWriter {
     footer.setLastOffset(record.getOffset()).setLastStamp(record.getStamp());
   }
 
-  /** Bytes so far, without the block that is being filled. */
+  /**
+   * Bytes so far, without the block that is being filled. Records that compress very well count
+   * with a part of their own size, because a reader has all of them in memory.
+   */
   public int size() {
-    return object.size();
+    return Math.max(object.size(), Ints.saturatedCast(rawBytes / COMPRESSION_MAX));
   }
 
   /** Ends the object, which has at least one record. */
@@ -177,6 +182,7 @@ public final class LogWriter {
       return;
     }
     byte[] raw = block.toByteArray();
+    rawBytes += raw.length;
     byte[] compressed = Zstd.compress(raw, LEVEL);
     byte[] stored = compressed.length < raw.length ? compressed : raw;
     var crc = new CRC32C();
