@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import re
 import subprocess
 from collections.abc import Iterator
 from typing import Any
@@ -23,7 +24,9 @@ def home(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Program]:
 
 @pytest.fixture(scope="module")
 def server(home: Program) -> Server:
-    return home.serve("--data", "data", "--archive", "A", "--archive-interval-s", 1)
+    archive = ["--archive", "A", "--archive-interval-s", 1]
+    # The limit is below the size of the batches in which an undo deletes.
+    return home.serve("--data", "data", *archive, "--max-transaction-operations", 100)
 
 
 def send(server: Server, request: str, method: str, path: str, body: object = None) -> Any:
@@ -170,6 +173,14 @@ def test_a_record_that_is_written_during_the_undo_is_left(home: Program, server:
         running.communicate()
     values = [metadata["n"] for _, metadata in content(server, "race").values()]
     assert sorted(values) == [1] * 2999 + [3, 3]
+
+
+def test_a_record_that_no_longer_fits_the_schema_is_left(server: Server) -> None:
+    upsert(server, "typed", [record("a", metadata={"n": "one"}), record("b")])
+    upsert(server, "typed", [record("a", 2), record("b", 2)], "typed")
+    server.call("PATCH", "/v1/collections/typed", {"schema": {"n": "integer"}})
+    assert re.search(r"typed +a +leave +refused: .*integer", server.run("undo", "typed", code=4).stdout)
+    assert {id: found[1]["n"] for id, found in content(server, "typed").items()} == {"a": 2, "b": 1}
 
 
 def test_changes_of_collections_are_listed_and_explained(server: Server) -> None:

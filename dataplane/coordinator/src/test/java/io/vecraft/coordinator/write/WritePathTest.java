@@ -526,6 +526,31 @@ class WritePathTest {
   }
 
   @Test
+  void aRequestIdOfManyRecordsIsTracedWholeAndInPages() {
+    List<String> callers = IntStream.range(0, 210).mapToObj(i -> "caller" + i).toList();
+    for (String caller : callers) {
+      var context = new WriteContext("shared", caller, "", 0, request("shared").deadline());
+      cluster.writes.upsert(context, "docs", List.of(upsert(caller)), Ack.JOURNAL);
+    }
+    assertThat(cluster.lineage.operation("shared", o -> true).operations())
+        .extracting(Lineage.DecidedOperation::id)
+        .isEqualTo(callers);
+
+    var paged = new ArrayList<String>();
+    Optional<String> cursor = Optional.empty();
+    do {
+      var page = cluster.lineage.operation("shared", o -> true, new Lineage.Page(50, cursor));
+      assertThat(page.operations()).extracting(o -> o.id()).containsExactly(page.principal());
+      paged.add(page.principal());
+      cursor = page.cursor();
+    } while (cursor.isPresent());
+    assertThat(paged).isEqualTo(callers);
+    var forged = new Lineage.Page(1, Optional.of("0-9999999999999999999"));
+    assertCode(
+        ErrorCode.INVALID_ARGUMENT, () -> cluster.lineage.operation("shared", o -> true, forged));
+  }
+
+  @Test
   void theHistoryAndTheRequestAreTraced() {
     write("1", upsert("a", "{\"n\":1}", Condition.NONE));
     write("2", upsert("a", "{\"n\":2}", Condition.IF_ABSENT), upsert("b"));

@@ -75,7 +75,10 @@ final class UndoArchive implements AutoCloseable {
         .toList();
   }
 
-  /** Refuses an archive that ends before the timestamp, since it may lack parts of the request. */
+  /**
+   * Refuses an archive that ends before the timestamp or has a gap there: it may lack parts of the
+   * request.
+   */
   void requireReaches(long stamp) {
     if (point().mark().stamp() < stamp) {
       throw new UndoRefusal(
@@ -83,6 +86,7 @@ final class UndoArchive implements AutoCloseable {
           "parts of the request may be missing: the archive ends at %s, and is needed up to %s"
               .formatted(point().instant(), Stamp.instant(stamp)));
     }
+    var _ = ArchivedJournal.at(point(), stamp).restorable();
   }
 
   /** Replays a collection up to a timestamp, and returns its records. */

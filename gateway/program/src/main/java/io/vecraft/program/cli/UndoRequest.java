@@ -62,10 +62,11 @@ record UndoRequest(String id, List<Write> writes) {
       // The archive may not have the newest parts yet, so both are needed.
       List<Write> archived = archive.get().writes(id);
       writes = chosen(Stream.concat(writes.stream(), archived.stream()), selected);
-      if (!writes.isEmpty()) {
-        archive.get().requireReaches(Math.min(whole, shifted(writes.getLast(), REQUEST_MS)));
+      if (mayBeCut(writes, whole)) {
+        Write last = writes.getLast();
+        archive.get().requireReaches(Math.clamp(whole, last.stamp(), shifted(last, REQUEST_MS)));
       }
-    } else if (!writes.isEmpty() && mayBeCut(writes, whole)) {
+    } else if (mayBeCut(writes, whole)) {
       throw new UndoRefusal(
           ExitCodes.FAILURE,
           "parts of request %s may be missing: the journal is complete only from %s on. Add --from ARCHIVE"
@@ -138,11 +139,8 @@ record UndoRequest(String id, List<Write> writes) {
     for (JsonNode partition : api.get("/v1/journal").path("partitions")) {
       long first = partition.path("first_offset").asLong();
       if (first > 1) {
-        String path = "/v1/journal/%d/records?limit=1&from=%d";
-        JsonNode oldest =
-            api.get(String.format(Locale.ROOT, path, partition.path("id").asInt(), first))
-                .path("records")
-                .path(0);
+        String path = "/v1/journal/" + partition.path("id") + "/records?limit=1&from=" + first;
+        JsonNode oldest = api.get(path).path("records").path(0);
         whole = Math.max(whole, oldest.path("hlc").asLong(partition.path("last_stamp").asLong()));
       }
     }

@@ -73,7 +73,7 @@ final class UndoWriter {
       }
     }
     var transaction = new ArrayList<Item>();
-    long total = steps.size() - results.size();
+    int total = steps.size() - results.size();
     try (Progress progress = Progress.onStandardError("records written", OptionalLong.of(total))) {
       groups.forEach((group, members) -> {
         for (List<Step> batch : Lists.partition(members, UndoPlan.BATCH)) {
