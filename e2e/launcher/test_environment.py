@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -205,3 +206,23 @@ def test_a_server_runs_with_a_noexec_temporary_directory(tmp_path: Path) -> None
     )
     assert done.returncode == 0, done.stderr
     assert "UnsatisfiedLinkError" not in done.stderr and "noexec" not in done.stderr
+
+
+def test_python_connects_to_a_folder_under_cron(program: Program, tmp_path: Path) -> None:
+    sources = [HOME / "gateway/clients/python/src", HOME / "gateway/package/python/src"]
+    cron = {
+        "LC_ALL": "C",
+        "JAVA_TOOL_OPTIONS": "-XX:+UseParallelGC",
+        "PYTHONPATH": os.pathsep.join(map(str, sources)),
+    }
+    script = "import vecraft\nwith vecraft.connect('Müller') as db: print(len(db.collections()))"
+    done = subprocess.run(
+        [sys.executable, "-c", script],
+        cwd=tmp_path,
+        env=program.environment(cron),
+        capture_output=True,
+        text=True,
+        timeout=TIMEOUT_S,
+    )
+    assert done.stdout == "0\n", done.stderr
+    assert (tmp_path / "Müller/journal").is_dir()
