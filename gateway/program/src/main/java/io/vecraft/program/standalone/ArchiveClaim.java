@@ -221,6 +221,9 @@ public final class ArchiveClaim {
   }
 
   private Claim claimAutomatically(Claims claims) {
+    if (!archive.has(directory.id())) {
+      LOG.info("the archive of database {} begins in {}", directory.id(), self.place());
+    }
     Archive unused = Archive.create(store, ArchiveSettings.version());
     if (claims.names().isEmpty()) {
       for (UUID former : directory.identity().formerIds()) {

@@ -29,11 +29,13 @@ public final class UnfinishedRestore implements AutoCloseable {
 
   private final Path data;
   private final FileChannel lock;
+  private final boolean isNew;
 
   /** Whether the folder outlasts a failure: it does if an earlier restore has left it. */
   private boolean stays;
 
-  private UnfinishedRestore(Path data, FileChannel lock, boolean stays) {
+  private UnfinishedRestore(Path data, FileChannel lock, boolean isNew, boolean stays) {
+    this.isNew = isNew;
     this.data = data;
     this.lock = lock;
     this.stays = stays;
@@ -47,11 +49,12 @@ public final class UnfinishedRestore implements AutoCloseable {
   public static UnfinishedRestore begin(Path data) {
     requireNoDatabase(data);
     Path folder = data.resolve(FOLDER);
+    boolean isNew = !Files.exists(data);
     boolean wasLeft = exists(data);
     try {
       Files.createDirectories(folder);
       new DiskFiles().syncDirectory(data);
-      var restore = new UnfinishedRestore(data, lock(folder), wasLeft);
+      var restore = new UnfinishedRestore(data, lock(folder), isNew, wasLeft);
       restore.clear();
       return restore;
     } catch (IOException e) {
@@ -148,6 +151,14 @@ public final class UnfinishedRestore implements AutoCloseable {
     }
   }
 
+  private void removeIfEmpty() throws IOException {
+    try (Stream<Path> files = Files.list(data)) {
+      if (isNew && files.findAny().isEmpty()) {
+        Files.delete(data);
+      }
+    }
+  }
+
   /** Deletes the files of a restore that is not complete. */
   @Override
   public void close() {
@@ -156,6 +167,7 @@ public final class UnfinishedRestore implements AutoCloseable {
         clear();
       } else {
         ScratchDirectory.delete(folder());
+        removeIfEmpty();
       }
     } catch (IOException e) {
       LOG.warn("{} is left behind; the next restore deletes it: {}", folder(), e.toString());

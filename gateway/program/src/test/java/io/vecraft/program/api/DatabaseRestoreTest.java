@@ -307,6 +307,6 @@ class DatabaseRestoreTest {
                   throw new UncheckedIOException(new IOException("No space left on device"));
                 }))
         .hasMessageContainingAll(data.toString(), "No space left on device", "free space");
-    assertThat(data).isEmptyDirectory();
+    assertThat(data).doesNotExist();
   }
 }

@@ -8,8 +8,6 @@ import io.vecraft.journal.archive.store.StoreException;
 import io.vecraft.journal.archive.store.StoreException.Kind;
 import java.util.ArrayList;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An archive: what one or more clusters have written to a place, each below its own id, so that
@@ -19,7 +17,6 @@ import org.slf4j.LoggerFactory;
  * answer and a repeated upload do no harm. Safe for concurrent use.
  */
 public final class Archive {
-  private static final Logger LOG = LoggerFactory.getLogger(Archive.class);
   private static final String CLUSTERS = "c";
 
   private final ObjectStore store;
@@ -36,9 +33,9 @@ public final class Archive {
    * @param program version of this program
    */
   public static Archive create(ObjectStore store, String program) {
-    if (!exists(store)
-        && store.putIfAbsent(RepositoryId.NAME, RepositoryId.create().write(program))) {
-      LOG.info("{} becomes an archive", store);
+    if (!exists(store)) {
+      // Another process may have been faster.
+      store.putIfAbsent(RepositoryId.NAME, RepositoryId.create().write(program));
     }
     return new Archive(store, program);
   }
