@@ -116,6 +116,7 @@ def test_a_delete_by_filter_is_listed_and_undone_whole(server: Server) -> None:
     cut = server.run("journal", "changes", "--from", "A", "--collection", "many", "--json")
     assert (len(json.loads(cut.stdout)["changes"]), json.loads(cut.stdout)["truncated"]) == (1000, True)
     assert "only the newest 1,000 changes" in cut.stderr
+    assert "gap" not in cut.stderr
 
     assert undo(server, "oops", code=4) == {"recreate": 5599, "leave": 1, "listed": ["many/1"]}
     assert content(server, "many") == expected
@@ -265,6 +266,17 @@ def test_beyond_the_time_travel_window_the_archive_is_needed(program: Program) -
     assert counts == {"restore": 2, "recreate": 1, "leave": 1, "listed": ["docs/c"]}
     assert [content(server, "docs"), content(server, "other")] == expected
     assert not [path for path in (program.directory / ".vecraft").rglob("*") if path.is_file()]
+
+
+def test_a_list_of_changes_names_a_gap(program: Program) -> None:
+    server = program.serve("--data", "data", "--archive", "A", "--archive-interval-s", 1)
+    for value in (1, 2, 3):
+        upsert(server, "docs", [record("a", value)])
+        archive_everything(server)
+    server.stop()
+    objects = [sorted(log.iterdir()) for log in program.directory.glob("A/c/*/*/log/00[34]")]
+    max(objects, key=len)[-2].unlink()
+    assert "the archive has a gap" in program.run("journal", "changes", "--from", "A").stderr
 
 
 @pytest.mark.long

@@ -1,5 +1,6 @@
 package io.vecraft.program.cli;
 
+import io.vecraft.journal.archive.RestorableMoments;
 import io.vecraft.journal.api.RequestParts;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -84,6 +85,12 @@ final class JournalChanges implements Callable<Integer> {
     // One more than is shown proves that the list is cut.
     List<Change> found = find(point, filter(most == Integer.MAX_VALUE ? most : most + 1));
     var notes = new Output(spec.commandLine().getErr());
+    RestorableMoments moments = RestorableMoments.of(point);
+    if (moments.ranges().size() > 1 || moments.problem().isPresent()) {
+      notes.line(
+          "warning: the archive has a gap, whose changes are not listed; vecraft snapshot info"
+              + " shows what it covers");
+    }
     if (found.isEmpty() && request.isPresent() && find(point, ofRequest(request.get())).isEmpty()) {
       notes.line(
           "error: the archive has no change of request %s; it ends at %s",

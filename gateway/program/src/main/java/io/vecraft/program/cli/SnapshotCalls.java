@@ -150,9 +150,7 @@ final class SnapshotCalls {
     @Option(
         names = "--at",
         paramLabel = "MOMENT",
-        description =
-            "A time such as 2026-01-31T12:00:00Z, or a version. Default: now, once the archive has"
-                + " it.")
+        description = Moments.HELP + " Default: now, once the archive has it.")
     Optional<String> moment = Optional.empty();
 
     @Option(

@@ -1,5 +1,6 @@
 package io.vecraft.program.cli;
 
+import io.vecraft.journal.archive.RestorableMoments;
 import io.vecraft.common.CloseStack;
 import io.vecraft.journal.archive.ArchivedJournal;
 import io.vecraft.journal.archive.Changes;
@@ -80,13 +81,11 @@ final class UndoArchive implements AutoCloseable {
    * request.
    */
   void requireReaches(long stamp) {
-    if (point().mark().stamp() < stamp) {
+    Optional<String> problem = RestorableMoments.of(point()).problem(stamp);
+    if (problem.isPresent()) {
       throw new UndoRefusal(
-          ExitCodes.FAILURE,
-          "parts of the request may be missing: the archive ends at %s, and is needed up to %s"
-              .formatted(point().instant(), Stamp.instant(stamp)));
+          ExitCodes.FAILURE, "parts of the request may be missing: " + problem.get());
     }
-    var _ = ArchivedJournal.at(point(), stamp).restorable();
   }
 
   /** Replays a collection up to a timestamp, and returns its records. */
