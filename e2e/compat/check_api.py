@@ -11,6 +11,7 @@ import subprocess
 import sys
 import tarfile
 
+import java_client
 from server import Server, work_directory
 from surface import broken, surface
 
@@ -18,18 +19,23 @@ HERE = pathlib.Path(__file__).resolve().parent
 CHECKOUT = HERE.parents[1]
 
 
-def check_client(kept: pathlib.Path, endpoint: str, work: pathlib.Path) -> None:
-    """Runs the tests of a released Python client but for those whose result has been corrected since."""
+def check_python(kept: pathlib.Path, program: str, endpoint: str, work: pathlib.Path) -> None:
+    """Runs the tests of the released Python packages but for those whose result has been corrected since."""
     with tarfile.open(kept / "client.tar.xz") as archive:
         archive.extractall(work, filter="data")
-    client = work / "gateway/clients/python"
+    client, package = work / "gateway/clients/python", work / "gateway/package/python"
     corrected = kept / "corrected.txt"
     lines = corrected.read_text().splitlines() if corrected.exists() else []
     left_out = [f"--deselect={line.split(' ')[0]}" for line in lines if line and not line.startswith("#")]
-    environment = os.environ | {"VECRAFT_ENDPOINT": endpoint, "PYTHONPATH": str(client / "src")}
-    done = subprocess.run([sys.executable, "-m", "pytest", "-q", *left_out], cwd=client, env=environment)
-    if done.returncode:
-        raise SystemExit(f"The Python client of {kept.name} fails against this server.")
+    environment = os.environ | {"PYTHONPATH": os.pathsep.join([str(client / "src"), str(package / "src")])}
+    # The package vecraft starts the launcher of the checkout that it is in.
+    (work / "vecraft").symlink_to(program)
+    # That environment has the table libraries which the tests import.
+    python = subprocess.check_output([CHECKOUT / "e2e/python-environment"], text=True).strip() + "/python"
+    for project, settings in ((client, {"VECRAFT_ENDPOINT": endpoint}), (package, {})):
+        command = [python, "-m", "pytest", "-q", *left_out]
+        if project.exists() and subprocess.run(command, cwd=project, env=environment | settings).returncode:
+            raise SystemExit(f"{project.relative_to(work)} of {kept.name} fails against this server.")
 
 
 def check_names(kept: pathlib.Path, now: list[str]) -> None:
@@ -42,12 +48,14 @@ def check_names(kept: pathlib.Path, now: list[str]) -> None:
 def main() -> None:
     program, *versions = sys.argv[1:]
     with work_directory() as work:
-        server = Server(program, work / "data", keys=False)
+        server = Server(program, work / "data", "--archive", str(work / "archive"), keys=False)
         names = surface(CHECKOUT, program, server.endpoint)
         for version in versions or sorted(path.name for path in (HERE / "api").iterdir()):
             kept = HERE / "api" / version
             check_names(kept, names)
-            check_client(kept, server.endpoint, work / version)
+            check_python(kept, program, server.endpoint, work / version)
+            if (kept / "java.tar.xz").exists():
+                java_client.check(kept, program, work / version / "java")
             print(f"The clients of {version} work.")
         server.stop()
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 import pathlib
 import shutil
+import subprocess
 import sys
 import tarfile
 import time
@@ -25,7 +26,8 @@ REBUILD_SECONDS = 300
 # So small that 1,200 vectors are searched through the graph; with the default all of them would be compared.
 GRAPH_EF = 20
 MINUTE_MS = 60_000
-YEAR_MS = 365 * 24 * 60 * MINUTE_MS
+HOUR_MS = 60 * MINUTE_MS
+YEAR_MS = 365 * 24 * HOUR_MS
 
 
 class OldData:
@@ -38,6 +40,8 @@ class OldData:
         with tarfile.open(self._kept / "data.tar.xz") as archive:
             archive.extractall(work, filter="data")
         self._made = json.loads((work / "made.json").read_text())
+        # The first release had no archive.
+        self._archive = work / "archive" if (work / "archive").exists() else None
 
     def check(self) -> None:
         """Fails with what is missing or different."""
@@ -45,7 +49,14 @@ class OldData:
         _compare("after a stop", stopped, load(self._kept / "stopped.jsonl.xz"))
         stopped.stop()
 
-        killed = self._start("killed", MINUTE_MS)
+        archived = []
+        if self._archive:
+            self._snapshot("verify", "--restore")
+            for name in ("stopped", "killed"):
+                self._restore(name, load(self._kept / f"{name}.jsonl.xz"))
+            archived = ["--archive", str(self._archive), "--archive-window-s", "0"]
+
+        killed = self._start("killed", MINUTE_MS, *archived)
         _compare("requests that are repeated", killed, self._made["calls"])
         before = load(self._kept / "killed.jsonl.xz")
         _compare("after a kill", killed, before)
@@ -56,7 +67,11 @@ class OldData:
         today.changes(killed, 200)
         now = ask_all(killed, today.changed, today.moments)
         now += [answered for answered in before if answered["body"] and "as_of" in answered["body"]]
+        if self._archive:
+            killed.done("POST", "/v1/snapshots", {"name": "today"})
         killed.stop()
+        if self._archive:
+            self._restore("today", now)
 
         later = self._start("killed", YEAR_MS)
         _compare("a year later", later, now)
@@ -69,12 +84,23 @@ class OldData:
         _compare("out of the journal alone", replayed, now)
         replayed.stop()
 
-    def _start(self, name: str, later_ms: int) -> Server:
+    def _restore(self, snapshot: str, before: Iterable[Answered]) -> None:
+        """A restored database has another identity and another first key, so only its collections are compared."""
+        self._snapshot("restore", "--to", snapshot, "--data", str(self._work / f"restored-{snapshot}"))
+        restored = self._start(f"restored-{snapshot}", HOUR_MS)
+        of_collections = [answered for answered in before if answered["path"].startswith("/v1/collections")]
+        _compare(f"the snapshot {snapshot}", restored, of_collections)
+        restored.stop()
+
+    def _snapshot(self, *arguments: str) -> None:
+        subprocess.run([self._program, "snapshot", *arguments, "--from", str(self._archive)], check=True)
+
+    def _start(self, name: str, later_ms: int, *more: str) -> Server:
         """A server whose clock says that the data was made ``later_ms`` ago, so that time has taken nothing from it."""
         clock = self._work / "clock"
         clock.write_text(str(self._made["millis"] + later_ms - time.time_ns() // 1_000_000))
         options = ["--max-time-travel-window-s", str(TEN_YEARS_S), "--clock-offset-file", str(clock)]
-        return Server(self._program, self._work / name, *options)
+        return Server(self._program, self._work / name, *options, *more)
 
 
 def _compare(what: str, server: Server, before: Iterable[Answered]) -> None:

@@ -3,8 +3,8 @@
     run generate VERSION CHECKOUT [data|api]      both by default; CHECKOUT has the sources and the launcher of VERSION
 
 data/VERSION has two data directories, of a server that was stopped and of the same one when it was killed later, what it
-answered both times, and two imports that were interrupted. api/VERSION has the Python client with its tests, and the list
-of all names.
+answered both times, its archive with a snapshot of both moments, and two imports that were interrupted. api/VERSION has the
+Python packages and the Java client with their tests, and the list of all names.
 """
 
 from __future__ import annotations
@@ -19,6 +19,7 @@ import sys
 import tarfile
 import time
 
+import java_client
 from answers import TEN_YEARS_S, ask_all, save
 from imports import interrupt_imports
 from server import Server, work_directory
@@ -27,6 +28,7 @@ from workload import Workload
 
 HERE = pathlib.Path(__file__).resolve().parent
 OPTIONS = ["--max-time-travel-window-s", str(TEN_YEARS_S)]
+PYTHON = ["gateway/clients/python", "gateway/package/python", "examples/notebook.ipynb"]
 CHECKPOINTS_OFTEN = ["--checkpoint-interval-ms", "500"]
 CHECKPOINTS_NEVER = ["--checkpoint-interval-ms", "86400000"]
 # Longer than two intervals of checkpoints, so that the last one has everything.
@@ -38,35 +40,39 @@ def generate_data(program: str, kept: pathlib.Path) -> None:
     workload = Workload("first")
     with work_directory() as work:
         data = work / "data"
+        archived = ["--archive", str(work / "archive"), "--archive-window-s", "0"]
 
-        server = Server(program, data, *OPTIONS, *CHECKPOINTS_OFTEN)
+        server = Server(program, data, *OPTIONS, *archived, *CHECKPOINTS_OFTEN)
         workload.first(server)
         save(ask_all(server, workload.changed, workload.moments), kept / "stopped.jsonl.xz")
+        server.done("POST", "/v1/snapshots", {"name": "stopped"})
         time.sleep(CHECKPOINT_SECONDS)
         server.stop()
         shutil.copytree(data, work / "stopped")
 
-        server = Server(program, data, *OPTIONS, *CHECKPOINTS_NEVER)
+        server = Server(program, data, *OPTIONS, *archived, *CHECKPOINTS_NEVER)
         workload.second(server)
         imports = interrupt_imports(program, server, work / "imports")
         save(ask_all(server, workload.changed, workload.moments), kept / "killed.jsonl.xz")
+        server.done("POST", "/v1/snapshots", {"name": "killed"})
         server.kill()
         data.rename(work / "killed")
 
         made = {"millis": time.time_ns() // 1_000_000, "imports": imports, "calls": workload.answered}
         (work / "made.json").write_text(json.dumps(made))
         with tarfile.open(kept / "data.tar.xz", "w:xz", preset=9) as archive:
-            for name in ("made.json", "imports", "stopped", "killed"):
+            for name in ("made.json", "imports", "stopped", "killed", "archive"):
                 archive.add(work / name, name)
 
 
 def generate_api(program: str, kept: pathlib.Path, version: str, checkout: pathlib.Path) -> None:
-    """Keeps the Python client as it was released, and all names."""
-    archive = ["git", "-C", str(checkout), "archive", version, "gateway/clients/python"]
+    """Keeps the clients as they were released, and all names."""
+    archive = ["git", "-C", str(checkout), "archive", version, *PYTHON]
     client = subprocess.run(archive, check=True, capture_output=True).stdout
     (kept / "client.tar.xz").write_bytes(lzma.compress(client, preset=9))
+    java_client.keep(checkout, kept)
     with work_directory() as work:
-        server = Server(program, work / "data", keys=False)
+        server = Server(program, work / "data", "--archive", str(work / "archive"), keys=False)
         lines = surface(checkout, program, server.endpoint)
     (kept / "surface.txt").write_text("\n".join(lines) + "\n")
 

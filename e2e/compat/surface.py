@@ -18,6 +18,8 @@ import yaml
 from google.protobuf import descriptor_pb2
 from grpc_tools import protoc
 
+import java_client
+
 # Begins a line for what a caller has to give: it may go, but must not come to something that is on the list already.
 REQUIRED = "required: "
 
@@ -123,10 +125,10 @@ def commands(program: str) -> Iterator[str]:
             yield from (f"{command} {option}" for option in re.findall(r"'(.+?)'", options))
 
 
-def python(checkout: pathlib.Path) -> Iterator[str]:
-    """Names, methods and parameters of the Python client."""
-    sys.path.insert(0, str(checkout / "gateway/clients/python/src"))
-    client = importlib.import_module("vecraft_client")
+def python(sources: pathlib.Path, package: str, prefix: str) -> Iterator[str]:
+    """Names, methods and parameters of a Python package; each line begins with the prefix."""
+    sys.path.insert(0, str(sources))
+    client = importlib.import_module(package)
 
     def parameters(called: Any, path: str) -> Iterator[str]:
         try:
@@ -141,15 +143,16 @@ def python(checkout: pathlib.Path) -> Iterator[str]:
 
     for name in client.__all__:
         item = getattr(client, name)
-        yield f"python {name}"
+        yield f"{prefix}{name}"
+        if callable(item):
+            yield from parameters(item, f"{prefix}{name}")
         if not inspect.isclass(item):
             continue
-        yield from parameters(item, f"python {name}")
         members = {*getattr(item, "__dataclass_fields__", ()), *(m for m in dir(item) if not m.startswith("_"))}
         for member in members:
-            yield f"python {name}.{member}"
+            yield f"{prefix}{name}.{member}"
             if callable(getattr(item, member, None)):
-                yield from parameters(getattr(item, member), f"python {name}.{member}")
+                yield from parameters(getattr(item, member), f"{prefix}{name}.{member}")
 
 
 def resources(checkout: pathlib.Path) -> Iterator[str]:
@@ -198,7 +201,9 @@ def surface(checkout: pathlib.Path, program: str, endpoint: str) -> list[str]:
         *rest(yaml.safe_load(read("/openapi.json"))),
         *grpc(checkout),
         *commands(program),
-        *python(checkout),
+        *python(checkout / "gateway/clients/python/src", "vecraft_client", "python "),
+        *python(checkout / "gateway/package/python/src", "vecraft", "python vecraft."),
+        *java_client.names(checkout),
         *resources(checkout),
         *metrics(checkout, read("/metrics")),
     }
