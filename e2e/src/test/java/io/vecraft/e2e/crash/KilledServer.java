@@ -40,6 +40,17 @@ final class KilledServer implements AutoCloseable {
     var command = new ArrayList<>(Program.command("512m"));
     command.addAll(List.of("standalone", "--data", data.toString(), "--port", "0"));
     command.addAll(options);
+    return start(data, command);
+  }
+
+  /** The same with a main class of the tests, which must print where it is ready. */
+  static KilledServer launch(Path data, Class<?> main, List<String> arguments) throws IOException {
+    var command = new ArrayList<>(Program.command("512m", main));
+    command.addAll(arguments);
+    return start(data, command);
+  }
+
+  private static KilledServer start(Path data, List<String> command) throws IOException {
     Process process =
         new ProcessBuilder(command)
             .redirectError(ProcessBuilder.Redirect.appendTo(log(data).toFile()))

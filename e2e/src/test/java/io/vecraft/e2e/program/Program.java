@@ -16,13 +16,23 @@ public final class Program {
    * @param heap as {@code -Xmx} takes it
    */
   public static List<String> command(String heap) {
+    return java(
+        heap,
+        built().orElseGet(() -> List.of("-cp", classPath(), "io.vecraft.program.cli.Vecraft")));
+  }
+
+  /** The same with a main class of the tests. */
+  public static List<String> command(String heap, Class<?> main) {
+    return java(heap, List.of("-cp", classPath(), main.getName()));
+  }
+
+  private static List<String> java(String heap, List<String> program) {
     var command = new ArrayList<String>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     // A short life: what the compiler of hot code would do comes too late anyway.
     command.addAll(List.of("-Xmx" + heap, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-ea"));
     command.addAll(modules());
-    command.addAll(
-        built().orElseGet(() -> List.of("-cp", classPath(), "io.vecraft.program.cli.Vecraft")));
+    command.addAll(program);
     return List.copyOf(command);
   }
 
