@@ -59,7 +59,7 @@ class Runner:
     def _run_suite(self, suite: Suite) -> None:
         timeout_s = LONG_TEST_TIMEOUT_S if suite.long else TEST_TIMEOUT_S
         tags = "long" if suite.long else "!long"
-        pytest = f"-m '{tags.replace('!', 'not ')}' --durations=5" + " -x" * self._fail_fast
+        pytest = f"-m '{tags.replace('!', 'not ')}' --durations=5 -ra" + " -x" * self._fail_fast
         environment = {
             "VECRAFT_SUITE": _file_name(suite.name),
             "VECRAFT_TAGS": tags + " & !etcd" * self._without_etcd,
@@ -127,7 +127,7 @@ def _left_out(result: Result) -> list[str]:
     for line in result.log.read_text(errors="replace").splitlines():
         if line.startswith(LEFT_OUT):
             found.append(f"{result.name}: {line.removeprefix(LEFT_OUT)}")
-        elif SKIPPED.search(line):
+        elif SKIPPED.search(line) or line.startswith("SKIPPED "):
             found.append(f"{result.name}: {line.strip('[] ')}")
     return list(dict.fromkeys(found))
 
