@@ -78,6 +78,16 @@ def test_a_server_outlives_a_killed_process_only_while_another_uses_it(tmp_path:
     assert not is_served(tmp_path)
 
 
+def test_the_next_script_finds_what_the_last_one_wrote(tmp_path: Path) -> None:
+    with vecraft.connect(tmp_path) as db:
+        db.create_collection("docs", dimension=2).upload(
+            {"id": i, "vector": [1, i]} for i in range(5_000)
+        )
+    with vecraft.connect(tmp_path) as db:
+        docs = db.collection("docs")
+        assert (docs.count(), len(docs.search([1, 1]))) == (5_000, 10)
+
+
 def test_a_killed_server_is_started_again(tmp_path: Path) -> None:
     with vecraft.connect(tmp_path) as db:
         docs = db.create_collection("docs", dimension=2)

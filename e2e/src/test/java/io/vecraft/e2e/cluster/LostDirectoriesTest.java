@@ -110,7 +110,6 @@ class LostDirectoriesTest {
     }
     JsonNode warnings = reply.body().path("warnings");
     if (reply.body().path("count").asInt() < RECORDS) {
-      System.out.println("incomplete: " + reply.body());
       assertThat(warnings.path(0).path("code").asText()).isEqualTo("replica_catching_up");
     }
     return warnings.isEmpty();

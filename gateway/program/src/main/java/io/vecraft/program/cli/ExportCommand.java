@@ -60,7 +60,9 @@ final class ExportCommand extends ClientCommand {
   @Override
   int run(RestClient api, Output out) throws IOException {
     file.ifPresent(ExportCommand::requireWritable);
-    ObjectNode definition = DefinitionFile.of(api.get(CollectionCommand.path(collection)));
+    // As bytes: its warnings are about its number of records, not about the export.
+    byte[] described = api.bytes(RestClient.Call.of("GET", CollectionCommand.path(collection)));
+    ObjectNode definition = DefinitionFile.of(RestClient.JSON.readTree(described));
     if (file.isPresent()) {
       Path target = file.get().toAbsolutePath();
       Path part = part(target);
