@@ -237,7 +237,7 @@ public final class ServedArchive implements ArchiveApi {
         Optional<String> problem = moments.problem();
         problem.ifPresent(answer::setProblem);
         if (problem.isPresent() && healer.gap().isEmpty()) {
-          var unused = healer.heal();
+          var _ = healer.heal();
         }
         if (!moments.ranges().isEmpty()) {
           RestorableMoments.Range newest = moments.ranges().getLast();

@@ -10,6 +10,8 @@ import io.vecraft.proto.journal.CollectionState;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
 
 /**
  * Records of a partition that an archive lacks, although it has later ones.
@@ -17,7 +19,7 @@ import java.util.stream.Collectors;
  * @param first offset that is missing
  * @param last offset that is missing
  * @param before timestamp of the record before the gap; 0: there is none
- * @param after timestamp of the record after the gap; {@link Stamp#INFINITY}: there is none
+ * @param after timestamp of the record after the gap; {@link Stamp#INFINITY}: not known
  */
 record Gap(int partition, long first, long last, long before, long after, Cause cause) {
   /** The operator recognizes a gap by these words in {@code archive_problem}. */
@@ -42,12 +44,11 @@ record Gap(int partition, long first, long last, long before, long after, Cause 
     Optional<LogName> previous = log.before(partition, range.first(), log.era(moment));
     long first = previous.map(LogName::last).orElse(0L) + 1;
     long before = previous.map(LogName::lastStamp).orElse(0L);
-    if (range.objects().isEmpty()) {
+    Optional<LogObject> readable = firstObject(range, partition, archive);
+    if (readable.isEmpty()) {
       return new Gap(partition, first, last, before, Stamp.INFINITY, Cause.UNKNOWN);
     }
-    LogObject next =
-        ArchivedPartition.sequential(partition, archive, range, Stamp.INFINITY)
-            .object(range.objects().getFirst());
+    LogObject next = readable.get();
     long after = next.records().getFirst().getStamp();
     if (first > last) {
       // Only a base for other moments has them.
@@ -58,6 +59,21 @@ record Gap(int partition, long first, long last, long before, long after, Cause 
         next.totalBefore().equals(RecordSum.ZERO) ? Cause.NEVER_ARCHIVED : Cause.OBJECT_MISSING;
     return new Gap(
         partition, first, last, before, after, range.base().isPresent() ? Cause.UNKNOWN : ofLog);
+  }
+
+  /** Empty if it is damaged, too: that must not keep the gap from being reported and healed. */
+  private static Optional<LogObject> firstObject(
+      Coverage range, int partition, ClusterArchive archive) {
+    try {
+      return range.objects().stream()
+          .findFirst()
+          .map(ArchivedPartition.sequential(partition, archive, range, Stamp.INFINITY)::object);
+    } catch (VecraftException e) {
+      if (e.code() != ErrorCode.DATA_DAMAGED) {
+        throw e;
+      }
+      return Optional.empty();
+    }
   }
 
   /** Whether a collection may have records in the gap, or before it in its partition. */

@@ -8,6 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import java.util.Optional;
 import io.vecraft.journal.archive.format.RecordSum;
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
 
 /**
  * Uploads records again whose object was lost, as long as the journal has them.
@@ -46,7 +48,18 @@ final class Refill {
     for (int i = 1; i < ranges.size(); i++) {
       // A base that begins after a gap is not continued backwards.
       if (ranges.get(i - 1).last() + 1 >= firstOfJournal && ranges.get(i).base().isEmpty()) {
-        filled |= fill(ranges.get(i - 1), ranges.get(i));
+        try {
+          filled |= fill(ranges.get(i - 1), ranges.get(i));
+        } catch (VecraftException e) {
+          // The journal has just been cut, or a neighbour is damaged: a full backup needs neither.
+          if (e.code() != ErrorCode.DATA_DAMAGED && e.code() != ErrorCode.SNAPSHOT_EXPIRED) {
+            throw e;
+          }
+          LOG.warn(
+              "missing records of partition {} cannot be uploaded again: {}",
+              partition,
+              e.reason());
+        }
       }
     }
     return filled;

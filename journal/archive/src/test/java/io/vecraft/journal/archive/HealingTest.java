@@ -99,6 +99,22 @@ class HealingTest {
   }
 
   @Test
+  void aDamagedObjectAfterAGapDoesNotPreventHealing() {
+    try (var life = new Life(SEED)) {
+      life.write(60);
+      life.archive();
+      life.cluster().log(3, 1).stream()
+          .filter(name -> name.first() == 1)
+          .forEach(name -> life.cluster().delete(3, name));
+      life.store.objects.replaceAll(
+          (name, content) -> name.contains("log/003") ? new byte[1] : content);
+
+      life.heal();
+      assertThat(life.fullBackups).isEqualTo(1);
+    }
+  }
+
+  @Test
   void recordsOfAnotherJournalFillNoGap() {
     try (var life = new Life(SEED);
         var other = new Life(SEED + 1)) {

@@ -35,6 +35,8 @@ record SchedulePlan(
     /** It is being created. */
     PENDING,
     READY,
+    /** It has a gap. It does not count, but is kept: the missing object may come back. */
+    NOT_RESTORABLE,
     /** It has expired, or was deleted in the archive. */
     GONE
   }
@@ -87,7 +89,9 @@ record SchedulePlan(
             .or(() -> overdueFirstRun(spec, created, now))
             .filter(time ->
                 runs.stream()
-                    .noneMatch(run -> run.state() != State.PENDING && !run.time().isBefore(time))));
+                    .noneMatch(run ->
+                        (run.state() == State.READY || run.state() == State.GONE)
+                            && !run.time().isBefore(time))));
   }
 
   /** The time of an immediate run as its name has it, once its snapshot should exist. */
@@ -107,7 +111,9 @@ record SchedulePlan(
     for (Run run : newestFirst) {
       ready += run.state() == State.READY ? 1 : 0;
       boolean isOld = run.state() == State.READY && ready > spec.kept().orElse(Integer.MAX_VALUE);
-      boolean isEmpty = run.state() != State.READY && !run.equals(newestFirst.getFirst());
+      boolean isEmpty =
+          (run.state() == State.PENDING || run.state() == State.GONE)
+              && !run.equals(newestFirst.getFirst());
       if (isOld || isEmpty) {
         tooMany.add(run.name());
       }

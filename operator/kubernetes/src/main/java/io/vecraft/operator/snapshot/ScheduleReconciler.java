@@ -202,6 +202,9 @@ public final class ScheduleReconciler implements Reconciler<VecraftSnapshotSched
     if (ready.filter(ConditionState::holds).isPresent()) {
       return State.READY;
     }
+    if (ready.filter(c -> c.reason().equals(SnapshotReport.NOT_RESTORABLE)).isPresent()) {
+      return State.NOT_RESTORABLE;
+    }
     boolean isGone =
         ready
             .map(ConditionState::reason)

@@ -19,14 +19,19 @@ final class SnapshotReport {
 
   static final String MISSING = "Missing";
 
+  /** The reason of a snapshot that exists, but cannot be restored. */
+  static final String NOT_RESTORABLE = "NotRestorable";
+
   private SnapshotReport() {}
 
-  /** The archive has the snapshot. */
+  /** The archive has the snapshot; it is ready if it can be restored. */
   static SnapshotStatus ready(VecraftSnapshot resource, JsonNode snapshot, Clock clock) {
     String time = snapshot.path("time").asText();
     return new SnapshotStatus(
         resource.getMetadata().getGeneration(),
-        conditions(resource, true, "Created", "the archive keeps the moment " + time, clock),
+        snapshot.has("problem")
+            ? conditions(resource, false, NOT_RESTORABLE, snapshot.path("problem").asText(), clock)
+            : conditions(resource, true, "Created", "the archive keeps the moment " + time, clock),
         snapshot.path("name").asText(),
         time,
         snapshot.path("hlc").asText(),

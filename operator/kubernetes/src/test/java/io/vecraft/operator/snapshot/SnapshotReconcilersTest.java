@@ -156,6 +156,45 @@ class SnapshotReconcilersTest {
   }
 
   @Test
+  void aSnapshotThatCannotBeRestoredIsNotReady() {
+    VecraftSnapshot snapshot = resource(VecraftSnapshot.class, "", "");
+    assertThat(pass(snapshot, NOW).holds()).isTrue();
+    snapshots.values().forEach(s -> s.put("problem", "the archive has a gap"));
+    ConditionState ready = pass(snapshot, NOW);
+    assertThat(ready.holds()).isFalse();
+    assertThat(ready.reason()).isEqualTo("NotRestorable");
+    assertThat(ready.message()).isEqualTo("the archive has a gap");
+    snapshots.values().forEach(s -> s.remove("problem"));
+    assertThat(pass(snapshot, NOW).holds()).isTrue();
+  }
+
+  @Test
+  void aSnapshotThatCannotBeRestoredReplacesNoOtherAndIsKept() throws IOException {
+    VecraftSnapshotSchedule schedule =
+        resource(
+            VecraftSnapshotSchedule.class,
+            ", creationTimestamp: \"2026-12-01T12:00:00Z\"",
+            ", schedule: 0 3 * * 0, keepLast: 1");
+    pass(schedule, NOW);
+    ready("weekly-202612060300");
+    pass(schedule, NOW.plusSeconds(7 * 86_400));
+    ObjectNode second =
+        (ObjectNode) kubernetes.find("/vecraftsnapshots/weekly-202612130300").getFirst();
+    second
+        .putObject("status")
+        .put("hlc", "7")
+        .putArray("conditions")
+        .addObject()
+        .put("type", "Ready")
+        .put("status", "False")
+        .put("reason", "NotRestorable")
+        .put("message", "a gap");
+    kubernetes.put(RESOURCES + "vecraftsnapshots/weekly-202612130300", second.toString());
+    pass(schedule, NOW.plusSeconds(14 * 86_400));
+    assertThat(created()).hasSize(3);
+  }
+
+  @Test
   void aNameInUseIsRefused() {
     snapshots.put("weekly", JSON.createObjectNode().put("request", "another"));
     ConditionState ready = pass(resource(VecraftSnapshot.class, "", ""), NOW);
