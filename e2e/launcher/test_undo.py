@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import json
 import re
+import signal
 import subprocess
 from collections.abc import Iterator
 from typing import Any
@@ -170,8 +171,12 @@ def test_a_record_that_is_written_during_the_undo_is_left(home: Program, server:
         assert running.stdout
         # The plan is printed when it is complete, and these two records are its last ones.
         assert running.stdout.readline().startswith("Request race of ")
-        upsert(server, "race", [record(2999, 3), record(3000, 3)])
-        running.communicate()
+        running.send_signal(signal.SIGSTOP)
+        try:
+            upsert(server, "race", [record(2999, 3), record(3000, 3)])
+        finally:
+            running.send_signal(signal.SIGCONT)
+        print(running.communicate()[0])
     values = [metadata["n"] for _, metadata in content(server, "race").values()]
     assert sorted(values) == [1] * 2999 + [3, 3]
 
