@@ -77,6 +77,10 @@ final class SingleNodeLife implements AutoCloseable {
     restored = directory.resolve("restored");
     Files.writeString(clock, Long.toString(clockOffsetMs));
     start(true);
+  }
+
+  /** Creates the collections, some records and a first snapshot. */
+  void begin() throws IOException {
     model.create(rest);
     write();
     snapshot();

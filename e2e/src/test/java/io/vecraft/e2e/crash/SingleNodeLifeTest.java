@@ -50,6 +50,7 @@ class SingleNodeLifeTest {
     steps.addAll(List.of(Step.CUT, Step.SNAPSHOT));
     System.out.printf("Life of a single node, -Dvecraft.seed=%d, in %s%n", seed, directory);
     try (var life = new SingleNodeLife(directory.resolve("life-" + seed), random)) {
+      life.begin();
       for (Step step : steps) {
         System.out.println(step);
         life.take(step);
