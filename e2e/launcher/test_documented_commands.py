@@ -79,7 +79,9 @@ class Session(Reader):
     def write(self, records: dict[str, dict[str, Any]], request: str | None = None) -> None:
         body = [{"id": id, "text": m["text"], "metadata": m} for id, m in records.items()]
         headers = {"X-Request-Id": request} if request else {}
-        self.database.call("POST", "/v1/collections/docs/vectors", {"vectors": body}, headers=headers)
+        self.database.call(
+            "POST", "/v1/collections/docs/vectors", {"vectors": body}, headers=headers
+        )
 
     def await_archive(self) -> str:
         """Returns the time up to which the archive then has everything."""
@@ -133,7 +135,10 @@ def s3_bucket(directory: Path, name: str) -> Iterator[str]:
         assert process.poll() is None, (directory / "s3proxy.log").read_text()
         date = email.utils.formatdate(usegmt=True)
         signed = hmac.digest(S3_SECRET.encode(), f"PUT\n\n\n{date}\n/{name}".encode(), "sha1")
-        headers = {"Date": date, "Authorization": f"AWS {S3_KEY}:{base64.b64encode(signed).decode()}"}
+        headers = {
+            "Date": date,
+            "Authorization": f"AWS {S3_KEY}:{base64.b64encode(signed).decode()}",
+        }
         try:
             httpx.put(f"{endpoint}/{name}", headers=headers, trust_env=False).raise_for_status()
         except httpx.TransportError:
@@ -152,7 +157,7 @@ def s3_bucket(directory: Path, name: str) -> Iterator[str]:
 
 
 def archive_to_s3(session: Session, command: Command) -> None:
-    """This is an alternative to the command before it, so it gets a directory and data of its own."""
+    """It is an alternative to the command before it, so it gets a separate directory and data."""
     directory = session.program.directory / "s3"
     directory.mkdir()
     with (
@@ -178,7 +183,9 @@ def archive_to_s3(session: Session, command: Command) -> None:
         server.call("POST", "/v1/collections/cloud/vectors", {"vectors": [{"vector": [1, 2]}]})
         server.call("POST", "/v1/snapshots", {})
         server.stop()
-        verified = program.run("snapshot", "verify", "--from", local, "--restore", env=reader.variables)
+        verified = program.run(
+            "snapshot", "verify", "--from", local, "--restore", env=reader.variables
+        )
         assert "cloud: 1 record" in verified.stdout
     session.done.append(command)
 
@@ -339,7 +346,9 @@ def search(session: Session, commands: list[Command]) -> None:
         for b in BOOKS
     ]
     session.database.call("PUT", "/v1/collections/books", {"dimension": 3})
-    session.database.call("POST", "/v1/collections/books/vectors", {"vectors": body, "ack": "applied"})
+    session.database.call(
+        "POST", "/v1/collections/books/vectors", {"vectors": body, "ack": "applied"}
+    )
     assert any(command.shown for command in commands)
     session.follow(commands)
     session.database.call("DELETE", "/v1/collections/books")

@@ -75,7 +75,11 @@ def archive_everything(server: Server) -> None:
 
 
 def test_an_upsert_is_undone_except_for_what_was_changed_since(server: Server) -> None:
-    odd = {"id": "ü/..", "vector": [-0.0, 3.1415927], "metadata": {"big": 2**63 - 1, "t": ["é", {}]}}
+    odd = {
+        "id": "ü/..",
+        "vector": [-0.0, 3.1415927],
+        "metadata": {"big": 2**63 - 1, "t": ["é", {}]},
+    }
     upsert(server, "upserts", [odd, *(record(i) for i in range(1500))])
     expected = content(server, "upserts")
     mistake = [record(i, 2) for i in [odd["id"], *range(1, 1800)]]
@@ -94,7 +98,11 @@ def test_an_upsert_is_undone_except_for_what_was_changed_since(server: Server) -
     assert content(server, "upserts") == damaged
 
     left = {"no_effect": 1, "leave": 3, "listed": ["upserts/1700", "upserts/7", "upserts/8"]}
-    assert undo(server, "overwrite", code=4) == left | {"restore": 1498, "delete": 298, "as_before": 1}
+    assert undo(server, "overwrite", code=4) == left | {
+        "restore": 1498,
+        "delete": 298,
+        "as_before": 1,
+    }
     assert content(server, "upserts") == expected
     assert undo(server, "overwrite", code=4) == left | {"as_before": 1797}
     assert content(server, "upserts") == expected
@@ -115,7 +123,10 @@ def test_a_delete_by_filter_is_listed_and_undone_whole(server: Server) -> None:
     assert (len(listed["changes"]), listed["truncated"]) == (5600, False)
     assert {change["request_id"] for change in listed["changes"]} == {"oops"}
     cut = server.run("journal", "changes", "--from", "A", "--collection", "many", "--json")
-    assert (len(json.loads(cut.stdout)["changes"]), json.loads(cut.stdout)["truncated"]) == (1000, True)
+    assert (len(json.loads(cut.stdout)["changes"]), json.loads(cut.stdout)["truncated"]) == (
+        1000,
+        True,
+    )
     assert "only the newest 1,000 changes" in cut.stderr
     assert "gap" not in cut.stderr
 
@@ -185,7 +196,9 @@ def test_a_record_that_no_longer_fits_the_schema_is_left(server: Server) -> None
     upsert(server, "typed", [record("a", metadata={"n": "one"}), record("b")])
     upsert(server, "typed", [record("a", 2), record("b", 2)], "typed")
     server.call("PATCH", "/v1/collections/typed", {"schema": {"n": "integer"}})
-    assert re.search(r"typed +a +leave +refused: .*integer", server.run("undo", "typed", code=4).stdout)
+    assert re.search(
+        r"typed +a +leave +refused: .*integer", server.run("undo", "typed", code=4).stdout
+    )
     assert {id: found[1]["n"] for id, found in content(server, "typed").items()} == {"a": 2, "b": 1}
 
 

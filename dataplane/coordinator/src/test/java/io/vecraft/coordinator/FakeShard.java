@@ -13,6 +13,7 @@ import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.ShardStats;
+import io.vecraft.storage.read.VersionPage;
 import io.vecraft.storage.read.VersionView;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,7 +28,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
-import io.vecraft.storage.read.VersionPage;
 
 /** A replica whose records are versions in a list, and whose frontier moves as the test says. */
 public final class FakeShard implements ShardReader {

@@ -1,5 +1,6 @@
 package io.vecraft.coordinator.read;
 
+import com.google.common.primitives.Longs;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.Barriers;
@@ -18,7 +19,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import com.google.common.primitives.Longs;
 
 /**
  * Finds the stamp S of a read and replicas that have reached it.

@@ -1,6 +1,5 @@
 package io.vecraft.coordinator.write;
 
-import io.vecraft.journal.api.RequestParts;
 import com.google.protobuf.ByteString;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
@@ -8,6 +7,7 @@ import io.vecraft.coordinator.CheckedFilter;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.write.Appender.Outcome;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.journal.api.RequestParts;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.Append;
 import io.vecraft.proto.journal.CollectionState;

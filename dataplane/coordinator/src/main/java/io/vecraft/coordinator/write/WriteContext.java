@@ -1,7 +1,7 @@
 package io.vecraft.coordinator.write;
 
-import io.vecraft.journal.api.RequestParts;
 import io.vecraft.common.Deadline;
+import io.vecraft.journal.api.RequestParts;
 
 /**
  * Who writes, and within what.

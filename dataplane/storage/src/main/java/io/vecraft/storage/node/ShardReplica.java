@@ -16,6 +16,7 @@ import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.ShardStats;
+import io.vecraft.storage.read.VersionPage;
 import io.vecraft.storage.read.VersionView;
 import io.vecraft.storage.replay.PartitionMerge;
 import io.vecraft.storage.replay.PartitionReplay;
@@ -34,7 +35,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import io.vecraft.storage.read.VersionPage;
 
 /**
  * A replica of a shard. While its stored blocks are damaged, or it is being rebuilt after that, it

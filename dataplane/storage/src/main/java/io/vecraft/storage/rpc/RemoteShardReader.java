@@ -6,6 +6,7 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.storage.AtRequest;
 import io.vecraft.proto.storage.AwaitFrontierRequest;
+import io.vecraft.proto.storage.ByVersionRequest;
 import io.vecraft.proto.storage.CountRequest;
 import io.vecraft.proto.storage.GetRequest;
 import io.vecraft.proto.storage.HistoryRequest;
@@ -29,13 +30,12 @@ import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.ShardStats;
+import io.vecraft.storage.read.VersionPage;
 import io.vecraft.storage.read.VersionView;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import io.vecraft.proto.storage.ByVersionRequest;
-import io.vecraft.storage.read.VersionPage;
 
 /**
  * A replica of a storage node in another process. Calls block; interrupting the caller ends them.

@@ -12,6 +12,7 @@ import io.vecraft.proto.storage.AtRequest;
 import io.vecraft.proto.storage.AwaitCatalogRequest;
 import io.vecraft.proto.storage.AwaitFrontierRequest;
 import io.vecraft.proto.storage.AwaitFrontierResponse;
+import io.vecraft.proto.storage.ByVersionRequest;
 import io.vecraft.proto.storage.CatalogRequest;
 import io.vecraft.proto.storage.CatalogResponse;
 import io.vecraft.proto.storage.CompactRequest;
@@ -50,13 +51,12 @@ import io.vecraft.storage.read.SearchHits;
 import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.StorageNodeView;
+import io.vecraft.storage.read.VersionPage;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
-import io.vecraft.proto.storage.ByVersionRequest;
-import io.vecraft.storage.read.VersionPage;
 
 /** The calls of {@link GrpcStorageService}, each on the thread that it comes on. */
 final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase {

@@ -5,9 +5,11 @@ import com.google.common.hash.Hashing;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.journal.clock.Stamp;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.OperationOutcome;
 import io.vecraft.storage.read.RecordView;
+import io.vecraft.storage.read.VersionPage;
 import io.vecraft.storage.read.VersionView;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -15,8 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.roaringbitmap.PeekableIntIterator;
-import io.vecraft.journal.clock.Stamp;
-import io.vecraft.storage.read.VersionPage;
 
 /**
  * Reads of a shard's records at a stamp, which must not be above what has been applied. Safe for

@@ -1,7 +1,5 @@
 package io.vecraft.edge.call;
 
-import io.vecraft.proto.journal.Operation;
-import java.util.function.Predicate;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
@@ -12,11 +10,13 @@ import io.vecraft.edge.auth.ApiKeys;
 import io.vecraft.edge.auth.Principal;
 import io.vecraft.edge.limits.InFlight;
 import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.PullResponse;
 import io.vecraft.proto.journal.StatusResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**

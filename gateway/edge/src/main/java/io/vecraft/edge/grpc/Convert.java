@@ -1,6 +1,5 @@
 package io.vecraft.edge.grpc;
 
-import io.vecraft.edge.call.StampText;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Struct;
 import com.linecorp.armeria.common.RequestHeaders;
@@ -12,6 +11,7 @@ import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.ReadParams;
 import io.vecraft.edge.call.RecordParams;
 import io.vecraft.edge.call.SessionTokens;
+import io.vecraft.edge.call.StampText;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.api.ConsistencyInfo;
 import io.vecraft.proto.api.ConsistencyLevel;

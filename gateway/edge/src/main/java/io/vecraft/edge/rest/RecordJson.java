@@ -1,15 +1,15 @@
 package io.vecraft.edge.rest;
 
-import io.vecraft.edge.call.Journals;
-import java.util.Optional;
 import io.vecraft.coordinator.write.Lineage.DecidedOperation;
 import io.vecraft.coordinator.write.Lineage.DecidedRecord;
+import io.vecraft.edge.call.Journals;
 import io.vecraft.edge.json.JsonOut;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Precondition;
 import io.vecraft.proto.journal.Record;
 import java.util.Locale;
+import java.util.Optional;
 
 /** Records of the journal as JSON. Stateless. */
 final class RecordJson {

@@ -1,12 +1,12 @@
 package io.vecraft.program.cli;
 
-import io.vecraft.journal.archive.RestorableMoments;
-import io.vecraft.journal.api.RequestParts;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.journal.api.RequestParts;
 import io.vecraft.journal.archive.Changes;
 import io.vecraft.journal.archive.Changes.Change;
 import io.vecraft.journal.archive.RecoverablePoint;
+import io.vecraft.journal.archive.RestorableMoments;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.program.standalone.DatabaseRestore;
 import java.util.ArrayList;

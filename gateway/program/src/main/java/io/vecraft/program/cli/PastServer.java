@@ -1,8 +1,8 @@
 package io.vecraft.program.cli;
 
-import io.vecraft.program.standalone.ScratchDirectory;
-import io.vecraft.program.standalone.AdminKey;
 import io.vecraft.common.CloseStack;
+import io.vecraft.program.standalone.AdminKey;
+import io.vecraft.program.standalone.ScratchDirectory;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
 import io.vecraft.program.standalone.StandaloneConfig.Past;

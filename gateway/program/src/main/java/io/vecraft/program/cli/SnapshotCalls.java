@@ -1,8 +1,10 @@
 package io.vecraft.program.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.common.DurationText;
+import io.vecraft.journal.archive.ArchiveHealer;
 import io.vecraft.journal.archive.format.Snapshot;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.program.standalone.ArchiveSettings;
@@ -11,6 +13,7 @@ import io.vecraft.program.standalone.StandaloneConfig.Past;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -18,9 +21,6 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import io.vecraft.journal.archive.ArchiveHealer;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import java.util.Map;
 
 /**
  * The commands that create, show and delete snapshots: through a server, or with {@code --from} in

@@ -1,18 +1,19 @@
 package io.vecraft.program.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.vecraft.program.standalone.ArchivedDatabases;
-import io.vecraft.journal.archive.ClusterArchive;
 import io.vecraft.common.error.VecraftException;
-import java.util.ArrayList;
-import io.vecraft.program.standalone.UnfinishedRestore;
 import io.vecraft.journal.archive.ArchiveCheck;
+import io.vecraft.journal.archive.ClusterArchive;
 import io.vecraft.journal.archive.RecoverablePoint;
+import io.vecraft.journal.archive.RestorableMoments;
 import io.vecraft.program.standalone.ArchiveSettings;
+import io.vecraft.program.standalone.ArchivedDatabases;
 import io.vecraft.program.standalone.DatabaseRestore;
 import io.vecraft.program.standalone.StandaloneConfig.Past;
+import io.vecraft.program.standalone.UnfinishedRestore;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -24,7 +25,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
-import io.vecraft.journal.archive.RestorableMoments;
 
 /** Names moments of an archive, and restores them. */
 @Command(

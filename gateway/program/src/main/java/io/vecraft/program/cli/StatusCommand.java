@@ -1,12 +1,12 @@
 package io.vecraft.program.cli;
 
-import java.util.Optional;
-import picocli.CommandLine.Option;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Whether the server is well, and what it holds. */
 @Command(

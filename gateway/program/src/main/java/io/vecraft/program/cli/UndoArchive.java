@@ -1,11 +1,11 @@
 package io.vecraft.program.cli;
 
-import io.vecraft.journal.archive.RestorableMoments;
 import io.vecraft.common.CloseStack;
+import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.archive.ArchivedJournal;
 import io.vecraft.journal.archive.Changes;
-import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.archive.RecoverablePoint;
+import io.vecraft.journal.archive.RestorableMoments;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.program.cli.UndoRequest.Write;
 import io.vecraft.program.standalone.DatabaseRestore;

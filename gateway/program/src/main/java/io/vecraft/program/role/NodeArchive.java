@@ -1,23 +1,23 @@
 package io.vecraft.program.role;
 
-import io.vecraft.program.standalone.DataDirectory;
-import io.vecraft.program.standalone.ClaimedArchive;
 import io.vecraft.journal.api.ArchiveApi;
+import io.vecraft.journal.archive.ArchiveHealer;
 import io.vecraft.journal.archive.ArchiveRetention;
 import io.vecraft.journal.archive.Archiver;
+import io.vecraft.journal.archive.ShardStates;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.client.JournalConnection;
 import io.vecraft.journal.log.server.JournalServer;
 import io.vecraft.program.standalone.ArchiveSettings;
 import io.vecraft.program.standalone.ArchiverStatus;
+import io.vecraft.program.standalone.ClaimedArchive;
+import io.vecraft.program.standalone.DataDirectory;
 import io.vecraft.program.standalone.NoArchive;
+import io.vecraft.program.standalone.PinnedShards;
 import io.vecraft.program.standalone.ServedArchive;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import io.vecraft.journal.archive.ArchiveHealer;
-import java.util.Optional;
-import io.vecraft.program.standalone.PinnedShards;
-import io.vecraft.journal.archive.ShardStates;
 
 /** The archiver of a journal node, if an archive is configured. */
 final class NodeArchive {

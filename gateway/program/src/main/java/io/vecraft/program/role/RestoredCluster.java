@@ -1,6 +1,5 @@
 package io.vecraft.program.role;
 
-import io.vecraft.program.standalone.UnfinishedRestore;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.client.Attempts;
@@ -9,6 +8,7 @@ import io.vecraft.journal.log.server.ReplicaConfig;
 import io.vecraft.program.standalone.ArchiveSettings;
 import io.vecraft.program.standalone.DatabaseRestore;
 import io.vecraft.program.standalone.StandaloneConfig.Past;
+import io.vecraft.program.standalone.UnfinishedRestore;
 import io.vecraft.proto.journal.ClusterRecord;
 import java.time.Duration;
 import java.util.Optional;

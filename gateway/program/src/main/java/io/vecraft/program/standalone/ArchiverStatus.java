@@ -1,6 +1,7 @@
 package io.vecraft.program.standalone;
 
 import io.vecraft.edge.metrics.Metrics;
+import io.vecraft.journal.archive.ArchiveHealer;
 import io.vecraft.journal.archive.ArchiveRetention;
 import io.vecraft.journal.archive.Archiver;
 import io.vecraft.journal.clock.MachineTime;
@@ -13,7 +14,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import io.vecraft.journal.archive.ArchiveHealer;
 
 /**
  * How far an archiver is, for the journal and as metrics.

@@ -1,11 +1,11 @@
 package io.vecraft.program.standalone;
 
-import io.vecraft.journal.archive.Fork;
-import io.vecraft.journal.archive.Claims;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.archive.ArchivedJournal;
+import io.vecraft.journal.archive.Claims;
+import io.vecraft.journal.archive.Fork;
 import io.vecraft.journal.archive.RecoverablePoint;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;

@@ -9,6 +9,7 @@ import io.vecraft.edge.metrics.Metrics;
 import io.vecraft.journal.api.ArchiveApi;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.api.WholeJournal;
+import io.vecraft.journal.archive.ArchiveHealer;
 import io.vecraft.journal.archive.ArchiveRetention;
 import io.vecraft.journal.archive.Archiver;
 import io.vecraft.journal.archive.ExtendedJournal;
@@ -36,7 +37,6 @@ import java.util.Optional;
 import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.vecraft.journal.archive.ArchiveHealer;
 
 /**
  * The journal in the data directory, with its clock and the metadata store, which is a projection:

@@ -1,8 +1,5 @@
 package io.vecraft.program.standalone;
 
-import java.util.Optional;
-import io.vecraft.journal.archive.Fork;
-import io.vecraft.journal.archive.Claims;
 import io.vecraft.common.CloseStack;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
@@ -12,8 +9,10 @@ import io.vecraft.edge.metrics.Metrics;
 import io.vecraft.journal.api.ArchiveApi;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.archive.ArchivedJournal;
+import io.vecraft.journal.archive.Claims;
 import io.vecraft.journal.archive.ClusterArchive;
 import io.vecraft.journal.archive.EndedClock;
+import io.vecraft.journal.archive.Fork;
 import io.vecraft.journal.archive.RecoverablePoint;
 import io.vecraft.journal.archive.format.Snapshot;
 import io.vecraft.journal.catalog.Catalog;
@@ -26,6 +25,7 @@ import io.vecraft.storage.read.ShardReader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,23 +1,23 @@
 package io.vecraft.program.standalone;
 
-import java.util.ArrayList;
 import io.vecraft.common.CloseStack;
-import java.util.Collections;
 import io.vecraft.common.Deadline;
-import java.time.Duration;
 import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.archive.ShardStates;
 import io.vecraft.storage.read.Include;
-import java.util.List;
-import java.util.concurrent.locks.LockSupport;
-import java.util.Optional;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
-import io.vecraft.journal.archive.ShardStates;
 import io.vecraft.storage.read.StorageNodeView;
-import java.util.function.Supplier;
-import java.util.concurrent.TimeUnit;
-import io.vecraft.common.error.VecraftException;
 import io.vecraft.storage.read.VersionPage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 /**
  * The shards of storage nodes for a full backup: each is read from one replica, which is pinned.

@@ -7,10 +7,12 @@ import io.vecraft.common.Waits;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.ArchiveApi;
+import io.vecraft.journal.archive.ArchiveHealer;
 import io.vecraft.journal.archive.ArchiveRetention;
 import io.vecraft.journal.archive.Archiver;
 import io.vecraft.journal.archive.ClusterArchive;
 import io.vecraft.journal.archive.RecoverablePoint;
+import io.vecraft.journal.archive.RestorableMoments;
 import io.vecraft.journal.archive.format.Snapshot;
 import io.vecraft.journal.archive.store.StoreException;
 import io.vecraft.journal.clock.Stamp;
@@ -25,17 +27,15 @@ import io.vecraft.proto.journal.ListSnapshotsResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import io.vecraft.journal.archive.RestorableMoments;
-import io.vecraft.journal.archive.ArchiveHealer;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** The archive of a running journal: its snapshots, and what it has. Safe for concurrent use. */
 public final class ServedArchive implements ArchiveApi {

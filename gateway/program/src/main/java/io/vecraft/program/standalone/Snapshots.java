@@ -7,6 +7,7 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.edge.call.StampText;
 import io.vecraft.journal.archive.ClusterArchive;
 import io.vecraft.journal.archive.RecoverablePoint;
+import io.vecraft.journal.archive.RestorableMoments;
 import io.vecraft.journal.archive.format.Mark;
 import io.vecraft.journal.archive.format.Snapshot;
 import io.vecraft.journal.clock.Stamp;
@@ -17,13 +18,12 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
-import java.util.HashMap;
-import java.util.Map;
-import io.vecraft.journal.archive.RestorableMoments;
 
 /** The moments of an archived cluster that have names. */
 public final class Snapshots {

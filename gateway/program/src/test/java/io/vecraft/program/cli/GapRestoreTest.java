@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import io.vecraft.program.standalone.ArchiveSettings;
 import io.vecraft.program.standalone.CleanupSettings;
 import io.vecraft.program.standalone.EngineLimit;
@@ -22,8 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import com.google.common.io.MoreFiles;
-import com.google.common.io.RecursiveDeleteOption;
 
 /** An archive is enabled after the journal was cut; a full backup heals it. */
 class GapRestoreTest {

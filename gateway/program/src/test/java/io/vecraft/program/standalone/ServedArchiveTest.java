@@ -9,6 +9,7 @@ import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.archive.Archive;
+import io.vecraft.journal.archive.ArchiveHealer;
 import io.vecraft.journal.archive.Archiver;
 import io.vecraft.journal.archive.ClusterArchive;
 import io.vecraft.journal.archive.store.DirectoryStore;
@@ -38,7 +39,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import io.vecraft.journal.archive.ArchiveHealer;
 
 /** The archive of a journal with a single write. */
 class ServedArchiveTest {

@@ -1,25 +1,25 @@
 package io.vecraft.journal.archive;
 
-import io.vecraft.journal.catalog.Partitions;
+import com.google.common.collect.Sets;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.archive.format.LogName;
 import io.vecraft.journal.archive.format.Snapshot;
 import io.vecraft.journal.archive.store.StoreException;
 import io.vecraft.journal.archive.store.StoreException.Kind;
+import io.vecraft.journal.catalog.Partitions;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import java.util.stream.Collectors;
-import java.util.HashMap;
-import com.google.common.collect.Sets;
-import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Reads everything that a restore, a cleaning or a search for changes would read. Each object has

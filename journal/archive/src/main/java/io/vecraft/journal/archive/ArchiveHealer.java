@@ -1,28 +1,28 @@
 package io.vecraft.journal.archive;
 
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
-import io.vecraft.common.BackgroundLoop;
-import java.util.stream.Collectors;
 import com.google.common.collect.Comparators;
-import java.util.concurrent.CompletableFuture;
+import io.vecraft.common.BackgroundLoop;
 import io.vecraft.common.Deadline;
-import java.time.Duration;
 import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.journal.clock.Stamp;
+import io.vecraft.proto.journal.PartitionStatus;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
-import java.util.concurrent.locks.LockSupport;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import java.util.function.LongConsumer;
 import java.util.Map;
 import java.util.Optional;
-import io.vecraft.proto.journal.PartitionStatus;
-import io.vecraft.journal.catalog.Partitions;
-import java.nio.file.Path;
-import io.vecraft.journal.clock.Stamp;
-import java.util.function.Supplier;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import io.vecraft.common.error.VecraftException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the newest moment of an archive restorable while writes continue, and reports when it is

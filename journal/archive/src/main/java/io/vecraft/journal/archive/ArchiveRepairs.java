@@ -1,15 +1,15 @@
 package io.vecraft.journal.archive;
 
-import java.util.ArrayList;
-import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.api.JournalApi;
+import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.journal.clock.Stamp;
+import io.vecraft.proto.journal.PartitionStatus;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import io.vecraft.proto.journal.PartitionStatus;
-import io.vecraft.journal.catalog.Partitions;
 import java.util.Set;
-import io.vecraft.journal.clock.Stamp;
 import java.util.TreeMap;
 import java.util.TreeSet;
 

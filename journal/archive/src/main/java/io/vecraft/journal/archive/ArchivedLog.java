@@ -8,15 +8,15 @@ import io.vecraft.journal.archive.format.LogName;
 import io.vecraft.journal.clock.Stamp;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.HashMap;
-import java.util.Set;
 
 /**
  * What a listing of a cluster's archive has of its log: the bases, and the log objects of each

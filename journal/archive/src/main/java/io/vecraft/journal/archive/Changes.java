@@ -3,13 +3,10 @@ package io.vecraft.journal.archive;
 import static io.vecraft.journal.archive.RecordWrites.isConditional;
 import static io.vecraft.journal.archive.RecordWrites.writesRecord;
 
-import java.util.function.Consumer;
-import java.util.LinkedHashMap;
-import java.util.TreeSet;
 import io.vecraft.journal.api.RequestParts;
-import io.vecraft.journal.catalog.CollectionHistory.Event;
-import io.vecraft.journal.catalog.CollectionHistory;
 import io.vecraft.journal.archive.format.LogName;
+import io.vecraft.journal.catalog.CollectionHistory;
+import io.vecraft.journal.catalog.CollectionHistory.Event;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.Operation;
@@ -17,10 +14,13 @@ import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.TransactionOutcome;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**

@@ -1,13 +1,13 @@
 package io.vecraft.journal.archive;
 
+import io.vecraft.journal.archive.format.LogName;
+import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.journal.clock.Stamp;
+import io.vecraft.proto.journal.Operation;
+import io.vecraft.proto.journal.Record;
 import java.util.List;
 import java.util.Optional;
-import io.vecraft.journal.archive.format.LogName;
-import io.vecraft.proto.journal.Operation;
-import io.vecraft.journal.catalog.Partitions;
-import io.vecraft.proto.journal.Record;
 import java.util.Set;
-import io.vecraft.journal.clock.Stamp;
 import java.util.stream.Stream;
 
 /**

@@ -1,30 +1,30 @@
 package io.vecraft.journal.archive;
 
-import java.util.ArrayList;
-import io.vecraft.journal.archive.format.Base;
-import io.vecraft.journal.catalog.Catalog;
-import io.vecraft.proto.journal.CollectionState;
-import java.util.stream.Collectors;
-import io.vecraft.journal.archive.format.EmptyRecords;
 import io.vecraft.common.error.ErrorCode;
-import java.util.HashMap;
+import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.JournalApi;
-import java.util.List;
-import java.util.function.LongConsumer;
-import java.util.Map;
+import io.vecraft.journal.archive.format.Base;
+import io.vecraft.journal.archive.format.EmptyRecords;
 import io.vecraft.journal.archive.format.Mark;
+import io.vecraft.journal.archive.format.RecordSum;
+import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.journal.clock.Stamp;
+import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.OpenShard;
 import io.vecraft.proto.journal.Operation;
-import io.vecraft.journal.catalog.Partitions;
-import io.vecraft.proto.journal.Record;
-import io.vecraft.journal.archive.format.RecordSum;
-import java.util.Set;
-import io.vecraft.proto.journal.ShardPlacement;
-import io.vecraft.journal.clock.Stamp;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.TreeMap;
-import io.vecraft.common.error.VecraftException;
 import io.vecraft.proto.journal.PartitionStatus;
+import io.vecraft.proto.journal.Record;
+import io.vecraft.proto.journal.ShardPlacement;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 
 /**
  * Writes the state of a running database at a timestamp S as a {@link Base}, which needs no record

@@ -1,5 +1,7 @@
 package io.vecraft.journal.archive;
 
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.archive.format.LogName;
 import io.vecraft.journal.archive.format.LogObject;
 import io.vecraft.journal.archive.format.RecordSum;
@@ -10,8 +12,6 @@ import io.vecraft.proto.journal.CollectionState;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import io.vecraft.common.error.ErrorCode;
-import io.vecraft.common.error.VecraftException;
 
 /**
  * Records of a partition that an archive lacks, although it has later ones.

@@ -1,5 +1,6 @@
 package io.vecraft.journal.archive;
 
+import com.google.common.collect.Maps;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.archive.format.Base;
@@ -14,10 +15,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
-import com.google.common.collect.Maps;
-import java.util.stream.Stream;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Computes which objects of a cluster's archive no moment needs. A function of listings.

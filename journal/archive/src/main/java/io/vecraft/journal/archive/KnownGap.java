@@ -1,11 +1,11 @@
 package io.vecraft.journal.archive;
 
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.Optional;
-import java.nio.file.Path;
-import java.io.IOException;
 
 /**
  * A file with the description of a gap, so that a restart does not resolve its alert. The archive

@@ -1,15 +1,15 @@
 package io.vecraft.journal.archive;
 
-import java.util.ArrayList;
-import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.JournalApi;
-import java.util.List;
+import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.PullResponse;
 import io.vecraft.proto.journal.Record;
-import io.vecraft.common.error.VecraftException;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Reads committed records of a running journal. */
 final class LiveRecords {

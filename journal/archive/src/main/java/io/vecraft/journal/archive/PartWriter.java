@@ -1,15 +1,15 @@
 package io.vecraft.journal.archive;
 
-import java.util.ArrayList;
-import io.vecraft.journal.archive.format.EmptyRecords;
 import io.vecraft.common.error.ErrorCode;
-import java.util.List;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.archive.format.EmptyRecords;
 import io.vecraft.journal.archive.format.LogName;
 import io.vecraft.journal.archive.format.LogObject;
 import io.vecraft.journal.archive.format.LogWriter;
-import java.util.Optional;
 import io.vecraft.proto.journal.Record;
-import io.vecraft.common.error.VecraftException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /** Writes the objects that a base has of a partition, and reads each again. Not thread-safe. */
 final class PartWriter {

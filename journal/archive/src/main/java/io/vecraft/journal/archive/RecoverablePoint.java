@@ -2,6 +2,7 @@ package io.vecraft.journal.archive;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.archive.format.Base;
 import io.vecraft.journal.archive.format.Mark;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.Stamp;
@@ -10,7 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import io.vecraft.journal.archive.format.Base;
 
 /**
  * The newest moment of a cluster that its archive can show: that of the newest mark whose records

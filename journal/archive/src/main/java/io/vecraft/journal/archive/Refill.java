@@ -1,15 +1,15 @@
 package io.vecraft.journal.archive;
 
-import java.util.function.Consumer;
-import io.vecraft.journal.api.JournalApi;
-import java.util.List;
-import io.vecraft.journal.archive.format.LogWriter;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import java.util.Optional;
-import io.vecraft.journal.archive.format.RecordSum;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.JournalApi;
+import io.vecraft.journal.archive.format.LogWriter;
+import io.vecraft.journal.archive.format.RecordSum;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Uploads records again whose object was lost, as long as the journal has them.

@@ -1,22 +1,22 @@
 package io.vecraft.journal.archive;
 
-import java.util.ArrayList;
+import com.google.common.base.Suppliers;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.archive.format.Mark;
 import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.journal.clock.Stamp;
+import io.vecraft.proto.journal.Operation;
+import io.vecraft.proto.journal.Record;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import io.vecraft.journal.archive.format.Mark;
 import java.util.Objects;
-import io.vecraft.proto.journal.Operation;
 import java.util.Optional;
-import io.vecraft.journal.catalog.Partitions;
-import io.vecraft.proto.journal.Record;
-import io.vecraft.journal.clock.Stamp;
-import java.util.stream.Stream;
-import java.util.function.Supplier;
-import com.google.common.base.Suppliers;
 import java.util.TreeSet;
-import io.vecraft.common.error.VecraftException;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The moments of a database that can be restored from its archive, as far as listings show it; a

@@ -1,10 +1,10 @@
 package io.vecraft.journal.archive;
 
-import java.util.List;
+import com.google.protobuf.ByteString;
 import io.vecraft.proto.journal.Upsert;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import com.google.protobuf.ByteString;
+import java.util.List;
 
 /** The shards of a running database, as a full backup reads them. Not thread-safe. */
 public interface ShardStates extends AutoCloseable {

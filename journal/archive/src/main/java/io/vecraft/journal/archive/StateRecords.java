@@ -1,17 +1,17 @@
 package io.vecraft.journal.archive;
 
-import java.util.ArrayDeque;
+import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.journal.catalog.ShardHomes;
 import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.Operation;
+import io.vecraft.proto.journal.Record;
+import io.vecraft.proto.journal.ShardPlacement;
+import io.vecraft.proto.journal.Upsert;
+import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
-import io.vecraft.proto.journal.Operation;
-import io.vecraft.journal.catalog.Partitions;
 import java.util.PriorityQueue;
-import io.vecraft.proto.journal.Record;
-import io.vecraft.journal.catalog.ShardHomes;
-import io.vecraft.proto.journal.ShardPlacement;
-import io.vecraft.proto.journal.Upsert;
 
 /**
  * Journal records of one partition that create the present records of shards with their versions:

@@ -2,35 +2,36 @@ package io.vecraft.journal.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.util.ArrayList;
-import io.vecraft.journal.archive.format.Base;
-import java.time.Duration;
-import io.vecraft.journal.api.ForwardingJournal;
-import java.util.HashMap;
-import io.vecraft.storage.read.Include;
-import java.time.Instant;
-import java.util.stream.IntStream;
-import io.vecraft.journal.api.JournalApi;
-import java.util.List;
-import io.vecraft.journal.archive.format.LogWriter;
-import java.util.Map;
+
 import com.google.common.collect.Maps;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.ForwardingJournal;
+import io.vecraft.journal.api.JournalApi;
+import io.vecraft.journal.archive.format.Base;
+import io.vecraft.journal.archive.format.LogWriter;
 import io.vecraft.journal.archive.format.Mark;
-import java.util.Objects;
-import java.util.Optional;
+import io.vecraft.journal.archive.format.RecordSum;
+import io.vecraft.journal.archive.format.Snapshot;
 import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.PullResponse;
-import java.util.Random;
-import io.vecraft.journal.archive.format.RecordSum;
-import io.vecraft.storage.read.ShardId;
-import io.vecraft.storage.shard.ShardReads;
-import io.vecraft.journal.archive.format.Snapshot;
-import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.StatusResponse;
-import org.junit.jupiter.api.Test;
-import io.vecraft.common.error.VecraftException;
+import io.vecraft.storage.read.Include;
+import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.VersionPage;
+import io.vecraft.storage.shard.ShardReads;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 
 /** An archive that loses records and is healed shows the same as one that never lost any. */
 class HealingTest {

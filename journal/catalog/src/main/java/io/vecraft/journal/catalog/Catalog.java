@@ -11,6 +11,7 @@ import io.vecraft.proto.journal.ApiKey;
 import io.vecraft.proto.journal.ClusterState;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.CreateCollection;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.PlaceReplicas;
 import io.vecraft.proto.journal.Record;
@@ -22,7 +23,6 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import io.vecraft.proto.journal.CreateCollection;
 
 /**
  * The state of the SYSTEM log at one stamp: collections, placements, keys, and which controller may

@@ -2,20 +2,20 @@ package io.vecraft.journal.log.server;
 
 import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
-import java.io.UncheckedIOException;
-import java.util.stream.Stream;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.log.segment.DiskFiles;
 import io.vecraft.journal.log.segment.FileAccess;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * What a journal directory belongs to. Kept in its file {@value #FILE}, which a person can read:
