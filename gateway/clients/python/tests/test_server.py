@@ -163,6 +163,16 @@ def test_a_transaction_applies_all_or_nothing(client: VecraftClient, collection:
     client.drop_collection(other)
 
 
+@pytest.mark.parametrize("record_id", ["a", ".."])
+def test_a_long_history_is_whole(client: VecraftClient, collection: str, record_id: str) -> None:
+    written = [
+        client.insert_vector([1, 2, 3, n], id=record_id, collection=collection).version
+        for n in range(103)
+    ]
+    assert [v.version for v in client.history(collection, record_id)] == written[::-1]
+    assert [v.version for v in client.history(collection, record_id, limit=2)] == written[:-3:-1]
+
+
 def test_history_and_the_past(client: VecraftClient, collection: str) -> None:
     session = client.create_session()
     first = session.insert_vector([1, 2, 3, 4], id="a", metadata={"n": 1}, collection=collection)

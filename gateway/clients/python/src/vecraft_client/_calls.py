@@ -17,6 +17,8 @@ from ._types import Filter, Json, Moment, RecordId, Vector
 from ._writes import content_of, operation_json, record_json
 from .models import ConsistencyLevel
 
+HISTORY_PAGE = 100
+
 # Ids that a path does not carry unchanged through every HTTP stack: parts that are dots, control
 # characters, backslashes, what a second decoding would make something else of, and an end that
 # belongs to another call.
@@ -342,11 +344,19 @@ def operation(request_id: str) -> Call[Json]:
     return Call("GET", f"/v1/operations/{name}", lambda a: a.body)
 
 
-def history(collection: str, id: RecordId, *, limit: int) -> Call[list[models.VersionEntry]]:
-    body = {"limit": _values.whole(limit, "limit")}
+def history(
+    collection: str, id: RecordId, *, limit: int, cursor: str | None = None
+) -> Call[tuple[list[models.VersionEntry], str | None]]:
+    """One page of versions, and the cursor of the next one."""
+    body: Json = {"limit": _values.whole(limit, "limit")}
+    if cursor:
+        body["cursor"] = cursor
     return Call(
         **_of_record("GET", collection, id, "history", body, suffix="/history", in_query=True),
-        parse=lambda a: [models.VersionEntry.from_json(v) for v in a.body.get("versions", [])],
+        parse=lambda a: (
+            [models.VersionEntry.from_json(v) for v in a.body.get("versions", [])],
+            a.body.get("cursor"),
+        ),
         sees_writes=True,
     )
 

@@ -290,10 +290,17 @@ class Operations:
         return self._run(_calls.operation(request_id))
 
     def history(
-        self, collection: str, id: str, *, limit: int = 100
+        self, collection: str, id: str, *, limit: int | None = None
     ) -> list[models.VersionEntry]:
-        """The versions of a record, newest first."""
-        return self._run(_calls.history(collection, id, limit=limit))
+        """The versions of a record, newest first: all of them, or the newest ``limit``."""
+        size = _calls.HISTORY_PAGE if limit is None else limit
+        versions, cursor = self._run(_calls.history(collection, id, limit=size))
+        while cursor and limit is None:
+            page, cursor = self._run(
+                _calls.history(collection, id, limit=size, cursor=cursor)
+            )
+            versions += page
+        return versions
 
     # --- collections and the cluster ---
 

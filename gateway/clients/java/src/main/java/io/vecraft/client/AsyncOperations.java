@@ -183,13 +183,21 @@ public final class AsyncOperations {
     return body.path(field).longValue();
   }
 
-  /** See {@link Operations#history}. */
+  /** See {@link Operations#history(String, String)}. */
+  public CompletableFuture<List<VersionEntry>> history(String collection, String id) {
+    return HistoryPage.all(parameters -> history(collection, id, parameters, HistoryPage::of));
+  }
+
+  /** See {@link Operations#history(String, String, int)}. */
   public CompletableFuture<List<VersionEntry>> history(String collection, String id, int limit) {
+    return history(
+        collection, id, Map.of("limit", limit), answer -> HistoryPage.of(answer).versions());
+  }
+
+  private <T> CompletableFuture<T> history(
+      String collection, String id, Map<String, ?> parameters, Function<Answer, T> parse) {
     return send(() ->
-        Call.of(
-            Call.Kind.OWN_READ,
-            record(RecordCall.HISTORY, collection, id, Map.of("limit", limit)),
-            answer -> answer.list("versions", VersionEntry::of)));
+        Call.of(Call.Kind.OWN_READ, record(RecordCall.HISTORY, collection, id, parameters), parse));
   }
 
   // --- writes ---

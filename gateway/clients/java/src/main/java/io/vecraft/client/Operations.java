@@ -148,12 +148,12 @@ public abstract class Operations {
     return await(async.count(collection, filter, consistency));
   }
 
-  /** Reads up to 100 versions of a record, the newest first. */
+  /** Reads all versions of a record, the newest first. */
   public List<VersionEntry> history(String collection, String id) {
-    return history(collection, id, 100);
+    return await(async.history(collection, id));
   }
 
-  /** Reads versions of a record, the newest first. */
+  /** Reads at most {@code limit} versions of a record, the newest first. */
   public List<VersionEntry> history(String collection, String id, int limit) {
     return await(async.history(collection, id, limit));
   }

@@ -245,6 +245,18 @@ class JavaClientTest {
   }
 
   @Test
+  void aLongHistoryIsWhole() {
+    List<Long> written =
+        IntStream.range(0, 103)
+            .mapToObj(n -> client.insert(collection, Upsert.of("a", 1, 2, 3, n)).version())
+            .toList();
+    assertThat(client.history(collection, "a"))
+        .extracting(VersionEntry::version)
+        .isEqualTo(written.reversed());
+    assertThat(client.history(collection, "a", 2)).hasSize(2);
+  }
+
+  @Test
   void historyAndThePast() {
     WriteResult first = client.insert(collection, Upsert.of("a", 1f, 2f, 3f, 4f).with("n", 1));
     WriteResult second = client.insert(collection, Upsert.of("a", 4f, 3f, 2f, 1f).with("n", 2));
