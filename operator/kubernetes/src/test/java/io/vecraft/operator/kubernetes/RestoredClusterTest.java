@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /**
  * The example cluster archives its journal in S3, is deleted with its volumes, and is created again
  * with the data of a snapshot. The resource of its collection stays, and is Ready again. The
- * credentials of the archive are wrong at first.
+ * credentials of the archive are wrong at first, and later a full backup heals a gap in it.
  */
 @Tag("kubernetes")
 @ExtendWith(OneNode.Given.class)
@@ -42,7 +43,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class RestoredClusterTest {
   private static final String NAMESPACE = "restored";
   private static final String VECTORS = "/v1/collections/documents/vectors";
-  private static final String COPY = "/v1/collections/documents-before";
   private static final String URL =
       "s3://backups/small?region=us-east-1&endpoint=http://store.s3.svc:9000";
   private static final String PLACE =
@@ -67,7 +67,7 @@ class RestoredClusterTest {
           .create();
       client.resource(credentials("wrong")).create();
 
-      apply("archive", PLACE);
+      apply("archive", PLACE, LostObjects::withShortJournal);
       String written;
       try (var gateway = gateway()) {
         written = write(gateway, "a");
@@ -79,15 +79,23 @@ class RestoredClusterTest {
           "the archive is reported",
           () -> cluster().getStatus().condition("ArchiveReady").filter(c -> c.holds()).isPresent());
       try (var gateway = gateway()) {
-        restoreCollection();
-        assertThat(gateway.get(COPY + "/vectors/a").status()).isEqualTo(200);
-        assertThat(gateway.get(COPY + "/vectors/later").status()).isEqualTo(404);
+        String before = restoreCollection("before");
+        assertThat(gateway.get(before + "a").status()).isEqualTo(200);
+        assertThat(gateway.get(before + "later").status()).isEqualTo(404);
+
+        new LostObjects(node, gateway).loseAndHeal("healed");
+        String log = node.exec("kubectl", "-n", NAMESPACE, "logs", "small-journal-0");
+        assertThat(log).contains("the archive has a full backup");
+        String healed = restoreCollection("healed");
+        assertThat(gateway.get(healed + "later").status()).isEqualTo(200);
+        assertThat(gateway.get(healed + LostObjects.RECORD).status()).isEqualTo(200);
       }
       // The journal node uploads its last records before it ends.
       client.resource(cluster()).delete();
       await("the volumes are deleted", () -> claims() == 0 && pods() == 0);
 
-      List<HasMetadata> restored = apply("restore", PLACE.replace("}", ", \"to\": \"before\"}"));
+      List<HasMetadata> restored =
+          apply("restore", PLACE.replace("}", ", \"to\": \"before\"}"), example -> example);
       try (var gateway = gateway()) {
         await("the record", () -> gateway.get(VECTORS + "/a").status() == 200);
         assertThat(gateway.get(VECTORS + "/a").body().path("version").asText()).isEqualTo(written);
@@ -117,13 +125,15 @@ class RestoredClusterTest {
     return answer.body().path("hlc").asText();
   }
 
-  /** Runs the example with the archive and the snapshot of this test. */
-  private void restoreCollection() throws IOException {
+  /** Runs the example with a snapshot; returns the path of the copy's records. */
+  private String restoreCollection(String snapshot) throws IOException {
+    String copy = "documents-" + snapshot;
     String example =
         Files.readString(OneNode.CHARTS.resolve("examples/restore-collection.yaml"))
             .replace("s3://BUCKET/small?region=eu-west-1", URL)
-            .replace("--to=latest", "--to=before");
-    assertThat(example).contains(URL, "--to=before");
+            .replace("--to=latest", "--to=" + snapshot)
+            .replace("documents-before", copy);
+    assertThat(example).contains(URL, "--to=" + snapshot, copy);
     List<HasMetadata> job =
         client
             .load(new ByteArrayInputStream(example.getBytes(StandardCharsets.UTF_8)))
@@ -132,6 +142,8 @@ class RestoredClusterTest {
     var jobs = client.batch().v1().jobs().inNamespace(NAMESPACE).withName("restore-collection");
     await("the collection is restored", () -> jobs.get().getStatus().getSucceeded() == 1);
     client.resourceList(job).withPropagationPolicy(DeletionPropagation.BACKGROUND).delete();
+    await("the Job is gone", () -> jobs.get() == null);
+    return "/v1/collections/" + copy + "/vectors/";
   }
 
   /**
@@ -239,9 +251,11 @@ class RestoredClusterTest {
   /**
    * Applies the example with the archive in a field of the cluster, and waits until it is Ready.
    */
-  private List<HasMetadata> apply(String field, String place) throws IOException {
+  private List<HasMetadata> apply(String field, String place, UnaryOperator<String> change)
+      throws IOException {
     String example =
-        Files.readString(OneNode.CHARTS.resolve("examples/small.yaml"))
+        change
+            .apply(Files.readString(OneNode.CHARTS.resolve("examples/small.yaml")))
             .replace(
                 "  image: vecraft:dev\n", "  image: vecraft:dev\n  " + field + ": " + place + "\n");
     assertThat(example).contains(place);
