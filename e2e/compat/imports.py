@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import csv
 import hashlib
 import http.client
 import http.server
@@ -47,7 +48,7 @@ def lines(made: list[dict[str, Any]]) -> Iterator[str]:
 
 
 def table(made: list[dict[str, Any]]) -> Iterator[str]:
-    """Prices have one decimal or two, and are numbers all the same."""
+    """Prices have one decimal or two. The first release takes them for numbers, later ones for codes."""
     yield "id,vector,title,price,stock"
     for n, record in enumerate(made):
         title, price, stock = record["metadata"].values()
@@ -89,9 +90,14 @@ def resume_import(program: str, server: Server, directory: pathlib.Path, made: d
     at = f"/v1/collections/{file.stem}/vectors"
     page = server.done("POST", f"{at}/scroll", {"limit": 2 * ROWS}, X_Consistency_Level="strong")
     found = {record["id"]: record["metadata"] for record in page["vectors"]}
+    expected = records(file.name)
+    if isinstance(found["r0"]["price"], str):
+        # The release that began the import took the prices for codes, and a column has one type.
+        for record, row in zip(expected, csv.DictReader(file.read_text().splitlines())):
+            record["metadata"]["price"] = row["price"]
     wrong = [
         f"{file.name}: the metadata of {record['id']} is {found.get(record['id'])}, not {record['metadata']}"
-        for record in records(file.name)
+        for record in expected
         if found.get(record["id"]) != record["metadata"]
     ]
     written = page["consistency_info"]["index_version"]

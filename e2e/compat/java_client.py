@@ -12,14 +12,23 @@ from collections.abc import Iterator
 
 HERE = pathlib.Path(__file__).resolve().parent
 CHECKOUT = HERE.parents[1]
-TEST = "gateway/program/src/test/java/io/vecraft/program/api/JavaClientTest.java"
+TESTS = "gateway/program/src/test/java/io/vecraft/program/api"
+# The tests of the client, and the classes that they need.
+SOURCES = (
+    *(
+        f"{TESTS}/{name}.java"
+        for name in ("JavaClientTest", "RecordIdsTest", "RawHttp", "ErrorAnswers")
+    ),
+    "journal/common/src/main/java/io/vecraft/common/error/ErrorCode.java",
+)
 
 
 def keep(checkout: pathlib.Path, kept: pathlib.Path) -> None:
     """Keeps the jar of a built checkout, and the tests that use it."""
     with tarfile.open(kept / "java.tar.xz", "w:xz", preset=9) as archive:
         archive.add(_jar(checkout), "client.jar")
-        archive.add(checkout / TEST, "JavaClientTest.java")
+        for source in SOURCES:
+            archive.add(checkout / source, pathlib.Path(source).name)
 
 
 def check(kept: pathlib.Path, program: str, work: pathlib.Path) -> None:
@@ -29,12 +38,20 @@ def check(kept: pathlib.Path, program: str, work: pathlib.Path) -> None:
     libraries = (CHECKOUT / "gateway/program/target/test.classpath").read_text().split(os.pathsep)
     foreign = [jar for jar in libraries if not pathlib.Path(jar).name.startswith("vecraft-")]
     path = os.pathsep.join([str(work / "classes"), str(work / "client.jar"), *foreign])
-    sources = [work / "JavaClientTest.java", *(HERE / "java").rglob("*.java")]
+    sources = [*work.glob("*.java"), *(HERE / "java").rglob("*.java")]
     subprocess.run([_tool("javac"), "-cp", path, "-d", work / "classes", *sources], check=True)
     junit = "org.junit.platform.console.ConsoleLauncher execute --disable-banner --details=summary"
     options = ["--disable-ansi-colors", "--fail-if-no-tests", "--include-engine", "junit-jupiter"]
-    select = ["--scan-classpath", str(work / "classes")]
-    java = [_tool("java"), "-XX:TieredStopAtLevel=1", f"-Dvecraft.launcher={program}", "-cp", path]
+    select = ["--select-class", "io.vecraft.program.api.JavaClientTest"]
+    log = f"-Dlogback.configurationFile={CHECKOUT}/.mvn/logback-test.xml"
+    java = [
+        _tool("java"),
+        "-XX:TieredStopAtLevel=1",
+        f"-Dvecraft.launcher={program}",
+        log,
+        "-cp",
+        path,
+    ]
     if subprocess.run([*java, *junit.split(), *options, *select], cwd=work).returncode:
         raise SystemExit(f"The Java client of {kept.name} fails against this server.")
 
