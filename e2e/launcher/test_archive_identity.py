@@ -234,20 +234,8 @@ def test_a_cluster_survives_a_killed_restore_and_misses_its_archive(
     os.mkfifo(tmp_path / "hangs/vecraft-archive")
     home = tmp_path / "cluster"
     place = ("--directory", str(home))
-    shape = [
-        "--journal",
-        "1",
-        "--storage",
-        "1",
-        "--query",
-        "1",
-        "--gateways",
-        "1",
-        "--replicas",
-        "1",
-        "--port",
-        "0",
-    ]
+    roles = ("journal", "storage", "query", "gateways", "replicas")
+    shape = [*(f"--{role}=1" for role in roles), "--port=0"]
     archived = {"VECRAFT_ARCHIVE": str(tmp_path / "B"), "VECRAFT_ARCHIVE_INTERVAL_S": "1"}
     hanging = program.environment({"VECRAFT_RESTORE_FROM": str(tmp_path / "hangs")})
     try:

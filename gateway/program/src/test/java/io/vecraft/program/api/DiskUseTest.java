@@ -37,6 +37,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Two weeks in which the data is written again ten times. They take seconds, because the clock of
  * the machine is moved on. What is on disk stays within 1.3 times of what the settings promise.
  */
+@Tag("long")
 class DiskUseTest {
   private static final double TOLERANCE = 1.3;
 

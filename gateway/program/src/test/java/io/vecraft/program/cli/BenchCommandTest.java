@@ -71,6 +71,7 @@ class BenchCommandTest {
   }
 
   @Test
+  @Tag("long")
   void measuresAGrowingCollection() throws Exception {
     Path json = directory.resolve("report.json");
     assertThat(
