@@ -1,4 +1,4 @@
-"""Runs every command of docs/recovery.md and docs/cli.md as it is written, in order.
+"""Runs every command of docs/recovery.md, cli.md and importing.md as it is written, in order.
 
 A section that has no scene below is followed all the same, and its commands must succeed. A scene
 prepares what the text assumes and checks the results.
@@ -25,6 +25,7 @@ import httpx
 from pages import Command, Reader, sections, text_of
 from program import HOME, Program, Server, until
 
+PAGES = ("recovery.md", "cli.md", "importing.md")
 S3_KEY, S3_SECRET = "docs-test", "docs-test-secret"
 ORIGINAL = {
     "41": {"text": "a letter about the weather", "year": 2025},
@@ -393,10 +394,11 @@ def test_command_line(program: Program) -> None:
     session.use(program.serve("--data", "data"))
     session.variables["COLUMNS"] = None
     follow("cli.md", session)
+    follow("importing.md", session)
 
 
 def test_every_scene_has_its_section() -> None:
-    titles = {s.title for page in ("recovery.md", "cli.md") for s in sections(page) if s.commands}
+    titles = {s.title for page in PAGES for s in sections(page) if s.commands}
     assert set(SCENES) <= titles
 
 
@@ -428,5 +430,5 @@ def test_the_table_of_commands_is_complete_and_true(program: Program) -> None:
 
 def test_the_options_of_the_pages_exist(program: Program) -> None:
     known = set(re.findall(r"--[a-z][\w-]*", program.run("completion").stdout))
-    for page in ("recovery.md", "cli.md"):
+    for page in PAGES:
         assert set(re.findall(r"(?<![\w-])--[a-z][\w-]*", text_of(page))) - known == set(), page
