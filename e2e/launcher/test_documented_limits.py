@@ -10,7 +10,7 @@ from program import Server
 UNITS = {"": 1, "KiB": 1 << 10, "MiB": 1 << 20, "GiB": 1 << 30, "TiB": 1 << 40}
 ROW = re.compile(r"^\| `--([a-z-]+)` \| ([\d,]+) ?(\w*) \|", re.MULTILINE)
 # The limits of the gateway are in one metric, those of the parts behind it in another.
-SAMPLE = re.compile(r'^vecraft_(?:gateway_)?limit\{limit="([a-z-]+)"\} (\S+)$', re.MULTILINE)
+SAMPLE = re.compile(r'^vecraft_(?:gateway_)?limit\{limit="([a-z-]+)",?\} (\S+)$', re.MULTILINE)
 
 
 def test_every_limit_is_on_the_page_once_with_its_default(shared_server: Server) -> None:
