@@ -92,7 +92,8 @@ def main() -> int:
 
     shutil.rmtree(LOGS, ignore_errors=True)
     LOGS.mkdir(parents=True)
-    runner = Runner(seed, Need.ETCD in missing, fail_fast=options.tier is Tier.QUICK)
+    quick = options.tier is Tier.QUICK
+    runner = Runner(seed, ["slow"] * quick + ["etcd"] * (Need.ETCD in missing), fail_fast=quick)
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
         build_and_run(runner, chosen, maven)

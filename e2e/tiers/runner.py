@@ -39,9 +39,9 @@ class Result:
 class Runner:
     """With `fail_fast`, the first failure ends the suites that run and starts no further one."""
 
-    def __init__(self, seed: int | None, without_etcd: bool, fail_fast: bool) -> None:
+    def __init__(self, seed: int | None, excluded_tags: Sequence[str], fail_fast: bool) -> None:
         self._seed = seed
-        self._without_etcd = without_etcd
+        self._excluded_tags = excluded_tags
         self._fail_fast = fail_fast
         self._lock = threading.Lock()
         self._running: set[subprocess.Popen[str]] = set()
@@ -62,7 +62,7 @@ class Runner:
         pytest = f"-m '{tags.replace('!', 'not ')}' --durations=5 -ra" + " -x" * self._fail_fast
         environment = {
             "VECRAFT_SUITE": _file_name(suite.name),
-            "VECRAFT_TAGS": tags + " & !etcd" * self._without_etcd,
+            "VECRAFT_TAGS": " & !".join([tags, *self._excluded_tags]),
             "VECRAFT_TEST_TIMEOUT": f"{timeout_s}s",
             "PYTEST_ADDOPTS": pytest if suite.target in ("python", "launcher") else "",
             "PYTEST_TIMEOUT": str(timeout_s),

@@ -38,10 +38,12 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Old versions go, answers inside the window stay as they are, memory and disk come back. */
+@Tag("slow")
 class CompactionTest {
   private static final int IDS = 40;
 

@@ -38,10 +38,12 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server of the past shows what the live one had. */
+@Tag("long")
 class PastServerTest {
   private static final int MOMENTS = Integer.getInteger("vecraft.past.moments", 50);
 

@@ -57,10 +57,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three journal nodes behind sockets, used as one. */
+@Tag("slow")
 final class RoutedJournalTest {
   private static final int DATA = Partitions.FIRST_DATA;
   private static final ClusterIdentity CLUSTER =

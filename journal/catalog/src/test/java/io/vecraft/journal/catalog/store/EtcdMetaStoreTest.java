@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@link EtcdMetaStore} on a real etcd. */
 @Tag("etcd")
+@Tag("slow")
 class EtcdMetaStoreTest extends MetaStoreContract {
   private static final AtomicInteger TESTS = new AtomicInteger();
   @TempDir static Path shared;

@@ -6,9 +6,11 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contract, with three replicas on real sockets and files. */
+@Tag("slow")
 final class RaftLogTest extends ReplicatedLogContract {
   @TempDir Path directory;
   private RaftCluster cluster;

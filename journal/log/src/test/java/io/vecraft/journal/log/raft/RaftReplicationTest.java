@@ -41,10 +41,12 @@ import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three replicas, and what is done to them. */
+@Tag("slow")
 final class RaftReplicationTest {
   private static final int PARTITION = Partitions.FIRST_DATA;
   private static final PartitionSettings SETTINGS = settings(PARTITION);

@@ -37,10 +37,12 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas that prove themselves to each other. */
+@Tag("slow")
 final class RaftTlsTest {
   private static final int PARTITION = Partitions.FIRST_DATA;
   private static final PartitionSettings SETTINGS =

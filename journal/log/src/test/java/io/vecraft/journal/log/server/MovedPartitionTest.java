@@ -35,10 +35,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A partition goes from the nodes that the journal was made with to others, and comes back. */
+@Tag("slow")
 final class MovedPartitionTest {
   private static final ClusterIdentity CLUSTER =
       new ClusterIdentity(new UUID(5, 7), 1, new Partitions(1));

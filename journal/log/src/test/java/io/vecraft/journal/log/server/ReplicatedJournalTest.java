@@ -36,10 +36,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three journal nodes with replicas of all partitions, whose leaders change as the tests say. */
+@Tag("slow")
 final class ReplicatedJournalTest {
   private static final ClusterIdentity CLUSTER =
       new ClusterIdentity(new UUID(5, 6), 1, new Partitions(1));
