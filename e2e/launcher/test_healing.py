@@ -62,6 +62,14 @@ def test_a_lost_object_is_uploaded_again(program: Program, tmp_path: Path) -> No
     assert "Every moment" in program.run("snapshot", "verify", "--from", "A").stdout
     program.run("snapshot", "restore", "--from", "A", "--to", "empty", "--data", "empty")
 
+    shutil.copytree(tmp_path / "A", tmp_path / "short")
+    max(tmp_path.glob("short/c/*/*/log/00[34]/0*")).unlink()
+    lost = "the newest objects of the archive are lost"
+    assert lost in program.run("snapshot", "restore", "--from", "short", "--data", "r").stderr
+    assert lost in program.run("snapshot", "verify", "--from", "short", code=1).stdout
+    assert lost in program.run("snapshot", "info", "--from", "short", code=None).stdout
+    assert lost in program.run("snapshot", "list", "--from", "short", "--json").stdout
+
     min(tmp_path.glob("A/c/*/*/log/00[34]/0*")).unlink()
     listed = snapshots(program.run("snapshot", "list", "--from", "A", "--json").stdout)
     assert listed["empty"] is None

@@ -55,7 +55,7 @@ public final class Checks {
   public static String snapshot(String name, String field) {
     if (!SNAPSHOT.matcher(name).matches()) {
       throw invalid(
-          "a snapshot's name has 1 to 63 letters, digits, - and _, begins with a letter, and is not"
+          "a snapshot's name has 1 to 63 ASCII letters, digits, - and _, begins with a letter, and is not"
               + " latest",
           field);
     }

@@ -129,11 +129,12 @@ final class SnapshotCommand implements Runnable {
       return ExitCodes.OK;
     }
 
-    private static DatabaseRestore find(Past past, Output out) {
+    private DatabaseRestore find(Past past, Output out) {
       DatabaseRestore restore = DatabaseRestore.of(past);
       out.line("Moment: %s (the archive goes up to %s)", restore.moment(), restore.newest());
       out.line("Collections: %s", String.join(", ", restore.collections()));
       restore.fork().ifPresent(fork -> out.line("Note: %s", fork.describe()));
+      restore.lostEnd().ifPresent(lost -> spec.commandLine().getErr().println("warning: " + lost));
       return restore;
     }
   }

@@ -6,6 +6,7 @@ import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.archive.ArchivedJournal;
 import io.vecraft.journal.archive.Claims;
 import io.vecraft.journal.archive.Fork;
+import io.vecraft.journal.archive.LostEnd;
 import io.vecraft.journal.archive.RecoverablePoint;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
@@ -102,6 +103,11 @@ public final class DatabaseRestore {
   /** The fork that the archive has recorded, if it is not settled. */
   public Optional<Fork> fork() {
     return Claims.list(point.archive()).fork();
+  }
+
+  /** Says so if the archive is known to have had later moments than its newest one. */
+  public Optional<String> lostEnd() {
+    return LostEnd.of(point);
   }
 
   /** Names of the collections. */

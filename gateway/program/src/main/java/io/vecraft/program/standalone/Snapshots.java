@@ -55,7 +55,7 @@ public final class Snapshots {
       if (!name.isEmpty() && !Snapshot.isName(name)) {
         throw new VecraftException(
             ErrorCode.INVALID_ARGUMENT,
-            "a name has 1 to 63 letters, digits, - and _, and begins with a letter; not \"%s\""
+            "a name has 1 to 63 ASCII letters, digits, - and _, and begins with a letter; not \"%s\""
                 .formatted(name),
             "name");
       }
@@ -88,7 +88,7 @@ public final class Snapshots {
             .orElseThrow(() ->
                 new VecraftException(
                     ErrorCode.STAMP_IN_FUTURE,
-                    "the archive ends at %s and does not get to %s: is its server running?"
+                    "the archive ends at %s and does not get to %s: is its server running? If not, name an earlier moment with --at"
                         .formatted(RecoverablePoint.find(archive).instant(), Stamp.instant(stamp)),
                     "moment"));
     return add(request, stamp, point);

@@ -91,6 +91,7 @@ public final class ArchiveCheck {
     attempt(() -> point.gaps(point.mark().stamp()))
         .flatMap(gaps -> gaps.flatMap(MomentGaps::problem))
         .ifPresent(problems::add);
+    attempt(() -> LostEnd.of(point)).flatMap(lost -> lost).ifPresent(problems::add);
     for (Snapshot snapshot : snapshots) {
       if (!attempt(() -> isRestorable(snapshot.stamp())).orElse(false)) {
         problems.add("the moment of snapshot %s cannot be restored".formatted(snapshot.name()));

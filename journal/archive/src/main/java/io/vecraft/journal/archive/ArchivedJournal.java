@@ -116,11 +116,11 @@ public final class ArchivedJournal implements JournalApi {
       if (point.isBeforeSystemGap()) {
         throw RecoverablePoint.notFound(point.archive());
       }
-      throw new VecraftException(
-          ErrorCode.STAMP_IN_FUTURE,
+      String pending =
           "%s is not in the archive %s yet, which ends at %s. Without writes it is extended once a minute"
-              .formatted(Stamp.instant(end), point.archive(), point.instant()),
-          "moment");
+              .formatted(Stamp.instant(end), point.archive(), point.instant());
+      throw new VecraftException(
+          ErrorCode.STAMP_IN_FUTURE, LostEnd.of(point).orElse(pending), "moment");
     }
   }
 

@@ -85,7 +85,7 @@ public final class RestorableMoments {
   public Optional<String> problem() {
     return point.isBeforeSystemGap()
         ? RecoverablePoint.systemGap(archive)
-        : problem(point.mark().stamp());
+        : problem(point.mark().stamp()).or(() -> LostEnd.of(point));
   }
 
   /** Why a moment cannot be restored; empty if it can. */
