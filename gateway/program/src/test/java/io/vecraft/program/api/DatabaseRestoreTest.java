@@ -25,10 +25,12 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A data directory is lost; its clients continue with the restored one. */
+@Tag("slow")
 class DatabaseRestoreTest {
   private static final String VECTORS = "/v1/collections/a/vectors";
 

@@ -18,10 +18,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An embedding service that stalls costs those that need it, and leaves room for the others. */
+@Tag("slow")
 class StalledEmbeddingTest {
   private static final String TEXT = "{\"text\":\"hello\"}";
 
