@@ -7,6 +7,7 @@ import io.vecraft.storage.read.ShardId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -124,10 +125,22 @@ public final class ShardDirectory {
     return Optional.of(manifest);
   }
 
-  /** Makes the directory and its way there durable. */
+  /**
+   * Creates the directory and that of its collection, durably. It fails without the node's
+   * directory: recreating that would leave a part of a database where one was moved or deleted.
+   */
   public void create() throws IOException {
     if (!Files.isDirectory(path)) {
-      Files.createDirectories(path);
+      for (Path directory : List.of(collection, path)) {
+        try {
+          Files.createDirectory(directory);
+        } catch (FileAlreadyExistsException e) {
+          // Another shard of the collection may have created it.
+          if (!Files.isDirectory(directory)) {
+            throw e;
+          }
+        }
+      }
       sync(collection);
       sync(node);
     }
