@@ -32,6 +32,9 @@
     <module>gateway/edge</module>
     <module>operator/control</module>
     <module>gateway/bench</module>
+    <module>gateway/server</module>
+    <module>gateway/importer</module>
+    <module>gateway/cli</module>
     <module>gateway/program</module>
     <module>crds</module>
     <module>e2e/history</module>
@@ -103,6 +106,9 @@
       <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-edge</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-control</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-bench</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-server</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-importer</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-program</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-crds</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-history</artifactId><version>${project.version}</version></dependency>
@@ -213,7 +219,12 @@
       <plugins>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-jar-plugin</artifactId>
+          <version>3.5.1</version>
+          <configuration><archive><manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest></archive></configuration>
+        </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>

@@ -11,28 +11,10 @@
   </parent>
   <artifactId>vecraft-program</artifactId>
   <name>Vecraft: the program</name>
+  <description>Has no code: it assembles target/dist, and tests the assembled server.</description>
   <dependencies>
-    <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-client</artifactId></dependency>
-    <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-edge</artifactId></dependency>
-    <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-control</artifactId></dependency>
-    <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-log</artifactId></dependency>
-    <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-archive</artifactId></dependency>
-    <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-s3</artifactId></dependency>
-    <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-bench</artifactId></dependency>
-    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
-    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
-    <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId></dependency>
-    <dependency><groupId>org.dhatim</groupId><artifactId>fastexcel-reader</artifactId></dependency>
-    <!-- Reads Parquet; the four after it decompress what pandas, Spark and Polars write. -->
-    <dependency><groupId>dev.hardwood</groupId><artifactId>hardwood-core</artifactId></dependency>
-    <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId></dependency>
-    <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
-    <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>com.aayushatharva.brotli4j</groupId><artifactId>brotli4j</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-cli</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>compile</scope></dependency>
-    <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId></dependency>
-    <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-sdk-extension-autoconfigure</artifactId></dependency>
-    <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-otlp</artifactId></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
   </dependencies>
 
@@ -50,7 +32,6 @@
               <mainClass>io.vecraft.program.cli.Vecraft</mainClass>
               <addClasspath>true</addClasspath>
               <useUniqueVersions>false</useUniqueVersions>
-              <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
             </manifest>
           </archive>
         </configuration>

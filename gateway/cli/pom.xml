@@ -1,0 +1,23 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.vecraft</groupId>
+    <artifactId>vecraft</artifactId>
+    <version>${revision}</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>vecraft-cli</artifactId>
+  <name>Vecraft: the command line</name>
+  <dependencies>
+    <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-client</artifactId></dependency>
+    <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-server</artifactId></dependency>
+    <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-importer</artifactId></dependency>
+    <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-bench</artifactId></dependency>
+    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>compile</scope></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId></dependency>
+  </dependencies>
+</project>
