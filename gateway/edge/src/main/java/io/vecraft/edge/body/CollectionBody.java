@@ -1,28 +1,95 @@
 package io.vecraft.edge.body;
 
+import static io.vecraft.edge.body.Types.EMBEDDING;
+import static io.vecraft.edge.body.Types.POOL;
+import static io.vecraft.edge.body.Types.SCHEMA;
+import static io.vecraft.edge.body.Types.choice;
+import static io.vecraft.edge.body.Types.upTo;
+
 import io.vecraft.edge.call.CollectionParams;
-import io.vecraft.edge.json.Fields;
-import io.vecraft.edge.json.JsonIn;
-import java.nio.charset.StandardCharsets;
+import io.vecraft.edge.limits.Limit;
 
 /** Definitions of collections and changes of them. */
 public final class CollectionBody {
-  private static final String[] NAMES = {
-    "dimension",
-    "metric",
-    "shards",
-    "schema",
-    "time_travel_window_s",
-    "index",
-    "embedding",
-    "replicas",
-    "pool"
-  };
-  static final Fields FIELDS = Fields.of("CollectionRequest", NAMES);
-  // The same names, so that a change of what is fixed is told as such.
-  static final Fields CHANGE_FIELDS = Fields.of("CollectionChange", NAMES);
-  static final Fields INDEX_FIELDS =
-      Fields.of("IndexSettings", "m", "ef_construction", "quantization", "layout");
+  private static final Table<CollectionParams> INDEX =
+      new Table<CollectionParams>("IndexSettings")
+          .field(
+              "m",
+              upTo(Limit.HNSW_M).documentedDefault(16),
+              (p, v) -> p.m(v, "index.m"),
+              "Links of a vector in the graph")
+          .field(
+              "ef_construction",
+              upTo(Limit.EF_CONSTRUCTION).documentedDefault(100),
+              (p, v) -> p.efConstruction(v, "index.ef_construction"),
+              "Candidates kept while the graph is built")
+          .changeable()
+          .field(
+              "quantization",
+              choice("none", "lvq8").documentedDefault("none"),
+              (p, v) -> p.quantization(v, "index.quantization"),
+              "With lvq8, searches compare 8-bit codes first")
+          .field(
+              "layout",
+              choice("compact", "fast").documentedDefault("compact"),
+              (p, v) -> p.layout(v, "index.layout"),
+              "With fast, searches take less time and the index more memory")
+          .changeable();
+
+  public static final Table<CollectionParams> TABLE =
+      new Table<CollectionParams>("CollectionRequest")
+          .about("dimension, or an embedding that implies it, is needed")
+          .rule("anyOf", "[{\"required\": [\"dimension\"]}, {\"required\": [\"embedding\"]}]")
+          .example(
+              """
+              {"dimension": 4, "metric": "cosine", "shards": 2,
+               "schema": {"category": "keyword", "year": "integer"}}
+              """)
+          .field(
+              "dimension",
+              upTo(Limit.DIMENSION),
+              (p, v) -> p.dimension(v, "dimension"),
+              "Length of the vectors")
+          .field(
+              "metric",
+              choice("cosine", "dot", "l2").documentedDefault("cosine"),
+              (p, v) -> p.metric(v, "metric"),
+              "How vectors are compared")
+          .field(
+              "shards",
+              upTo(Limit.SHARDS).documentedDefault(1),
+              (p, v) -> p.shards(v, "shards"),
+              "Parts among which records are spread by id")
+          .field(
+              "schema",
+              SCHEMA,
+              (p, v) -> v.forEach((name, type) -> p.schema(name, type, "schema." + name)),
+              "Declared fields of the metadata; a change adds to them")
+          .changeable()
+          .field(
+              "time_travel_window_s",
+              upTo(Limit.TIME_TRAVEL_WINDOW_S).documentedDefault(3_600),
+              (p, v) -> p.timeTravelWindowS(v, "time_travel_window_s"),
+              "Seconds that reads can go back")
+          .changeable()
+          .object("index", INDEX, "Settings of the vector index")
+          .field("embedding", EMBEDDING, CollectionParams::embedding, "Computes vectors from texts")
+          .field(
+              "replicas",
+              upTo(Limit.REPLICAS),
+              (p, v) -> p.replicas(v, "replicas"),
+              "Storage nodes of a cluster that have each shard, or all where there are fewer")
+          .changeable()
+          .field(
+              "pool", POOL, (p, v) -> p.pool(v, "pool"), "The storage nodes that have its shards")
+          .changeable();
+
+  public static final Table<CollectionParams> CHANGES =
+      TABLE
+          .changes("CollectionChange")
+          .about("What may change; the other fields of a definition are refused by name")
+          .rule("minProperties", "1")
+          .example("{\"schema\": {\"published\": \"datetime\"}, \"time_travel_window_s\": 7200}");
 
   private final Bodies bodies;
 
@@ -31,65 +98,10 @@ public final class CollectionBody {
   }
 
   public CollectionParams definition(byte[] body) {
-    return bodies.read(body, in -> read(in, FIELDS, false));
+    return bodies.read(body, TABLE, new CollectionParams(bodies.checks()));
   }
 
   public CollectionParams change(byte[] body) {
-    return bodies.read(body, in -> read(in, CHANGE_FIELDS, true));
-  }
-
-  private CollectionParams read(JsonIn in, Fields fields, boolean change) {
-    var params = new CollectionParams(bodies.checks());
-    in.object(fields);
-    for (int field = in.field(); field >= 0; field = in.field()) {
-      String path = in.path();
-      boolean changes = (field >= 3 && field <= 5) || field >= 7;
-      if (change && !changes) {
-        throw CollectionParams.fixed(path);
-      }
-      switch (field) {
-        case 0 -> params.dimension(any(in), path);
-        case 1 -> params.metric(in.text(), path);
-        case 2 -> params.shards(any(in), path);
-        case 3 -> schema(in, params);
-        case 4 -> params.timeTravelWindowS(any(in), path);
-        case 5 -> index(in, params, change);
-        case 6 -> params.embedding(new String(in.rawObject(), StandardCharsets.UTF_8));
-        case 7 -> params.replicas(any(in), path);
-        case 8 -> params.pool(in.text(), path);
-        default -> throw new IllegalStateException("field " + field);
-      }
-    }
-    return params;
-  }
-
-  private static void schema(JsonIn in, CollectionParams params) {
-    in.openObject();
-    while (in.name()) {
-      String name = in.currentName();
-      in.value();
-      params.schema(name, in.text(), in.path());
-    }
-  }
-
-  private static void index(JsonIn in, CollectionParams params, boolean change) {
-    in.object(INDEX_FIELDS);
-    for (int field = in.field(); field >= 0; field = in.field()) {
-      String path = in.path();
-      if (change && field != 1 && field != 3) {
-        throw CollectionParams.fixed(path);
-      }
-      switch (field) {
-        case 0 -> params.m(any(in), path);
-        case 1 -> params.efConstruction(any(in), path);
-        case 2 -> params.quantization(in.text(), path);
-        case 3 -> params.layout(in.text(), path);
-        default -> throw new IllegalStateException("field " + field);
-      }
-    }
-  }
-
-  private static long any(JsonIn in) {
-    return in.integer(Long.MIN_VALUE, Long.MAX_VALUE);
+    return bodies.read(body, CHANGES, new CollectionParams(bodies.checks()));
   }
 }

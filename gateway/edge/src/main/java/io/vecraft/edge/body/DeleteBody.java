@@ -1,20 +1,32 @@
 package io.vecraft.edge.body;
 
+import static io.vecraft.edge.body.Types.ACK;
+import static io.vecraft.edge.body.Types.FILTER;
+import static io.vecraft.edge.body.Types.ID;
+import static io.vecraft.edge.body.Types.IDS;
+import static io.vecraft.edge.body.Types.VERSION;
+
 import io.vecraft.coordinator.write.Ack;
 import io.vecraft.coordinator.write.Condition;
 import io.vecraft.coordinator.write.WriteItem;
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.json.Fields;
-import io.vecraft.edge.json.JsonIn;
 import io.vecraft.index.filter.Filter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** Deletes of one record, of several ids or by filter. */
 public final class DeleteBody {
-  static final Fields FIELDS =
-      Fields.of("DeleteRequest", "ids", "filters", "ack", "id", "if_version");
+  static final Table<Parts> TABLE =
+      new Table<Parts>("DeleteRequest")
+          .about("One of id, ids and filters; if_version goes with id")
+          .oneOf("id", "ids", "filters")
+          .rule("dependentRequired", "{\"if_version\": [\"id\"]}")
+          .example("{\"ids\": [\"doc-2\"]}")
+          .field("ids", IDS, (p, v) -> p.ids = Optional.of(v), "The records to delete")
+          .field("filters", FILTER, (p, v) -> p.filter = Optional.of(v), "Deletes all that match")
+          .field("ack", ACK, (p, v) -> p.ack = v, RecordBody.ABOUT_ACK)
+          .field("id", ID, (p, v) -> p.id = Optional.of(v), "The one record to delete")
+          .field("if_version", VERSION, (p, v) -> p.ifVersion = v, RecordBody.ABOUT_IF_VERSION);
 
   private final Bodies bodies;
 
@@ -34,53 +46,39 @@ public final class DeleteBody {
     record Matching(Filter filter, Ack ack) implements Delete {}
   }
 
-  public Delete read(byte[] body) {
-    return bodies.read(body, this::delete);
+  /** The fields while they are read. */
+  static final class Parts {
+    private Optional<List<String>> ids = Optional.empty();
+    private Optional<Filter> filter = Optional.empty();
+    private Ack ack = Ack.JOURNAL;
+    private Optional<String> id = Optional.empty();
+    private long ifVersion;
   }
 
-  private Delete delete(JsonIn in) {
-    Optional<List<String>> ids = Optional.empty();
-    Optional<Filter> filter = Optional.empty();
-    Ack ack = Ack.JOURNAL;
-    Optional<String> id = Optional.empty();
-    long ifVersion = 0;
-    in.object(FIELDS);
-    for (int field = in.field(); field >= 0; field = in.field()) {
-      switch (field) {
-        case 0 -> {
-          var into = new ArrayList<String>();
-          new QueryBody(bodies).texts(in, into, "ids");
-          ids = Optional.of(into);
-        }
-        case 1 -> filter = Optional.of(bodies.filter(in));
-        case 2 -> ack = Bodies.ack(in);
-        case 3 -> id = Optional.of(bodies.checks().id(in.text(), in.path()));
-        case 4 -> ifVersion = Bodies.version(in);
-        default -> throw new IllegalStateException("field " + field);
-      }
-    }
-    if (ids.isPresent() && filter.isPresent()) {
+  public Delete read(byte[] body) {
+    Parts p = bodies.read(body, TABLE, new Parts());
+    if (p.ids.isPresent() && p.filter.isPresent()) {
       throw Checks.invalid("ids and filters exclude each other", "filters");
     }
-    if (id.isPresent()) {
-      if (ids.isPresent() || filter.isPresent()) {
+    if (p.id.isPresent()) {
+      if (p.ids.isPresent() || p.filter.isPresent()) {
         throw Checks.invalid("id excludes ids and filters", "id");
       }
-      Condition condition = bodies.checks().condition(false, ifVersion, "");
-      return new Delete.One(new WriteItem.Delete(id.get(), condition), ack);
+      Condition condition = bodies.checks().condition(false, p.ifVersion, "");
+      return new Delete.One(new WriteItem.Delete(p.id.get(), condition), p.ack);
     }
-    if (ifVersion != 0) {
+    if (p.ifVersion != 0) {
       throw Checks.invalid("if_version needs id, the id of one record", "if_version");
     }
-    if (filter.isPresent()) {
-      return new Delete.Matching(filter.get(), ack);
+    if (p.filter.isPresent()) {
+      return new Delete.Matching(p.filter.get(), p.ack);
     }
     List<String> wanted =
-        ids.orElseThrow(() -> Checks.invalid("id, ids or filters are needed", "ids"));
+        p.ids.orElseThrow(() -> Checks.invalid("id, ids or filters are needed", "ids"));
     return new Delete.Ids(
         bodies.checks().ids(wanted, "ids").stream()
-            .map(params -> new WriteItem.Delete(params, Condition.NONE))
+            .map(id -> new WriteItem.Delete(id, Condition.NONE))
             .toList(),
-        ack);
+        p.ack);
   }
 }

@@ -1,10 +1,14 @@
 package io.vecraft.edge.body;
 
-import io.vecraft.edge.json.Fields;
-
 /** How a node is to leave. */
 public final class DrainBody {
-  static final Fields FIELDS = Fields.of("DrainRequest", "force");
+  static final Table<Parts> TABLE =
+      new Table<Parts>("DrainRequest")
+          .field(
+              "force",
+              Types.BOOL,
+              (p, v) -> p.force = v,
+              "Leave even though fewer replicas than wanted remain");
 
   private final Bodies bodies;
 
@@ -12,17 +16,13 @@ public final class DrainBody {
     this.bodies = bodies;
   }
 
+  /** The fields while they are read. */
+  static final class Parts {
+    private boolean force;
+  }
+
   /** Whether it is to leave even though fewer replicas than wanted remain. */
   public boolean force(byte[] body) {
-    return bodies.read(
-        body,
-        in -> {
-          boolean force = false;
-          in.object(FIELDS);
-          for (int field = in.field(); field >= 0; field = in.field()) {
-            force = in.bool();
-          }
-          return force;
-        });
+    return bodies.read(body, TABLE, new Parts()).force;
   }
 }

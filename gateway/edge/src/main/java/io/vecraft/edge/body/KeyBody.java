@@ -2,15 +2,29 @@ package io.vecraft.edge.body;
 
 import io.vecraft.edge.auth.Grants;
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.json.Fields;
+import io.vecraft.edge.json.JsonIn;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Keys that are to be made. */
 public final class KeyBody {
-  static final Fields FIELDS = Fields.of("KeyRequest", "name", "grants");
   private static final int NAME_CHARS = 128;
   private static final int MOST_GRANTS = 256;
+
+  private static final Type<List<String>> GRANTS =
+      Type.of(Schemas.list(Schemas.ref("Grant"), MOST_GRANTS), (in, bodies) -> grants(in));
+
+  static final Table<Parts> TABLE =
+      new Table<Parts>("KeyRequest")
+          .example("{\"name\": \"reader of docs\", \"grants\": [\"read:docs\"]}")
+          .field(
+              "name",
+              Types.STRING.describedAs(Schemas.text(NAME_CHARS)),
+              (p, v) -> p.name = v,
+              "Tells people what the key is for")
+          .needsByLaterCheck("name")
+          .field("grants", GRANTS, (p, v) -> p.grants = v, "What the key may do")
+          .needsByLaterCheck("grants");
 
   private final Bodies bodies;
 
@@ -21,28 +35,27 @@ public final class KeyBody {
   /** A key that is to be made. */
   public record Key(String name, List<String> grants) {}
 
+  /** The fields while they are read. */
+  static final class Parts {
+    private String name = "";
+    private List<String> grants = List.of();
+  }
+
   public Key read(byte[] body) {
-    return bodies.read(
-        body,
-        in -> {
-          String name = "";
-          var grants = new ArrayList<String>();
-          in.object(FIELDS);
-          for (int field = in.field(); field >= 0; field = in.field()) {
-            if (field == 0) {
-              name = in.text();
-            } else {
-              in.array();
-              while (in.element()) {
-                grants.add(in.text());
-                if (grants.size() > MOST_GRANTS) {
-                  throw Checks.invalid("at most " + MOST_GRANTS + " grants", "grants");
-                }
-              }
-            }
-          }
-          return checked(new Key(name, grants), bodies.checks());
-        });
+    Parts p = bodies.read(body, TABLE, new Parts());
+    return checked(new Key(p.name, p.grants), bodies.checks());
+  }
+
+  private static List<String> grants(JsonIn in) {
+    var grants = new ArrayList<String>();
+    in.array();
+    while (in.element()) {
+      grants.add(in.text());
+      if (grants.size() > MOST_GRANTS) {
+        throw Checks.invalid("at most " + MOST_GRANTS + " grants", "grants");
+      }
+    }
+    return grants;
   }
 
   /** The same rules for a key that came otherwise. */

@@ -2,16 +2,29 @@ package io.vecraft.edge.body;
 
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.Journals.PartitionParams;
-import io.vecraft.edge.json.Fields;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.journal.catalog.PartitionHomes;
+import java.util.OptionalInt;
 
 /** Where a partition of the journal is to be. */
 public final class PartitionBody {
-  static final Fields FIELDS = Fields.of("PartitionRequest", "pool", "replicas");
-
   /** Of a pool of its own, where nothing else is said: one may be lost. */
   private static final int REPLICAS = 3;
+
+  static final Table<Parts> TABLE =
+      new Table<Parts>("PartitionRequest")
+          .field(
+              "pool",
+              Type.ofText(Types.POOL.schema(), (name, checks, path) -> pool(name, path)),
+              (p, v) -> p.pool = v,
+              "The journal nodes that are to have it")
+          .needs("pool", "a pool is needed, '" + NodePool.SHARED + "' for where the others are")
+          .field(
+              "replicas",
+              Types.whole(0, PartitionHomes.REPLICAS_MAX),
+              (p, v) -> p.replicas = OptionalInt.of(v),
+              "In the shared pool 0 means all nodes, and is the default; elsewhere the default is "
+                  + REPLICAS);
 
   private final Bodies bodies;
 
@@ -19,30 +32,23 @@ public final class PartitionBody {
     this.bodies = bodies;
   }
 
+  /** The fields while they are read. */
+  static final class Parts {
+    private String pool = "";
+    private OptionalInt replicas = OptionalInt.empty();
+  }
+
   /** The params; without replicas it is {@value #REPLICAS}, in the shared pool all. */
   public PartitionParams params(byte[] body) {
-    return bodies.read(
-        body,
-        in -> {
-          String pool = "";
-          int replicas = -1;
-          in.object(FIELDS);
-          for (int field = in.field(); field >= 0; field = in.field()) {
-            if (field == 0) {
-              pool = in.text();
-              if (!NodePool.isName(pool)) {
-                throw Checks.invalid("a pool " + NodePool.mustBeName(pool), in.path());
-              }
-            } else {
-              replicas = (int) in.integer(0, PartitionHomes.REPLICAS_MAX);
-            }
-          }
-          if (pool.isEmpty()) {
-            throw Checks.invalid(
-                "a pool is needed, '" + NodePool.SHARED + "' for where the others are", "pool");
-          }
-          boolean shared = pool.equals(NodePool.SHARED);
-          return new PartitionParams(pool, replicas >= 0 ? replicas : shared ? 0 : REPLICAS);
-        });
+    Parts p = bodies.read(body, TABLE, new Parts());
+    boolean shared = p.pool.equals(NodePool.SHARED);
+    return new PartitionParams(p.pool, p.replicas.orElse(shared ? 0 : REPLICAS));
+  }
+
+  private static String pool(String name, String path) {
+    if (!NodePool.isName(name)) {
+      throw Checks.invalid("a pool " + NodePool.mustBeName(name), path);
+    }
+    return name;
   }
 }

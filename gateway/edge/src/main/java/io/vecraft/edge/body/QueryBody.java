@@ -1,25 +1,68 @@
 package io.vecraft.edge.body;
 
+import static io.vecraft.edge.body.Types.FILTER;
+import static io.vecraft.edge.body.Types.ID;
+import static io.vecraft.edge.body.Types.IDS;
+import static io.vecraft.edge.body.Types.INCLUDE;
+
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.ReadParams;
-import io.vecraft.edge.json.Fields;
-import io.vecraft.edge.json.JsonIn;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.storage.read.Include;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** Reads by id, scrolls and counts. Each may say how it is to be read. */
 public final class QueryBody {
-  private static final int READ_FIELDS = 5;
-  static final Fields GET_FIELDS = withReadFields("GetRequest", "ids", "include", "id");
-  static final Fields SCROLL_FIELDS =
-      withReadFields("ScrollRequest", "filters", "limit", "cursor", "include");
-  static final Fields COUNT_FIELDS = withReadFields("CountRequest", "filters");
-  static final Fields HISTORY_FIELDS = withReadFields("HistoryRequest", "id", "limit", "cursor");
   private static final int CURSOR_CHARS = 4_096;
+  private static final String ABOUT_CURSOR = "From the answer with the page before";
+  private static final String ABOUT_INCLUDE = "What each record carries";
+
+  private static final Type<Integer> PAGE = Types.upTo(Limit.PAGE).orElse(Checks.DEFAULT_LIMIT);
+  private static final Type<String> CURSOR =
+      Type.ofText(Schemas.text(CURSOR_CHARS), (text, checks, path) -> cursor(text, path));
+
+  private static final Table<Parts> READ =
+      new Table<Parts>("Read").take(ReadFields.TABLE, p -> p.read);
+
+  static final Table<Parts> GET =
+      READ.extended("GetRequest")
+          .about("Exactly one of ids and id")
+          .oneOf("ids", "id")
+          .example("{\"ids\": [\"doc-1\", \"doc-2\"], \"include\": [\"metadata\"]}")
+          .field("ids", IDS, (p, v) -> p.ids = v, "The records to read")
+          .field(
+              "include",
+              INCLUDE.orElse(Include.ALL, List.of("metadata", "vector")),
+              (p, v) -> p.include = v,
+              ABOUT_INCLUDE)
+          .field("id", ID, (p, v) -> p.id = v, "The one record to read");
+
+  static final Table<Parts> SCROLL =
+      READ.extended("ScrollRequest")
+          .example("{\"filters\": \"year >= 2020 AND NOT category = 'drafts'\", \"limit\": 100}")
+          .field("filters", FILTER, (p, v) -> p.filter = Optional.of(v), "Lists those that match")
+          .field("limit", PAGE, (p, v) -> p.limit = v, "Records of a page")
+          .field("cursor", CURSOR, (p, v) -> p.cursor = Optional.of(v), ABOUT_CURSOR)
+          .field(
+              "include",
+              INCLUDE.orElse(Include.METADATA, List.of("metadata")),
+              (p, v) -> p.include = v,
+              ABOUT_INCLUDE);
+
+  static final Table<Parts> COUNT =
+      READ.extended("CountRequest")
+          .example("{\"filters\": {\"year\": {\"$gte\": 2020}}, \"consistency_level\": \"strong\"}")
+          .field("filters", FILTER, (p, v) -> p.filter = Optional.of(v), "Counts those that match");
+
+  static final Table<Parts> HISTORY =
+      READ.extended("HistoryRequest")
+          .example("{\"id\": \"..\"}")
+          .field("id", ID, (p, v) -> p.id = v, "The record whose versions are listed")
+          .needs("id")
+          .field("limit", PAGE, (p, v) -> p.limit = v, "Versions of a page")
+          .field("cursor", CURSOR, (p, v) -> p.cursor = Optional.of(v), ABOUT_CURSOR);
 
   private final Bodies bodies;
 
@@ -48,108 +91,41 @@ public final class QueryBody {
   /** A count. */
   public record Count(Optional<Filter> filter, ReadParams read) {}
 
-  private static Fields withReadFields(String schema, String... others) {
-    var names =
-        new ArrayList<>(
-            List.of(
-                "consistency_level",
-                "max_staleness_ms",
-                "min_required_offset",
-                "as_of",
-                "allow_partial"));
-    names.addAll(List.of(others));
-    return Fields.of(schema, names.toArray(String[]::new));
-  }
-
-  private static void read(JsonIn in, int field, ReadParams read) {
-    switch (field) {
-      case 0 -> read.level(in.text(), in.path());
-      case 1 -> read.maxStalenessMs(Bodies.maxStaleness(in));
-      case 2 -> read.minRequiredStamp(Bodies.minRequired(in));
-      case 3 -> read.asOf(Bodies.asOf(in));
-      case 4 -> read.allowPartial(in.bool());
-      default -> throw new IllegalStateException("field " + field);
-    }
+  /** The fields while they are read. */
+  static final class Parts {
+    private final ReadParams read = new ReadParams();
+    private List<String> ids = List.of();
+    private String id = "";
+    private Include include = Include.ALL;
+    private Optional<Filter> filter = Optional.empty();
+    private int limit;
+    private Optional<String> cursor = Optional.empty();
   }
 
   public Get get(byte[] body) {
-    return bodies.read(
-        body,
-        in -> {
-          var read = new ReadParams();
-          var ids = new ArrayList<String>();
-          Optional<String> id = Optional.empty();
-          Include include = Include.ALL;
-          in.object(GET_FIELDS);
-          for (int field = in.field(); field >= 0; field = in.field()) {
-            switch (field - READ_FIELDS) {
-              case 0 -> texts(in, ids, "ids");
-              case 1 -> include = Bodies.include(in);
-              case 2 -> id = Optional.of(bodies.checks().id(in.text(), in.path()));
-              default -> read(in, field, read);
-            }
-          }
-          if (id.isPresent() && !ids.isEmpty()) {
-            throw Checks.invalid("id and ids exclude each other", "id");
-          }
-          return id.isPresent()
-              ? new Get(List.of(id.get()), true, include, read)
-              : new Get(bodies.checks().ids(ids, "ids"), false, include, read);
-        });
+    Parts p = bodies.read(body, GET, new Parts());
+    if (p.id.isEmpty()) {
+      return new Get(bodies.checks().ids(p.ids, "ids"), false, p.include, p.read);
+    }
+    if (!p.ids.isEmpty()) {
+      throw Checks.invalid("id and ids exclude each other", "id");
+    }
+    return new Get(List.of(p.id), true, p.include, p.read);
   }
 
   public History history(byte[] body) {
-    return bodies.read(
-        body,
-        in -> {
-          var read = new ReadParams();
-          Optional<String> id = Optional.empty();
-          int limit = Checks.DEFAULT_LIMIT;
-          Optional<String> cursor = Optional.empty();
-          in.object(HISTORY_FIELDS);
-          for (int field = in.field(); field >= 0; field = in.field()) {
-            switch (field - READ_FIELDS) {
-              case 0 -> id = Optional.of(bodies.checks().id(in.text(), in.path()));
-              case 1 -> limit = bodies.positive(in, Limit.PAGE);
-              case 2 -> cursor = Optional.of(cursor(in.text(), in.path()));
-              default -> read(in, field, read);
-            }
-          }
-          return new History(
-              id.orElseThrow(() -> Checks.invalid("needed", "id")), limit, cursor, read);
-        });
-  }
-
-  /** A list of texts, bounded while it is read. */
-  void texts(JsonIn in, List<String> into, String field) {
-    in.array();
-    while (in.element()) {
-      into.add(in.text());
-      bodies.bounded(in, Limit.BATCH_ITEMS, into.size(), field);
-    }
+    Parts p = bodies.read(body, HISTORY, new Parts());
+    return new History(p.id, p.limit, p.cursor, p.read);
   }
 
   public Scroll scroll(byte[] body) {
-    return bodies.read(
-        body,
-        in -> {
-          var read = new ReadParams();
-          Optional<Filter> filter = Optional.empty();
-          int limit = Checks.DEFAULT_LIMIT;
-          Optional<String> cursor = Optional.empty();
-          Include include = Include.METADATA;
-          in.object(SCROLL_FIELDS);
-          for (int field = in.field(); field >= 0; field = in.field()) {
-            switch (field - READ_FIELDS) {
-              case 0 -> filter = Optional.of(bodies.filter(in));
-              case 1 -> limit = bodies.positive(in, Limit.PAGE);
-              case 2 -> cursor = Optional.of(cursor(in.text(), in.path()));
-              case 3 -> include = Bodies.include(in);
-              default -> read(in, field, read);
-            }
-          }
-          return new Scroll(filter, limit, cursor, include, read);
-        });
+    Parts p = bodies.read(body, SCROLL, new Parts());
+    return new Scroll(p.filter, p.limit, p.cursor, p.include, p.read);
+  }
+
+  public Count count(byte[] body) {
+    Parts p = bodies.read(body, COUNT, new Parts());
+    return new Count(p.filter, p.read);
   }
 
   /** A cursor, of a length that one of ours can have. */
@@ -158,23 +134,5 @@ public final class QueryBody {
       throw Checks.invalid("the cursor is not one of this server's", field);
     }
     return text;
-  }
-
-  public Count count(byte[] body) {
-    return bodies.read(
-        body,
-        in -> {
-          var read = new ReadParams();
-          Optional<Filter> filter = Optional.empty();
-          in.object(COUNT_FIELDS);
-          for (int field = in.field(); field >= 0; field = in.field()) {
-            if (field == READ_FIELDS) {
-              filter = Optional.of(bodies.filter(in));
-            } else {
-              read(in, field, read);
-            }
-          }
-          return new Count(filter, read);
-        });
   }
 }

@@ -1,10 +1,18 @@
 package io.vecraft.edge.body;
 
+import static io.vecraft.edge.body.Types.ACK;
+import static io.vecraft.edge.body.Types.BOOL;
+import static io.vecraft.edge.body.Types.COLLECTION;
+import static io.vecraft.edge.body.Types.ID;
+import static io.vecraft.edge.body.Types.METADATA;
+import static io.vecraft.edge.body.Types.TEXT;
+import static io.vecraft.edge.body.Types.VECTOR;
+import static io.vecraft.edge.body.Types.VERSION;
+
 import io.vecraft.coordinator.write.Ack;
 import io.vecraft.coordinator.write.WriteItem;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.RecordParams;
-import io.vecraft.edge.json.Fields;
 import io.vecraft.edge.json.JsonIn;
 import io.vecraft.edge.limits.Limit;
 import java.util.ArrayList;
@@ -12,25 +20,101 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 
-/** Records that are written: one, a batch, a patch. */
+/** Records that are written: one, a batch, a patch, and the operations of a transaction. */
 public final class RecordBody {
-  static final Fields FIELDS =
-      Fields.of("Record", "id", "vector", "text", "metadata", "if_absent", "if_version");
-  static final Fields SINGLE_FIELDS =
-      Fields.of(
-          "InsertRequest",
-          "id",
-          "vector",
-          "text",
-          "metadata",
-          "if_absent",
-          "if_version",
-          "collection",
-          "ack");
-  static final Fields BATCH_FIELDS = Fields.of("UpsertRequest", "vectors", "ack");
-  static final Fields PATCH_FIELDS = Fields.of("PatchRequest", "metadata", "if_version", "ack");
-  static final Fields PATCH_ONE_FIELDS =
-      Fields.of("PatchOneRequest", "metadata", "if_version", "ack", "id");
+  static final String ABOUT_ACK = "Answers once the journal has the write, or once it is applied";
+  static final String ABOUT_IF_VERSION = "Only if the record has this version";
+  private static final String ABOUT_PATCH = "The keys to set or remove";
+
+  static final Table<Parts> RECORD =
+      new Table<Parts>("Record")
+          .about("Exactly one of vector and text; if_absent and if_version exclude each other")
+          .oneOf("vector", "text")
+          .rule(
+              "not",
+              """
+              {"required": ["if_absent", "if_version"],
+               "properties": {"if_absent": {"const": true}}}
+              """)
+          .field("id", ID, (p, v) -> p.id = v, "Without one, the server makes one")
+          .field("vector", VECTOR, (p, v) -> p.vector = Optional.of(v), "The record's vector")
+          .field(
+              "text",
+              TEXT,
+              (p, v) -> p.text = v,
+              "Embedded by the collection's provider; excludes vector. Kept in the metadata as"
+                  + " text, unless that has a field text or no room for it")
+          .field("metadata", METADATA, (p, v) -> p.metadata = v, "Stored with it, for filters")
+          .field("if_absent", BOOL, (p, v) -> p.ifAbsent = v, "Only if no record has this id")
+          .field("if_version", VERSION, (p, v) -> p.ifVersion = v, ABOUT_IF_VERSION);
+
+  static final Table<Parts> SINGLE =
+      RECORD
+          .extended("InsertRequest")
+          .example(
+              """
+              {"collection": "docs", "id": "doc-1", "vector": [0.1, 0.2, 0.3, 0.4],
+               "metadata": {"category": "documents", "year": 2024}}
+              """)
+          .field(
+              "collection",
+              COLLECTION.orElse(Checks.DEFAULT_COLLECTION),
+              (p, v) -> p.collection = v,
+              "Where to write")
+          .field("ack", ACK, (p, v) -> p.ack = v, ABOUT_ACK);
+
+  static final Table<Parts> BATCH =
+      new Table<Parts>("UpsertRequest")
+          .example(
+              """
+              {"vectors": [
+                {"id": "doc-1", "vector": [0.1, 0.2, 0.3, 0.4],
+                 "metadata": {"category": "documents"}},
+                {"id": "doc-2", "vector": [0.4, 0.3, 0.2, 0.1], "if_absent": true}],
+               "ack": "applied"}
+              """)
+          .field(
+              "vectors",
+              Type.of(Schemas.list(Schemas.ref(RECORD), Limit.BATCH_ITEMS), RecordBody::records),
+              (p, v) -> p.records = v,
+              "The records to write; no id twice")
+          .needs("vectors")
+          .field("ack", ACK, (p, v) -> p.ack = v, ABOUT_ACK);
+
+  private static final Table<Parts> PATCH_FIELDS =
+      new Table<Parts>("Patch")
+          .about(
+              "Keys merge, null removes. A new text of a record whose vector was made of its text"
+                  + " also makes a new vector")
+          .field("metadata", METADATA, (p, v) -> p.metadata = v, ABOUT_PATCH)
+          .field("if_version", VERSION, (p, v) -> p.ifVersion = v, ABOUT_IF_VERSION)
+          .field("ack", ACK, (p, v) -> p.ack = v, ABOUT_ACK);
+
+  static final Table<Parts> PATCH =
+      PATCH_FIELDS
+          .extended("PatchRequest")
+          .example("{\"metadata\": {\"year\": 2025, \"category\": null}}")
+          .needs("metadata");
+
+  static final Table<Parts> PATCH_ONE =
+      PATCH_FIELDS
+          .extended("PatchOneRequest")
+          .example("{\"id\": \"..\", \"metadata\": {\"year\": 2025, \"category\": null}}")
+          .field("id", ID, (p, v) -> p.id = v, "The record to change")
+          .needs("id")
+          .needs("metadata");
+
+  static final Table<Parts> TRANSACTION_PATCH =
+      new Table<Parts>("TransactionPatch")
+          .take(PATCH_ONE, p -> p, "id", "metadata", "if_version")
+          .needs("id")
+          .needs("metadata");
+
+  static final Table<Parts> TRANSACTION_DELETE =
+      new Table<Parts>("TransactionDelete")
+          .field("id", ID, (p, v) -> p.id = v, "The record to delete")
+          .needs("id")
+          .take(RECORD, p -> p, "if_version");
 
   private final Bodies bodies;
 
@@ -47,76 +131,63 @@ public final class RecordBody {
   /** Changes for one record. */
   public record Patch(WriteItem.Patch item, Ack ack) {}
 
-  /** The fields of a record while they are read. */
-  private final class Parts {
+  /** The fields while they are read. Errors of its methods are about fields below {@code path}. */
+  static final class Parts {
     private String id = "";
     private Optional<float[]> vector = Optional.empty();
     private String text = "";
     private byte[] metadata = new byte[0];
     private boolean ifAbsent;
     private long ifVersion;
-    private String collection = Checks.DEFAULT_COLLECTION;
+    private String collection = "";
     private Ack ack = Ack.JOURNAL;
+    private List<RecordParams> records = List.of();
 
-    void read(JsonIn in, int field) {
-      switch (field) {
-        case 0 -> id = bodies.checks().id(in.text(), in.path());
-        case 1 -> vector = Optional.of(bodies.vector(in));
-        case 2 -> text = bodies.checks().text(in.text(), in.path());
-        case 3 -> metadata = metadata(in);
-        case 4 -> ifAbsent = in.bool();
-        case 5 -> ifVersion = Bodies.version(in);
-        case 6 -> collection = bodies.checks().collection(in.text(), in.path());
-        case 7 -> ack = Bodies.ack(in);
-        default -> throw new IllegalStateException("field " + field);
-      }
+    RecordParams record(Checks checks, String path) {
+      return new RecordParams(
+              id, vector, text, metadata, checks.condition(ifAbsent, ifVersion, path))
+          .checked(path);
     }
 
-    RecordParams params(String path) {
-      return new RecordParams(
-              id, vector, text, metadata, bodies.checks().condition(ifAbsent, ifVersion, path))
-          .checked(path);
+    WriteItem.Patch patch(Checks checks, String path) {
+      return new WriteItem.Patch(id, metadata, checks.condition(false, ifVersion, path));
+    }
+
+    WriteItem.Delete delete(Checks checks, String path) {
+      return new WriteItem.Delete(id, checks.condition(false, ifVersion, path));
     }
   }
 
   public Single single(byte[] body) {
-    return bodies.read(
-        body,
-        in -> {
-          Parts parts = new Parts();
-          in.object(SINGLE_FIELDS);
-          for (int field = in.field(); field >= 0; field = in.field()) {
-            parts.read(in, field);
-          }
-          return new Single(parts.collection, parts.params(""), parts.ack);
-        });
+    Parts p = bodies.read(body, SINGLE, new Parts());
+    return new Single(p.collection, p.record(bodies.checks(), ""), p.ack);
   }
 
   public Batch batch(byte[] body) {
-    return bodies.read(body, this::batch);
+    Parts p = bodies.read(body, BATCH, new Parts());
+    return new Batch(p.records, p.ack);
   }
 
-  private Batch batch(JsonIn in) {
-    Optional<List<RecordParams>> records = Optional.empty();
-    Ack ack = Ack.JOURNAL;
-    in.object(BATCH_FIELDS);
-    for (int field = in.field(); field >= 0; field = in.field()) {
-      switch (field) {
-        case 0 -> records = Optional.of(records(in));
-        case 1 -> ack = Bodies.ack(in);
-        default -> throw new IllegalStateException("field " + field);
-      }
-    }
-    return new Batch(records.orElseThrow(() -> Checks.invalid("needed", "vectors")), ack);
+  /** A patch of the record that the path names. */
+  public Patch patch(byte[] body, String id) {
+    Parts p = bodies.read(body, PATCH, new Parts());
+    p.id = id;
+    return new Patch(p.patch(bodies.checks(), ""), p.ack);
   }
 
-  private List<RecordParams> records(JsonIn in) {
+  /** A patch that names its record itself. */
+  public Patch patchOne(byte[] body) {
+    Parts p = bodies.read(body, PATCH_ONE, new Parts());
+    return new Patch(p.patch(bodies.checks(), ""), p.ack);
+  }
+
+  private static List<RecordParams> records(JsonIn in, Bodies bodies) {
     var records = new ArrayList<RecordParams>();
     var seen = new HashSet<String>();
     in.array();
     while (in.element()) {
       String path = "vectors[" + records.size() + "]";
-      RecordParams record = record(in, path);
+      RecordParams record = RECORD.read(in, bodies, new Parts()).record(bodies.checks(), path);
       if (!record.id().isEmpty()) {
         bodies.checks().unique(seen, record.id(), path + ".id");
       }
@@ -125,54 +196,5 @@ public final class RecordBody {
     }
     bodies.checks().items(records.size(), "vectors");
     return records;
-  }
-
-  /** The record that the reader stands on. */
-  RecordParams record(JsonIn in, String path) {
-    Parts parts = new Parts();
-    in.object(FIELDS);
-    for (int field = in.field(); field >= 0; field = in.field()) {
-      parts.read(in, field);
-    }
-    return parts.params(path);
-  }
-
-  /** A patch of the record that the path names. */
-  public Patch patch(byte[] body, String id) {
-    return bodies.read(body, in -> patch(in, PATCH_FIELDS, Optional.of(id)));
-  }
-
-  /** A patch that names its record itself. */
-  public Patch patchOne(byte[] body) {
-    return bodies.read(body, in -> patch(in, PATCH_ONE_FIELDS, Optional.empty()));
-  }
-
-  private Patch patch(JsonIn in, Fields fields, Optional<String> ofPath) {
-    Optional<String> id = ofPath;
-    Optional<byte[]> metadata = Optional.empty();
-    long ifVersion = 0;
-    Ack ack = Ack.JOURNAL;
-    in.object(fields);
-    for (int field = in.field(); field >= 0; field = in.field()) {
-      switch (field) {
-        case 0 -> metadata = Optional.of(metadata(in));
-        case 1 -> ifVersion = Bodies.version(in);
-        case 2 -> ack = Bodies.ack(in);
-        case 3 -> id = Optional.of(bodies.checks().id(in.text(), in.path()));
-        default -> throw new IllegalStateException("field " + field);
-      }
-    }
-    return new Patch(
-        new WriteItem.Patch(
-            id.orElseThrow(() -> Checks.invalid("needed", "id")),
-            metadata.orElseThrow(() -> Checks.invalid("needed", "metadata")),
-            bodies.checks().condition(false, ifVersion, "")),
-        ack);
-  }
-
-  /** The metadata that the reader stands on. */
-  byte[] metadata(JsonIn in) {
-    String path = in.path();
-    return bodies.checks().metadata(in.rawObject(), path);
   }
 }

@@ -1,29 +1,68 @@
 package io.vecraft.edge.body;
 
+import static io.vecraft.edge.body.Types.BOOL;
+import static io.vecraft.edge.body.Types.COLLECTION;
+import static io.vecraft.edge.body.Types.FILTER;
+import static io.vecraft.edge.body.Types.INCLUDE;
+import static io.vecraft.edge.body.Types.TEXT;
+import static io.vecraft.edge.body.Types.VECTOR;
+import static io.vecraft.edge.body.Types.number;
+import static io.vecraft.edge.body.Types.upTo;
+
+import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.SearchParams;
-import io.vecraft.edge.json.Fields;
-import io.vecraft.edge.json.JsonIn;
 import io.vecraft.edge.limits.Limit;
+import java.util.List;
 
 /** The body of a search. The hot path: the vector goes from the body into the query directly. */
 public final class SearchBody {
-  static final Fields FIELDS =
-      Fields.of(
-          "SearchRequest",
-          "vector",
-          "k",
-          "consistency_level",
-          "max_staleness_ms",
-          "min_required_offset",
-          "filters",
-          "collection",
-          "text",
-          "as_of",
-          "exact",
-          "ef",
-          "include",
-          "score_threshold",
-          "allow_partial");
+  public static final Table<SearchParams> TABLE =
+      new Table<SearchParams>("SearchRequest")
+          .about("Exactly one of vector and text")
+          .oneOf("vector", "text")
+          .example(
+              """
+              {"vector": [0.1, 0.2, 0.3, 0.4], "k": 10, "consistency_level": "bounded",
+               "max_staleness_ms": 500, "filters": {"category": "documents"}}
+              """)
+          .field("vector", VECTOR, SearchParams::vector, "The query")
+          .field("k", upTo(Limit.K).orElse(Checks.DEFAULT_K), SearchParams::k, "Number of results")
+          .take(
+              ReadFields.TABLE,
+              p -> p.read,
+              "consistency_level",
+              "max_staleness_ms",
+              "min_required_offset")
+          .field("filters", FILTER, SearchParams::filter, "Only records that match are found")
+          .field(
+              "collection",
+              COLLECTION,
+              SearchParams::collection,
+              "Where to search; when absent, the collection of the path, or else default")
+          .field("text", TEXT, SearchParams::text, "The query, for the collection's embedding")
+          .take(ReadFields.TABLE, p -> p.read, "as_of")
+          .field(
+              "exact",
+              BOOL,
+              SearchParams::exact,
+              "Compares all vectors. Without it the search may miss some of the nearest.")
+          .field(
+              "ef",
+              upTo(Limit.EF),
+              SearchParams::ef,
+              "Candidates that the search keeps: more find more of the nearest and take longer."
+                  + " Vectors of very different lengths need more with metric l2.")
+          .field(
+              "include",
+              INCLUDE.documentedDefault(List.of("metadata")),
+              SearchParams::include,
+              "What each result carries")
+          .field(
+              "score_threshold",
+              number("threshold"),
+              SearchParams::scoreThreshold,
+              "Leaves out results with a lower score")
+          .take(ReadFields.TABLE, p -> p.read);
 
   private final Bodies bodies;
 
@@ -32,35 +71,6 @@ public final class SearchBody {
   }
 
   public SearchParams read(byte[] body) {
-    return bodies.read(body, this::search);
-  }
-
-  private SearchParams search(JsonIn in) {
-    var params = new SearchParams();
-    in.object(FIELDS);
-    for (int field = in.field(); field >= 0; field = in.field()) {
-      read(in, field, params);
-    }
-    return params;
-  }
-
-  private void read(JsonIn in, int field, SearchParams params) {
-    switch (field) {
-      case 0 -> params.vector(bodies.vector(in));
-      case 1 -> params.k(bodies.positive(in, Limit.K));
-      case 2 -> params.read.level(in.text(), in.path());
-      case 3 -> params.read.maxStalenessMs(Bodies.maxStaleness(in));
-      case 4 -> params.read.minRequiredStamp(Bodies.minRequired(in));
-      case 5 -> params.filter(bodies.filter(in));
-      case 6 -> params.collection(bodies.checks().collection(in.text(), in.path()));
-      case 7 -> params.text(bodies.checks().text(in.text(), in.path()));
-      case 8 -> params.read.asOf(Bodies.asOf(in));
-      case 9 -> params.exact(in.bool());
-      case 10 -> params.ef(bodies.positive(in, Limit.EF));
-      case 11 -> params.include(Bodies.include(in));
-      case 12 -> params.scoreThreshold(in.number());
-      case 13 -> params.read.allowPartial(in.bool());
-      default -> throw new IllegalStateException("field " + field);
-    }
+    return bodies.read(body, TABLE, new SearchParams());
   }
 }

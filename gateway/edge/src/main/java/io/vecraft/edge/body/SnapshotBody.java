@@ -2,15 +2,28 @@ package io.vecraft.edge.body;
 
 import io.vecraft.edge.call.Archives.NewSnapshot;
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.json.Fields;
 import java.time.Duration;
 
 /** Snapshots that are to be created. */
 public final class SnapshotBody {
-  static final Fields FIELDS = Fields.of("SnapshotRequest", "name", "at", "keep_s");
-
   /** The longest window of an archive. */
   private static final long KEEP_SECONDS_MAX = Duration.ofDays(3_650).toSeconds();
+
+  private static final Type<String> NAME =
+      Type.ofText(Schemas.ref("SnapshotName"), (name, checks, path) -> Checks.snapshot(name, path));
+
+  static final Table<Parts> TABLE =
+      new Table<Parts>("SnapshotRequest")
+          .example("{\"name\": \"before-migration\", \"keep_s\": 2592000}")
+          .field(
+              "name", NAME, (p, v) -> p.name = v, "Without one, the server makes one of the moment")
+          .field("at", Types.MOMENT, (p, v) -> p.stamp = v, "The moment; missing: now")
+          .field(
+              "keep_s",
+              Types.wholeLong(1, KEEP_SECONDS_MAX),
+              (p, v) -> p.keepSeconds = v,
+              "Seconds after which the snapshot is deleted; missing: it is kept until it is"
+                  + " deleted");
 
   private final Bodies bodies;
 
@@ -18,25 +31,17 @@ public final class SnapshotBody {
     this.bodies = bodies;
   }
 
+  /** The fields while they are read. */
+  static final class Parts {
+    private String name = "";
+    private long stamp;
+    private long keepSeconds;
+  }
+
   /** Reads a request. */
   public NewSnapshot read(byte[] body) {
-    return bodies.read(
-        body,
-        in -> {
-          String name = "";
-          long stamp = 0;
-          long keepSeconds = 0;
-          in.object(FIELDS);
-          for (int field = in.field(); field >= 0; field = in.field()) {
-            switch (field) {
-              case 0 -> name = Checks.snapshot(in.text(), in.path());
-              case 1 -> stamp = Bodies.asOf(in);
-              case 2 -> keepSeconds = in.integer(1, KEEP_SECONDS_MAX);
-              default -> throw new IllegalStateException("field " + field);
-            }
-          }
-          return new NewSnapshot(name, stamp, keepSeconds);
-        });
+    Parts p = bodies.read(body, TABLE, new Parts());
+    return new NewSnapshot(p.name, p.stamp, p.keepSeconds);
   }
 
   /** The same rules for a snapshot that came otherwise; empty and 0 mean that it was not given. */

@@ -1,10 +1,15 @@
 package io.vecraft.edge.body;
 
-import io.vecraft.edge.json.Fields;
-
 /** Two collections that exchange their names. */
 public final class SwapBody {
-  static final Fields FIELDS = Fields.of("SwapRequest", "a", "b");
+  private static final Type<String> NAME = Types.STRING.describedAs(Types.COLLECTION.schema());
+
+  static final Table<Parts> TABLE =
+      new Table<Parts>("SwapRequest")
+          .field("a", NAME, (p, v) -> p.a = v, "One collection")
+          .needsByLaterCheck("a")
+          .field("b", NAME, (p, v) -> p.b = v, "The collection with which it exchanges its name")
+          .needsByLaterCheck("b");
 
   private final Bodies bodies;
 
@@ -15,22 +20,15 @@ public final class SwapBody {
   /** The names of both. */
   public record Pair(String a, String b) {}
 
+  /** The fields while they are read. */
+  static final class Parts {
+    private String a = "";
+    private String b = "";
+  }
+
   /** Reads a request. */
   public Pair read(byte[] body) {
-    return bodies.read(
-        body,
-        in -> {
-          String a = "";
-          String b = "";
-          in.object(FIELDS);
-          for (int field = in.field(); field >= 0; field = in.field()) {
-            if (field == 0) {
-              a = in.text();
-            } else {
-              b = in.text();
-            }
-          }
-          return new Pair(bodies.checks().collection(a, "a"), bodies.checks().collection(b, "b"));
-        });
+    Parts p = bodies.read(body, TABLE, new Parts());
+    return new Pair(bodies.checks().collection(p.a, "a"), bodies.checks().collection(p.b, "b"));
   }
 }

@@ -1,5 +1,9 @@
 package io.vecraft.edge.body;
 
+import static io.vecraft.edge.body.RecordBody.RECORD;
+import static io.vecraft.edge.body.RecordBody.TRANSACTION_DELETE;
+import static io.vecraft.edge.body.RecordBody.TRANSACTION_PATCH;
+
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.write.Ack;
@@ -7,7 +11,6 @@ import io.vecraft.coordinator.write.WriteItem;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.RecordParams;
 import io.vecraft.edge.call.Writes.Step;
-import io.vecraft.edge.json.Fields;
 import io.vecraft.edge.json.JsonIn;
 import io.vecraft.edge.limits.Limit;
 import java.util.ArrayList;
@@ -18,130 +21,122 @@ import java.util.Set;
 
 /** Transactions. */
 public final class TransactionBody {
-  static final Fields FIELDS = Fields.of("TransactionRequest", "operations", "ack");
-  static final Fields OPERATION_FIELDS =
-      Fields.of("TransactionOperation", "collection", "upsert", "patch", "delete");
-  static final Fields PATCH_FIELDS = Fields.of("TransactionPatch", "id", "metadata", "if_version");
-  static final Fields DELETE_FIELDS = Fields.of("TransactionDelete", "id", "if_version");
+  private static final Table<Operation> OPERATION =
+      new Table<Operation>("TransactionOperation")
+          .about("Exactly one of upsert, patch and delete")
+          .oneOf("upsert", "patch", "delete")
+          .field(
+              "collection",
+              Types.COLLECTION.orElse(Checks.DEFAULT_COLLECTION),
+              (p, v) -> p.collection = v,
+              "Where to write")
+          .custom("upsert", RECORD, (in, bodies, p) -> p.upsert(in, bodies), "Writes a record")
+          .custom(
+              "patch",
+              TRANSACTION_PATCH,
+              (in, bodies, p) -> p.patch(in, bodies),
+              "Changes a record's metadata")
+          .custom(
+              "delete",
+              TRANSACTION_DELETE,
+              (in, bodies, p) -> p.delete(in, bodies),
+              "Deletes a record");
+
+  static final Table<Parts> TABLE =
+      new Table<Parts>("TransactionRequest")
+          .example(
+              """
+              {"operations": [
+                {"collection": "docs", "upsert": {"id": "doc-1", "vector": [0.1, 0.2, 0.3, 0.4]}},
+                {"collection": "docs", "delete": {"id": "doc-2"}}]}
+              """)
+          .field(
+              "operations",
+              Type.of(
+                  Schemas.list(Schemas.ref(OPERATION), Limit.TRANSACTION_OPERATIONS),
+                  TransactionBody::steps),
+              (p, v) -> p.steps = v,
+              "All happen or none; at most one for each record")
+          .needsByLaterCheck("operations")
+          .field("ack", Types.ACK, (p, v) -> p.ack = v, RecordBody.ABOUT_ACK);
 
   private final Bodies bodies;
-  private final RecordBody records;
 
-  public TransactionBody(Bodies bodies, RecordBody records) {
+  public TransactionBody(Bodies bodies) {
     this.bodies = bodies;
-    this.records = records;
   }
 
   /** What is to happen at one instant. */
   public record Transaction(List<Step> steps, Ack ack) {}
 
+  /** The fields while they are read. */
+  static final class Parts {
+    private List<Step> steps = List.of();
+    private Ack ack = Ack.JOURNAL;
+  }
+
+  /** The fields of one operation while they are read. */
+  private static final class Operation {
+    private String collection = "";
+    private Optional<RecordParams> upsert = Optional.empty();
+    private Optional<WriteItem> other = Optional.empty();
+
+    /** Of its upsert, patch or delete; empty before that is read. */
+    private String path = "";
+
+    void upsert(JsonIn in, Bodies bodies) {
+      upsert = Optional.of(read(in, bodies, RECORD).record(bodies.checks(), path));
+    }
+
+    void patch(JsonIn in, Bodies bodies) {
+      other = Optional.of(read(in, bodies, TRANSACTION_PATCH).patch(bodies.checks(), path));
+    }
+
+    void delete(JsonIn in, Bodies bodies) {
+      other = Optional.of(read(in, bodies, TRANSACTION_DELETE).delete(bodies.checks(), path));
+    }
+
+    private RecordBody.Parts read(JsonIn in, Bodies bodies, Table<RecordBody.Parts> table) {
+      if (!path.isEmpty()) {
+        throw Checks.invalid("upsert, patch and delete exclude each other", in.path());
+      }
+      path = in.path();
+      return table.read(in, bodies, new RecordBody.Parts());
+    }
+  }
+
   public Transaction read(byte[] body) {
     bodies.checks().limits().check(Limit.TRANSACTION_BYTES, body.length, "");
-    return bodies.read(body, this::transaction);
-  }
-
-  private Transaction transaction(JsonIn in) {
-    var steps = new ArrayList<Step>();
-    Ack ack = Ack.JOURNAL;
-    in.object(FIELDS);
-    for (int field = in.field(); field >= 0; field = in.field()) {
-      switch (field) {
-        case 0 -> steps(in, steps);
-        case 1 -> ack = Bodies.ack(in);
-        default -> throw new IllegalStateException("field " + field);
-      }
-    }
-    if (steps.isEmpty()) {
+    Parts p = bodies.read(body, TABLE, new Parts());
+    if (p.steps.isEmpty()) {
       throw Checks.invalid("at least one is needed", "operations");
     }
-    return new Transaction(steps, ack);
+    return new Transaction(p.steps, p.ack);
   }
 
-  private void steps(JsonIn in, List<Step> into) {
+  private static List<Step> steps(JsonIn in, Bodies bodies) {
+    var steps = new ArrayList<Step>();
     Set<List<String>> seen = new HashSet<>();
     in.array();
     while (in.element()) {
-      Step step = step(in, "operations[" + into.size() + "]", seen);
-      into.add(step);
-      bodies.bounded(in, Limit.TRANSACTION_OPERATIONS, into.size(), "operations");
+      steps.add(step(in, bodies, seen));
+      bodies.bounded(in, Limit.TRANSACTION_OPERATIONS, steps.size(), "operations");
     }
+    return steps;
   }
 
-  private Step step(JsonIn in, String path, Set<List<String>> seen) {
-    String collection = Checks.DEFAULT_COLLECTION;
-    Optional<Object> what = Optional.empty();
-    String kind = "";
-    in.object(OPERATION_FIELDS);
-    for (int field = in.field(); field >= 0; field = in.field()) {
-      if (field == 0) {
-        collection = bodies.checks().collection(in.text(), in.path());
-        continue;
-      }
-      if (what.isPresent()) {
-        throw Checks.invalid("upsert, patch and delete exclude each other", in.path());
-      }
-      kind = OPERATION_FIELDS.names().get(field);
-      String under = path + "." + kind;
-      what =
-          Optional.of(
-              switch (field) {
-                case 1 -> records.record(in, under);
-                case 2 -> patch(in, under);
-                default -> delete(in, under);
-              });
+  private static Step step(JsonIn in, Bodies bodies, Set<List<String>> seen) {
+    Operation p = OPERATION.read(in, bodies, new Operation());
+    if (p.path.isEmpty()) {
+      throw Checks.invalid("upsert, patch or delete is needed", in.path());
     }
-    Step step =
-        switch (what.orElseThrow(() -> Checks.invalid("upsert, patch or delete is needed", path))) {
-          case RecordParams record -> new Step.Upsert(collection, record);
-          case WriteItem item -> new Step.Other(collection, item);
-          default -> throw new IllegalStateException(kind);
-        };
-    String id =
-        switch (step) {
-          case Step.Upsert upsert -> upsert.record().id();
-          case Step.Other other -> other.item().id();
-        };
-    if (!id.isEmpty() && !seen.add(List.of(collection, id))) {
+    String id = p.upsert.isPresent() ? p.upsert.get().id() : p.other.orElseThrow().id();
+    if (!id.isEmpty() && !seen.add(List.of(p.collection, id))) {
       throw new VecraftException(
-          ErrorCode.DUPLICATE_ID,
-          "duplicate id: two operations on one record",
-          path + "." + kind + ".id");
+          ErrorCode.DUPLICATE_ID, "duplicate id: two operations on one record", p.path + ".id");
     }
-    return step;
-  }
-
-  private WriteItem patch(JsonIn in, String path) {
-    Optional<String> id = Optional.empty();
-    Optional<byte[]> metadata = Optional.empty();
-    long ifVersion = 0;
-    in.object(PATCH_FIELDS);
-    for (int field = in.field(); field >= 0; field = in.field()) {
-      switch (field) {
-        case 0 -> id = Optional.of(bodies.checks().id(in.text(), in.path()));
-        case 1 -> metadata = Optional.of(records.metadata(in));
-        case 2 -> ifVersion = Bodies.version(in);
-        default -> throw new IllegalStateException("field " + field);
-      }
-    }
-    return new WriteItem.Patch(
-        id.orElseThrow(() -> Checks.invalid("needed", path + ".id")),
-        metadata.orElseThrow(() -> Checks.invalid("needed", path + ".metadata")),
-        bodies.checks().condition(false, ifVersion, path));
-  }
-
-  private WriteItem delete(JsonIn in, String path) {
-    Optional<String> id = Optional.empty();
-    long ifVersion = 0;
-    in.object(DELETE_FIELDS);
-    for (int field = in.field(); field >= 0; field = in.field()) {
-      switch (field) {
-        case 0 -> id = Optional.of(bodies.checks().id(in.text(), in.path()));
-        case 1 -> ifVersion = Bodies.version(in);
-        default -> throw new IllegalStateException("field " + field);
-      }
-    }
-    return new WriteItem.Delete(
-        id.orElseThrow(() -> Checks.invalid("needed", path + ".id")),
-        bodies.checks().condition(false, ifVersion, path));
+    return p.upsert.isPresent()
+        ? new Step.Upsert(p.collection, p.upsert.get())
+        : new Step.Other(p.collection, p.other.orElseThrow());
   }
 }

@@ -1,4 +1,4 @@
-/** The JSON bodies of requests, read strictly. */
+/** The bodies of requests: one table of fields for each, by which it is read strictly. */
 @NullMarked
 package io.vecraft.edge.body;
 

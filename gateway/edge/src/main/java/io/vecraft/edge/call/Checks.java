@@ -99,10 +99,10 @@ public final class Checks {
     limits.check(Limit.BATCH_ITEMS, n, field);
   }
 
-  /** A number from 1 up to a limit. */
+  /** A number from the smallest value of a limit, 1 for most, up to the limit. */
   public int positive(Limit limit, long value, String field) {
-    if (value < 1) {
-      throw invalid(value + " is below 1", field);
+    if (value < limit.min()) {
+      throw invalid(value + " is below " + limit.min(), field);
     }
     limits.check(limit, value, field);
     return (int) value;

@@ -30,11 +30,6 @@ public final class ReadParams {
     level = Optional.of(wanted);
   }
 
-  /** The level of that name; {@code invalid_argument} about {@code field} when there is none. */
-  public void level(String name, String field) {
-    level = Optional.of(levelOf(name, field, ErrorCode.INVALID_ARGUMENT));
-  }
-
   public void maxStalenessMs(long ms) {
     maxStalenessMs = OptionalLong.of(ms);
   }
@@ -107,6 +102,11 @@ public final class ReadParams {
       case READ_YOUR_WRITES -> "read_your_writes";
       case STRONG -> "strong";
     };
+  }
+
+  /** The level of that name; {@code invalid_argument} about {@code field} when there is none. */
+  public static ConsistencyLevel levelOf(String name, String field) {
+    return levelOf(name, field, ErrorCode.INVALID_ARGUMENT);
   }
 
   private static ConsistencyLevel levelOf(String name, String field, ErrorCode code) {

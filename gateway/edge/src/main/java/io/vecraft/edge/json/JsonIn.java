@@ -386,8 +386,14 @@ public final class JsonIn implements AutoCloseable {
 
   /** The path of what the reader stands on: {@code vectors[0].id}. */
   public String path() {
+    JsonStreamContext context = parser.getParsingContext();
+    if (context.inObject() && context.getParent().inRoot()) {
+      // Most checks ask for the path of a field of the body itself, which needs no building.
+      String name = context.getCurrentName();
+      return name == null ? "" : shown(name);
+    }
     var path = new StringBuilder();
-    appendPath(parser.getParsingContext(), path);
+    appendPath(context, path);
     return path.toString();
   }
 

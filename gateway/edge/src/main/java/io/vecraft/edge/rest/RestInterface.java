@@ -33,7 +33,6 @@ public final class RestInterface {
    */
   public static RestService build(Services services, Executor blocking, BooleanSupplier closing) {
     var bodies = new Bodies(services.checks());
-    var records = new RecordBody(bodies);
     var writers = new Writers(services.tokens());
     var tails =
         new TailStream(blocking, closing, services.checks().limits().get(Limit.TAIL_STALL_MS));
@@ -44,10 +43,10 @@ public final class RestInterface {
     routes.addAll(
         new RecordRoutes(
                 new RecordRoutes.Bodies(
-                    records,
+                    new RecordBody(bodies),
                     new QueryBody(bodies),
                     new DeleteBody(bodies),
-                    new TransactionBody(bodies, records)),
+                    new TransactionBody(bodies)),
                 services.writes(),
                 services.reads(),
                 services.checks(),

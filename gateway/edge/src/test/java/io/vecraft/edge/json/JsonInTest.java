@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class JsonInTest {
   private static final JsonIn.Factory JSON = new JsonIn.Factory(16, 1_000);
-  private static final Fields FIELDS = Fields.of("Test", "name", "numbers", "flag", "count", "raw");
+  private static final Fields FIELDS = Fields.of("name", "numbers", "flag", "count", "raw");
 
   private record Parsed(String name, float[] numbers, boolean flag, long count, String raw) {}
 
