@@ -5,14 +5,22 @@ import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.json.JsonIn;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** Keys that are to be made. */
 public final class KeyBody {
   private static final int NAME_CHARS = 128;
   private static final int MOST_GRANTS = 256;
 
+  private static final Map<String, Object> GRANT =
+      Schemas.with(
+          Types.STRING.schema(),
+          "description",
+          "read, write or admin, each alone or followed by :COLLECTION",
+          "pattern",
+          "^(read|write|admin)(:[a-z0-9][a-z0-9_-]{0,62})?$");
   private static final Type<List<String>> GRANTS =
-      Type.of(Schemas.list(Schemas.ref("Grant"), MOST_GRANTS), (in, bodies) -> grants(in));
+      Type.of(Schemas.list(GRANT, MOST_GRANTS), (in, bodies) -> grants(in));
 
   static final Table<Parts> TABLE =
       new Table<Parts>("KeyRequest")
@@ -23,7 +31,11 @@ public final class KeyBody {
               (p, v) -> p.name = v,
               "Tells people what the key is for")
           .needsByLaterCheck("name")
-          .field("grants", GRANTS, (p, v) -> p.grants = v, "What the key may do")
+          .field(
+              "grants",
+              GRANTS,
+              (p, v) -> p.grants = v,
+              "Each is read, write or admin, alone or followed by :COLLECTION")
           .needsByLaterCheck("grants");
 
   private final Bodies bodies;

@@ -47,7 +47,7 @@ final class ReadFields {
               "allow_partial",
               BOOL,
               ReadParams::allowPartial,
-              "Answers without the shards that cannot be reached");
+              "Lets a search or a count leave out shards that fail");
 
   private ReadFields() {}
 

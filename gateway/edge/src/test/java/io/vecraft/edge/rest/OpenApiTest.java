@@ -6,17 +6,20 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.rpc.Tracing;
-import io.vecraft.edge.body.Bodies;
+import io.vecraft.edge.body.ApiDocument;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.Health;
 import io.vecraft.edge.call.RequestSpans;
 import io.vecraft.edge.call.Services;
 import io.vecraft.edge.call.Traffic;
-import io.vecraft.edge.json.Fields;
 import io.vecraft.edge.limits.InFlight;
 import io.vecraft.edge.limits.Limits;
 import io.vecraft.edge.metrics.Metrics;
-import java.io.InputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -24,20 +27,26 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** The document and the code say the same, in both directions. */
+/**
+ * The document and the code say the same, in both directions. With {@code -Dvecraft.update=true}
+ * the test writes openapi.json and docs/rest.md.
+ */
 class OpenApiTest {
   private static final Set<ErrorCode> INTERNAL = Set.of(ErrorCode.MOVED, ErrorCode.NOT_LEADER);
   private static final Set<String> WITHOUT_BODY =
       Set.of("POST /v1/collections/{collection}/compact");
 
+  private static final ApiDocument GENERATED = new ApiDocument();
+  private static final String TEXT = GENERATED.text();
+
   private final JsonNode document = document();
   private final RestService service = service();
 
   private static JsonNode document() {
-    try (InputStream in = OpenApiTest.class.getResourceAsStream(SystemRoutes.OPEN_API)) {
-      return new ObjectMapper().readTree(in);
-    } catch (java.io.IOException e) {
-      throw new java.io.UncheckedIOException(e);
+    try {
+      return new ObjectMapper().readTree(TEXT);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
@@ -102,19 +111,23 @@ class OpenApiTest {
   }
 
   @Test
-  void everyFieldOfEveryBodyIsInTheDocumentAndNoOther() {
-    for (Fields fields : Bodies.ALL) {
-      JsonNode schema = document.path("components").path("schemas").path(fields.schema());
-      var described = new TreeSet<String>();
-      schema.path("properties").fieldNames().forEachRemaining(described::add);
-      assertThat(described).as(fields.schema()).isEqualTo(new TreeSet<>(fields.names()));
-      assertThat(schema.path("additionalProperties").asBoolean(true)).isFalse();
+  void theServedDocumentIsCurrent() throws IOException {
+    assertCurrent(Path.of("src/main/resources" + SystemRoutes.OPEN_API), TEXT);
+  }
+
+  private static void assertCurrent(Path file, String text) throws IOException {
+    if (Boolean.getBoolean("vecraft.update")) {
+      Files.writeString(file, text);
     }
+    assertThat(file)
+        .as("run OpenApiTest with -Dvecraft.update=true and commit what it writes")
+        .usingCharset(StandardCharsets.UTF_8)
+        .hasContent(text);
   }
 
   @Test
   void everyRequestBodyIsOneThatIsRead() {
-    var read = Bodies.ALL.stream().map(Fields::schema).toList();
+    var read = GENERATED.requests();
     for (String route : service.routes()) {
       JsonNode body = operation(route).path("requestBody");
       boolean has = route.matches("(POST|PUT|PATCH) .*") && !WITHOUT_BODY.contains(route);
