@@ -1,8 +1,5 @@
 package io.vecraft.edge.auth;
 
-import io.vecraft.common.error.ErrorCode;
-import io.vecraft.common.error.VecraftException;
-
 /**
  * Who is calling.
  *
@@ -21,23 +18,5 @@ public record Principal(String name, Grants grants, String credential) {
   /** With the only key of the name. */
   public Principal(String name, Grants grants) {
     this(name, grants, "");
-  }
-
-  /** Refuses what is not allowed on everything, with {@code permission_denied}. */
-  public void require(Action action) {
-    if (!grants.allow(action)) {
-      throw new VecraftException(
-          ErrorCode.PERMISSION_DENIED, "the key " + name + " has no grant " + action.grant());
-    }
-  }
-
-  /** Refuses what is not allowed on the collection, with {@code permission_denied}. */
-  public void require(Action action, String collection) {
-    if (!grants.allow(action, collection)) {
-      throw new VecraftException(
-          ErrorCode.PERMISSION_DENIED,
-          "the key %s has no grant %s on collection %s"
-              .formatted(name, action.grant(), collection));
-    }
   }
 }

@@ -1,7 +1,6 @@
 package io.vecraft.edge.call;
 
 import io.vecraft.coordinator.write.Lineage;
-import io.vecraft.edge.auth.Action;
 import io.vecraft.journal.api.ArchiveApi;
 import io.vecraft.proto.journal.ArchiveStatus;
 import io.vecraft.proto.journal.ArchivedSnapshot;
@@ -47,7 +46,7 @@ public final class Archives {
 
   /** Names a moment, once the archive has it. */
   public ArchivedSnapshot create(Call call, NewSnapshot snapshot) {
-    call.principal().require(Action.ADMIN);
+    call.permit().checkCluster();
     return archive.createSnapshot(
         CreateSnapshotRequest.newBuilder()
             .setName(snapshot.name())
@@ -73,7 +72,7 @@ public final class Archives {
   }
 
   private List<ArchivedSnapshot> find(Call call, String name) {
-    call.principal().require(Action.ADMIN);
+    call.permit().checkCluster();
     return archive
         .listSnapshots(ListSnapshotsRequest.newBuilder().setName(name).build(), call.deadline())
         .getSnapshotsList();
@@ -85,14 +84,14 @@ public final class Archives {
    * @throws io.vecraft.common.error.VecraftException {@code not_found} if there is none
    */
   public void delete(Call call, String name) {
-    call.principal().require(Action.ADMIN);
+    call.permit().checkCluster();
     archive.deleteSnapshot(
         DeleteSnapshotRequest.newBuilder().setName(name).build(), call.deadline());
   }
 
   /** Describes the archive. */
   public Description describe(Call call) {
-    call.principal().require(Action.ADMIN);
+    call.permit().checkCluster();
     DescribeArchiveResponse moments = archive.describe(call.deadline());
     List<ArchiveStatus> nodes =
         moments.getConfigured()

@@ -2,6 +2,7 @@ package io.vecraft.edge.call;
 
 import io.vecraft.common.Deadline;
 import io.vecraft.coordinator.write.WriteContext;
+import io.vecraft.edge.auth.Permit;
 import io.vecraft.edge.auth.Principal;
 import java.util.Optional;
 
@@ -10,7 +11,7 @@ import java.util.Optional;
  *
  * @param requestId given by the client or made here
  * @param idGiven whether the client gave it
- * @param principal who is calling
+ * @param permit who is calling, and whether the grants have been checked
  * @param traceId W3C trace id, or empty
  * @param sessionStamp stamp of the session's token, 0 without one
  * @param owner the resource on whose behalf collections are made and changed
@@ -19,20 +20,34 @@ import java.util.Optional;
 public record Call(
     String requestId,
     boolean idGiven,
-    Principal principal,
+    Permit permit,
     String traceId,
     long sessionStamp,
     Optional<String> owner,
     Deadline deadline) {
 
-  /** As the write path needs it. */
+  /** Who is calling. */
+  public Principal principal() {
+    return permit.principal();
+  }
+
+  /** The engine reads nothing without a deadline, so an unchecked call does not get it. */
+  @Override
+  public Deadline deadline() {
+    permit.requireChecked();
+    return deadline;
+  }
+
+  /** As the write path needs it; refused until the grants have been checked. */
   public WriteContext writeContext() {
-    return new WriteContext(requestId, idGiven, principal.name(), traceId, sessionStamp, deadline);
+    permit.requireCheckedToWrite();
+    return new WriteContext(
+        requestId, idGiven, principal().name(), traceId, sessionStamp, deadline);
   }
 
   /** The same call with a session of at least that stamp. */
   public Call inSession(long stamp) {
     return new Call(
-        requestId, idGiven, principal, traceId, Math.max(sessionStamp, stamp), owner, deadline);
+        requestId, idGiven, permit, traceId, Math.max(sessionStamp, stamp), owner, deadline);
   }
 }

@@ -10,6 +10,8 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.write.RequestIds;
 import io.vecraft.edge.auth.ApiKeys;
+import io.vecraft.edge.auth.Endpoint;
+import io.vecraft.edge.auth.Permit;
 import io.vecraft.edge.auth.Principal;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.limits.Limits;
@@ -106,21 +108,31 @@ public final class CallFactory {
   }
 
   /**
-   * The call of these headers: authenticated, within its rate, every header checked.
+   * The call of these headers: authenticated, within its rate, every header checked. That of a
+   * public endpoint has no caller, and its headers are not read.
    *
    * @param client address that it comes from; wrong keys are counted by it
    * @throws VecraftException {@code unauthenticated}, {@code rate_limited}, {@code invalid_header},
    *     {@code invalid_token}, {@code incarnation_changed}
    */
   public Call call(
-      RequestHeaders headers, String requestId, Deadline deadline, InetAddress client) {
+      Endpoint endpoint,
+      RequestHeaders headers,
+      String requestId,
+      Deadline deadline,
+      InetAddress client) {
+    if (endpoint.isPublic()) {
+      var open = new Permit(Principal.NOBODY, endpoint);
+      return new Call(requestId, false, open, "", 0, Optional.empty(), deadline);
+    }
     Principal principal = authenticate(headers, client);
     rates.take(principal.name());
     String token = value(headers, HeaderNames.SESSION_TOKEN);
     ReadParams.check(headers);
     long stamp = token == null ? 0 : tokens.decode(token, "X-Session-Token");
     boolean given = headers.contains(HeaderNames.REQUEST_ID);
-    return new Call(requestId, given, principal, traceId(headers), stamp, owner(headers), deadline);
+    var permit = new Permit(principal, endpoint);
+    return new Call(requestId, given, permit, traceId(headers), stamp, owner(headers), deadline);
   }
 
   private Principal authenticate(RequestHeaders headers, InetAddress client) {
@@ -189,11 +201,6 @@ public final class CallFactory {
   /** The token of a session that has seen everything up to the stamp. */
   public String sessionToken(long stamp) {
     return tokens.encode(stamp);
-  }
-
-  /** A call that needs no key. */
-  public Call open(String requestId, Deadline deadline) {
-    return new Call(requestId, false, Principal.NOBODY, "", 0, Optional.empty(), deadline);
   }
 
   /** The key of a request, if its headers have one in the right form. */

@@ -1,7 +1,6 @@
 package io.vecraft.edge.call;
 
 import io.vecraft.coordinator.write.Lineage;
-import io.vecraft.edge.auth.Action;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.clock.ClockReading;
 import io.vecraft.journal.clock.Stamp;
@@ -98,7 +97,7 @@ public final class Cluster {
       long records) {}
 
   public Description describe(Call call) {
-    call.principal().require(Action.READ);
+    call.permit().checkCluster();
     StatusResponse journal = lineage.status();
     return new Description(
         version(),

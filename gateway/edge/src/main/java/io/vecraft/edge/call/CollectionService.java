@@ -5,7 +5,6 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.read.CollectionDescription;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.write.CollectionAdmin;
-import io.vecraft.edge.auth.Action;
 import io.vecraft.edge.auth.ApiKeys;
 import io.vecraft.edge.embedding.EmbeddingProviders;
 import io.vecraft.edge.limits.Limit;
@@ -60,7 +59,7 @@ public final class CollectionService {
   public record Changed(CollectionDescription description, boolean created, long stamp) {}
 
   public Changed create(Call call, String name, CollectionParams params) {
-    call.principal().require(Action.ADMIN, name);
+    call.permit().check(name);
     Catalog known = catalog.get();
     if (known.collection(name).isEmpty()) {
       checks.limits().check(Limit.COLLECTIONS, known.collections().size() + 1L, "");
@@ -73,7 +72,7 @@ public final class CollectionService {
   }
 
   public Changed alter(Call call, String name, CollectionParams params) {
-    call.principal().require(Action.ADMIN, name);
+    call.permit().check(name);
     requirePool(catalog.get(), name, params);
     CollectionAdmin.Changed done =
         admin.alter(call.writeContext(), call.owner(), name, params.alteration());
@@ -95,14 +94,13 @@ public final class CollectionService {
 
   /** The newest catalog that this process knows. */
   public Catalog catalog(Call call) {
-    call.principal().require(Action.READ);
+    call.permit().checkCluster();
     return catalog.get();
   }
 
   /** Exchanges two names; returns what the session's next token holds. */
   public long swap(Call call, String first, String second) {
-    call.principal().require(Action.ADMIN, first);
-    call.principal().require(Action.ADMIN, second);
+    call.permit().checkEach(List.of(first, second));
     return admin.swap(call.writeContext(), first, second);
   }
 
@@ -113,7 +111,7 @@ public final class CollectionService {
    *     have started
    */
   public void compact(Call call, String name) {
-    call.principal().require(Action.ADMIN, name);
+    call.permit().check(name);
     // A description, which asks every replica, also finds what was created a moment ago.
     long id =
         catalog
@@ -136,7 +134,7 @@ public final class CollectionService {
 
   /** Returns what the session's next token holds. */
   public long drop(Call call, String name) {
-    call.principal().require(Action.ADMIN, name);
+    call.permit().check(name);
     return admin.drop(call.writeContext(), call.owner(), name).stamp();
   }
 
@@ -153,7 +151,7 @@ public final class CollectionService {
    * @throws VecraftException as {@link CollectionAdmin#wantShardIn}
    */
   public Moving move(Call call, String name, int shard, int partition) {
-    call.principal().require(Action.ADMIN);
+    call.permit().checkCluster();
     long stamp = admin.wantShardIn(call.writeContext(), name, shard, partition);
     Catalog now = catalog.get();
     return new Moving(now.requireShard(now.requireCollection(name).getId(), shard), stamp);
@@ -184,19 +182,19 @@ public final class CollectionService {
 
   /** Makes a key; its text is told this once. */
   public MadeKey createKey(Call call, String name, List<String> grants) {
-    call.principal().require(Action.ADMIN);
+    call.permit().checkCluster();
     ApiKeys.NewKey key = ApiKeys.make(name, grants, wall.millis(), random);
     return new MadeKey(key, admin.putKey(call.writeContext(), key.key()));
   }
 
   public Collection<ApiKey> keys(Call call) {
-    call.principal().require(Action.ADMIN);
+    call.permit().checkCluster();
     return admin.keys();
   }
 
   /** Returns the stamp from which on the key is refused. */
   public long revokeKey(Call call, String id) {
-    call.principal().require(Action.ADMIN);
+    call.permit().checkCluster();
     return admin.revokeKey(call.writeContext(), id);
   }
 }

@@ -5,9 +5,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.write.CollectionAdmin;
 import io.vecraft.coordinator.write.Lineage;
-import io.vecraft.edge.auth.Action;
 import io.vecraft.edge.auth.ApiKeys;
-import io.vecraft.edge.auth.Principal;
 import io.vecraft.edge.limits.InFlight;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.proto.journal.Operation;
@@ -48,11 +46,12 @@ public final class Journals {
     if (!CallFactory.isRequestId(requestId)) {
       throw Checks.invalid("a request id is 1 to 128 of A-Z a-z 0-9 . _ : -", "request_id");
     }
-    Predicate<Lineage.DecidedOperation> visible = o -> mayRead(call.principal(), o);
+    Predicate<String> mayRead = call.permit().visible();
+    Predicate<Lineage.DecidedOperation> visible = o -> mayRead.test(o.collection());
     Lineage.RequestTrace trace =
         page.map(wanted -> lineage.operation(requestId, visible, wanted))
             .orElseGet(() -> lineage.operation(requestId, visible));
-    if (trace.operations().isEmpty() && !call.principal().grants().allow(Action.READ)) {
+    if (trace.operations().isEmpty() && !mayRead.test("")) {
       // The error of an unknown request: the caller must not learn that this one exists.
       throw new VecraftException(
           ErrorCode.REQUEST_NOT_FOUND, "the journal knows no request " + requestId, "request_id");
@@ -60,14 +59,8 @@ public final class Journals {
     return trace;
   }
 
-  private static boolean mayRead(Principal principal, Lineage.DecidedOperation operation) {
-    return operation.collection().isEmpty()
-        ? principal.grants().allow(Action.READ)
-        : principal.grants().allow(Action.READ, operation.collection());
-  }
-
   public StatusResponse status(Call call) {
-    call.principal().require(Action.READ);
+    call.permit().checkCluster();
     return lineage.status();
   }
 
@@ -78,7 +71,7 @@ public final class Journals {
    * @throws VecraftException as {@link CollectionAdmin#wantDataPartitions}
    */
   public long grow(Call call, int dataPartitions) {
-    call.principal().require(Action.ADMIN);
+    call.permit().checkCluster();
     return admin.wantDataPartitions(call.writeContext(), dataPartitions);
   }
 
@@ -89,7 +82,7 @@ public final class Journals {
    * @throws VecraftException as {@link CollectionAdmin#wantPartitionIn}
    */
   public long move(Call call, int partition, PartitionParams params) {
-    call.principal().require(Action.ADMIN);
+    call.permit().checkCluster();
     return admin.wantPartitionIn(call.writeContext(), partition, params.pool(), params.replicas());
   }
 
@@ -102,7 +95,7 @@ public final class Journals {
 
   /** Records of a partition from an offset on. */
   public PullResponse records(Call call, int partition, long from, int limit) {
-    call.principal().require(Action.READ);
+    call.permit().checkCluster();
     if (!catalog.get().partitionsWanted().all().contains(partition)) {
       throw new VecraftException(ErrorCode.NOT_FOUND, "no partition " + partition, "partition");
     }
@@ -134,11 +127,7 @@ public final class Journals {
    * @param collection only records that touch it
    */
   public Lineage.Tail tail(Call call, Optional<String> collection, long afterStamp) {
-    if (collection.isPresent()) {
-      call.principal().require(Action.READ, collection.get());
-    } else {
-      call.principal().require(Action.READ);
-    }
+    call.permit().checkCollectionOrCluster(collection);
     subscriptions.enter(1);
     var open = new AtomicBoolean(true);
     Runnable leave =

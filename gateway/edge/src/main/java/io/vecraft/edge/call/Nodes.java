@@ -4,7 +4,6 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.write.CollectionAdmin;
 import io.vecraft.coordinator.write.Lineage;
-import io.vecraft.edge.auth.Action;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.proto.journal.CollectionState;
@@ -99,7 +98,7 @@ public final class Nodes {
    *     two nodes have the name, or too few would remain and it is not forced
    */
   public long leave(Call call, String node, boolean forced) {
-    call.principal().require(Action.ADMIN);
+    call.permit().checkCluster();
     name(node);
     Catalog known = catalog.get();
     boolean stores = storesIn(known, node);
@@ -122,7 +121,7 @@ public final class Nodes {
 
   /** Lets a node stay after all; one that does not leave is no error. Returns the stamp. */
   public long stay(Call call, String node) {
-    call.principal().require(Action.ADMIN);
+    call.permit().checkCluster();
     return admin.setNodeLeaving(call.writeContext(), name(node), false, false);
   }
 

@@ -15,11 +15,11 @@ import io.vecraft.coordinator.read.HistoryRequestSpec;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.ScrollAnswer;
 import io.vecraft.coordinator.read.ScrollRequestSpec;
-import io.vecraft.edge.auth.Action;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.storage.read.Include;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Reads of records but for searches, for REST and gRPC alike. Calls block. */
 public final class Reads {
@@ -43,7 +43,7 @@ public final class Reads {
 
   public GetAnswer get(
       Call call, String collection, List<String> ids, Include include, ReadParams read) {
-    call.principal().require(Action.READ, collection);
+    call.permit().check(collection);
     return query.get(new GetRequestSpec(collection, ids, include, read.options(call)));
   }
 
@@ -55,13 +55,13 @@ public final class Reads {
       Optional<String> cursor,
       Include include,
       ReadParams read) {
-    call.principal().require(Action.READ, collection);
+    call.permit().check(collection);
     return query.scroll(
         new ScrollRequestSpec(collection, filter, limit, cursor, include, read.options(call)));
   }
 
   public CountAnswer count(Call call, String collection, Optional<Filter> filter, ReadParams read) {
-    call.principal().require(Action.READ, collection);
+    call.permit().check(collection);
     return query.count(new CountRequestSpec(collection, filter, read.options(call)));
   }
 
@@ -72,26 +72,26 @@ public final class Reads {
       int limit,
       Optional<String> cursor,
       ReadParams read) {
-    call.principal().require(Action.READ, collection);
+    call.permit().check(collection);
     return query.history(new HistoryRequestSpec(collection, id, limit, cursor, read.options(call)));
   }
 
   /** Checksums of all replicas of a collection at one stamp. */
   public ChecksumAnswer checksums(Call call, String collection, ReadParams read) {
-    call.principal().require(Action.READ, collection);
+    call.permit().check(collection);
     return query.checksums(new ChecksumRequestSpec(collection, read.options(call)));
   }
 
   public CollectionDescription describe(Call call, String collection) {
-    call.principal().require(Action.READ, collection);
+    call.permit().check(collection);
     return query.describe(collection, call.deadline());
   }
 
   /** The collections that the caller may read. */
   public List<CollectionDescription> list(Call call) {
+    Predicate<String> visible = call.permit().visible();
     return query.list(call.deadline()).stream()
-        .filter(
-            d -> call.principal().grants().allow(Action.READ, d.state().getDefinition().getName()))
+        .filter(d -> visible.test(d.state().getDefinition().getName()))
         .toList();
   }
 }

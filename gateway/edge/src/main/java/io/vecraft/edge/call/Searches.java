@@ -6,7 +6,6 @@ import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.ReadOptions;
 import io.vecraft.coordinator.read.SearchAnswer;
 import io.vecraft.coordinator.read.SearchRequestSpec;
-import io.vecraft.edge.auth.Action;
 import io.vecraft.storage.read.SearchSpec;
 import java.util.List;
 
@@ -78,7 +77,7 @@ public final class Searches {
     if (params.vector.isEmpty() && params.text.isEmpty()) {
       throw new VecraftException(ErrorCode.INVALID_ARGUMENT, "vector or text is needed", "vector");
     }
-    call.principal().require(Action.READ, params.collection);
+    call.permit().check(params.collection);
     return new Prepared(call, params);
   }
 }

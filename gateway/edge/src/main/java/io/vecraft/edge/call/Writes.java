@@ -11,7 +11,6 @@ import io.vecraft.coordinator.write.WriteAnswer;
 import io.vecraft.coordinator.write.WriteContext;
 import io.vecraft.coordinator.write.WriteItem;
 import io.vecraft.coordinator.write.WritePath;
-import io.vecraft.edge.auth.Action;
 import io.vecraft.index.filter.Filter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -59,7 +58,7 @@ public final class Writes {
   }
 
   public WriteAnswer batch(Call call, String collection, List<RecordParams> batch, Ack ack) {
-    call.principal().require(Action.WRITE, collection);
+    call.permit().check(collection);
     List<float[]> vectors = vectors(call, collection, batch, "vectors[%d].text");
     var items = new ArrayList<WriteItem.Upsert>(batch.size());
     for (int i = 0; i < batch.size(); i++) {
@@ -69,7 +68,7 @@ public final class Writes {
   }
 
   public Single patch(Call call, String collection, WriteItem.Patch item, Ack ack) {
-    call.principal().require(Action.WRITE, collection);
+    call.permit().check(collection);
     try {
       for (int attempt = 0; ; attempt++) {
         WriteItem prepared =
@@ -95,7 +94,7 @@ public final class Writes {
 
   /** Deletes one record; a condition that does not hold, and a record that is gone, conflict. */
   public Single delete(Call call, String collection, WriteItem.Delete item, Ack ack) {
-    call.principal().require(Action.WRITE, collection);
+    call.permit().check(collection);
     WriteAnswer answer;
     try {
       answer = writes.delete(call.writeContext(), collection, List.of(item), ack);
@@ -112,17 +111,17 @@ public final class Writes {
 
   public WriteAnswer deleteAll(
       Call call, String collection, List<WriteItem.Delete> items, Ack ack) {
-    call.principal().require(Action.WRITE, collection);
+    call.permit().check(collection);
     return writes.delete(call.writeContext(), collection, items, ack);
   }
 
   public DeleteByFilterAnswer deleteByFilter(Call call, String collection, Filter filter, Ack ack) {
-    call.principal().require(Action.WRITE, collection);
+    call.permit().check(collection);
     return writes.deleteByFilter(call.writeContext(), collection, filter, ack);
   }
 
   public WriteAnswer transaction(Call call, List<Step> steps, Ack ack) {
-    steps.forEach(step -> call.principal().require(Action.WRITE, step.collection()));
+    call.permit().checkEach(steps.stream().map(Step::collection).toList());
     var vectors = stepVectors(call, steps);
     for (int attempt = 0; ; attempt++) {
       List<TransactionOperation> operations = operations(call, steps, vectors);

@@ -15,15 +15,22 @@ import io.grpc.StatusRuntimeException;
 import io.opentelemetry.context.Scope;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.edge.auth.Endpoint;
+import io.vecraft.edge.auth.Permit;
 import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.CallFactory;
 import io.vecraft.edge.call.Faults;
 import io.vecraft.edge.call.HeaderNames;
 import io.vecraft.edge.call.Services;
 import io.vecraft.edge.limits.Limit;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Makes the call of every method, refuses what may not pass, counts what ends. */
+/**
+ * Makes the call of every method, refuses what may not pass, counts what ends. Methods that {@link
+ * Endpoint} declares public pass untouched; those that it does not declare are refused.
+ */
 final class CallInterceptor implements ServerInterceptor {
   /** How long after its deadline a call that does not answer is answered for. */
   private static final long GRACE_MS = 1_000;
@@ -39,21 +46,27 @@ final class CallInterceptor implements ServerInterceptor {
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> server, Metadata metadata, ServerCallHandler<Q, A> next) {
+    String method = server.getMethodDescriptor().getFullMethodName();
+    Optional<Endpoint> declared = Endpoint.ofGrpcMethod(method);
+    if (declared.isPresent() && declared.get().isPublic()) {
+      return next.startCall(server, metadata);
+    }
     CallFactory calls = services.calls();
     ServiceRequestContext context = ServiceRequestContext.current();
     RequestHeaders headers = context.request().headers();
-    String method = server.getMethodDescriptor().getFullMethodName();
     String requestId = "";
     boolean entered = false;
     io.opentelemetry.context.Context trace = services.traffic().began(headers);
     try (Scope _ = trace.makeCurrent()) {
       requestId = calls.requestId(headers).orElseGet(calls::newRequestId);
+      Endpoint endpoint =
+          declared.orElseThrow(() -> Permit.defect(method + " declares no permission"));
       services.traffic().inFlight().requests().enter(1);
       entered = true;
       boolean streaming = !server.getMethodDescriptor().getType().serverSendsOneMessage();
       long timeoutMs = timeout(context, headers, streaming);
-      Call call =
-          calls.call(headers, requestId, Deadline.afterMillis(timeoutMs), context.clientAddress());
+      Deadline deadline = Deadline.afterMillis(timeoutMs);
+      Call call = calls.call(endpoint, headers, requestId, deadline, context.clientAddress());
       GrpcCall grpc = new GrpcCall(call, headers, method, trace);
       return Contexts.interceptCall(
           Context.current().withValue(GrpcCall.KEY, grpc),
@@ -69,11 +82,15 @@ final class CallInterceptor implements ServerInterceptor {
       services.traffic().error(told.code().code());
       services.traffic().ended(trace, "grpc", method, told.code().httpStatus(), requestId, "", 0);
       StatusRuntimeException status = GrpcErrors.of(told, requestId);
-      Metadata trailers = status.getTrailers() == null ? new Metadata() : status.getTrailers();
+      Metadata trailers = trailers(status);
       trailers.put(GrpcCall.REQUEST_ID, requestId);
       server.close(status.getStatus(), trailers);
       return new ServerCall.Listener<>() {};
     }
+  }
+
+  private static Metadata trailers(StatusRuntimeException error) {
+    return Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new);
   }
 
   /** Milliseconds until the answer is due: what the client asks for, within our limit. */
@@ -94,10 +111,14 @@ final class CallInterceptor implements ServerInterceptor {
     return ms;
   }
 
-  /** A call whose end is counted once, whether it is answered or broken off. */
+  /**
+   * A call whose end is counted once, whether it is answered or broken off, and which sends nothing
+   * but an error until its grants have been checked.
+   */
   private final class Counted<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final GrpcCall grpc;
     private final AtomicBoolean ended = new AtomicBoolean();
+    private volatile boolean refused;
 
     Counted(ServerCall<Q, A> server, GrpcCall grpc) {
       super(server);
@@ -112,7 +133,37 @@ final class CallInterceptor implements ServerInterceptor {
     }
 
     @Override
+    public void sendMessage(A message) {
+      if (mayAnswer()) {
+        super.sendMessage(message);
+      }
+    }
+
+    @Override
     public void close(Status status, Metadata trailers) {
+      if (status.isOk() ? mayAnswer() : !refused) {
+        finish(status, trailers);
+      }
+    }
+
+    /** Closes the call with an error if its method has not checked the caller's grants. */
+    private boolean mayAnswer() {
+      if (refused) {
+        return false;
+      }
+      try {
+        grpc.call().permit().requireChecked();
+        return true;
+      } catch (VecraftException e) {
+        refused = true;
+        services.traffic().error(e.code().code());
+        StatusRuntimeException error = GrpcErrors.of(e, grpc.call().requestId());
+        finish(error.getStatus(), trailers(error));
+        return false;
+      }
+    }
+
+    private void finish(Status status, Metadata trailers) {
       if (!status.isOk()) {
         trailers.discardAll(GrpcCall.REQUEST_ID);
         trailers.put(GrpcCall.REQUEST_ID, grpc.call().requestId());

@@ -6,7 +6,6 @@ import com.linecorp.armeria.common.grpc.GrpcSerializationFormats;
 import com.linecorp.armeria.server.grpc.GrpcService;
 import io.grpc.BindableService;
 import io.grpc.Metadata;
-import io.grpc.ServerInterceptors;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -41,8 +40,7 @@ public final class GrpcInterface {
     var limits = services.checks().limits();
     var runner = new GrpcRunner(blocking, services.traffic(), closing, limits);
     var convert = new Convert(services.checks(), services.tokens());
-    var interceptor = new CallInterceptor(services);
-    List<BindableService> guarded =
+    List<BindableService> api =
         List.of(
             new SearchGrpc(runner, convert, services.searches()),
             new RecordGrpc(runner, convert, services.writes(), services.reads()),
@@ -57,17 +55,22 @@ public final class GrpcInterface {
                 services.cluster(),
                 services.calls(),
                 services.traffic().inFlight().subscriptions()));
+    return serve(services, api);
+  }
+
+  /** Every method, those of libraries too, is behind the interceptor that enforces access. */
+  static GrpcService serve(Services services, List<BindableService> api) {
     var builder =
         GrpcService.builder()
-            .maxRequestMessageLength(limits.getInt(Limit.BODY_BYTES))
+            .maxRequestMessageLength(services.checks().limits().getInt(Limit.BODY_BYTES))
             // JSON over gRPC would load a second JSON library at every start.
             .supportedSerializationFormats(GrpcSerializationFormats.PROTO)
             .exceptionHandler((context, status, cause, trailers) ->
                 told(services.calls(), context, status, cause, trailers))
+            .intercept(new CallInterceptor(services))
             .addService(ProtoReflectionServiceV1.newInstance())
-            .addService(new HealthService(services.health(), names(guarded)));
-    guarded.forEach(
-        service -> builder.addService(ServerInterceptors.intercept(service, interceptor)));
+            .addService(new HealthService(services.health(), names(api)));
+    api.forEach(builder::addService);
     return builder.build();
   }
 

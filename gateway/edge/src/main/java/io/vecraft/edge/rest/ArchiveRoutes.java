@@ -4,7 +4,7 @@ import static com.linecorp.armeria.common.HttpMethod.DELETE;
 import static com.linecorp.armeria.common.HttpMethod.GET;
 import static com.linecorp.armeria.common.HttpMethod.POST;
 
-import com.linecorp.armeria.common.HttpMethod;
+import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.body.SnapshotBody;
 import io.vecraft.edge.call.Archives;
 import io.vecraft.edge.call.Checks;
@@ -29,16 +29,11 @@ final class ArchiveRoutes {
 
   List<Route> routes() {
     return List.of(
-        route(POST, SNAPSHOTS, Route.Kind.WRITE, this::create),
-        route(GET, SNAPSHOTS, Route.Kind.READ, this::list),
-        route(GET, SNAPSHOT, Route.Kind.READ, this::get),
-        route(DELETE, SNAPSHOT, Route.Kind.WRITE, this::delete),
-        route(GET, "/v1/archive", Route.Kind.READ, this::describe));
-  }
-
-  private static Route route(
-      HttpMethod method, String template, Route.Kind kind, Route.Handler.Blocking handler) {
-    return new Route(method, template, kind, List.of(), handler);
+        Route.of(POST, SNAPSHOTS, Endpoint.CREATE_SNAPSHOT, this::create),
+        Route.of(GET, SNAPSHOTS, Endpoint.LIST_SNAPSHOTS, this::list),
+        Route.of(GET, SNAPSHOT, Endpoint.GET_SNAPSHOT, this::get),
+        Route.of(DELETE, SNAPSHOT, Endpoint.DELETE_SNAPSHOT, this::delete),
+        Route.of(GET, "/v1/archive", Endpoint.GET_ARCHIVE, this::describe));
   }
 
   private static String name(Exchange x) {

@@ -6,9 +6,9 @@ import static com.linecorp.armeria.common.HttpMethod.PATCH;
 import static com.linecorp.armeria.common.HttpMethod.POST;
 import static com.linecorp.armeria.common.HttpMethod.PUT;
 
-import com.linecorp.armeria.common.HttpMethod;
 import io.vecraft.coordinator.read.ChecksumAnswer;
 import io.vecraft.coordinator.read.CollectionDescription;
+import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.body.CollectionBody;
 import io.vecraft.edge.body.KeyBody;
 import io.vecraft.edge.body.ShardBody;
@@ -63,28 +63,18 @@ final class CollectionRoutes {
 
   List<Route> routes() {
     return List.of(
-        route(PUT, COLLECTION, Route.Kind.WRITE, this::create),
-        route(GET, "/v1/collections", Route.Kind.READ, this::list),
-        route(GET, COLLECTION, Route.Kind.READ, this::get),
-        route(PATCH, COLLECTION, Route.Kind.WRITE, this::alter),
-        route(DELETE, COLLECTION, Route.Kind.WRITE, this::drop),
-        route(POST, "/v1/collections/swap", Route.Kind.WRITE, this::swap),
-        route(POST, COLLECTION + "/compact", Route.Kind.WRITE, this::compact),
-        route(PUT, COLLECTION + "/shards/{shard}", Route.Kind.WRITE, this::move),
-        new Route(
-            GET,
-            COLLECTION + "/checksums",
-            Route.Kind.READ,
-            List.of("as_of"),
-            (Route.Handler.Blocking) this::checksums),
-        route(POST, "/v1/keys", Route.Kind.WRITE, this::createKey),
-        route(GET, "/v1/keys", Route.Kind.READ, this::keys),
-        route(DELETE, "/v1/keys/{key}", Route.Kind.WRITE, this::revokeKey));
-  }
-
-  private static Route route(
-      HttpMethod method, String template, Route.Kind kind, Route.Handler.Blocking handler) {
-    return new Route(method, template, kind, List.of(), handler);
+        Route.of(PUT, COLLECTION, Endpoint.CREATE_COLLECTION, this::create),
+        Route.of(GET, "/v1/collections", Endpoint.LIST_COLLECTIONS, this::list),
+        Route.of(GET, COLLECTION, Endpoint.GET_COLLECTION, this::get),
+        Route.of(PATCH, COLLECTION, Endpoint.ALTER_COLLECTION, this::alter),
+        Route.of(DELETE, COLLECTION, Endpoint.DROP_COLLECTION, this::drop),
+        Route.of(POST, "/v1/collections/swap", Endpoint.SWAP_COLLECTIONS, this::swap),
+        Route.of(POST, COLLECTION + "/compact", Endpoint.COMPACT_COLLECTION, this::compact),
+        Route.of(PUT, COLLECTION + "/shards/{shard}", Endpoint.MOVE_SHARD, this::move),
+        Route.of(GET, COLLECTION + "/checksums", Endpoint.CHECKSUMS, this::checksums, "as_of"),
+        Route.of(POST, "/v1/keys", Endpoint.CREATE_KEY, this::createKey),
+        Route.of(GET, "/v1/keys", Endpoint.LIST_KEYS, this::keys),
+        Route.of(DELETE, "/v1/keys/{key}", Endpoint.REVOKE_KEY, this::revokeKey));
   }
 
   private String collection(Exchange x) {

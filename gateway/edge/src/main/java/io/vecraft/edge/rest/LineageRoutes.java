@@ -7,6 +7,7 @@ import static com.linecorp.armeria.common.HttpMethod.PUT;
 import com.linecorp.armeria.common.HttpResponse;
 import io.vecraft.common.Deadline;
 import io.vecraft.coordinator.write.Lineage;
+import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.body.JournalBody;
 import io.vecraft.edge.body.PartitionBody;
 import io.vecraft.edge.call.CallFactory;
@@ -56,33 +57,36 @@ final class LineageRoutes {
 
   List<Route> routes() {
     return List.of(
-        read("/v1/operations/{request_id}", List.of("limit", "cursor"), this::operation),
-        new Route(
+        Route.of(
+            GET,
+            "/v1/operations/{request_id}",
+            Endpoint.GET_OPERATION,
+            this::operation,
+            "limit",
+            "cursor"),
+        Route.of(
             POST,
             "/v1/operations/get",
-            Route.Kind.READ,
-            List.of("limit", "cursor"),
-            (Route.Handler.Blocking) this::operationOfBody),
-        read("/v1/journal", List.of(), this::partitions),
-        new Route(
-            PUT, "/v1/journal", Route.Kind.WRITE, List.of(), (Route.Handler.Blocking) this::grow),
-        new Route(
-            PUT,
-            "/v1/journal/{partition}",
-            Route.Kind.WRITE,
-            List.of(),
-            (Route.Handler.Blocking) this::move),
-        read("/v1/journal/{partition}/records", List.of("from", "limit"), this::records),
+            Endpoint.GET_OPERATION,
+            this::operationOfBody,
+            "limit",
+            "cursor"),
+        Route.of(GET, "/v1/journal", Endpoint.LIST_PARTITIONS, this::partitions),
+        Route.of(PUT, "/v1/journal", Endpoint.GROW_JOURNAL, this::grow),
+        Route.of(PUT, "/v1/journal/{partition}", Endpoint.PLACE_PARTITION, this::move),
+        Route.of(
+            GET,
+            "/v1/journal/{partition}/records",
+            Endpoint.READ_PARTITION,
+            this::records,
+            "from",
+            "limit"),
         new Route(
             GET,
             "/v1/journal/tail",
-            Route.Kind.READ,
+            Endpoint.TAIL,
             List.of("collection", "from"),
             (Route.Handler.Streaming) this::tail));
-  }
-
-  private static Route read(String template, List<String> query, Route.Handler.Blocking handler) {
-    return new Route(GET, template, Route.Kind.READ, query, handler);
   }
 
   private Answer operation(Exchange x, byte[] body) {
@@ -207,11 +211,12 @@ final class LineageRoutes {
         x.queryText("collection").map(c -> checks.collection(c, "collection"));
     long from = x.queryText("from").map(text -> StampText.before(text, "from")).orElse(0L);
     long after = CallFactory.lastEventId(x.headers()).orElse(from);
+    Lineage.Tail tail = journals.tail(x.call(), collection, after);
     // Without a timeout of its own a tail has no end.
     Optional<Deadline> end =
         x.headers().contains(HeaderNames.TIMEOUT_MS)
             ? Optional.of(x.call().deadline())
             : Optional.empty();
-    return tails.open(journals.tail(x.call(), collection, after), x.call().requestId(), end);
+    return tails.open(tail, x.call().requestId(), end);
   }
 }

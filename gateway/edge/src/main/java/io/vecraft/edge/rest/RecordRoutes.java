@@ -5,7 +5,6 @@ import static com.linecorp.armeria.common.HttpMethod.GET;
 import static com.linecorp.armeria.common.HttpMethod.PATCH;
 import static com.linecorp.armeria.common.HttpMethod.POST;
 
-import com.linecorp.armeria.common.HttpMethod;
 import io.vecraft.coordinator.read.CountAnswer;
 import io.vecraft.coordinator.read.GetAnswer;
 import io.vecraft.coordinator.read.HistoryAnswer;
@@ -15,6 +14,7 @@ import io.vecraft.coordinator.write.DeleteByFilterAnswer;
 import io.vecraft.coordinator.write.ItemResult;
 import io.vecraft.coordinator.write.WriteAnswer;
 import io.vecraft.coordinator.write.WriteItem;
+import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.body.DeleteBody;
 import io.vecraft.edge.body.QueryBody;
 import io.vecraft.edge.body.RecordBody;
@@ -56,29 +56,19 @@ final class RecordRoutes {
 
   List<Route> routes() {
     return List.of(
-        write(POST, "/v1/vectors", List.of(), this::insert),
-        write(POST, VECTORS, List.of(), this::upsert),
-        read(GET, VECTOR, List.of("as_of"), this::one),
-        write(PATCH, VECTOR, List.of(), this::patch),
-        write(DELETE, VECTOR, List.of("if_version", "ack"), this::deleteOne),
-        read(GET, VECTOR + "/history", List.of("limit", "cursor"), this::history),
-        read(POST, VECTORS + "/get", List.of("as_of"), this::get),
-        write(POST, VECTORS + "/patch", List.of(), this::patchOne),
-        write(POST, VECTORS + "/delete", List.of(), this::delete),
-        read(POST, VECTORS + "/history", List.of(), this::historyOf),
-        read(POST, VECTORS + "/scroll", List.of("as_of"), this::scroll),
-        read(POST, VECTORS + "/count", List.of("as_of"), this::count),
-        write(POST, "/v1/transactions", List.of(), this::transaction));
-  }
-
-  private static Route read(
-      HttpMethod method, String template, List<String> query, Route.Handler.Blocking handler) {
-    return new Route(method, template, Route.Kind.READ, query, handler);
-  }
-
-  private static Route write(
-      HttpMethod method, String template, List<String> query, Route.Handler.Blocking handler) {
-    return new Route(method, template, Route.Kind.WRITE, query, handler);
+        Route.of(POST, "/v1/vectors", Endpoint.UPSERT, this::insert),
+        Route.of(POST, VECTORS, Endpoint.UPSERT, this::upsert),
+        Route.of(GET, VECTOR, Endpoint.GET_RECORDS, this::one, "as_of"),
+        Route.of(PATCH, VECTOR, Endpoint.PATCH_RECORD, this::patch),
+        Route.of(DELETE, VECTOR, Endpoint.DELETE_RECORDS, this::deleteOne, "if_version", "ack"),
+        Route.of(GET, VECTOR + "/history", Endpoint.HISTORY, this::history, "limit", "cursor"),
+        Route.of(POST, VECTORS + "/get", Endpoint.GET_RECORDS, this::get, "as_of"),
+        Route.of(POST, VECTORS + "/patch", Endpoint.PATCH_RECORD, this::patchOne),
+        Route.of(POST, VECTORS + "/delete", Endpoint.DELETE_RECORDS, this::delete),
+        Route.of(POST, VECTORS + "/history", Endpoint.HISTORY, this::historyOf),
+        Route.of(POST, VECTORS + "/scroll", Endpoint.SCROLL, this::scroll, "as_of"),
+        Route.of(POST, VECTORS + "/count", Endpoint.COUNT, this::count, "as_of"),
+        Route.of(POST, "/v1/transactions", Endpoint.TRANSACTION, this::transaction));
   }
 
   private String collection(Exchange x) {

@@ -103,13 +103,13 @@ final class RestRequest {
       throw e;
     }
     Route route = match.route();
-    if (route.kind() != Route.Kind.OPEN) {
+    if (!route.endpoint().isPublic()) {
       // Health and metrics are needed most when there are too many requests.
       tools.traffic().inFlight().requests().enter(1);
       entered.set(true);
     }
     routeName = route.method() + " " + route.template();
-    write = route.kind() == Route.Kind.WRITE;
+    write = route.writes();
     long timeoutMs = tools.calls().timeoutMs(headers);
     if (route.handler() instanceof Route.Handler.Streaming) {
       context.clearRequestTimeout();
@@ -118,11 +118,9 @@ final class RestRequest {
     }
     Deadline deadline = Deadline.afterMillis(timeoutMs);
     Call call =
-        route.kind() == Route.Kind.OPEN
-            ? tools.calls().open(requestId, deadline)
-            : tools.calls().call(headers, requestId, deadline, context.clientAddress());
+        tools.calls().call(route.endpoint(), headers, requestId, deadline, context.clientAddress());
     principal = call.principal().name();
-    if (route.kind() != Route.Kind.OPEN) {
+    if (!route.endpoint().isPublic()) {
       session = Optional.of(call);
     }
     Exchange exchange =
@@ -217,7 +215,7 @@ final class RestRequest {
     }
     try {
       Route.Prepared prepared = handler.prepare(exchange, body);
-      return prepared.atOnce() ? respond(prepared.run()) : onOwnThread(prepared::run);
+      return prepared.atOnce() ? handled(prepared.run()) : onOwnThread(prepared::run);
     } catch (Throwable e) {
       return failed(e);
     }
@@ -230,7 +228,7 @@ final class RestRequest {
         .execute(() -> {
           handlerBegan = true;
           try {
-            response.complete(respond(handler.get()));
+            response.complete(handled(handler.get()));
           } catch (Throwable e) {
             response.complete(failed(e));
           }
@@ -245,6 +243,12 @@ final class RestRequest {
         .execute(() -> {
           try {
             HttpResponse stream = handler.open(exchange);
+            try {
+              exchange.call().permit().requireChecked();
+            } catch (VecraftException e) {
+              stream.abort();
+              throw e;
+            }
             stream.whenComplete().whenComplete((ok, e) -> end(e == null ? 200 : CLIENT_GONE));
             response.complete(stream.mapHeaders(this::inSession));
           } catch (Throwable e) {
@@ -261,6 +265,12 @@ final class RestRequest {
                 .set(HeaderNames.SESSION_TOKEN, tools.calls().sessionToken(call))
                 .build())
         .orElse(answer);
+  }
+
+  /** Sends the answer of a handler, unless the handler has not checked the caller's grants. */
+  private HttpResponse handled(Answer answer) {
+    session.ifPresent(call -> call.permit().requireChecked());
+    return respond(answer);
   }
 
   private HttpResponse respond(Answer answer) {

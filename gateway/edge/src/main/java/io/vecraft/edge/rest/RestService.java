@@ -13,12 +13,15 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import io.netty.util.AsciiString;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.call.CallFactory;
 import io.vecraft.edge.call.HeaderNames;
 import io.vecraft.edge.call.Traffic;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.limits.Limits;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 
 /**
@@ -95,7 +98,14 @@ public final class RestService implements HttpService {
 
   /** The routes, for the check of the OpenAPI document. */
   public List<String> routes() {
-    return router.routes().stream().map(r -> r.method() + " " + r.template()).toList();
+    return List.copyOf(endpoints().keySet());
+  }
+
+  /** The declaration of each of {@link #routes}, in their order. */
+  public Map<String, Endpoint> endpoints() {
+    var endpoints = new LinkedHashMap<String, Endpoint>();
+    router.routes().forEach(r -> endpoints.put(r.method() + " " + r.template(), r.endpoint()));
+    return endpoints;
   }
 
   /** The names of the query parameters of a route. */

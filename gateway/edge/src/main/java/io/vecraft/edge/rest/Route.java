@@ -2,6 +2,8 @@ package io.vecraft.edge.rest;
 
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpResponse;
+import io.vecraft.edge.auth.Action;
+import io.vecraft.edge.auth.Endpoint;
 import java.util.List;
 
 /**
@@ -9,19 +11,21 @@ import java.util.List;
  *
  * @param method of HTTP
  * @param template of the path; {@code {name}} stands for one segment
- * @param kind what it does with data
+ * @param endpoint the action and the scope that a caller needs
  * @param query names of the query parameters that it knows
  * @param handler what answers
  */
-record Route(HttpMethod method, String template, Kind kind, List<String> query, Handler handler) {
+record Route(
+    HttpMethod method, String template, Endpoint endpoint, List<String> query, Handler handler) {
 
-  /** What a call does with data. */
-  enum Kind {
-    /** Needs no key. */
-    OPEN,
-    READ,
-    /** When it fails in an unexpected way, its outcome is unknown. */
-    WRITE
+  /** A route whose handler may block. */
+  static Route of(
+      HttpMethod method,
+      String template,
+      Endpoint endpoint,
+      Handler.Blocking handler,
+      String... query) {
+    return new Route(method, template, endpoint, List.of(query), handler);
   }
 
   /** Answers a call. */
@@ -53,6 +57,11 @@ record Route(HttpMethod method, String template, Kind kind, List<String> query, 
     boolean atOnce();
 
     Answer run();
+  }
+
+  /** Whether the call changes something, so that an unexpected failure has an unknown outcome. */
+  boolean writes() {
+    return endpoint.action() != Action.READ && method != HttpMethod.GET;
   }
 
   /** Whether the call has a body. */

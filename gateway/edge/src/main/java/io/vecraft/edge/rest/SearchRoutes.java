@@ -3,6 +3,7 @@ package io.vecraft.edge.rest;
 import com.linecorp.armeria.common.HttpMethod;
 import io.vecraft.coordinator.read.SearchAnswer;
 import io.vecraft.coordinator.read.SearchInfo;
+import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.body.SearchBody;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.SearchParams;
@@ -34,13 +35,13 @@ final class SearchRoutes {
         new Route(
             HttpMethod.POST,
             "/v1/vectors/search",
-            Route.Kind.READ,
+            Endpoint.SEARCH,
             List.of(),
             (Route.Handler.Staged) (x, body) -> prepare(x, bodies.read(body))),
         new Route(
             HttpMethod.POST,
             "/v1/collections/{collection}/search",
-            Route.Kind.READ,
+            Endpoint.SEARCH,
             List.of(),
             (Route.Handler.Staged) this::inCollection));
   }

@@ -7,6 +7,7 @@ import static com.linecorp.armeria.common.HttpMethod.PUT;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.MediaType;
+import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.body.DrainBody;
 import io.vecraft.edge.call.Cluster;
 import io.vecraft.edge.call.Health;
@@ -70,17 +71,13 @@ final class SystemRoutes {
 
   List<Route> routes() {
     return List.of(
-        new Route(GET, "/v1/cluster", Route.Kind.READ, List.of(), blocking(this::cluster)),
-        new Route(PUT, DRAIN, Route.Kind.WRITE, List.of(), blocking(this::drain)),
-        new Route(DELETE, DRAIN, Route.Kind.WRITE, List.of(), blocking(this::stay)),
-        new Route(GET, "/healthz", Route.Kind.OPEN, List.of(), blocking(this::healthy)),
-        new Route(GET, "/readyz", Route.Kind.OPEN, List.of(), blocking(this::ready)),
-        new Route(GET, "/metrics", Route.Kind.OPEN, List.of(), blocking(this::metrics)),
-        new Route(GET, "/openapi.json", Route.Kind.OPEN, List.of(), blocking(this::description)));
-  }
-
-  private static Route.Handler.Blocking blocking(Route.Handler.Blocking handler) {
-    return handler;
+        Route.of(GET, "/v1/cluster", Endpoint.GET_CLUSTER, this::cluster),
+        Route.of(PUT, DRAIN, Endpoint.DRAIN_NODE, this::drain),
+        Route.of(DELETE, DRAIN, Endpoint.KEEP_NODE, this::stay),
+        Route.of(GET, "/healthz", Endpoint.HEALTH, this::healthy),
+        Route.of(GET, "/readyz", Endpoint.HEALTH, this::ready),
+        Route.of(GET, "/metrics", Endpoint.METRICS, this::metrics),
+        Route.of(GET, "/openapi.json", Endpoint.API_DESCRIPTION, this::description));
   }
 
   private Answer cluster(Exchange x, byte[] body) {

@@ -6,6 +6,7 @@ import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.server.Server;
 import io.vecraft.common.rpc.Tracing;
 import io.vecraft.edge.auth.ApiKeys;
+import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.call.CallFactory;
 import io.vecraft.edge.call.RequestSpans;
 import io.vecraft.edge.call.SessionTokens;
@@ -59,14 +60,14 @@ class OverdueRequestTest {
         new RestService(
             List.of(
                 route(
-                    Route.Kind.READ,
+                    Endpoint.GET_CLUSTER,
                     "/stalls",
                     () -> {
                       stalls.countDown();
                       release.await();
                     }),
-                route(Route.Kind.READ, "/answers", () -> {}),
-                route(Route.Kind.OPEN, "/healthz", () -> {})),
+                route(Endpoint.GET_CLUSTER, "/answers", () -> {}),
+                route(Endpoint.HEALTH, "/healthz", () -> {})),
             calls,
             new Traffic(metrics, inFlight, new RequestSpans(Tracing.none())),
             limits,
@@ -93,9 +94,12 @@ class OverdueRequestTest {
     void run() throws InterruptedException;
   }
 
-  private static Route route(Route.Kind kind, String path, Work work) {
+  private static Route route(Endpoint endpoint, String path, Work work) {
     Route.Handler.Blocking handler =
         (exchange, body) -> {
+          if (!endpoint.isPublic()) {
+            exchange.call().permit().checkCluster();
+          }
           try {
             work.run();
           } catch (InterruptedException e) {
@@ -103,7 +107,7 @@ class OverdueRequestTest {
           }
           return Answer.json(200, new JsonOut().object().endObject());
         };
-    return new Route(HttpMethod.GET, path, kind, List.of(), handler);
+    return Route.of(HttpMethod.GET, path, endpoint, handler);
   }
 
   private HttpRequest get(String path) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import com.linecorp.armeria.common.HttpMethod;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.edge.auth.Endpoint;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,8 +26,7 @@ class RouterTest {
               route(HttpMethod.PUT, "/n/{partition}")));
 
   private static Route route(HttpMethod method, String template) {
-    return new Route(
-        method, template, Route.Kind.READ, List.of(), (Route.Handler.Blocking) (x, body) -> null);
+    return Route.of(method, template, Endpoint.HEALTH, (x, body) -> null);
   }
 
   @Test

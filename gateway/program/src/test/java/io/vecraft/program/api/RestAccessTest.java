@@ -6,8 +6,11 @@ import static io.vecraft.program.api.ErrorAnswers.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vecraft.edge.auth.Endpoint;
+import io.vecraft.edge.auth.Scope;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.limits.Limits;
+import io.vecraft.edge.rest.RestInterface;
 import io.vecraft.program.standalone.EngineLimit;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
@@ -16,6 +19,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
@@ -28,7 +32,42 @@ import org.junit.jupiter.api.io.TempDir;
 class RestAccessTest {
   private static final String ONE = "{\"vectors\":[{\"id\":\"a\",\"vector\":[1,2]}]}";
 
+  private static final String COLLECTION = "/v1/collections/{collection}";
+
+  /** Valid bodies of the routes that an empty one does not suffice for, one for each form. */
+  private static final Map<String, List<String>> BODIES =
+      Map.ofEntries(
+          bodies("POST /v1/vectors", "{'collection':'first','vector':[1,2]}"),
+          bodies("POST /v1/vectors/search", "{'collection':'first','vector':[1,2]}"),
+          bodies("POST " + COLLECTION + "/search", "{'vector':[1,2]}"),
+          bodies("PUT " + COLLECTION, "{'dimension':2}"),
+          bodies("PATCH " + COLLECTION, "{'time_travel_window_s':60}"),
+          bodies("POST " + COLLECTION + "/vectors", ONE),
+          bodies("PATCH " + COLLECTION + "/vectors/{id}", "{'metadata':{}}"),
+          bodies("POST " + COLLECTION + "/vectors/get", "{'ids':['a']}", "{'id':'a'}"),
+          bodies("POST " + COLLECTION + "/vectors/history", "{'id':'a'}"),
+          bodies("POST " + COLLECTION + "/vectors/patch", "{'id':'a','metadata':{}}"),
+          bodies(
+              "POST " + COLLECTION + "/vectors/delete",
+              "{'id':'a'}",
+              "{'ids':['a']}",
+              "{'filters':{}}"),
+          bodies("PUT " + COLLECTION + "/shards/{shard}", "{'partition':3}"),
+          bodies(
+              "POST /v1/transactions",
+              "{'operations':[{'collection':'first','delete':{'id':'a'}},"
+                  + "{'collection':'second','delete':{'id':'a'}}]}"),
+          bodies("POST /v1/collections/swap", "{'a':'first','b':'second'}"),
+          bodies("POST /v1/operations/get", "{'request_id':'both'}"),
+          bodies("POST /v1/keys", "{'name':'k','grants':['admin']}"),
+          bodies("PUT /v1/journal", "{'data_partitions':1}"),
+          bodies("PUT /v1/journal/{partition}", "{'pool':'fast'}"));
+
   @TempDir Path directory;
+
+  private static Map.Entry<String, List<String>> bodies(String route, String... bodies) {
+    return Map.entry(route, List.of(bodies));
+  }
 
   private Standalone start(boolean keys, Map<Limit, Long> limits) {
     return Standalone.start(
@@ -52,95 +91,93 @@ class RestAccessTest {
   }
 
   @Test
-  void aCallNeedsAKeyWithTheGrant() throws IOException {
+  void everyRouteServesExactlyTheKeysThatItDeclares() throws IOException {
+    Map<String, Endpoint> routes =
+        RestInterface.build(AccessMatrix.withoutEngine(), Runnable::run, () -> false).endpoints();
+    assertThat(routes.keySet()).containsAll(BODIES.keySet());
+    assertThat(routes.keySet().stream().filter(route -> routes.get(route).isPublic()))
+        .containsExactly("GET /healthz", "GET /readyz", "GET /metrics", "GET /openapi.json");
+    try (Standalone server = start(true, Map.of())) {
+      var http = new RawHttp(server.port());
+      var matrix =
+          new AccessMatrix(server.port(), Files.readString(directory.resolve("admin.key")).strip());
+      // What is filtered comes first, since other calls drop and swap the collections.
+      routes.entrySet().stream()
+          .sorted(Comparator.comparing(route -> route.getValue().scope() != Scope.VISIBLE))
+          .forEach(route -> verify(matrix, http, route.getKey(), route.getValue()));
+    }
+  }
+
+  private static void verify(AccessMatrix matrix, RawHttp http, String route, Endpoint endpoint) {
+    String method = route.split(" ")[0];
+    String path =
+        route
+            .split(" ")[1]
+            .replace("{collection}", "first")
+            .replace("{request_id}", "both")
+            .replaceAll("\\{(partition|shard)}", "0")
+            .replaceAll("\\{\\w+}", "a");
+    List<String> targets =
+        endpoint.scope() == Scope.COLLECTION_OR_CLUSTER
+            ? List.of(path, path + "?collection=first")
+            : List.of(path);
+    List<String> bodies = BODIES.getOrDefault(route, List.of(method.startsWith("P") ? "{}" : ""));
+    // A tail has no end without a timeout.
+    String timeout = "X-Timeout-Ms: " + (endpoint == Endpoint.TAIL ? 100 : 30_000);
+    for (String target : targets) {
+      for (String quoted : bodies) {
+        String body = quoted.replace('\'', '"');
+        matrix.verify(
+            endpoint,
+            String.join(" ", method, target, body),
+            key -> {
+              String header = key.map(RestAccessTest::bearer).orElse("X-A: b");
+              return outcome(http.send(method, target, body, header, timeout));
+            });
+      }
+    }
+  }
+
+  private static AccessMatrix.Outcome outcome(RawHttp.Response answer) {
+    if (answer.status() == 401) {
+      check(answer, 401, "unauthenticated", ANY);
+      assertThat(answer.header("www-authenticate")).contains("Bearer");
+    }
+    if (answer.status() == 403) {
+      check(answer, 403, "permission_denied", "");
+      return new AccessMatrix.Outcome(403, json(answer).at("/error/message").asText());
+    }
+    return new AccessMatrix.Outcome(answer.status(), answer.text());
+  }
+
+  @Test
+  void aCallIsRefusedForItsKeyThenItsFormThenItsGrantsThenItsTarget() throws IOException {
     try (Standalone server = start(true, Map.of())) {
       var http = new RawHttp(server.port());
       String admin = Files.readString(directory.resolve("admin.key")).strip();
-      String x = "/v1/collections/x";
-      assertThat(http.send("PUT", x, "{\"dimension\":2}", bearer(admin)).status()).isEqualTo(201);
-      assertThat(http.send("PUT", "/v1/collections/y", "{\"dimension\":2}", bearer(admin)).status())
-          .isEqualTo(201);
-      for (List<String> call : calls()) {
-        for (String header : List.of("X-A: b", bearer("vk_0123456789abcdef_no"), "X-Api-Key: no")) {
-          var refused = http.send(call.get(0), call.get(1), call.get(2), header);
-          check(refused, 401, "unauthenticated", ANY);
-          assertThat(refused.header("www-authenticate")).contains("Bearer");
-        }
-      }
-      String strong = "X-Consistency-Level: strong";
       String reader = key(http, admin, "\"read:x\"");
       String writer = key(http, admin, "\"write:x\"");
+      String x = "/v1/collections/x";
+      for (String wrong : List.of("X-A: b", bearer("vk_0123456789abcdef_no"), "X-Api-Key: no")) {
+        check(http.send("POST", x + "/vectors", "{", wrong), 401, "unauthenticated", ANY);
+      }
+      check(http.send("POST", x + "/vectors", "{", bearer(reader)), 400, "malformed_json", ANY);
+      check(http.send("PUT", "/v1/journal", "{", bearer(reader)), 400, "malformed_json", ANY);
+      check(http.send("POST", x + "/vectors", ONE, bearer(reader)), 403, "permission_denied", ANY);
+      check(
+          http.send("POST", x + "/vectors", ONE, bearer(writer)), 404, "collection_not_found", ANY);
+
+      assertThat(http.send("PUT", x, "{\"dimension\":2}", bearer(admin)).status()).isEqualTo(201);
       assertThat(http.send("POST", x + "/vectors", ONE, "X-Api-Key: " + writer).status())
           .isEqualTo(200);
+      String strong = "X-Consistency-Level: strong";
       assertThat(http.send("GET", x + "/vectors/a", "", bearer(reader), strong).status())
           .isEqualTo(200);
-      check(http.send("POST", x + "/vectors", ONE, bearer(reader)), 403, "permission_denied", ANY);
       check(http.send("DELETE", x, "", bearer(writer)), 403, "permission_denied", ANY);
-      for (List<String> call : calls()) {
-        if (!call.get(1).equals("/v1/collections")) {
-          var refused = http.send(call.get(0), call.get(1), call.get(2), bearer(reader));
-          check(refused, 403, "permission_denied", ANY);
-        }
-      }
-      JsonNode seen = json(http.send("GET", "/v1/collections", "", bearer(reader)));
-      assertThat(seen.findValuesAsText("name")).containsExactly("x");
-      for (String open : List.of("/healthz", "/readyz", "/metrics", "/openapi.json")) {
-        assertThat(http.send("GET", open, "").status()).isEqualTo(200);
-      }
       String id = reader.substring(3, 19);
       assertThat(http.send("DELETE", "/v1/keys/" + id, "", bearer(admin)).status()).isEqualTo(200);
       check(http.send("GET", x + "/vectors/a", "", bearer(reader)), 401, "unauthenticated", ANY);
     }
-  }
-
-  /** Every kind of call, on what the reader of x has no grant for. */
-  private static List<List<String>> calls() {
-    String y = "/v1/collections/y";
-    return List.of(
-        List.of("POST", "/v1/vectors", "{\"collection\":\"y\",\"vector\":[1,2]}"),
-        List.of("POST", "/v1/vectors/search", "{\"collection\":\"y\",\"vector\":[1,2]}"),
-        List.of("POST", y + "/search", "{\"vector\":[1,2]}"),
-        List.of("GET", "/v1/collections", ""),
-        List.of("GET", y, ""),
-        List.of("PUT", y, "{\"dimension\":2}"),
-        List.of("PATCH", y, "{\"time_travel_window_s\":60}"),
-        List.of("DELETE", y, ""),
-        List.of("POST", y + "/vectors", ONE),
-        List.of("GET", y + "/vectors/a", ""),
-        List.of("PATCH", y + "/vectors/a", "{\"metadata\":{}}"),
-        List.of("DELETE", y + "/vectors/a", ""),
-        List.of("GET", y + "/vectors/a/history", ""),
-        List.of("POST", y + "/vectors/get", "{\"ids\":[\"a\"]}"),
-        List.of("POST", y + "/vectors/get", "{\"id\":\"a\"}"),
-        List.of("POST", y + "/vectors/history", "{\"id\":\"a\"}"),
-        List.of("POST", y + "/vectors/patch", "{\"id\":\"a\",\"metadata\":{}}"),
-        List.of("POST", y + "/vectors/delete", "{\"id\":\"a\"}"),
-        List.of("POST", y + "/vectors/delete", "{\"ids\":[\"a\"]}"),
-        List.of("POST", y + "/vectors/delete", "{\"filters\":{}}"),
-        List.of("POST", y + "/vectors/scroll", "{}"),
-        List.of("POST", y + "/vectors/count", "{}"),
-        List.of(
-            "POST",
-            "/v1/transactions",
-            "{\"operations\":[{\"collection\":\"y\",\"delete\":{\"id\":\"a\"}}]}"),
-        List.of("GET", "/v1/journal", ""),
-        List.of("GET", "/v1/journal/1/records", ""),
-        List.of("GET", "/v1/journal/tail", ""),
-        List.of("GET", "/v1/journal/tail?collection=y", ""),
-        List.of("GET", "/v1/cluster", ""),
-        List.of("GET", "/v1/keys", ""),
-        List.of("POST", "/v1/keys", "{\"name\":\"k\",\"grants\":[\"admin\"]}"),
-        List.of("DELETE", "/v1/keys/x", ""),
-        List.of("GET", "/v1/archive", ""),
-        List.of("GET", "/v1/snapshots", ""),
-        List.of("POST", "/v1/snapshots", "{}"),
-        List.of("GET", "/v1/snapshots/x", ""),
-        List.of("DELETE", "/v1/snapshots/x", ""),
-        List.of("PUT", "/v1/journal", "{\"data_partitions\":3}"),
-        List.of("PUT", "/v1/journal/3", "{\"pool\":\"fast\"}"),
-        List.of("PUT", y + "/shards/0", "{\"partition\":3}"),
-        List.of("PUT", "/v1/nodes/x/drain", "{}"),
-        List.of("DELETE", "/v1/nodes/x/drain", ""));
   }
 
   @Test

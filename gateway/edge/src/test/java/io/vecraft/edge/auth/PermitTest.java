@@ -1,0 +1,62 @@
+package io.vecraft.edge.auth;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+class PermitTest {
+  private static final List<Endpoint> ONE_OF_EACH_SCOPE =
+      List.of(
+          Endpoint.HEALTH,
+          Endpoint.GET_CLUSTER,
+          Endpoint.SEARCH,
+          Endpoint.TRANSACTION,
+          Endpoint.TAIL,
+          Endpoint.LIST_COLLECTIONS);
+
+  private static final Map<Scope, Consumer<Permit>> CHECKS =
+      Map.of(
+          Scope.CLUSTER, Permit::checkCluster,
+          Scope.COLLECTION, permit -> permit.check("a"),
+          Scope.COLLECTIONS, permit -> permit.checkEach(List.of("a", "b")),
+          Scope.COLLECTION_OR_CLUSTER, permit -> permit.checkCollectionOrCluster(Optional.empty()),
+          Scope.VISIBLE, permit -> permit.visible().test("a"));
+
+  @Test
+  void onlyTheCheckOfTheDeclaredScopeCounts() {
+    for (Endpoint endpoint : ONE_OF_EACH_SCOPE) {
+      CHECKS.forEach((scope, check) -> {
+        var permit = new Permit(Principal.LOCAL, endpoint);
+        if (scope == endpoint.scope()) {
+          assertThatThrownBy(permit::requireChecked).hasMessageContaining("has not checked");
+          check.accept(permit);
+          permit.requireChecked();
+        } else {
+          assertThatThrownBy(() -> check.accept(permit)).hasMessageContaining("is declared with");
+        }
+      });
+    }
+  }
+
+  @Test
+  void aCheckThatFailsLeavesTheCallUnchecked() {
+    var writer = new Principal("k", Grants.parse(List.of("write:a")));
+    var permit = new Permit(writer, Endpoint.TRANSACTION);
+    assertThatThrownBy(() -> permit.checkEach(List.of("a", "b")))
+        .hasMessageContaining("the key k has no grant write on collection b");
+    assertThatThrownBy(permit::requireChecked).hasMessageContaining("has not checked");
+  }
+
+  @Test
+  void aCallThatIsDeclaredToReadCannotWrite() {
+    var search = new Permit(Principal.LOCAL, Endpoint.SEARCH);
+    search.check("a");
+    for (Permit permit : List.of(search, new Permit(Principal.NOBODY, Endpoint.HEALTH))) {
+      assertThatThrownBy(permit::requireCheckedToWrite).hasMessageContaining("declared to read");
+    }
+  }
+}

@@ -1,0 +1,215 @@
+package io.vecraft.program.api;
+
+import static io.vecraft.program.api.ErrorAnswers.json;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vecraft.common.rpc.Tracing;
+import io.vecraft.edge.auth.Action;
+import io.vecraft.edge.auth.Endpoint;
+import io.vecraft.edge.call.Checks;
+import io.vecraft.edge.call.Health;
+import io.vecraft.edge.call.RequestSpans;
+import io.vecraft.edge.call.Services;
+import io.vecraft.edge.call.Traffic;
+import io.vecraft.edge.limits.InFlight;
+import io.vecraft.edge.limits.Limits;
+import io.vecraft.edge.metrics.Metrics;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Derives from a row of {@link Endpoint} which keys a call must refuse and which it must serve, and
+ * tries them, for REST and gRPC alike.
+ *
+ * <p>A request names the collection {@code first}, or {@code first} and {@code second}. Each has
+ * the record {@code a}, and the request {@code both} has written to both.
+ */
+final class AccessMatrix {
+  private static final int OK = 200;
+  private static final int UNAUTHENTICATED = 401;
+  private static final int DENIED = 403;
+  private static final List<String> COLLECTIONS = List.of("first", "second");
+
+  private final RawHttp http;
+  private final String admin;
+  private final Map<String, String> keys = new HashMap<>();
+
+  /**
+   * What came of a call.
+   *
+   * @param status as in HTTP
+   * @param text the answer, or the message of the error
+   */
+  record Outcome(int status, String text) {}
+
+  /** Sends one request with a key, or without. */
+  interface Caller extends Function<Optional<String>, Outcome> {}
+
+  AccessMatrix(int port, String adminKey) {
+    this.http = new RawHttp(port);
+    this.admin = "X-Api-Key: " + adminKey;
+    createCollections();
+    write("X-Request-Id: both");
+  }
+
+  /** Enough for an interface to list its routes or methods; nothing can be called. */
+  static Services withoutEngine() {
+    var metrics = new Metrics();
+    var limits = Limits.defaults();
+    return new Services(
+        null,
+        new Traffic(metrics, new InFlight(limits), new RequestSpans(Tracing.none())),
+        new Checks(limits),
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        new Health(List.of()),
+        metrics,
+        null);
+  }
+
+  /**
+   * Holds one request to its declaration.
+   *
+   * @param request its name and text, which must be valid: a malformed one is refused before the
+   *     grants are checked
+   */
+  void verify(Endpoint endpoint, String request, Caller caller) {
+    if (endpoint.isPublic()) {
+      assertThat(caller.apply(Optional.empty()).status()).as(request).isEqualTo(OK);
+      return;
+    }
+    for (Optional<String> key : List.of(Optional.<String>empty(), Optional.of("no"))) {
+      assertThat(caller.apply(key).status()).as(request).isEqualTo(UNAUTHENTICATED);
+    }
+    var trial = new Trial(endpoint.action(), request, caller);
+    switch (endpoint.scope()) {
+      case CLUSTER -> trial.onCluster();
+      case COLLECTION -> trial.on(List.of("first"));
+      case COLLECTIONS -> trial.on(COLLECTIONS);
+      case COLLECTION_OR_CLUSTER -> {
+        if (request.contains("first")) {
+          trial.on(List.of("first"));
+        } else {
+          trial.onCluster();
+        }
+      }
+      case VISIBLE -> trial.filtered();
+      case PUBLIC -> throw new AssertionError(endpoint);
+    }
+  }
+
+  private final class Trial {
+    private final Action action;
+    private final String request;
+    private final Caller caller;
+
+    Trial(Action action, String request, Caller caller) {
+      this.action = action;
+      this.request = request;
+      this.caller = caller;
+    }
+
+    void onCluster() {
+      weaker().ifPresent(grant -> refused(List.of(grant), ""));
+      refused(grants(Action.ADMIN, COLLECTIONS.stream()), "");
+      served(List.of(action.grant()));
+    }
+
+    void on(List<String> named) {
+      weaker().ifPresent(grant -> refused(List.of(grant), " on collection first"));
+      for (String missing : named) {
+        Stream<String> others = COLLECTIONS.stream().filter(name -> !name.equals(missing));
+        refused(grants(Action.ADMIN, others), " on collection " + missing);
+      }
+      served(grants(action, named.stream()));
+    }
+
+    void filtered() {
+      assertThat(call(List.of(action.grant())).text()).as(request).contains("first", "second");
+      assertThat(call(grants(action, Stream.of("first"))).text())
+          .as(request)
+          .contains("first")
+          .doesNotContain("second");
+      Stream.concat(weaker().stream(), Stream.of("admin:third"))
+          .forEach(grant ->
+              assertThat(call(List.of(grant)).text())
+                  .as(request)
+                  .doesNotContain("first", "second"));
+    }
+
+    /** The strongest grant without the action; every key may read something. */
+    private Optional<String> weaker() {
+      return Stream.of(Action.values())
+          .filter(other -> other.compareTo(action) < 0)
+          .max(Action::compareTo)
+          .map(Action::grant);
+    }
+
+    private void refused(List<String> grants, String where) {
+      String id = key(grants).substring(3, 19);
+      assertThat(call(grants))
+          .as("%s with %s (a new call may need a valid request in its test)", request, grants)
+          .isEqualTo(
+              new Outcome(DENIED, "the key " + id + " has no grant " + action.grant() + where));
+    }
+
+    /** The call may still fail: this server has no archive and no other node. */
+    private void served(List<String> grants) {
+      Outcome outcome = call(grants);
+      assertThat(outcome.status())
+          .as("%s with %s: %s", request, grants, outcome.text())
+          .isNotIn(UNAUTHENTICATED, DENIED);
+      if (action != Action.READ && request.contains("first")) {
+        createCollections();
+        write();
+      }
+    }
+
+    private Outcome call(List<String> grants) {
+      return caller.apply(Optional.of(key(grants)));
+    }
+  }
+
+  private static List<String> grants(Action action, Stream<String> collections) {
+    return collections.map(name -> action.grant() + ":" + name).toList();
+  }
+
+  private String key(List<String> grants) {
+    return keys.computeIfAbsent(
+        grants.stream().collect(Collectors.joining("\",\"", "[\"", "\"]")),
+        list -> {
+          var made =
+              http.send("POST", "/v1/keys", "{\"name\":\"k\",\"grants\":" + list + "}", admin);
+          assertThat(made.status()).as(made.text()).isEqualTo(201);
+          return json(made).path("key").asText();
+        });
+  }
+
+  private void createCollections() {
+    for (String name : COLLECTIONS) {
+      http.send("PUT", "/v1/collections/" + name, "{\"dimension\":2}", admin);
+    }
+  }
+
+  private void write(String... headers) {
+    String body =
+        COLLECTIONS.stream()
+            .map("{\"collection\":\"%s\",\"upsert\":{\"id\":\"a\",\"vector\":[1,2]}}"::formatted)
+            .collect(Collectors.joining(",", "{\"ack\":\"applied\",\"operations\":[", "]}"));
+    String[] all = Stream.concat(Stream.of(admin), Stream.of(headers)).toArray(String[]::new);
+    var written = http.send("POST", "/v1/transactions", body, all);
+    assertThat(written.status()).as(written.text()).isEqualTo(OK);
+  }
+}
