@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.e2e.http.Rest;
-import io.vecraft.program.standalone.ArchiveSettings;
+import io.vecraft.program.assembly.ArchiveSettings;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
 import java.io.IOException;

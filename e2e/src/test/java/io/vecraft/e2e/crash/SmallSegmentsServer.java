@@ -1,8 +1,8 @@
 package io.vecraft.e2e.crash;
 
 import io.vecraft.journal.archive.ArchiveRetention;
-import io.vecraft.program.role.MovedClock;
-import io.vecraft.program.standalone.ArchiveSettings;
+import io.vecraft.program.assembly.ArchiveSettings;
+import io.vecraft.program.assembly.MovedClock;
 import io.vecraft.program.standalone.CleanupSettings;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;

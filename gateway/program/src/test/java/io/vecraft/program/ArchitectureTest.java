@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
   private static JavaClasses classes;
 
-  /** A folder, its packages, and the folders that it may use. */
+  /** A folder or a part of the server, its packages, and the others that it may use. */
   private enum Folder {
     COMMON("common journal.api proto.journal"),
     CLOCK("journal.clock", COMMON),
@@ -37,22 +38,14 @@ class ArchitectureTest {
     CONTROL("control", COMMON, CLOCK, CATALOG, CLIENT, STORAGE),
     JAVA_CLIENT("client"),
     BENCH("bench", COMMON, CLOCK, CATALOG, LOG, CLIENT, INDEX, STORAGE, COORDINATOR, EDGE),
-    PROGRAM(
-        "program",
-        COMMON,
-        CLOCK,
-        CATALOG,
-        LOG,
-        ARCHIVE,
-        S3,
-        CLIENT,
-        INDEX,
-        STORAGE,
-        COORDINATOR,
-        EDGE,
-        CONTROL,
-        JAVA_CLIENT,
-        BENCH);
+    ASSEMBLY("program.assembly", engineAnd()),
+    RECOVERY("program.recovery", engineAnd(ASSEMBLY)),
+    STANDALONE("program.standalone", engineAnd(ASSEMBLY, RECOVERY)),
+    ROLE("program.role", engineAnd(ASSEMBLY, RECOVERY, CONTROL)),
+    IMPORTER("program.imports program.rest program.failure", INDEX, JAVA_CLIENT),
+    CLI(
+        "program.cli program.local",
+        engineAnd(ASSEMBLY, RECOVERY, STANDALONE, ROLE, CONTROL, IMPORTER, JAVA_CLIENT, BENCH));
 
     private final List<String> packages;
     private final Set<Folder> used;
@@ -60,6 +53,14 @@ class ArchitectureTest {
     Folder(String packages, Folder... used) {
       this.packages = Arrays.stream(packages.split(" ")).map(p -> "io.vecraft." + p).toList();
       this.used = Set.of(used);
+    }
+
+    /** The folders that a server is assembled from, and others. */
+    private static Folder[] engineAnd(Folder... others) {
+      Stream<Folder> engine =
+          Stream.of(
+              COMMON, CLOCK, CATALOG, LOG, ARCHIVE, S3, CLIENT, INDEX, STORAGE, COORDINATOR, EDGE);
+      return Stream.concat(engine, Arrays.stream(others)).toArray(Folder[]::new);
     }
 
     static Optional<Folder> of(JavaClass type) {
@@ -108,6 +109,17 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .resideInAnyPackage(
             "io.grpc..", "io.netty..", "java.net..", "io.vecraft.journal..", "io.vecraft.proto..")
+        .check(classes);
+  }
+
+  @Test
+  void onlyTheCommandLineReadsArguments() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("io.vecraft.program.cli..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("picocli..")
         .check(classes);
   }
 

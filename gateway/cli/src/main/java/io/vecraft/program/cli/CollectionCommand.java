@@ -1,8 +1,16 @@
 package io.vecraft.program.cli;
 
+import static io.vecraft.program.rest.RestClient.path;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.program.cli.connection.ClientCommand;
+import io.vecraft.program.cli.output.ExitCodes;
+import io.vecraft.program.cli.output.Output;
+import io.vecraft.program.cli.output.TextFormatter;
+import io.vecraft.program.failure.UsageException;
+import io.vecraft.program.rest.RestClient;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,10 +49,6 @@ final class CollectionCommand implements Runnable {
   @Override
   public void run() {
     throw new ParameterException(spec.commandLine(), "Missing command");
-  }
-
-  static String path(String collection) {
-    return "/v1/collections/" + RestClient.encode(collection);
   }
 
   /** Prints collections as a table. */
@@ -178,7 +182,7 @@ final class CollectionCommand implements Runnable {
     @Mixin Changeable changeable = new Changeable();
 
     @Override
-    int run(RestClient api, Output out) {
+    protected int run(RestClient api, Output out) {
       ObjectNode body = RestClient.object();
       dimension.ifPresent(n -> body.put("dimension", n));
       metric.ifPresent(m -> body.put("metric", m));
@@ -204,7 +208,7 @@ final class CollectionCommand implements Runnable {
   @Command(name = "list", description = "Show all collections.")
   static final class ListAll extends ClientCommand {
     @Override
-    int run(RestClient api, Output out) {
+    protected int run(RestClient api, Output out) {
       JsonNode answer = api.get("/v1/collections");
       if (connection.json) {
         out.json(answer);
@@ -226,7 +230,7 @@ final class CollectionCommand implements Runnable {
     boolean definition;
 
     @Override
-    int run(RestClient api, Output out) {
+    protected int run(RestClient api, Output out) {
       JsonNode answer = api.get(path(name));
       if (definition) {
         out.json(DefinitionFile.of(answer));
@@ -254,38 +258,11 @@ final class CollectionCommand implements Runnable {
             if (field.getValue().isArray() && !field.getValue().isEmpty()) {
               out.line("");
               out.line(field.getKey() + ":");
-              objects(field.getValue(), out);
+              out.objects(field.getValue());
             }
           });
       return ExitCodes.OK;
     }
-  }
-
-  /** Prints an array of objects as a table with the names of the first one's fields. */
-  static void objects(JsonNode array, Output out) {
-    List<String> names = new ArrayList<>();
-    array.get(0).fieldNames().forEachRemaining(names::add);
-    List<List<String>> rows = new ArrayList<>();
-    for (JsonNode object : array) {
-      List<String> row = new ArrayList<>();
-      for (String name : names) {
-        JsonNode value = object.path(name);
-        row.add(cell(value));
-      }
-      rows.add(row);
-    }
-    out.table(names.stream().map(n -> n.toUpperCase(Locale.ROOT)).toList(), rows);
-  }
-
-  /** A list of texts as it is, a list of objects as their number. */
-  private static String cell(JsonNode value) {
-    if (value.isValueNode()) {
-      return value.asText();
-    }
-    if (value.isArray()) {
-      return value.path(0).isObject() ? Integer.toString(value.size()) : TextFormatter.join(value);
-    }
-    return Output.brief(value.toString(), 40);
   }
 
   @Command(
@@ -298,7 +275,7 @@ final class CollectionCommand implements Runnable {
     @Mixin Changeable changeable = new Changeable();
 
     @Override
-    int run(RestClient api, Output out) {
+    protected int run(RestClient api, Output out) {
       ObjectNode body = RestClient.object();
       changeable.addTo(body);
       if (body.isEmpty()) {
@@ -328,7 +305,7 @@ final class CollectionCommand implements Runnable {
     String b = "";
 
     @Override
-    int run(RestClient api, Output out) {
+    protected int run(RestClient api, Output out) {
       ObjectNode body = RestClient.object().put("a", a).put("b", b);
       RestClient.Answer answer =
           api.send(RestClient.Call.of("POST", "/v1/collections/swap").body(body));
@@ -351,7 +328,7 @@ final class CollectionCommand implements Runnable {
     String name = "";
 
     @Override
-    int run(RestClient api, Output out) {
+    protected int run(RestClient api, Output out) {
       RestClient.Answer answer = api.send(RestClient.Call.of("POST", path(name) + "/compact"));
       if (connection.json) {
         out.json(answer.body());
@@ -371,7 +348,7 @@ final class CollectionCommand implements Runnable {
     String name = "";
 
     @Override
-    int run(RestClient api, Output out) {
+    protected int run(RestClient api, Output out) {
       RestClient.Answer answer = api.send(RestClient.Call.of("DELETE", path(name)));
       if (connection.json) {
         out.json(answer.body());

@@ -2,6 +2,10 @@ package io.vecraft.program.cli;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.program.cli.connection.ScrollPage;
+import io.vecraft.program.cli.output.Progress;
+import io.vecraft.program.imports.engine.ImportWriter;
+import io.vecraft.program.rest.RestClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -36,7 +40,7 @@ final class CollectionCopy {
 
   /** Copies all records into an empty collection; returns how many there are. */
   long to(RestClient target, String name) throws IOException {
-    String path = CollectionCommand.path(collection) + "/vectors/";
+    String path = RestClient.path(collection) + "/vectors/";
     long total = source.post(path + "count", RestClient.object()).path("count").asLong();
     ObjectNode page = RestClient.object().put("limit", BATCH);
     page.putArray("include").add("metadata").add("vector");

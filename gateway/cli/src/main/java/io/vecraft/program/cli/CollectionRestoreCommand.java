@@ -1,8 +1,20 @@
 package io.vecraft.program.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.program.cli.archive.PastServer;
+import io.vecraft.program.cli.archive.SnapshotCommand;
+import io.vecraft.program.cli.arguments.Moments;
+import io.vecraft.program.cli.connection.ClientCommand;
+import io.vecraft.program.cli.output.ExitCodes;
+import io.vecraft.program.cli.output.ImportConsole;
+import io.vecraft.program.cli.output.Output;
+import io.vecraft.program.cli.output.TextFormatter;
+import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.imports.ImportException;
-import io.vecraft.program.standalone.StandaloneConfig.Past;
+import io.vecraft.program.imports.engine.ImportTarget;
+import io.vecraft.program.recovery.Past;
+import io.vecraft.program.rest.ApiException;
+import io.vecraft.program.rest.RestClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -57,12 +69,12 @@ final class CollectionRestoreCommand extends ClientCommand {
   Path data = Path.of(".vecraft/data");
 
   @Override
-  RestClient open() {
+  protected RestClient open() {
     return connection.open(PATIENCE);
   }
 
   @Override
-  int run(RestClient api, Output out) throws Exception {
+  protected int run(RestClient api, Output out) throws Exception {
     String name = as.orElse(collection);
     if (new ImportTarget(api, name).description().isPresent()) {
       throw new UsageException(
@@ -91,7 +103,7 @@ final class CollectionRestoreCommand extends ClientCommand {
   }
 
   private long copy(RestClient archived, RestClient api, String name) throws Exception {
-    ObjectNode definition = DefinitionFile.of(archived.get(CollectionCommand.path(collection)));
+    ObjectNode definition = DefinitionFile.of(archived.get(RestClient.path(collection)));
     String unfinished =
         name.substring(0, Math.min(name.length(), NAME_MAX - UNFINISHED.length())) + UNFINISHED;
     var copy = new ImportTarget(api, unfinished);
@@ -113,7 +125,7 @@ final class CollectionRestoreCommand extends ClientCommand {
                 .formatted(
                     unfinished, TextFormatter.records(stored), TextFormatter.records(records)));
       }
-      copy.awaitIndex(commandLine().getErr());
+      copy.awaitIndex(new ImportConsole(commandLine().getErr()));
     } catch (Exception e) {
       dropAfter(e, api, unfinished);
       throw e;
@@ -147,6 +159,6 @@ final class CollectionRestoreCommand extends ClientCommand {
   }
 
   private static void drop(RestClient api, String name) {
-    api.send(RestClient.Call.of("DELETE", CollectionCommand.path(name)));
+    api.send(RestClient.Call.of("DELETE", RestClient.path(name)));
   }
 }

@@ -2,6 +2,8 @@ package io.vecraft.program.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.program.failure.UsageException;
+import io.vecraft.program.rest.RestClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,14 @@ package io.vecraft.program.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.program.cli.connection.ClientCommand;
+import io.vecraft.program.cli.connection.RecordCalls;
+import io.vecraft.program.cli.output.ExitCodes;
+import io.vecraft.program.cli.output.Output;
+import io.vecraft.program.cli.output.TerminalText;
+import io.vecraft.program.cli.output.TextFormatter;
+import io.vecraft.program.failure.UsageException;
+import io.vecraft.program.rest.RestClient;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -31,7 +39,7 @@ final class DeleteCommand extends ClientCommand {
   Optional<String> ifVersion = Optional.empty();
 
   @Override
-  int run(RestClient api, Output out) {
+  protected int run(RestClient api, Output out) {
     if (ids.isEmpty() == filter.isEmpty()) {
       throw new UsageException("give ids or --filter, one of the two");
     }
@@ -65,6 +73,6 @@ final class DeleteCommand extends ClientCommand {
       ArrayNode list = body.putArray("ids");
       ids.forEach(list::add);
     }
-    return api.post(CollectionCommand.path(collection) + "/vectors/delete", body);
+    return api.post(RestClient.path(collection) + "/vectors/delete", body);
   }
 }

@@ -1,6 +1,7 @@
 package io.vecraft.program.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vecraft.program.rest.RestClient;
 import io.vecraft.program.standalone.StandaloneConfig;
 import java.io.IOException;
 import java.net.InetAddress;

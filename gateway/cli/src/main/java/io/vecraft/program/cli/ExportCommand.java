@@ -1,6 +1,17 @@
 package io.vecraft.program.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.program.cli.connection.ClientCommand;
+import io.vecraft.program.cli.connection.ConsistencyOptions;
+import io.vecraft.program.cli.connection.ScrollPage;
+import io.vecraft.program.cli.output.ExitCodes;
+import io.vecraft.program.cli.output.Output;
+import io.vecraft.program.cli.output.Progress;
+import io.vecraft.program.cli.output.TextFormatter;
+import io.vecraft.program.failure.AdvisedException;
+import io.vecraft.program.failure.UsageException;
+import io.vecraft.program.rest.ApiException;
+import io.vecraft.program.rest.RestClient;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -53,15 +64,15 @@ final class ExportCommand extends ClientCommand {
   @Mixin ConsistencyOptions read = new ConsistencyOptions();
 
   @Override
-  RestClient open() {
+  protected RestClient open() {
     return connection.open(Duration.ofMinutes(1));
   }
 
   @Override
-  int run(RestClient api, Output out) throws IOException {
+  protected int run(RestClient api, Output out) throws IOException {
     file.ifPresent(ExportCommand::requireWritable);
     // As bytes: its warnings are about its number of records, not about the export.
-    byte[] described = api.bytes(RestClient.Call.of("GET", CollectionCommand.path(collection)));
+    byte[] described = api.bytes(RestClient.Call.of("GET", RestClient.path(collection)));
     ObjectNode definition = DefinitionFile.of(RestClient.JSON.readTree(described));
     if (file.isPresent()) {
       Path target = file.get().toAbsolutePath();
@@ -116,7 +127,7 @@ final class ExportCommand extends ClientCommand {
   }
 
   private long copy(RestClient api, OutputStream stream) throws IOException {
-    String path = CollectionCommand.path(collection) + "/vectors/";
+    String path = RestClient.path(collection) + "/vectors/";
     ObjectNode body = RestClient.object();
     filter.ifPresent(f -> body.set("filters", SearchCommand.filter(f)));
     read.body(body);

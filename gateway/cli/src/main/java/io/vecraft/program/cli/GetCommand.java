@@ -1,6 +1,16 @@
 package io.vecraft.program.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vecraft.program.cli.connection.ClientCommand;
+import io.vecraft.program.cli.connection.ConsistencyOptions;
+import io.vecraft.program.cli.connection.RecordCalls;
+import io.vecraft.program.cli.output.ExitCodes;
+import io.vecraft.program.cli.output.Output;
+import io.vecraft.program.cli.output.ResultTable;
+import io.vecraft.program.cli.output.TerminalText;
+import io.vecraft.program.cli.output.TextFormatter;
+import io.vecraft.program.rest.ApiException;
+import io.vecraft.program.rest.RestClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +32,7 @@ final class GetCommand extends ClientCommand {
   @Mixin ConsistencyOptions read = new ConsistencyOptions();
 
   @Override
-  int run(RestClient api, Output out) {
+  protected int run(RestClient api, Output out) {
     List<JsonNode> found = new ArrayList<>();
     List<ApiException> missing = new ArrayList<>();
     for (String id : ids) {

@@ -1,6 +1,12 @@
 package io.vecraft.program.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vecraft.program.cli.connection.ClientCommand;
+import io.vecraft.program.cli.connection.RecordCalls;
+import io.vecraft.program.cli.output.ExitCodes;
+import io.vecraft.program.cli.output.Output;
+import io.vecraft.program.cli.output.TextFormatter;
+import io.vecraft.program.rest.RestClient;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -24,7 +30,7 @@ final class HistoryCommand extends ClientCommand {
   int limit = 100;
 
   @Override
-  int run(RestClient api, Output out) {
+  protected int run(RestClient api, Output out) {
     JsonNode answer = fetch(api, collection, id, limit);
     if (connection.json) {
       out.json(answer);

@@ -3,6 +3,10 @@ package io.vecraft.program.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.program.cli.connection.ClientCommand;
+import io.vecraft.program.cli.output.ExitCodes;
+import io.vecraft.program.cli.output.Output;
+import io.vecraft.program.rest.RestClient;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -52,7 +56,7 @@ final class KeyCommand implements Runnable {
     List<String> collections = List.of();
 
     @Override
-    int run(RestClient api, Output out) {
+    protected int run(RestClient api, Output out) {
       ObjectNode body = RestClient.object().put("name", name);
       ArrayNode list = body.putArray("grants");
       for (String grant : grants) {
@@ -75,14 +79,14 @@ final class KeyCommand implements Runnable {
   @Command(name = "list", description = "Show all keys, without their secrets.")
   static final class ListAll extends ClientCommand {
     @Override
-    int run(RestClient api, Output out) {
+    protected int run(RestClient api, Output out) {
       JsonNode answer = api.get("/v1/keys");
       if (connection.json) {
         out.json(answer);
       } else if (answer.path("keys").isEmpty()) {
         out.line("No keys.");
       } else {
-        CollectionCommand.objects(answer.path("keys"), out);
+        out.objects(answer.path("keys"));
       }
       return ExitCodes.OK;
     }
@@ -94,7 +98,7 @@ final class KeyCommand implements Runnable {
     String id = "";
 
     @Override
-    int run(RestClient api, Output out) {
+    protected int run(RestClient api, Output out) {
       RestClient.Answer answer =
           api.send(RestClient.Call.of("DELETE", "/v1/keys/" + RestClient.encode(id)));
       if (connection.json) {

@@ -2,7 +2,10 @@ package io.vecraft.program.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.imports.ImportRecord;
+import io.vecraft.program.imports.engine.WantedCollection;
+import io.vecraft.program.rest.RestClient;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -12,7 +15,7 @@ import picocli.CommandLine.Option;
  * What the collection of an import is to be. A collection that exists already has to be so, but for
  * fields that can be added to its schema.
  */
-final class NewCollectionOptions {
+final class NewCollectionOptions implements WantedCollection {
   @Option(
       names = "--dimension",
       paramLabel = "N",
@@ -47,7 +50,8 @@ final class NewCollectionOptions {
    * The definition of a new collection: these options, then what was exported, then what follows
    * from the first record.
    */
-  ObjectNode definition(Optional<ObjectNode> exported, Optional<ImportRecord> first) {
+  @Override
+  public ObjectNode definition(Optional<ObjectNode> exported, Optional<ImportRecord> first) {
     ObjectNode definition = exported.map(ObjectNode::deepCopy).orElseGet(RestClient::object);
     if (embedding.isPresent()) {
       definition.remove("dimension");
@@ -79,7 +83,8 @@ final class NewCollectionOptions {
    * @return the fields that its schema does not have yet
    * @throws UsageException that names both values
    */
-  Map<String, String> additions(String name, JsonNode existing) {
+  @Override
+  public Map<String, String> additions(String name, JsonNode existing) {
     dimension.ifPresent(n -> same(name, "dimension", Integer.toString(n), existing));
     metric.ifPresent(m -> same(name, "metric", m, existing));
     shards.ifPresent(n -> same(name, "shards", Integer.toString(n), existing));

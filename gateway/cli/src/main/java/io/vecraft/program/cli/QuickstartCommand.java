@@ -3,6 +3,14 @@ package io.vecraft.program.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.program.cli.connection.ConsistencyOptions;
+import io.vecraft.program.cli.output.ExitCodes;
+import io.vecraft.program.cli.output.Output;
+import io.vecraft.program.cli.output.Progress;
+import io.vecraft.program.cli.output.TerminalText;
+import io.vecraft.program.cli.output.TextFormatter;
+import io.vecraft.program.imports.engine.ImportWriter;
+import io.vecraft.program.rest.RestClient;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -145,7 +153,7 @@ final class QuickstartCommand implements Callable<Integer> {
     // A strong count waits until everything acknowledged so far is visible.
     JsonNode count =
         api.send(
-                RestClient.Call.of("POST", CollectionCommand.path(CHUNKS) + "/vectors/count")
+                RestClient.Call.of("POST", RestClient.path(CHUNKS) + "/vectors/count")
                     .body(RestClient.object())
                     .header("X-Consistency-Level", "strong"))
             .body();
@@ -162,7 +170,7 @@ final class QuickstartCommand implements Callable<Integer> {
         .put("path", "keyword")
         .put("kind", "keyword")
         .put("reviewed_by", "keyword");
-    api.send(RestClient.Call.of("PUT", CollectionCommand.path(name)).body(definition));
+    api.send(RestClient.Call.of("PUT", RestClient.path(name)).body(definition));
   }
 
   private static byte[] body(List<RepositoryTexts.Piece> pieces) throws IOException {
@@ -215,7 +223,7 @@ final class QuickstartCommand implements Callable<Integer> {
       if (level == ConsistencyOptions.Level.BOUNDED) {
         body.put("max_staleness_ms", 500);
       }
-      JsonNode answer = api.post(CollectionCommand.path(CHUNKS) + "/search", body);
+      JsonNode answer = api.post(RestClient.path(CHUNKS) + "/search", body);
       JsonNode info = answer.path("consistency_info");
       JsonNode first = answer.path("results").path(0);
       rows.add(
@@ -256,7 +264,7 @@ final class QuickstartCommand implements Callable<Integer> {
     body.putObject("filters").put("reviewed_by", reviewer);
     asOf.ifPresentOrElse(
         stamp -> body.put("as_of", stamp), () -> body.put("consistency_level", "strong"));
-    return api.post(CollectionCommand.path(CHUNKS) + "/search", body).path("results");
+    return api.post(RestClient.path(CHUNKS) + "/search", body).path("results");
   }
 
   private static String ids(JsonNode results) {

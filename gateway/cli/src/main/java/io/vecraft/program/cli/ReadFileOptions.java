@@ -1,10 +1,9 @@
 package io.vecraft.program.cli;
 
-import io.vecraft.index.filter.FieldType;
+import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.imports.ImportFormat;
 import io.vecraft.program.imports.ImportOptions;
-import io.vecraft.program.imports.RecordSource;
-import io.vecraft.program.imports.RecordSources;
+import io.vecraft.program.imports.engine.ImportFile;
 import java.nio.charset.Charset;
 import java.nio.charset.IllegalCharsetNameException;
 import java.nio.charset.UnsupportedCharsetException;
@@ -87,38 +86,16 @@ final class ReadFileOptions {
       description = "Only the first N records.")
   long limit = Long.MAX_VALUE;
 
-  /**
-   * Opens a file; the caller closes it.
-   *
-   * @param types declared types of metadata fields
-   * @param embeds whether the collection can make vectors of texts
-   */
-  RecordSource open(Path file, Map<String, FieldType> types, boolean embeds) {
-    RecordSource source = open(file, options().withTypes(types));
-    if (embeds || source.passedOver().isEmpty()) {
-      return source;
-    }
-    source.close();
-    return open(file, options(Optional.empty()).withTypes(types));
+  /** The file as these options read it. */
+  ImportFile of(Path file) {
+    return new ImportFile(file, format, options(), limit);
   }
 
-  private RecordSource open(Path file, ImportOptions options) {
-    try (ReadProgress checked = ReadProgress.of(file)) {
-      return RecordSources.open(
-          file, format.orElseGet(() -> ImportFormat.of(file)), options, limit, checked);
-    }
-  }
-
-  /** These options without types; equal options have equal texts. */
-  ImportOptions options() {
-    return options(textField.isEmpty() ? Optional.empty() : Optional.of(textField));
-  }
-
-  private ImportOptions options(Optional<String> text) {
+  private ImportOptions options() {
     return new ImportOptions(
         idField,
         vectorField,
-        text,
+        textField.isEmpty() ? Optional.empty() : Optional.of(textField),
         idPrefix,
         Map.of(),
         encoding.map(ReadFileOptions::charset),

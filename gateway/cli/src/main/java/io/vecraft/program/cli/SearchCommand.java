@@ -4,6 +4,16 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.program.cli.connection.ClientCommand;
+import io.vecraft.program.cli.connection.ConsistencyOptions;
+import io.vecraft.program.cli.connection.RecordCalls;
+import io.vecraft.program.cli.output.ExitCodes;
+import io.vecraft.program.cli.output.Output;
+import io.vecraft.program.cli.output.ResultTable;
+import io.vecraft.program.cli.output.TerminalText;
+import io.vecraft.program.cli.output.TextFormatter;
+import io.vecraft.program.failure.UsageException;
+import io.vecraft.program.rest.RestClient;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
@@ -85,7 +95,7 @@ final class SearchCommand extends ClientCommand {
   boolean verbose;
 
   @Override
-  int run(RestClient api, Output out) {
+  protected int run(RestClient api, Output out) {
     if (Stream.of(text, vector, like).filter(Optional::isPresent).count() != 1) {
       throw new UsageException("give one of TEXT, --vector and --like to search for");
     }
@@ -105,7 +115,7 @@ final class SearchCommand extends ClientCommand {
       body.putArray("include").add("metadata").add("vector");
     }
     RestClient.Call call =
-        RestClient.Call.of("POST", CollectionCommand.path(collection) + "/search").body(body);
+        RestClient.Call.of("POST", RestClient.path(collection) + "/search").body(body);
     JsonNode answer = api.send(read.headers(call)).body();
     if (connection.json) {
       out.json(answer);

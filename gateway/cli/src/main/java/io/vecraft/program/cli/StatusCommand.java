@@ -2,6 +2,11 @@ package io.vecraft.program.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.program.cli.archive.ArchiveHealth;
+import io.vecraft.program.cli.connection.ClientCommand;
+import io.vecraft.program.cli.output.ExitCodes;
+import io.vecraft.program.cli.output.Output;
+import io.vecraft.program.rest.RestClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +27,7 @@ final class StatusCommand extends ClientCommand {
   boolean ignoreArchive;
 
   @Override
-  int run(RestClient api, Output out) throws Exception {
+  protected int run(RestClient api, Output out) throws Exception {
     JsonNode cluster = api.get("/v1/cluster");
     int ready = api.probe("/readyz");
     JsonNode collections = api.get("/v1/collections").path("collections");

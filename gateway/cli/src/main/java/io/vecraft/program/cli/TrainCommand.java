@@ -3,6 +3,8 @@ package io.vecraft.program.cli;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpServer;
+import io.vecraft.program.cli.output.ExitCodes;
+import io.vecraft.program.rest.RestClient;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
 import io.vecraft.storage.node.StorageNode;
@@ -28,7 +30,7 @@ import picocli.CommandLine.Option;
  */
 @Command(name = "train", hidden = true)
 final class TrainCommand implements Callable<Integer> {
-  private static final String FULL = CollectionCommand.path("train-restart");
+  private static final String FULL = RestClient.path("train-restart");
   private static final int RESTART_DIMENSION = 32;
   private static final int RESTART_VECTORS = 3_000;
   private static final int RESTART_SEARCHES = 50;
@@ -128,7 +130,7 @@ final class TrainCommand implements Callable<Integer> {
   }
 
   private static void use(RestClient api) {
-    String path = CollectionCommand.path("train");
+    String path = RestClient.path("train");
     api.send(RestClient.Call.of("PUT", path).body(RestClient.object().put("dimension", 8)));
     for (int i = 0; i < 20; i++) {
       var body = RestClient.object();

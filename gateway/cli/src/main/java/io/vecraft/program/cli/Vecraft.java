@@ -2,6 +2,26 @@ package io.vecraft.program.cli;
 
 import io.vecraft.common.TemporaryDirectory;
 import io.vecraft.edge.limits.Limit;
+import io.vecraft.program.cli.archive.ArchiveCommand;
+import io.vecraft.program.cli.archive.SnapshotCommand;
+import io.vecraft.program.cli.arguments.Defaults;
+import io.vecraft.program.cli.arguments.TypedText;
+import io.vecraft.program.cli.bench.BenchCommand;
+import io.vecraft.program.cli.cluster.ClusterCommand;
+import io.vecraft.program.cli.cluster.NodeCommand;
+import io.vecraft.program.cli.journal.JournalCommand;
+import io.vecraft.program.cli.output.ExitCodes;
+import io.vecraft.program.cli.serve.ControlCommand;
+import io.vecraft.program.cli.serve.GatewayCommand;
+import io.vecraft.program.cli.serve.JournalServeCommand;
+import io.vecraft.program.cli.serve.LimitOptions;
+import io.vecraft.program.cli.serve.QueryCommand;
+import io.vecraft.program.cli.serve.StandaloneCommand;
+import io.vecraft.program.cli.serve.StorageCommand;
+import io.vecraft.program.cli.undo.UndoCommand;
+import io.vecraft.program.failure.AdvisedException;
+import io.vecraft.program.failure.UsageException;
+import io.vecraft.program.rest.ApiException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
@@ -186,7 +206,7 @@ public final class Vecraft implements Runnable {
       case ApiException refused -> {
         if (refused.status() == 0) {
           err.println("error: " + refused.getMessage());
-          return refused.exitCode();
+          return ExitCodes.of(refused);
         }
         err.println(
             "error: "
@@ -196,7 +216,7 @@ public final class Vecraft implements Runnable {
                 + refused.code()
                 + (refused.requestId().isEmpty() ? "" : ", request " + refused.requestId())
                 + "]");
-        return refused.exitCode();
+        return ExitCodes.of(refused);
       }
       default -> {
         err.println("error: " + message(failure));

@@ -1,10 +1,10 @@
 /**
- * The program {@code vecraft}: starts a server, and is a client of the REST API for everything
- * else.
+ * The program {@code vecraft}, and its commands for collections, records and keys. The other
+ * commands are in a package for each topic.
  *
  * <p>A command is a class that names its options and reads top to bottom; {@link
- * io.vecraft.program.cli.RestClient} does the calls and their retries, {@link
- * io.vecraft.program.cli.Output} what a person or a script gets to see.
+ * io.vecraft.program.rest.RestClient} does the calls and their retries, {@link
+ * io.vecraft.program.cli.output.Output} what a person or a script gets to see.
  */
 @NullMarked
 package io.vecraft.program.cli;

@@ -3,6 +3,8 @@ package io.vecraft.program.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vecraft.program.cli.output.ExitCodes;
+import io.vecraft.program.rest.RestClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -8,6 +8,7 @@ import io.vecraft.client.CollectionSpec;
 import io.vecraft.client.ResponseWarning;
 import io.vecraft.client.Upsert;
 import io.vecraft.client.VecraftClient;
+import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
 import io.vecraft.proto.api.CollectionServiceGrpc;

@@ -6,7 +6,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.vecraft.program.standalone.ArchiveSettings;
+import io.vecraft.program.assembly.ArchiveSettings;
+import io.vecraft.program.cli.output.ExitCodes;
+import io.vecraft.program.rest.RestClient;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
 import java.io.IOException;
@@ -93,7 +95,7 @@ class CollectionRestoreTest {
   private void create(String collection) {
     ObjectNode definition = RestClient.object().put("dimension", 2).put("shards", 2);
     definition.putObject("schema").put("year", "integer");
-    api.send(RestClient.Call.of("PUT", CollectionCommand.path(collection)).body(definition));
+    api.send(RestClient.Call.of("PUT", RestClient.path(collection)).body(definition));
   }
 
   /**
@@ -118,7 +120,7 @@ class CollectionRestoreTest {
           .put("version", "1")
           .put("text", id + "\n\u0000");
     }
-    return api.post(CollectionCommand.path(collection) + "/vectors", body).path("hlc").asText();
+    return api.post(RestClient.path(collection) + "/vectors", body).path("hlc").asText();
   }
 
   private Map<String, String> records(String collection) {
@@ -126,7 +128,7 @@ class CollectionRestoreTest {
     body.putArray("include").add("metadata").add("vector");
     var records = new TreeMap<String, String>();
     for (JsonNode record :
-        api.post(CollectionCommand.path(collection) + "/vectors/scroll", body).path("vectors")) {
+        api.post(RestClient.path(collection) + "/vectors/scroll", body).path("vectors")) {
       records.put(
           record.path("id").asText(), record.path("vector") + " " + record.path("metadata"));
     }
@@ -175,16 +177,16 @@ class CollectionRestoreTest {
     assertThat(restore("docs", "good", "--as=docs-before")).isEqualTo(ExitCodes.USAGE);
     assertThat(err.toString()).contains("vecraft collection drop docs-before-restoring");
     assertThat(records("docs-before-restoring")).hasSize(1);
-    api.send(RestClient.Call.of("DELETE", CollectionCommand.path("docs-before-restoring")));
+    api.send(RestClient.Call.of("DELETE", RestClient.path("docs-before-restoring")));
     assertThat(restore("docs", "good", "--as=docs-before")).as(err.toString()).isZero();
     assertThat(records("docs-before")).isEqualTo(before);
     assertThat(records("docs")).hasSize(before.size() + 1);
 
-    api.send(RestClient.Call.of("DELETE", CollectionCommand.path("docs")));
+    api.send(RestClient.Call.of("DELETE", RestClient.path("docs")));
     assertThat(restore("docs", "good", "--json")).as(err.toString()).isZero();
     assertThat(out.toString()).contains("\"records\" : " + before.size());
     assertThat(records("docs")).isEqualTo(before);
-    assertThat(api.get(CollectionCommand.path("docs")).path("schema").path("year").asText())
+    assertThat(api.get(RestClient.path("docs")).path("schema").path("year").asText())
         .isEqualTo("integer");
     assertThat(collections()).containsExactly("docs", "docs-before", "other");
   }

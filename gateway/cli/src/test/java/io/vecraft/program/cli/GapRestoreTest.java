@@ -6,9 +6,11 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-import io.vecraft.program.standalone.ArchiveSettings;
+import io.vecraft.program.assembly.ArchiveSettings;
+import io.vecraft.program.assembly.EngineLimit;
+import io.vecraft.program.cli.output.ExitCodes;
+import io.vecraft.program.rest.RestClient;
 import io.vecraft.program.standalone.CleanupSettings;
-import io.vecraft.program.standalone.EngineLimit;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
 import io.vecraft.storage.node.CompactionSettings;
@@ -29,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 class GapRestoreTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final Duration PAUSE = Duration.ofMillis(200);
-  private static final String DOCS = CollectionCommand.path("docs");
+  private static final String DOCS = RestClient.path("docs");
 
   @TempDir private Path directory;
   private int written;
@@ -65,7 +67,7 @@ class GapRestoreTest {
 
   private static int count(RestClient api, String collection) {
     ObjectNode strong = RestClient.object().put("consistency_level", "strong");
-    return api.post(CollectionCommand.path(collection) + "/vectors/count", strong)
+    return api.post(RestClient.path(collection) + "/vectors/count", strong)
         .path("count")
         .asInt();
   }

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vecraft.edge.limits.Limit;
-import io.vecraft.program.standalone.EngineLimit;
+import io.vecraft.program.assembly.EngineLimit;
+import io.vecraft.program.cli.arguments.Defaults;
+import io.vecraft.program.cli.serve.LimitOptions;
+import io.vecraft.program.failure.UsageException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.CommandSpec;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.linecorp.armeria.common.TlsKeyPair;
+import io.vecraft.program.failure.UsageException;
+import io.vecraft.program.rest.RestClient;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
 import java.net.URI;

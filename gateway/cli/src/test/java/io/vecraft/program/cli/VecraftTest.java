@@ -2,6 +2,9 @@ package io.vecraft.program.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vecraft.program.cli.output.ExitCodes;
+import io.vecraft.program.rest.FakeServer;
+import io.vecraft.program.rest.RestClient;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

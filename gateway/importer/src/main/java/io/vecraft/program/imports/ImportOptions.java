@@ -54,6 +54,20 @@ public record ImportOptions(
         false);
   }
 
+  /** These options for a collection that cannot make vectors of texts. */
+  public ImportOptions withoutText() {
+    return new ImportOptions(
+        idField,
+        vectorField,
+        Optional.empty(),
+        idPrefix,
+        types,
+        encoding,
+        separator,
+        dateFormat,
+        skipEmpty);
+  }
+
   /** These options with other declared types. */
   public ImportOptions withTypes(Map<String, FieldType> declared) {
     return new ImportOptions(

@@ -9,12 +9,12 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.journal.archive.format.Snapshot;
-import io.vecraft.program.standalone.ArchiveSettings;
-import io.vecraft.program.standalone.DatabaseRestore;
-import io.vecraft.program.standalone.Snapshots;
+import io.vecraft.program.assembly.ArchiveSettings;
+import io.vecraft.program.assembly.Snapshots;
+import io.vecraft.program.recovery.DatabaseRestore;
+import io.vecraft.program.recovery.Past;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
-import io.vecraft.program.standalone.StandaloneConfig.Past;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -190,14 +190,14 @@ class DatabaseRestoreTest {
     }
     String source = created.name();
     var past = new Past(archive(), "latest", Optional.of(cluster()));
-    Snapshots.of(past).delete(source);
-    assertThat(Snapshots.of(past).list()).isEmpty();
+    new Snapshots(past.database()).delete(source);
+    assertThat(new Snapshots(past.database()).list()).isEmpty();
     assertThatThrownBy(() -> restore(source, Optional.of(cluster()), "third"))
         .hasMessageContaining("nor a snapshot");
   }
 
   private Snapshots snapshots() {
-    return Snapshots.of(new Past(archive(), "latest", Optional.empty()));
+    return new Snapshots(new Past(archive(), "latest", Optional.empty()).database());
   }
 
   /** The cluster that was not restored: the archive has its snapshot. */

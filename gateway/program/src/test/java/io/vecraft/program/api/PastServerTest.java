@@ -12,12 +12,12 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.archive.ArchiveRetention;
 import io.vecraft.program.api.ModelledWorkload.Change;
 import io.vecraft.program.api.ModelledWorkload.Kind;
-import io.vecraft.program.standalone.ArchiveSettings;
-import io.vecraft.program.standalone.DatabaseRestore;
-import io.vecraft.program.standalone.Snapshots;
+import io.vecraft.program.assembly.ArchiveSettings;
+import io.vecraft.program.assembly.Snapshots;
+import io.vecraft.program.recovery.DatabaseRestore;
+import io.vecraft.program.recovery.Past;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
-import io.vecraft.program.standalone.StandaloneConfig.Past;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
@@ -139,7 +139,7 @@ class PastServerTest {
     await()
         .atMost(PATIENCE.multipliedBy(2))
         .ignoreExceptions()
-        .until(() -> DatabaseRestore.point(latest).mark().stamp() >= stamp);
+        .until(() -> latest.point().mark().stamp() >= stamp);
   }
 
   /** The timestamp of a random change of these kinds. */
@@ -245,7 +245,7 @@ class PastServerTest {
           });
       last = workload.write(http, "a", "last").stamp();
       live = checksums(server, last);
-      Snapshots.of(new Past(archive(), "latest", Optional.empty()))
+      new Snapshots(new Past(archive(), "latest", Optional.empty()).database())
           .create("s", Optional.of(Long.toString(last)), Optional.empty(), PATIENCE);
     }
     long all = objects(directory.resolve("archive"));

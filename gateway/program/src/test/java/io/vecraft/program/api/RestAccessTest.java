@@ -11,7 +11,7 @@ import io.vecraft.edge.auth.Scope;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.limits.Limits;
 import io.vecraft.edge.rest.RestInterface;
-import io.vecraft.program.standalone.EngineLimit;
+import io.vecraft.program.assembly.EngineLimit;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
 import java.io.IOException;

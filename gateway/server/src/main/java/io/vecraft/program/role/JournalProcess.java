@@ -26,11 +26,12 @@ import io.vecraft.journal.log.server.JournalConfig;
 import io.vecraft.journal.log.server.JournalServer;
 import io.vecraft.journal.log.server.ReplicaConfig;
 import io.vecraft.journal.log.server.SpaceSettings;
-import io.vecraft.program.standalone.ArchiveSettings;
-import io.vecraft.program.standalone.DatabaseRestore;
-import io.vecraft.program.standalone.EngineConfigs;
-import io.vecraft.program.standalone.EngineLimit;
-import io.vecraft.program.standalone.StandaloneConfig.Past;
+import io.vecraft.program.assembly.ArchiveSettings;
+import io.vecraft.program.assembly.EngineConfigs;
+import io.vecraft.program.assembly.EngineLimit;
+import io.vecraft.program.assembly.ProcessMetrics;
+import io.vecraft.program.recovery.DatabaseRestore;
+import io.vecraft.program.recovery.Past;
 import io.vecraft.proto.journal.ClusterRecord;
 import io.vecraft.proto.journal.JournalGroup;
 import io.vecraft.proto.journal.NodeRegistration;
@@ -216,7 +217,7 @@ public final class JournalProcess implements AutoCloseable {
     server.add(new GrpcJournalAdmin(id, journal, maker::done));
     // Without its registration, writes would not reach it until another node leads.
     node.beforeLeaving(journal::handOver);
-    NodeMetrics.journal(node.metrics(), journal, clock);
+    ProcessMetrics.journalNode(node.metrics(), journal, clock);
     node.serveOps(List.of(ReplicaSetup.led(journal), ReplicaSetup.caughtUp(journal)));
     HostAndPort address = node.settings().advertise(server.port());
     place.registered(

@@ -16,7 +16,7 @@ import io.vecraft.journal.catalog.store.EtcdMetaStore;
 import io.vecraft.journal.catalog.store.MetaStore;
 import io.vecraft.journal.client.Attempts;
 import io.vecraft.journal.clock.MachineTime;
-import io.vecraft.program.standalone.Telemetry;
+import io.vecraft.program.assembly.Telemetry;
 import io.vecraft.proto.journal.ClusterRecord;
 import io.vecraft.proto.journal.NodeRegistration;
 import java.time.Duration;

@@ -4,6 +4,7 @@ import io.vecraft.common.rpc.HostAndPort;
 import io.vecraft.common.rpc.InternalTls;
 import io.vecraft.journal.catalog.store.EtcdSettings;
 import io.vecraft.journal.clock.MachineTime;
+import io.vecraft.program.assembly.MovedClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

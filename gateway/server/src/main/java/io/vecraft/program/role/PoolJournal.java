@@ -17,6 +17,7 @@ import io.vecraft.journal.log.server.GrpcJournalService;
 import io.vecraft.journal.log.server.JournalConfig;
 import io.vecraft.journal.log.server.JournalServer;
 import io.vecraft.journal.log.server.ReplicaConfig;
+import io.vecraft.program.assembly.ProcessMetrics;
 import io.vecraft.proto.journal.ClusterRecord;
 import io.vecraft.proto.journal.NodeRegistration;
 import java.nio.file.Path;
@@ -66,7 +67,7 @@ final class PoolJournal {
     server.add(new GrpcJournalAdmin(id, journal, maker::done));
     // Without its registration, writes would not reach it until another node leads.
     node.beforeLeaving(journal::handOver);
-    NodeMetrics.journal(node.metrics(), journal, shared.clock());
+    ProcessMetrics.journalNode(node.metrics(), journal, shared.clock());
     node.serveOps(List.of(ReplicaSetup.led(journal), ReplicaSetup.caughtUp(journal)));
     HostAndPort address = node.settings().advertise(server.port());
     node.register(

@@ -10,9 +10,10 @@ import io.vecraft.journal.archive.ExtendedJournal;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.journal.client.Attempts;
 import io.vecraft.journal.client.JournalConnection;
-import io.vecraft.program.standalone.ArchiveSettings;
-import io.vecraft.program.standalone.EngineConfigs;
-import io.vecraft.program.standalone.EngineLimit;
+import io.vecraft.program.assembly.ArchiveSettings;
+import io.vecraft.program.assembly.EngineConfigs;
+import io.vecraft.program.assembly.EngineLimit;
+import io.vecraft.program.assembly.ProcessMetrics;
 import io.vecraft.proto.journal.ClusterRecord;
 import io.vecraft.proto.journal.NodeRegistration;
 import io.vecraft.storage.node.CompactionSettings;
@@ -133,7 +134,7 @@ public final class StorageProcess implements AutoCloseable {
     InternalServer server = node.serve(List.of(service, placement));
     // Closed before the server, which else waits for watches that never end.
     node.add(service);
-    NodeMetrics.storage(node.metrics(), storage);
+    ProcessMetrics.storageNode(node.metrics(), storage);
     node.serveOps(
         List.of(
             replay.check(),

@@ -1,6 +1,5 @@
 package io.vecraft.program.standalone;
 
-import io.vecraft.edge.auth.KeyFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -26,14 +25,13 @@ public final class AdminKey {
 
   private AdminKey() {}
 
-  /** The key, which is created when the file is absent. */
-  static KeyFile load(Path file) {
+  /** Creates the key unless the file exists. */
+  static void createIfAbsent(Path file) {
     try {
       if (!Files.exists(file)) {
         create(file);
         LOG.info("the admin key is in {}", file);
       }
-      return new KeyFile(file);
     } catch (IOException e) {
       throw new UncheckedIOException("the admin key in " + file + " cannot be created", e);
     }

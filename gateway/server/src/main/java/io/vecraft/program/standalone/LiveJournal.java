@@ -25,6 +25,17 @@ import io.vecraft.journal.log.server.ClusterIdentity;
 import io.vecraft.journal.log.server.FileClockBound;
 import io.vecraft.journal.log.server.JournalConfig;
 import io.vecraft.journal.log.server.JournalServer;
+import io.vecraft.program.assembly.ArchiveSettings;
+import io.vecraft.program.assembly.ArchiverStatus;
+import io.vecraft.program.assembly.ClaimedArchive;
+import io.vecraft.program.assembly.DataDirectory;
+import io.vecraft.program.assembly.EngineConfigs;
+import io.vecraft.program.assembly.EngineLimit;
+import io.vecraft.program.assembly.NoArchive;
+import io.vecraft.program.assembly.PinnedShards;
+import io.vecraft.program.assembly.ServedArchive;
+import io.vecraft.program.recovery.OfflineRepair;
+import io.vecraft.program.recovery.UnfinishedRestore;
 import io.vecraft.storage.node.StorageNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -77,7 +88,7 @@ final class LiveJournal implements ServedJournal {
 
   static LiveJournal open(StandaloneConfig config, CloseStack opened) {
     UnfinishedRestore.requireNone(config.dataDirectory());
-    Path directory = Standalone.directory(config.dataDirectory().resolve(DataDirectory.JOURNAL));
+    Path directory = DataDirectory.createFolder(config.dataDirectory().resolve(DataDirectory.JOURNAL));
     Partitions partitions =
         ClusterIdentity.read(directory)
             .map(ClusterIdentity::partitions)

@@ -4,28 +4,23 @@ import io.vecraft.common.CloseStack;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.SamplingClock;
-import io.vecraft.edge.call.StampText;
 import io.vecraft.edge.metrics.Metrics;
 import io.vecraft.journal.api.ArchiveApi;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.archive.ArchivedJournal;
-import io.vecraft.journal.archive.Claims;
-import io.vecraft.journal.archive.ClusterArchive;
 import io.vecraft.journal.archive.EndedClock;
-import io.vecraft.journal.archive.Fork;
-import io.vecraft.journal.archive.RecoverablePoint;
-import io.vecraft.journal.archive.format.Snapshot;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.CatalogSource;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.Stamp;
-import io.vecraft.program.standalone.StandaloneConfig.Past;
+import io.vecraft.program.assembly.NoArchive;
+import io.vecraft.program.recovery.Past;
+import io.vecraft.program.recovery.ScratchDirectory;
 import io.vecraft.storage.node.StorageNode;
 import io.vecraft.storage.read.ShardReader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +30,6 @@ import org.slf4j.LoggerFactory;
  */
 final class PastJournal implements ServedJournal {
   private static final Logger LOG = LoggerFactory.getLogger(PastJournal.class);
-  private static final String LATEST = "latest";
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
   private static final long POLL_MS = 20;
 
@@ -55,8 +49,7 @@ final class PastJournal implements ServedJournal {
   }
 
   static PastJournal open(Past past, StandaloneConfig config, CloseStack opened) {
-    RecoverablePoint point = point(past);
-    ArchivedJournal all = journal(past, point);
+    ArchivedJournal all = past.journal(past.point());
     ArchivedJournal journal = past.collection().map(all::withRecordsOf).orElse(all);
     ScratchDirectory scratch = opened.add(ScratchDirectory.create(config.dataDirectory()));
     return new PastJournal(
@@ -64,69 +57,6 @@ final class PastJournal implements ServedJournal {
         new SamplingClock(new EndedClock(journal.end())),
         journal.catalog(),
         scratch.path());
-  }
-
-  /** The newest moment of the cluster that is asked for. */
-  static RecoverablePoint point(Past past) {
-    return past.moment().equals(LATEST)
-        ? RecoverablePoint.find(cluster(past))
-        : RecoverablePoint.findForPast(cluster(past));
-  }
-
-  /** The journal at the moment that is asked for. */
-  static ArchivedJournal journal(Past past, RecoverablePoint point) {
-    long end = end(past.moment(), point);
-    Claims.list(point.archive())
-        .fork()
-        .filter(fork -> end > fork.common())
-        .ifPresent(fork -> report(fork, past, end));
-    return ArchivedJournal.at(point, end)
-        .withKeysOf(ArchivedJournal.at(point, point.mark().stamp()));
-  }
-
-  /** After a fork, the newest moment may be that of a copy: the caller has to name a moment. */
-  private static void report(Fork fork, Past past, long end) {
-    if (past.moment().equals(LATEST)) {
-      throw new VecraftException(
-          ErrorCode.CONFLICT,
-          "%s. Name the moment: %sversion %d for all that the archive has"
-              .formatted(
-                  fork.describe(),
-                  fork.common() == 0
-                      ? ""
-                      : "version " + fork.common() + " for what both share, or ",
-                  end),
-          "moment");
-    }
-    LOG.warn("{}", fork.describe());
-  }
-
-  private static long end(String moment, RecoverablePoint point) {
-    if (moment.equals(LATEST)) {
-      return point.mark().stamp();
-    }
-    if (!Snapshot.isName(moment)) {
-      return StampText.parse(moment, "moment");
-    }
-    // A snapshot may be called "yesterday".
-    Optional<Snapshot> snapshot = point.archive().snapshot(moment);
-    if (snapshot.isPresent()) {
-      return snapshot.get().stamp();
-    }
-    if (StampText.isWordForTime(moment)) {
-      return StampText.parse(moment, "moment");
-    }
-    throw new VecraftException(
-        ErrorCode.NOT_FOUND,
-        ("\"%s\" is neither a time such as 2026-01-31T12:00:00Z or \"10 minutes ago\", nor a"
-                + " version, nor a snapshot of the archive")
-            .formatted(moment),
-        "moment");
-  }
-
-  /** The archive of the cluster that is asked for. */
-  static ClusterArchive cluster(Past past) {
-    return ArchivedDatabases.choose(past);
   }
 
   @Override

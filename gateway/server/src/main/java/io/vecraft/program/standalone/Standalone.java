@@ -5,29 +5,26 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.SamplingClock;
 import io.vecraft.coordinator.read.QueryCoordinator;
-import io.vecraft.coordinator.write.JournalCollectionAdmin;
-import io.vecraft.coordinator.write.JournalLineage;
-import io.vecraft.coordinator.write.JournalWritePath;
 import io.vecraft.coordinator.write.RequestIdGuard;
-import io.vecraft.edge.GatewayConfig;
-import io.vecraft.edge.GatewayParts;
 import io.vecraft.edge.GatewayServer;
-import io.vecraft.edge.TlsFiles;
 import io.vecraft.edge.call.Health;
-import io.vecraft.edge.embedding.EmbeddingPolicy;
-import io.vecraft.edge.embedding.EmbeddingProviders;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.metrics.Metrics;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.journal.clock.StampClock;
+import io.vecraft.program.assembly.DataDirectory;
+import io.vecraft.program.assembly.EngineConfigs;
+import io.vecraft.program.assembly.EngineLimit;
+import io.vecraft.program.assembly.GatewayAssembly;
+import io.vecraft.program.assembly.GatewaySettings;
+import io.vecraft.program.assembly.ProcessMetrics;
+import io.vecraft.program.assembly.Telemetry;
 import io.vecraft.proto.journal.StatusResponse;
 import io.vecraft.storage.node.ProcessResources;
 import io.vecraft.storage.node.ReplicaComparison;
 import io.vecraft.storage.node.StorageConfig;
 import io.vecraft.storage.node.StorageNode;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,7 +33,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -110,7 +106,7 @@ public final class Standalone implements AutoCloseable {
       StorageConfig storage =
           StorageConfig.of(
                   name,
-                  directory(served.nodesDirectory().resolve(name)),
+                  DataDirectory.createFolder(served.nodesDirectory().resolve(name)),
                   served.partitions(),
                   Standalone::endProcess)
               .withCompaction(config.cleanup().compaction())
@@ -130,38 +126,27 @@ public final class Standalone implements AutoCloseable {
       opened.add(new ReplicaComparison(nodes, COMPARISON_INTERVAL)).start();
     }
     var metrics = new Metrics();
-    ProcessMetrics.register(metrics, journal, clock, nodes);
-    ProcessMetrics.limits(metrics, config);
-    ResourceMetrics.register(metrics, resources);
+    ProcessMetrics.singleNode(metrics, journal, clock, nodes, resources);
+    ProcessMetrics.limits(metrics, config.engineLimits(), config.journalBytesMax());
     served.beforeServing(nodes, metrics);
     var cluster = new ClusterAccess(journal, clock, served.catalogs(), () -> nodes, startStamp);
     var query =
         opened.add(new QueryCoordinator(EngineConfigs.query(config.engineLimits()), cluster));
-    var requestIds = RequestIdGuard.with(journal);
-    var collections = new JournalCollectionAdmin(cluster, requestIds);
-    StatusResponse identity = journal.status();
-    preloaded.join();
-    var parts =
-        new GatewayParts(
+    StatusResponse status = journal.status();
+    var assembly =
+        new GatewayAssembly(
+            cluster,
+            new GatewayAssembly.Identity(
+                status.getClusterId(), status.getIncarnation(), served.ancestors()),
             query,
-            new JournalWritePath(
-                cluster, collections, requestIds, config.limits().getInt(Limit.RECORD_VERSIONS)),
-            collections,
-            new JournalLineage(cluster),
+            RequestIdGuard.with(journal),
             served.archive(),
-            new EmbeddingProviders(
-                EmbeddingPolicy.of(
-                    config.embeddingUrls(), config.embeddingKeys(), config.limits())),
-            served.catalogs(),
-            clock,
-            identity.getClusterId(),
-            identity.getIncarnation(),
-            served.ancestors(),
             () -> nodes,
-            readiness(journal),
-            metrics,
-            opened.add(Telemetry.ofEnvironment("standalone", "standalone")).tracing());
-    GatewayServer gateway = opened.add(GatewayServer.start(gatewayConfig(config), parts));
+            readiness(journal));
+    preloaded.join();
+    var telemetry = opened.add(Telemetry.ofEnvironment("standalone", "standalone"));
+    GatewayServer gateway =
+        opened.add(assembly.start(gatewaySettings(config), metrics, telemetry.tracing()));
     served.serving(nodes);
     if (config.past().isEmpty()) {
       nodes.forEach(StorageNode::checkpointAtClose);
@@ -169,18 +154,21 @@ public final class Standalone implements AutoCloseable {
     return new Standalone(opened, gateway, nodes, clock);
   }
 
-  private static GatewayConfig gatewayConfig(StandaloneConfig config) {
+  private static GatewaySettings gatewaySettings(StandaloneConfig config) {
     Path keyFile = config.dataDirectory().resolve("admin.key");
-    // An earlier start may have made the key: clients that send it continue to work without keys.
-    Supplier<Optional<String>> adminKey =
-        config.requireKeys() || Files.exists(keyFile) ? AdminKey.load(keyFile) : Optional::empty;
-    return new GatewayConfig(
+    if (config.requireKeys()) {
+      AdminKey.createIfAbsent(keyFile);
+    }
+    return new GatewaySettings(
         config.host(),
         config.port(),
         config.requireKeys(),
         config.allowedHosts(),
-        config.tls().map(tls -> new TlsFiles(tls.certificate(), tls.key())),
-        adminKey,
+        config.tls().map(StandaloneConfig.Tls::files),
+        // An earlier start may have made the key: clients that send it still work without keys.
+        config.requireKeys() || Files.exists(keyFile) ? Optional.of(keyFile) : Optional.empty(),
+        config.embeddingUrls(),
+        config.embeddingKeys(),
         config.limits(),
         0);
   }
@@ -199,15 +187,6 @@ public final class Standalone implements AutoCloseable {
   private static void endProcess(Throwable cause) {
     LOG.error("a storage node has failed: the process ends", cause);
     Runtime.getRuntime().halt(EXIT_FATAL);
-  }
-
-  /** Makes a directory unless it exists. */
-  static Path directory(Path path) {
-    try {
-      return Files.createDirectories(path);
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot make " + path, e);
-    }
   }
 
   /** The port it listens on. */

@@ -1,7 +1,11 @@
 package io.vecraft.program.standalone;
 
+import io.vecraft.edge.TlsFiles;
 import io.vecraft.edge.limits.Limits;
 import io.vecraft.journal.clock.MachineTime;
+import io.vecraft.program.assembly.ArchiveSettings;
+import io.vecraft.program.assembly.EngineLimit;
+import io.vecraft.program.recovery.Past;
 import io.vecraft.storage.replay.ReplayGate;
 import java.net.InetAddress;
 import java.net.URI;
@@ -77,24 +81,10 @@ public record StandaloneConfig(
    * @param certificate certificate chain
    * @param key private key, PKCS#8
    */
-  public record Tls(Path certificate, Path key) {}
-
-  /**
-   * A moment of a cluster that has an archive.
-   *
-   * @param archive that has it
-   * @param moment a time, a version, or {@code latest}
-   * @param cluster id of the cluster; empty if the archive has one only
-   * @param collection the only one whose records are read; empty: all
-   */
-  public record Past(
-      ArchiveSettings archive,
-      String moment,
-      Optional<String> cluster,
-      Optional<String> collection) {
-    /** With all collections. */
-    public Past(ArchiveSettings archive, String moment, Optional<String> cluster) {
-      this(archive, moment, cluster, Optional.empty());
+  public record Tls(Path certificate, Path key) {
+    /** The same files as the gateway takes them. */
+    public TlsFiles files() {
+      return new TlsFiles(certificate, key);
     }
   }
 

@@ -1,4 +1,4 @@
-/** Everything in one process, and the command line. */
+/** The single node: journal, storage nodes, query processor and gateway in one process. */
 @NullMarked
 package io.vecraft.program.standalone;
 

@@ -8,7 +8,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.vecraft.journal.archive.Claims;
 import io.vecraft.journal.archive.format.Claim;
-import io.vecraft.program.standalone.StandaloneConfig.Past;
+import io.vecraft.program.assembly.ArchiveClaim;
+import io.vecraft.program.assembly.ArchiveSettings;
+import io.vecraft.program.assembly.DataDirectory;
+import io.vecraft.program.recovery.DatabaseRestore;
+import io.vecraft.program.recovery.Past;
+import io.vecraft.program.recovery.ScratchDirectory;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -182,7 +187,7 @@ class ArchiveClaimTest {
       long version = write(server);
       await()
           .atMost(Duration.ofMinutes(1))
-          .until(() -> DatabaseRestore.point(latest).mark().stamp() >= version);
+          .until(() -> latest.point().mark().stamp() >= version);
       assertThat(send(server, "GET", "/v1/archive", "").path("problem").asText())
           .contains("has a fork");
     }

@@ -8,6 +8,8 @@ import static org.awaitility.Awaitility.await;
 import com.linecorp.armeria.common.TlsKeyPair;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.program.assembly.ArchiveSettings;
+import io.vecraft.program.recovery.ScratchDirectory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;

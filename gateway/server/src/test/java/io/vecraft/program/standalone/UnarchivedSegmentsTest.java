@@ -12,6 +12,7 @@ import io.vecraft.journal.archive.RecoverablePoint;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.client.SingleAppends;
 import io.vecraft.journal.log.server.JournalServer;
+import io.vecraft.program.assembly.ArchiveSettings;
 import io.vecraft.proto.journal.AppendResult;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CreateCollection;

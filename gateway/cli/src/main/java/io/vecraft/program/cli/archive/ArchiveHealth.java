@@ -1,0 +1,93 @@
+package io.vecraft.program.cli.archive;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.program.cli.output.Output;
+import io.vecraft.program.rest.ApiException;
+import io.vecraft.program.rest.RestClient;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The state of a server's archive. Every key that may read learns the lag and the problems of
+ * uploads; the place and the moments need the grant admin.
+ *
+ * @param json as {@code GET /v1/archive} returns it, with the largest lag in {@code lag_ms}
+ */
+public record ArchiveHealth(ObjectNode json) {
+  private static final String PROBLEM = "problem";
+  private static final int FORBIDDEN = 403;
+
+  /** Twice the longest interval between uploads: a store that hangs causes no other sign. */
+  private static final Duration LAG_MAX = Duration.ofMinutes(10);
+
+  /** Ends the problem of an archive whose first upload is in progress. */
+  private static final String BEGINNING = "has no complete moment";
+
+  /**
+   * Asks the server.
+   *
+   * @param cluster its response to {@code GET /v1/cluster}
+   */
+  public static ArchiveHealth of(RestClient api, JsonNode cluster) {
+    List<JsonNode> nodes =
+        cluster.path("journal_nodes").valueStream().filter(n -> n.has("archive_lag_ms")).toList();
+    ObjectNode json = RestClient.object().put("configured", !nodes.isEmpty());
+    if (nodes.isEmpty()) {
+      return new ArchiveHealth(json);
+    }
+    try {
+      api.get("/v1/archive").forEachEntry(json::set);
+    } catch (ApiException e) {
+      if (e.status() != FORBIDDEN) {
+        json.put(PROBLEM, "the archive cannot be examined: " + e.getMessage());
+      }
+    }
+    long lagMs = nodes.stream().mapToLong(n -> n.path("archive_lag_ms").asLong()).max().orElse(0);
+    Optional<String> problem =
+        nodes.stream()
+            .flatMap(node -> text(node, "archive_problem").stream())
+            .findFirst()
+            .or(() -> text(json, PROBLEM).filter(text -> !text.endsWith(BEGINNING)))
+            .or(() ->
+                Optional.of(
+                        "writes of more than %d minutes are not archived"
+                            .formatted(LAG_MAX.toMinutes()))
+                    .filter(_ -> lagMs > LAG_MAX.toMillis()));
+    json.put("lag_ms", lagMs).remove(PROBLEM);
+    problem.ifPresent(text -> json.put(PROBLEM, text));
+    return new ArchiveHealth(json);
+  }
+
+  private static Optional<String> text(JsonNode node, String field) {
+    return Optional.of(node.path(field).asText()).filter(text -> !text.isEmpty());
+  }
+
+  public boolean hasProblem() {
+    return json.has(PROBLEM);
+  }
+
+  public void print(Output out) {
+    if (!json.path("configured").asBoolean()) {
+      out.line("Archive: none");
+      return;
+    }
+    if (json.has("partitions")) {
+      out.line("Archive: %s", text(json, "place").orElse("configured"));
+      out.line("  Restorable: %s", range());
+    } else {
+      out.line(hasProblem() ? "Archive:" : "Archive: a key with the grant admin shows more");
+    }
+    out.line("  Lag:        %.1f s", json.path("lag_ms").asLong() / 1e3);
+    text(json, PROBLEM).ifPresent(text -> out.line("  Problem:    %s", text));
+    text(json, "cleaning_problem").ifPresent(text -> out.line("  Cleaning:   %s", text));
+  }
+
+  private String range() {
+    if (!json.has("newest")) {
+      return hasProblem() ? "nothing" : "nothing yet, the first upload is in progress";
+    }
+    return json.at("/oldest/time").asText() + " to " + json.at("/newest/time").asText();
+  }
+}

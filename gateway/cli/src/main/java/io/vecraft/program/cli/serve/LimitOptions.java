@@ -1,0 +1,84 @@
+package io.vecraft.program.cli.serve;
+
+import io.vecraft.edge.limits.Limit;
+import io.vecraft.edge.limits.Limits;
+import io.vecraft.program.assembly.EngineLimit;
+import io.vecraft.program.cli.arguments.Defaults;
+import io.vecraft.program.failure.UsageException;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.ArgGroupSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** A flag for every limit, so that none is forgotten. */
+public final class LimitOptions {
+  private LimitOptions() {}
+
+  /** Adds the flags of these limits to a command. */
+  public static void add(CommandSpec spec, Collection<Limit> edge, Collection<EngineLimit> engine) {
+    ArgGroupSpec.Builder group =
+        ArgGroupSpec.builder().exclusive(false).validate(false).heading("%nLimits:%n").order(100);
+    edge.forEach(l -> group.addArg(flag(l.flag(), l.help(), l.byDefault())));
+    engine.forEach(l -> group.addArg(flag(l.flag(), l.help(), l.byDefault())));
+    spec.addArgGroup(group.build());
+  }
+
+  private static OptionSpec flag(String name, String help, long byDefault) {
+    return OptionSpec.builder("--" + name)
+        .paramLabel("N")
+        .type(Long.class)
+        .description(help + ". Default: " + byDefault + ".")
+        .build();
+  }
+
+  /** The limits of the edge as the command line sets them. */
+  public static Limits edge(CommandSpec spec) {
+    Map<Limit, Long> changes = new EnumMap<>(Limit.class);
+    for (Limit limit : Limit.values()) {
+      Long value = value(spec, limit.flag());
+      if (value != null) {
+        changes.put(limit, value);
+      }
+    }
+    return Limits.defaults().with(changes);
+  }
+
+  /** The other limits that the command line sets. */
+  public static Map<EngineLimit, Long> engine(CommandSpec spec) {
+    Map<EngineLimit, Long> changes = new EnumMap<>(EngineLimit.class);
+    for (EngineLimit limit : EngineLimit.values()) {
+      Long value = value(spec, limit.flag());
+      if (value != null) {
+        changes.put(limit, value);
+      }
+    }
+    return changes;
+  }
+
+  private static @Nullable Long value(CommandSpec spec, String flag) {
+    OptionSpec option = spec.findOption("--" + flag);
+    if (option == null) {
+      return null;
+    }
+    Long given = option.getValue();
+    // Picocli applies no defaults to a group of which no flag is given.
+    if (given != null || !(spec.defaultValueProvider() instanceof Defaults defaults)) {
+      return given;
+    }
+    String text = defaults.defaultValue(option);
+    try {
+      return text == null ? null : Long.valueOf(text.strip());
+    } catch (NumberFormatException e) {
+      throw new UsageException("%s is '%s'; a whole number is needed".formatted(flag, text));
+    }
+  }
+
+  /** All limits, for a process that has everything. */
+  public static void addAll(CommandSpec spec) {
+    add(spec, List.of(Limit.values()), List.of(EngineLimit.values()));
+  }
+}

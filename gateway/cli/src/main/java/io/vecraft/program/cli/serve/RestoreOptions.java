@@ -1,0 +1,52 @@
+package io.vecraft.program.cli.serve;
+
+import io.vecraft.program.assembly.ArchiveSettings;
+import io.vecraft.program.cli.arguments.Moments;
+import io.vecraft.program.failure.UsageException;
+import io.vecraft.program.recovery.Past;
+import java.nio.file.Path;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** The options of a journal node whose cluster is created with the data of an archive. */
+final class RestoreOptions {
+  @Option(
+      names = "--restore-from",
+      paramLabel = "PLACE",
+      description =
+          "Create the cluster with the data of this archive, written as for --archive. All journal"
+              + " nodes need the same. Ignored once the cluster exists.")
+  Optional<String> place = Optional.empty();
+
+  @Option(
+      names = "--restore-cluster",
+      paramLabel = "ID",
+      description = "The cluster to restore, if the archive has several.")
+  Optional<String> cluster = Optional.empty();
+
+  @Option(
+      names = "--restore-to",
+      paramLabel = "MOMENT",
+      defaultValue = "latest",
+      description = Moments.HELP + " Also a snapshot's name, or latest. Default: ${DEFAULT-VALUE}.")
+  String moment = "latest";
+
+  @Option(
+      names = "--restore-credentials",
+      paramLabel = "DIR",
+      description = "As --archive-credentials, for the archive that is restored.")
+  Optional<Path> credentials = Optional.empty();
+
+  /** The moment; {@link UsageException} when the place cannot be an archive. */
+  Optional<Past> settings() {
+    try {
+      return place.map(p ->
+          new Past(
+              new ArchiveSettings(p, ArchiveSettings.INTERVAL_DEFAULT, credentials),
+              moment,
+              cluster));
+    } catch (IllegalArgumentException e) {
+      throw new UsageException(String.valueOf(e.getMessage()));
+    }
+  }
+}

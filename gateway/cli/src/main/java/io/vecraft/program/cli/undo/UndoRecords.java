@@ -1,0 +1,114 @@
+package io.vecraft.program.cli.undo;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.program.cli.connection.ScrollPage;
+import io.vecraft.program.rest.ApiException;
+import io.vecraft.program.rest.RestClient;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Reads records of one collection with the very digits that the server has for them. */
+record UndoRecords(RestClient api, String collection) {
+  /**
+   * A record at one moment.
+   *
+   * @param version 0 if it does not exist
+   * @param vector as JSON
+   * @param metadata as JSON
+   */
+  record State(long version, String vector, String metadata) {
+    static final State ABSENT = new State(0, "null", "{}");
+
+    boolean exists() {
+      return version != 0;
+    }
+
+    boolean hasContentOf(State other) {
+      try {
+        return vector.equals(other.vector)
+            && RestClient.JSON.readTree(metadata).equals(RestClient.JSON.readTree(other.metadata));
+      } catch (JsonProcessingException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+
+  /** The records that were read. */
+  record States(Map<String, State> existing) {
+    State of(String id) {
+      return existing.getOrDefault(id, State.ABSENT);
+    }
+  }
+
+  States at(List<String> ids, long stamp) {
+    ObjectNode body = RestClient.object().put("as_of", Long.toString(stamp));
+    ids.forEach(body.putArray("ids")::add);
+    body.putArray("include").add("metadata").add("vector");
+    byte[] answer = api.bytes(RestClient.Call.of("POST", path("get")).body(body));
+    var states = new HashMap<String, State>();
+    try {
+      ScrollPage.read(answer, json -> add(json, answer, states));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return new States(states);
+  }
+
+  /** A timestamp that is later than every acknowledged write. */
+  long now(String anyId) {
+    ObjectNode body = RestClient.object().put("consistency_level", "strong");
+    body.putArray("ids").add(anyId);
+    return api.post(path("get"), body).path("consistency_info").path("as_of").asLong();
+  }
+
+  /**
+   * The newest entry in the history of a record; empty if the server no longer has any.
+   *
+   * @param stamp up to which the answer has all writes
+   */
+  Optional<JsonNode> lastChange(String id, long stamp) {
+    ObjectNode body =
+        RestClient.object().put("id", id).put("limit", 1).put("min_required_offset", stamp);
+    try {
+      return Optional.of(api.post(path("history"), body).path("versions").path(0));
+    } catch (ApiException e) {
+      if (e.code().equals("record_not_found")) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  private String path(String call) {
+    return RestClient.path(collection) + "/vectors/" + call;
+  }
+
+  private static void add(JsonParser json, byte[] answer, Map<String, State> states)
+      throws IOException {
+    var fields = new HashMap<String, String>();
+    for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
+      if (json.nextToken().isScalarValue()) {
+        fields.put(field, json.getText());
+      } else {
+        // A tree of JSON would turn -0.0 into 0.0.
+        int start = (int) json.currentTokenLocation().getByteOffset();
+        int end = (int) json.skipChildren().currentLocation().getByteOffset();
+        fields.put(field, new String(answer, start, end - start, StandardCharsets.UTF_8));
+      }
+    }
+    states.put(
+        fields.getOrDefault("id", ""),
+        new State(
+            Long.parseLong(fields.getOrDefault("version", "")),
+            fields.getOrDefault("vector", "[]"),
+            fields.getOrDefault("metadata", "{}")));
+  }
+}

@@ -1,0 +1,211 @@
+package io.vecraft.program.imports.engine;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.StreamWriteFeature;
+import io.vecraft.program.imports.ImportRecord;
+import io.vecraft.program.imports.Place;
+import io.vecraft.program.imports.RecordSource;
+import io.vecraft.program.rest.ApiException;
+import io.vecraft.program.rest.RestClient;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Sends the records of a source in batches. Which records a batch holds, and its request id, follow
+ * from the source and the run alone, so that a batch that is sent again is the same batch.
+ */
+final class ImportRun {
+  /** A batch is cut here whatever its number of records, well below what the server takes. */
+  private static final int BATCH_BYTES = 8 << 20;
+
+  private static final JsonFactory JSON =
+      JsonFactory.builder().enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER).build();
+
+  /** A part of a refused request: {@code vectors[12].metadata.year}. */
+  private static final Pattern ITEM = Pattern.compile("vectors\\[([0-9]{1,9})\\]\\.?(.*)");
+
+  private final RestClient api;
+  private final ImportDisplay display;
+  private final String collection;
+  private final int batch;
+  private final int concurrency;
+  private final long limit;
+  private final AtomicLong stored = new AtomicLong();
+  private DuplicateIds.Report duplicates = new DuplicateIds.Report(0, List.of());
+
+  ImportRun(RestClient api, ImportDisplay display, String collection, int batch, int concurrency, long limit) {
+    this.api = api;
+    this.display = display;
+    this.collection = collection;
+    this.batch = batch;
+    this.concurrency = concurrency;
+    this.limit = limit;
+  }
+
+  /** A record of a batch that is being put together. */
+  private record Item(Place place, byte[] json) {}
+
+  /**
+   * Sends what the state does not know to be acknowledged; returns how many records that was. Of
+   * several records with one id the last one stays.
+   */
+  long run(RecordSource source, ImportState state) {
+    var rows = new AtomicLong();
+    long skip = state.acknowledged();
+    stored.set(skip);
+    long first;
+    try (DuplicateIds ids = new DuplicateIds();
+        ImportDisplay.Counter progress = progress(source, rows)) {
+      while (rows.get() < skip && source.hasNext()) {
+        ImportRecord record = source.next();
+        ids.add(record.id(), record.place().number());
+        rows.incrementAndGet();
+      }
+      first = rows.get();
+      progress.skip(first);
+      send(source, state, rows, ids, progress);
+      duplicates = ids.report();
+    }
+    return rows.get() - first;
+  }
+
+  private void send(
+      RecordSource source,
+      ImportState state,
+      AtomicLong rows,
+      DuplicateIds ids,
+      ImportDisplay.Counter progress) {
+    try (ImportWriter writer =
+        new ImportWriter(
+            api,
+            collection,
+            concurrency,
+            done -> {
+              state.acknowledge(done.end() - done.records(), done.end());
+              stored.addAndGet(done.records());
+              progress.add(done.records());
+            },
+            this::located)) {
+      while (source.hasNext() && rows.get() < limit) {
+        boolean beginning = stored.get() == 0;
+        writer.send(next(source, state.run(), rows, ids));
+        if (beginning) {
+          // Alone: when it is refused, no record is stored.
+          writer.finish();
+        }
+      }
+      writer.finish();
+    }
+  }
+
+  /** Records of this file that are acknowledged, in earlier runs too. */
+  long stored() {
+    return stored.get();
+  }
+
+  /** The ids that the file holds more than once, as far as it was read. */
+  DuplicateIds.Report duplicates() {
+    return duplicates;
+  }
+
+  private ImportDisplay.Counter progress(RecordSource source, AtomicLong rows) {
+    OptionalLong known = source.totalHint();
+    return known.isPresent()
+        ? display.count("records", Math.min(limit, known.getAsLong()))
+        : display.estimate("records", () -> estimate(rows.get(), source.fractionRead()));
+  }
+
+  /** How many records there are if the rest of the file is like the part that was read. */
+  private OptionalLong estimate(long rows, double fraction) {
+    return rows == 0 || fraction <= 0
+        ? OptionalLong.empty()
+        : OptionalLong.of(Math.min(limit, Math.max(rows, Math.round(rows / fraction))));
+  }
+
+  private ImportWriter.Batch next(
+      RecordSource source, String run, AtomicLong rows, DuplicateIds ids) {
+    long start = rows.get();
+    // A later record takes the place of an earlier one with its id.
+    Map<String, Item> items = new LinkedHashMap<>();
+    int records = 0;
+    long bytes = 0;
+    while (records < batch && start + records < limit && bytes < BATCH_BYTES && source.hasNext()) {
+      ImportRecord record = source.next();
+      ids.add(record.id(), record.place().number());
+      Item item = new Item(record.place(), json(record));
+      items.put(record.id(), item);
+      bytes += item.json().length;
+      records++;
+    }
+    rows.set(start + records);
+    ByteArrayOutputStream body = new ByteArrayOutputStream((int) bytes + 64);
+    body.writeBytes("{\"vectors\":[".getBytes(StandardCharsets.UTF_8));
+    String separator = "";
+    for (Item item : items.values()) {
+      body.writeBytes(separator.getBytes(StandardCharsets.UTF_8));
+      body.writeBytes(item.json());
+      separator = ",";
+    }
+    body.writeBytes("]}".getBytes(StandardCharsets.UTF_8));
+    return new ImportWriter.Batch(
+        "import-" + run + "-" + start,
+        body.toByteArray(),
+        records,
+        start + records,
+        List.copyOf(items.keySet()),
+        items.values().stream().map(Item::place).toList());
+  }
+
+  /** The refusal with the place and the id of the record that it is about. */
+  private ApiException located(ImportWriter.Batch batch, ApiException e) {
+    Matcher item = ITEM.matcher(e.field().orElse(""));
+    if (!item.matches() || Integer.parseInt(item.group(1)) >= batch.places().size()) {
+      return e;
+    }
+    int index = Integer.parseInt(item.group(1));
+    String id = display.printable(batch.ids().get(index));
+    return new ApiException(
+        e.status(),
+        e.code(),
+        "%s (id %s): %s".formatted(batch.places().get(index), id, e.getMessage()),
+        item.group(2),
+        "");
+  }
+
+  private static byte[] json(ImportRecord record) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream(1 << 10);
+    try (JsonGenerator json = JSON.createGenerator(bytes)) {
+      write(json, record);
+    } catch (IOException e) {
+      throw new UncheckedIOException("writing to memory", e);
+    }
+    return bytes.toByteArray();
+  }
+
+  private static void write(JsonGenerator json, ImportRecord record) throws IOException {
+    json.writeStartObject();
+    json.writeStringField("id", record.id());
+    if (record.vector().isPresent()) {
+      json.writeArrayFieldStart("vector");
+      for (float value : record.vector().get()) {
+        json.writeNumber(value);
+      }
+      json.writeEndArray();
+    } else {
+      json.writeStringField("text", record.text().orElse(""));
+    }
+    json.writeFieldName("metadata");
+    json.writeRawValue(new String(record.metadataJson(), StandardCharsets.UTF_8));
+    json.writeEndObject();
+  }
+}

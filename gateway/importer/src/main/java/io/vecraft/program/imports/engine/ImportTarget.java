@@ -1,0 +1,179 @@
+package io.vecraft.program.imports.engine;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.index.filter.FieldType;
+import io.vecraft.program.rest.ApiException;
+import io.vecraft.program.rest.RestClient;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** The collection that an import writes to, which may not exist yet. */
+public final class ImportTarget {
+  /** An index that gets no further for so long is not waited for. */
+  private static final Duration INDEX_PATIENCE = Duration.ofSeconds(60);
+
+  /** So many stored records say which types fields have that are not declared. */
+  private static final int SAMPLE = 1_000;
+
+  private final RestClient api;
+  private final String name;
+  private Optional<JsonNode> description = Optional.empty();
+  private boolean created;
+
+  public ImportTarget(RestClient api, String name) {
+    this.api = api;
+    this.name = name;
+    try {
+      description = Optional.of(api.get(path()));
+    } catch (ApiException e) {
+      if (e.status() != 404) {
+        throw e;
+      }
+    }
+  }
+
+  private String path() {
+    return RestClient.path(name);
+  }
+
+  String name() {
+    return name;
+  }
+
+  /** As it was before the import; empty when the collection does not exist yet. */
+  public Optional<JsonNode> description() {
+    return description;
+  }
+
+  /** What tells it from another collection of that name, empty before it exists. */
+  String id() {
+    return description.map(d -> d.path("id").asText()).orElse("");
+  }
+
+  /** Whether it makes vectors of texts; one that does not exist yet is created so if need be. */
+  boolean embeds() {
+    return description.map(d -> d.hasNonNull("embedding")).orElse(true);
+  }
+
+  public void create(ObjectNode definition) {
+    api.send(RestClient.Call.of("PUT", path()).body(definition));
+    created = true;
+    description = Optional.of(api.get(path()));
+  }
+
+  void extend(Map<String, String> schema) {
+    ObjectNode change = RestClient.object();
+    ObjectNode fields = change.putObject("schema");
+    schema.forEach(fields::put);
+    api.send(RestClient.Call.of("PATCH", path()).body(change));
+    description = Optional.of(api.get(path()));
+  }
+
+  /** Removes the collection if this import created it and it holds nothing; whether it did. */
+  boolean removeIfNew() {
+    if (!created || count() > 0) {
+      return false;
+    }
+    api.send(RestClient.Call.of("DELETE", path()));
+    return true;
+  }
+
+  /**
+   * Types of the fields: declared ones, and for the others those that the stored records have. A
+   * field with values of several types has none.
+   */
+  Map<String, FieldType> types() {
+    Map<String, FieldType> types = storedTypes();
+    types.putAll(declared(description.map(d -> d.path("schema")).orElseGet(RestClient::object)));
+    return types;
+  }
+
+  /** What fields of stored records hold: {@code KEYWORD} is any text, {@code FLOAT} any number. */
+  Map<String, FieldType> storedTypes() {
+    Map<String, FieldType> types = new HashMap<>();
+    Map<String, Optional<FieldType>> stored = new HashMap<>();
+    if (description.isPresent() && description.get().path("records").asLong() > 0) {
+      ObjectNode body = RestClient.object().put("limit", SAMPLE);
+      body.putArray("include").add("metadata");
+      for (JsonNode record : api.post(path() + "/vectors/scroll", body).path("vectors")) {
+        record
+            .path("metadata")
+            .properties()
+            .forEach(field -> {
+              if (!field.getValue().isNull()) {
+                Optional<FieldType> type = typeOf(field.getValue());
+                stored.merge(field.getKey(), type, (a, b) -> a.equals(b) ? a : Optional.empty());
+              }
+            });
+      }
+    }
+    stored.forEach((field, type) -> type.ifPresent(t -> types.put(field, t)));
+    return types;
+  }
+
+  private static Optional<FieldType> typeOf(JsonNode value) {
+    return switch (value.getNodeType()) {
+      case STRING -> Optional.of(FieldType.KEYWORD);
+      case NUMBER -> Optional.of(FieldType.FLOAT);
+      case BOOLEAN -> Optional.of(FieldType.BOOL);
+      default -> Optional.empty();
+    };
+  }
+
+  /** The types of a schema; a name that is no type is left to the server to refuse. */
+  static Map<String, FieldType> declared(JsonNode schema) {
+    Map<String, FieldType> types = new HashMap<>();
+    schema
+        .properties()
+        .forEach(field ->
+            FieldType.of(field.getValue().asText())
+                .ifPresent(type -> types.put(field.getKey(), type)));
+    return types;
+  }
+
+  /** A strong count: returns once all that was acknowledged is visible to searches. */
+  public long count() {
+    return api.send(
+            RestClient.Call.of("POST", path() + "/vectors/count")
+                .body(RestClient.object())
+                .header("X-Consistency-Level", "strong"))
+        .body()
+        .path("count")
+        .asLong();
+  }
+
+  /** Returns once the vectors are in the index, or when their number stays the same for long. */
+  public void awaitIndex(ImportDisplay display) throws InterruptedException {
+    long left = notIndexed();
+    long since = System.nanoTime();
+    long pauseMs = 50;
+    try (ImportDisplay.Counter progress = display.count("vectors indexed", left)) {
+      while (left > 0) {
+        Thread.sleep(pauseMs);
+        pauseMs = Math.min(1_000, pauseMs * 2);
+        long now = notIndexed();
+        if (now < left) {
+          since = System.nanoTime();
+        } else if (System.nanoTime() - since > INDEX_PATIENCE.toNanos()) {
+          display.note(
+              "%,d vectors are not in the index yet; searches find them, but take longer.".formatted(now));
+          return;
+        }
+        progress.add(Math.max(0, left - now));
+        left = Math.min(left, now);
+      }
+    }
+  }
+
+  /** Vectors that are not in the index yet; searches compare with each of them. */
+  private long notIndexed() {
+    long vectors = 0;
+    for (JsonNode shard : api.get(path()).path("shard_states")) {
+      vectors += shard.path("not_indexed_vectors").asLong();
+    }
+    return vectors;
+  }
+}

@@ -1,0 +1,169 @@
+package io.vecraft.program.imports.engine;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.vecraft.program.imports.Place;
+import io.vecraft.program.rest.ApiException;
+import io.vecraft.program.rest.RestClient;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+
+/**
+ * Upserts batches into a collection, several at the same time and never more than that. A batch is
+ * done when every record of it is acknowledged; one whose records went to several partitions and
+ * reached only some of them is sent again with the same request id.
+ *
+ * <p>Records of the same id are written in the order of their batches: a batch waits while one with
+ * an id of its own is in flight.
+ *
+ * <p>{@link #send} and {@link #finish} are called by one thread.
+ */
+public final class ImportWriter implements AutoCloseable {
+  private static final int TRIES = 20;
+
+  private final RestClient api;
+  private final String path;
+  private final int concurrency;
+  private final Semaphore free;
+  private final Consumer<Batch> done;
+  private final BiFunction<Batch, ApiException, ApiException> refused;
+  private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final AtomicReference<Optional<RuntimeException>> failure =
+      new AtomicReference<>(Optional.empty());
+
+  /**
+   * The body of one call.
+   *
+   * @param records of the source in it, the last one being number {@code end - 1}
+   * @param ids of the records in the order of the body, each once
+   * @param places of the same records in their file
+   */
+  public record Batch(
+      String requestId, byte[] body, int records, long end, List<String> ids, List<Place> places) {}
+
+  /**
+   * @param done is called for every acknowledged batch, by any thread, in any order
+   * @param refused turns the refusal of a batch into the failure that is reported
+   */
+  public ImportWriter(
+      RestClient api,
+      String collection,
+      int concurrency,
+      Consumer<Batch> done,
+      BiFunction<Batch, ApiException, ApiException> refused) {
+    this.api = api;
+    this.path = RestClient.path(collection) + "/vectors";
+    this.concurrency = concurrency;
+    this.free = new Semaphore(concurrency);
+    this.done = done;
+    this.refused = refused;
+  }
+
+  /**
+   * Hands a batch over; waits while as many as allowed are in flight.
+   *
+   * @throws RuntimeException the reason why an earlier batch failed for good
+   */
+  public void send(Batch batch) {
+    throwFailure();
+    if (batch.ids().stream().anyMatch(inFlight::contains)) {
+      finish();
+    }
+    free.acquireUninterruptibly();
+    inFlight.addAll(batch.ids());
+    threads.execute(() -> {
+      try {
+        deliver(batch);
+        done.accept(batch);
+        batch.ids().forEach(inFlight::remove);
+      } catch (ApiException e) {
+        ApiException reported = refused.apply(batch, e);
+        failure.updateAndGet(first -> first.or(() -> Optional.of(reported)));
+      } catch (RuntimeException e) {
+        failure.updateAndGet(first -> first.or(() -> Optional.of(e)));
+      } finally {
+        free.release();
+      }
+    });
+  }
+
+  /** Waits until everything handed over is acknowledged. */
+  public void finish() {
+    free.acquireUninterruptibly(concurrency);
+    free.release(concurrency);
+    throwFailure();
+  }
+
+  /** Waits for what is in flight, so that it is known what was written. */
+  @Override
+  public void close() {
+    free.acquireUninterruptibly(concurrency);
+    threads.shutdown();
+  }
+
+  private void throwFailure() {
+    failure
+        .get()
+        .ifPresent(e -> {
+          throw e;
+        });
+  }
+
+  private void deliver(Batch batch) {
+    try {
+      deliver(batch, batch.requestId());
+    } catch (ApiException e) {
+      if (!e.code().equals("request_id_reused")) {
+        throw e;
+      }
+      // A version that read the file otherwise has sent this batch: now it is written as it is read
+      // today.
+      deliver(batch, batch.requestId() + "-again");
+    }
+  }
+
+  private void deliver(Batch batch, String requestId) {
+    RestClient.Call call =
+        RestClient.Call.of("POST", path).bytes(batch.body()).requestId(requestId);
+    for (int attempt = 1; ; attempt++) {
+      String undecided = undecided(api.send(call).body());
+      if (undecided.isEmpty()) {
+        return;
+      }
+      if (attempt == TRIES) {
+        throw new ApiException(
+            503, undecided, "the outcome of a part of a batch is unknown", "", requestId);
+      }
+      pause(Duration.ofMillis(100L * Math.min(attempt, 10)));
+    }
+  }
+
+  /** The outcome of a record that is not known to be written; empty when all are. */
+  private static String undecided(JsonNode answer) {
+    for (JsonNode result : answer.path("results")) {
+      String outcome = result.path("outcome").asText();
+      if (outcome.equals("unavailable") || outcome.equals("outcome_unknown")) {
+        return outcome;
+      }
+    }
+    return "";
+  }
+
+  private static void pause(Duration wait) {
+    try {
+      Thread.sleep(wait);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ApiException(0, "interrupted", "interrupted", "", "");
+    }
+  }
+}

@@ -1,0 +1,126 @@
+package io.vecraft.program.assembly;
+
+import io.vecraft.journal.archive.Archive;
+import io.vecraft.journal.archive.ArchiveRetention;
+import io.vecraft.journal.archive.ClusterArchive;
+import io.vecraft.journal.archive.store.DirectoryStore;
+import io.vecraft.journal.archive.store.ObjectStore;
+import io.vecraft.journal.clock.MachineTime;
+import io.vecraft.journal.s3.S3Location;
+import io.vecraft.journal.s3.S3Store;
+import io.vecraft.proto.journal.ClusterRecord;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+/**
+ * Where an archive is, and how it is used.
+ *
+ * @param place a directory, its {@code file:} URL, or {@code s3://BUCKET/PREFIX}
+ * @param interval between two uploads, 1 to 300 seconds
+ * @param credentials directory of the files {@code accessKeyId} and {@code secretAccessKey}; empty:
+ *     credentials are found as by other programs that use S3
+ * @param window how far back every moment is kept, an hour to ten years; zero: without end
+ */
+public record ArchiveSettings(
+    String place, Duration interval, Optional<Path> credentials, Duration window) {
+  public static final Duration INTERVAL_DEFAULT = Duration.ofSeconds(10);
+  public static final Duration WINDOW_DEFAULT = Duration.ofDays(7);
+
+  private static final Duration INTERVAL_MAX = Duration.ofSeconds(300);
+  private static final Duration WINDOW_MIN = Duration.ofHours(1);
+  private static final Duration WINDOW_MAX = Duration.ofDays(3_650);
+  private static final String S3 = "s3:";
+  private static final String FILE = "file:";
+  private static final Pattern URL = Pattern.compile("([a-z][a-z0-9+]+):.*");
+
+  public ArchiveSettings {
+    if (place.isBlank()) {
+      throw new IllegalArgumentException("the place of the archive is empty");
+    }
+    if (place.startsWith(S3)) {
+      // Says what is wrong with it.
+      S3Location unused = S3Location.parse(place);
+    } else if (URL.matcher(place).matches() && !place.startsWith(FILE)) {
+      throw new IllegalArgumentException(
+          "an archive is a directory or s3://BUCKET/PREFIX, not \"" + place + "\"");
+    }
+    if (interval.compareTo(Duration.ofSeconds(1)) < 0 || interval.compareTo(INTERVAL_MAX) > 0) {
+      throw new IllegalArgumentException(
+          "archive-interval-s %d not in 1..%d"
+              .formatted(interval.toSeconds(), INTERVAL_MAX.toSeconds()));
+    }
+    if (!window.isZero()
+        && (window.compareTo(WINDOW_MIN) < 0 || window.compareTo(WINDOW_MAX) > 0)) {
+      throw new IllegalArgumentException(
+          "archive-window-s %d not in %d..%d, and not 0"
+              .formatted(window.toSeconds(), WINDOW_MIN.toSeconds(), WINDOW_MAX.toSeconds()));
+    }
+  }
+
+  /** Settings with the usual window. */
+  public ArchiveSettings(String place, Duration interval, Optional<Path> credentials) {
+    this(place, interval, credentials, WINDOW_DEFAULT);
+  }
+
+  /** Settings of a reader, or of a writer with the usual interval. */
+  public ArchiveSettings(String place) {
+    this(place, INTERVAL_DEFAULT, Optional.empty());
+  }
+
+  /** Opens the archive, which is created in an empty place. */
+  public Archive create() {
+    return Archive.create(store(), version());
+  }
+
+  /** The archive of a cluster, for a reader: an empty place stays empty. */
+  public ClusterArchive of(ClusterRecord cluster) {
+    return Archive.at(store(), version()).cluster(cluster.getClusterId(), cluster.getIncarnation());
+  }
+
+  /**
+   * Cleans the archive of a cluster.
+   *
+   * @param requests how long request ids are remembered
+   * @param isResponsible whether this process is the one that should do it
+   * @param time the clock of the machine
+   */
+  public ArchiveRetention retention(
+      Supplier<ClusterArchive> cluster,
+      Duration requests,
+      BooleanSupplier isResponsible,
+      MachineTime time) {
+    return new ArchiveRetention(
+        cluster,
+        new ArchiveRetention.Rules(window, requests),
+        isResponsible,
+        () -> Instant.ofEpochMilli(time.millis()));
+  }
+
+  /** Opens an existing archive. */
+  public Archive open() {
+    return Archive.open(store(), version());
+  }
+
+  /** The place as it can be given from any working directory. */
+  String name() {
+    return place.startsWith(S3) ? place : store().toString();
+  }
+
+  ObjectStore store() {
+    if (place.startsWith(S3)) {
+      return S3Store.open(S3Location.parse(place), credentials);
+    }
+    return new DirectoryStore(place.startsWith(FILE) ? Path.of(URI.create(place)) : Path.of(place));
+  }
+
+  static String version() {
+    return Optional.ofNullable(ArchiveSettings.class.getPackage().getImplementationVersion())
+        .orElse("development");
+  }
+}

@@ -1,0 +1,34 @@
+package io.vecraft.program.assembly;
+
+import io.vecraft.edge.TlsFiles;
+import io.vecraft.edge.limits.Limits;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * How a gateway serves clients.
+ *
+ * @param host address to bind to; keys are required unless it is a loopback address
+ * @param port 0 picks a free one
+ * @param requireKeys whether API keys are required
+ * @param allowedHosts names, beside those of this machine, for browsers while no key is required
+ * @param tls certificate and key, reloaded
+ * @param adminKey file of the first key; the same for all gateways of a cluster
+ * @param embeddingUrls URLs that embedding providers may be at or below
+ * @param embeddingKeys directory of their keys; empty allows any file
+ * @param limits what is refused
+ * @param drainMs how long it keeps answering after the signal to end
+ */
+public record GatewaySettings(
+    String host,
+    int port,
+    boolean requireKeys,
+    List<String> allowedHosts,
+    Optional<TlsFiles> tls,
+    Optional<Path> adminKey,
+    List<URI> embeddingUrls,
+    Optional<Path> embeddingKeys,
+    Limits limits,
+    long drainMs) {}

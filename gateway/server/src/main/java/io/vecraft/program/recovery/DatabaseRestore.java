@@ -1,0 +1,238 @@
+package io.vecraft.program.recovery;
+
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.JournalApi;
+import io.vecraft.journal.archive.ArchivedJournal;
+import io.vecraft.journal.archive.Claims;
+import io.vecraft.journal.archive.Fork;
+import io.vecraft.journal.archive.LostEnd;
+import io.vecraft.journal.archive.RecoverablePoint;
+import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.journal.clock.QuorumClock;
+import io.vecraft.journal.clock.Stamp;
+import io.vecraft.journal.log.server.ClusterIdentity;
+import io.vecraft.journal.log.server.JournalConfig;
+import io.vecraft.journal.log.server.JournalRestore;
+import io.vecraft.journal.log.server.ReplicaConfig;
+import io.vecraft.program.assembly.ArchiveSettings;
+import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.PartitionStatus;
+import io.vecraft.proto.journal.PullRequest;
+import io.vecraft.proto.journal.PullResponse;
+import io.vecraft.proto.journal.Record;
+import io.vecraft.proto.journal.RestorePoint;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.LongConsumer;
+
+/**
+ * A new database with the data of a past moment: a single node, or the journal nodes of a cluster.
+ *
+ * <p>It has a new identity, so that it can run and be archived in parallel with the one that it
+ * comes from.
+ */
+public final class DatabaseRestore {
+  private final RecoverablePoint point;
+  private final ArchivedJournal journal;
+  private final JournalApi restorable;
+
+  private DatabaseRestore(RecoverablePoint point, ArchivedJournal journal) {
+    this.point = point;
+    this.journal = journal;
+    this.restorable = journal.restorable();
+  }
+
+  /**
+   * Finds the moment in the archive.
+   *
+   * @throws VecraftException that says which moments there are, if this is none of them
+   */
+  public static DatabaseRestore of(Past past) {
+    RecoverablePoint point = past.point();
+    return new DatabaseRestore(point, past.journal(point));
+  }
+
+  /**
+   * Finds a moment that another journal node has chosen.
+   *
+   * @param archive that has it
+   */
+  public static DatabaseRestore of(ArchiveSettings archive, RestorePoint chosen) {
+    RecoverablePoint point =
+        RecoverablePoint.findForPast(
+            archive.open().cluster(chosen.getClusterId(), chosen.getIncarnation()));
+    return new DatabaseRestore(
+        point,
+        ArchivedJournal.at(point, chosen.getStamp())
+            .withKeysOf(ArchivedJournal.at(point, chosen.getNewestStamp())));
+  }
+
+  /** The moment, for the other journal nodes. */
+  public RestorePoint chosen() {
+    return RestorePoint.newBuilder()
+        .setClusterId(point.archive().clusterId())
+        .setIncarnation(point.archive().incarnation())
+        .setStamp(journal.end())
+        .setNewestStamp(point.mark().stamp())
+        .build();
+  }
+
+  /** The moment that is restored. */
+  public Instant moment() {
+    return Stamp.instant(journal.end());
+  }
+
+  /** The newest moment that the archive has. */
+  public Instant newest() {
+    return point.instant();
+  }
+
+  /** The fork that the archive has recorded, if it is not settled. */
+  public Optional<Fork> fork() {
+    return Claims.list(point.archive()).fork();
+  }
+
+  /** Says so if the archive is known to have had later moments than its newest one. */
+  public Optional<String> lostEnd() {
+    return LostEnd.of(point);
+  }
+
+  /** Names of the collections. */
+  public List<String> collections() {
+    return journal.catalog().collections().stream().map(c -> c.getDefinition().getName()).toList();
+  }
+
+  /** How many records the journal has. */
+  public long records() {
+    return journal.status().getPartitionsList().stream()
+        .mapToLong(PartitionStatus::getLastOffset)
+        .sum();
+  }
+
+  /** The partitions that the cluster was created with; the restored one has the same. */
+  public Partitions made() {
+    return journal.made();
+  }
+
+  /** The identity of the restored cluster. */
+  public ClusterIdentity newIdentity() {
+    return new ClusterIdentity(
+        UUID.randomUUID(),
+        point.archive().incarnation() + 1,
+        made(),
+        List.of(UUID.fromString(point.archive().clusterId())));
+  }
+
+  /**
+   * Writes the replicas of one of the journal nodes that the restored cluster is created with; an
+   * interrupted restore continues.
+   *
+   * @param written gets the number of records of each batch that was written
+   */
+  public void writeReplicas(JournalConfig config, ReplicaConfig replica, LongConsumer written) {
+    requireClock();
+    JournalRestore.writeReplicas(config, replica, restorable, written);
+  }
+
+  /**
+   * Writes a database of a single node. One that fails deletes its files.
+   *
+   * @param data a directory without a database
+   * @param written gets the number of records of each batch that was written
+   */
+  public void write(Path data, LongConsumer written) {
+    try (UnfinishedRestore target = UnfinishedRestore.begin(data)) {
+      write(target, written);
+    }
+  }
+
+  /** The same into a directory that was marked before the archive was read. */
+  public void write(UnfinishedRestore target, LongConsumer written) {
+    requirePossible(target.data());
+    try {
+      ClusterIdentity identity = newIdentity();
+      JournalConfig config =
+          JournalConfig.defaults(target.folder()).withPartitions(identity.partitions());
+      JournalRestore.write(config, identity, restorable, floor(chosen()), written);
+      target.complete();
+    } catch (IOException e) {
+      throw UnfinishedRestore.cannotWrite(target.data(), e);
+    } catch (UncheckedIOException e) {
+      throw UnfinishedRestore.cannotWrite(target.data(), Objects.requireNonNull(e.getCause()));
+    }
+  }
+
+  /**
+   * Makes the checks of {@link #write}, and writes nothing.
+   *
+   * @throws VecraftException {@code conflict} with the reason why it would be refused
+   */
+  public void requirePossible(Path data) {
+    requireClock();
+    requireNoMove();
+    UnfinishedRestore.requireNoDatabase(data);
+  }
+
+  /** Above every timestamp that the archived cluster can have returned to a client. */
+  public static long floor(RestorePoint chosen) {
+    return Stamp.endOfMillis(Stamp.millis(chosen.getNewestStamp()) + QuorumClock.AHEAD_MAX_MILLIS);
+  }
+
+  private void requireClock() {
+    // The clock of a cluster may be ahead of its machines by that much.
+    if (Instant.now().plusMillis(QuorumClock.AHEAD_MAX_MILLIS).isBefore(newest())) {
+      throw new VecraftException(
+          ErrorCode.CONFLICT,
+          "the clock of this machine is at %s, the archive goes up to %s: set the clock first, or versions would be given twice"
+              .formatted(Instant.now(), newest()));
+    }
+  }
+
+  /** Only a controller completes a move between partitions; until then the shard has no writes. */
+  private void requireNoMove() {
+    Optional<CollectionState> moving = moving(journal.catalog());
+    if (moving.isPresent()) {
+      long before = lastWithoutMove();
+      throw new VecraftException(
+          ErrorCode.CONFLICT,
+          ("a shard of collection %s was being moved at %s, which a single node cannot complete;"
+                  + " restore version %d (%s), from before the move, or restore to a cluster")
+              .formatted(
+                  moving.get().getDefinition().getName(), moment(), before, Stamp.instant(before)),
+          "moment");
+    }
+  }
+
+  private static Optional<CollectionState> moving(Catalog catalog) {
+    return catalog.collections().stream()
+        .filter(c -> c.getPlacementsList().stream().anyMatch(p -> p.getMovingTo() != 0))
+        .findFirst();
+  }
+
+  /** The timestamp just before the last SYSTEM record that found no move in progress. */
+  private long lastWithoutMove() {
+    Catalog catalog = Catalog.empty(made());
+    long last = 0;
+    var request = PullRequest.newBuilder().setPartition(Partitions.SYSTEM).setFromOffset(1);
+    PullResponse batch;
+    do {
+      batch = journal.pull(request.build());
+      for (Record record : batch.getRecordsList()) {
+        if (moving(catalog).isEmpty()) {
+          last = record.getStamp() - 1;
+        }
+        catalog = catalog.apply(record);
+      }
+      request.setFromOffset(batch.getNextOffset());
+    } while (batch.getNextOffset() <= batch.getLastOffset());
+    return last;
+  }
+}

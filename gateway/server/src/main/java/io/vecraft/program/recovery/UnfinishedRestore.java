@@ -1,0 +1,177 @@
+package io.vecraft.program.recovery;
+
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.log.segment.DiskFiles;
+import io.vecraft.journal.log.server.ClusterIdentity;
+import io.vecraft.journal.log.server.JournalRestore;
+import io.vecraft.program.assembly.DataDirectory;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The folder {@value #FOLDER} of a data directory. It exists from before a restore reads the
+ * archive until the restore is complete, so that a server never takes the directory of a killed one
+ * for a new, empty database. A lock keeps a second restore out.
+ */
+public final class UnfinishedRestore implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(UnfinishedRestore.class);
+  private static final String FOLDER = "journal.restoring";
+  private static final String LOCK = "lock";
+
+  private final Path data;
+  private final FileChannel lock;
+  private final boolean isNew;
+
+  /** Whether the folder outlasts a failure: it does if an earlier restore has left it. */
+  private boolean stays;
+
+  private UnfinishedRestore(Path data, FileChannel lock, boolean isNew, boolean stays) {
+    this.isNew = isNew;
+    this.data = data;
+    this.lock = lock;
+    this.stays = stays;
+  }
+
+  /**
+   * Marks a directory, and deletes what an earlier restore has written.
+   *
+   * @throws VecraftException {@code conflict} if it has a database or a restore in progress
+   */
+  public static UnfinishedRestore begin(Path data) {
+    requireNoDatabase(data);
+    Path folder = data.resolve(FOLDER);
+    boolean isNew = !Files.exists(data);
+    boolean wasLeft = exists(data);
+    try {
+      Files.createDirectories(folder);
+      new DiskFiles().syncDirectory(data);
+      var restore = new UnfinishedRestore(data, lock(folder), isNew, wasLeft);
+      restore.clear();
+      return restore;
+    } catch (IOException e) {
+      throw cannotWrite(data, e);
+    }
+  }
+
+  private static FileChannel lock(Path folder) throws IOException {
+    FileChannel channel =
+        FileChannel.open(folder.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    try {
+      if (channel.tryLock() != null) {
+        return channel;
+      }
+    } catch (OverlappingFileLockException e) {
+      LOG.debug("{} is locked by this process", folder);
+    }
+    channel.close();
+    throw new VecraftException(
+        ErrorCode.CONFLICT, "another restore into %s is in progress".formatted(folder.getParent()));
+  }
+
+  /** Whether a restore into a directory has begun and is not complete. */
+  public static boolean exists(Path data) {
+    return Files.exists(data.resolve(FOLDER));
+  }
+
+  /** Refuses to make a new database where a restore has not finished. */
+  public static void requireNone(Path data) {
+    if (exists(data) && ClusterIdentity.read(data.resolve(DataDirectory.JOURNAL)).isEmpty()) {
+      throw refusal(data, "Run 'vecraft snapshot restore' again");
+    }
+  }
+
+  /** Why no server starts on the directory. */
+  public static VecraftException refusal(Path data, String remedy) {
+    return new VecraftException(
+        ErrorCode.CONFLICT,
+        ("the restore into %s was interrupted or is still in progress, so it has no database yet."
+                + " %s; for an empty database delete %s")
+            .formatted(data, remedy, data.resolve(FOLDER)));
+  }
+
+  static void requireNoDatabase(Path data) {
+    if (Files.exists(data.resolve(DataDirectory.JOURNAL))) {
+      throw new VecraftException(
+          ErrorCode.CONFLICT, "there is a database in " + data + " already; choose another place");
+    }
+  }
+
+  static VecraftException cannotWrite(Path data, IOException cause) {
+    return new VecraftException(
+        ErrorCode.UNAVAILABLE,
+        String.valueOf(JournalRestore.cannotWrite(data, cause).getMessage()));
+  }
+
+  Path data() {
+    return data;
+  }
+
+  /** Where the journal is written. */
+  Path folder() {
+    return data.resolve(FOLDER);
+  }
+
+  /** Makes the folder the journal of the directory, in one step. */
+  void complete() throws IOException {
+    Files.move(folder(), data.resolve(DataDirectory.JOURNAL), StandardCopyOption.ATOMIC_MOVE);
+    stays = false;
+    new DiskFiles().syncDirectory(data);
+  }
+
+  /** Leaves the mark for {@link #remove}. */
+  public void keep() {
+    stays = true;
+  }
+
+  /** Removes the mark of a journal node that has its records. */
+  public static void remove(Path data) {
+    try {
+      ScratchDirectory.delete(data.resolve(FOLDER));
+    } catch (IOException e) {
+      throw cannotWrite(data, e);
+    }
+  }
+
+  private void clear() throws IOException {
+    List<Path> written;
+    try (Stream<Path> files = Files.list(folder())) {
+      written = files.filter(file -> !file.endsWith(LOCK)).toList();
+    }
+    for (Path file : written) {
+      ScratchDirectory.delete(file);
+    }
+  }
+
+  private void removeIfEmpty() throws IOException {
+    try (Stream<Path> files = Files.list(data)) {
+      if (isNew && files.findAny().isEmpty()) {
+        Files.delete(data);
+      }
+    }
+  }
+
+  /** Deletes the files of a restore that is not complete. */
+  @Override
+  public void close() {
+    try (lock) {
+      if (stays) {
+        clear();
+      } else {
+        ScratchDirectory.delete(folder());
+        removeIfEmpty();
+      }
+    } catch (IOException e) {
+      LOG.warn("{} is left behind; the next restore deletes it: {}", folder(), e.toString());
+    }
+  }
+}

@@ -1,0 +1,185 @@
+package io.vecraft.program.assembly;
+
+import static io.vecraft.journal.catalog.Partitions.SYSTEM;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.vecraft.common.CloseStack;
+import io.vecraft.common.Deadline;
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.archive.Archive;
+import io.vecraft.journal.archive.ArchiveHealer;
+import io.vecraft.journal.archive.Archiver;
+import io.vecraft.journal.archive.ClusterArchive;
+import io.vecraft.journal.archive.store.DirectoryStore;
+import io.vecraft.journal.archive.store.ObjectStore;
+import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.journal.clock.MachineTime;
+import io.vecraft.journal.clock.QuorumClock;
+import io.vecraft.journal.log.server.FileClockBound;
+import io.vecraft.journal.log.server.JournalServer;
+import io.vecraft.proto.journal.Append;
+import io.vecraft.proto.journal.AppendBatchRequest;
+import io.vecraft.proto.journal.ArchivedSnapshot;
+import io.vecraft.proto.journal.CreateSnapshotRequest;
+import io.vecraft.proto.journal.OpenShard;
+import io.vecraft.proto.journal.Operation;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntPredicate;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The archive of a journal with a single write. */
+class ServedArchiveTest {
+  private static final Partitions PARTITIONS = new Partitions(1);
+
+  @TempDir private Path directory;
+  private final CloseStack opened = new CloseStack();
+  private QuorumClock clock;
+  private JournalServer journal;
+  private Archiver archiver;
+  private ServedArchive archive;
+
+  @BeforeEach
+  void open() {
+    clock = QuorumClock.single(opened.add(FileClockBound.open(directory)), MachineTime.SYSTEM);
+    journal =
+        opened.add(
+            JournalServer.open(
+                EngineConfigs.journal(
+                    directory.resolve("journal"), PARTITIONS, Map.of(), Long.MAX_VALUE),
+                clock));
+    write("w");
+    archiver = opened.add(archiver(partition -> true));
+    var retention =
+        settings().retention(this::cluster, Duration.ZERO, () -> true, MachineTime.SYSTEM);
+    var rules = new ArchiveHealer.Rules(Duration.ZERO, Duration.ofHours(1), Optional.empty());
+    var healer =
+        new ArchiveHealer(archiver, this::cluster, () -> new PinnedShards(List::of), rules);
+    archive =
+        new ServedArchive(
+            this::cluster, archiver, opened.add(retention), opened.add(healer).start(), clock);
+  }
+
+  @AfterEach
+  void close() {
+    opened.close();
+  }
+
+  private ArchiveSettings settings() {
+    return new ArchiveSettings(directory.resolve("archive").toString());
+  }
+
+  private ClusterArchive cluster() {
+    return settings().create().cluster("c", 1);
+  }
+
+  private Archiver archiver(IntPredicate leads) {
+    return new Archiver(
+        new Archiver.Source(journal, leads, journal, clock, PARTITIONS),
+        this::cluster,
+        Duration.ofHours(1));
+  }
+
+  private void write(String request) {
+    Operation shard =
+        Operation.newBuilder()
+            .setCollectionId(1)
+            .setShardEpoch(1)
+            .setOpenShard(OpenShard.newBuilder().setEpoch(1))
+            .build();
+    AppendBatchRequest write =
+        AppendBatchRequest.newBuilder()
+            .setPartition(PARTITIONS.data().getFirst())
+            .addAppends(Append.newBuilder().setRequestId(request).addOperations(shard))
+            .build();
+    assertThat(journal.appendBatch(write).join().getResults(0).hasFailure()).isFalse();
+  }
+
+  private void isLate(CreateSnapshotRequest request) {
+    VecraftException late =
+        catchThrowableOfType(
+            VecraftException.class,
+            () -> archive.createSnapshot(request, Deadline.afterMillis(1_000)));
+    assertThat(late.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
+  }
+
+  /** Else a client that repeats its request would wait for another moment each time. */
+  @Test
+  void aRequestKeepsItsMomentWhileTheArchiveIsBehind() {
+    CreateSnapshotRequest request =
+        CreateSnapshotRequest.newBuilder().setName("s").setRequestId("r").build();
+    isLate(request);
+    long after = clock.ask().join();
+
+    archiver.start();
+    Deadline deadline = Deadline.afterMillis(60_000);
+    ArchivedSnapshot created = archive.createSnapshot(request, deadline);
+    assertThat(created.getStamp()).isLessThan(after);
+    assertThat(archive.createSnapshot(request, deadline)).isEqualTo(created);
+  }
+
+  /** The journal node that writes the marks may be faster than the one that uploads a partition. */
+  @Test
+  void aSnapshotWaitsForUploadsThatAreBehindTheMark() throws InterruptedException {
+    long moment = clock.ask().join();
+    try (Archiver marking = archiver(partition -> partition == SYSTEM).start()) {
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> cluster().newestMark().filter(m -> m.stamp() >= moment).isPresent());
+    }
+    isLate(
+        CreateSnapshotRequest.newBuilder().setName("s").setRequestId("r").setStamp(moment).build());
+  }
+
+  @Test
+  void aSnapshotMakesTheSameStoreCallsAtTenTimesTheData() {
+    archiver.start();
+    List<String> small = callsOfSnapshot("small", 2);
+    assertThat(small).containsOnlyOnce("putIfAbsent").doesNotContain("put");
+    assertThat(callsOfSnapshot("large", 18)).isEqualTo(small);
+  }
+
+  /** Adds log objects, then creates a snapshot. */
+  private List<String> callsOfSnapshot(String name, int objects) {
+    for (int i = 0; i < objects; i++) {
+      write(name + i);
+      long stamp = clock.ask().join();
+      archiver.reach(stamp);
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .pollInterval(Duration.ofMillis(5))
+          .until(() -> cluster().newestMark().filter(m -> m.stamp() >= stamp).isPresent());
+    }
+    var calls = new ArrayList<String>();
+    var store = new DirectoryStore(directory.resolve("archive"));
+    var counting =
+        (ObjectStore)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {ObjectStore.class},
+                (proxy, method, arguments) -> {
+                  calls.add(method.getName());
+                  try {
+                    return method.invoke(store, arguments);
+                  } catch (InvocationTargetException e) {
+                    throw e.getCause();
+                  }
+                });
+    String moment = Long.toString(cluster().newestMark().orElseThrow().stamp());
+    new Snapshots(Archive.open(counting, "test").cluster("c", 1))
+        .create(name, Optional.of(moment), Optional.empty(), Duration.ZERO);
+    return calls;
+  }
+}
