@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -215,6 +216,16 @@ public final class LocalCluster {
             process.startMillis()));
   }
 
+  /**
+   * Keeps the archive that this environment names for all processes that are started later. A
+   * cluster that runs stays with the archive that it was started with.
+   */
+  public void keepArchiveOf(Map<String, String> environment) throws IOException {
+    if (saved.processes().stream().noneMatch(this::runs)) {
+      new ArchiveVariables(directory).keep(environment);
+    }
+  }
+
   /** Starts every process that does not run. */
   public void start() throws IOException {
     if (saved.shape().namespaces() && saved.processes().stream().noneMatch(this::runs)) {
@@ -241,6 +252,7 @@ public final class LocalCluster {
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(process.log().toFile()));
     builder.environment().put("VECRAFT_HEAP", saved.shape().heap());
+    new ArchiveVariables(directory).addTo(builder.environment());
     Process started = builder.start();
     started.getOutputStream().close();
     replace(process.started(started.toHandle()));

@@ -196,6 +196,7 @@ public final class ClusterCommand implements Runnable {
     public Integer call() throws IOException {
       Output out = new Output(spec.commandLine().getOut());
       LocalCluster cluster = findOrCreate();
+      cluster.keepArchiveOf(System.getenv());
       cluster.start();
       for (LocalProcess process : cluster.processes()) {
         cluster.awaitReady(process.name(), PATIENCE);

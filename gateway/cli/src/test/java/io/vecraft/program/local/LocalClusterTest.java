@@ -1,0 +1,36 @@
+package io.vecraft.program.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LocalClusterTest {
+  private static final List<String> PRINTS_ITS_VARIABLES =
+      List.of("sh", "-c", "echo \"[$VECRAFT_ARCHIVE|$VECRAFT_ARCHIVE_INTERVAL_S|$OTHER_KEY]\"");
+
+  @TempDir Path directory;
+
+  @Test
+  void aProcessThatStartsLaterGetsTheArchiveOfTheLastUp() throws IOException {
+    var shape = new ClusterShape(1, 1, 1, 1, 0, 1, 0, 1, 0, "64m", 1_000, false);
+    LocalCluster.create(directory, shape, PRINTS_ITS_VARIABLES, Path.of("etcd"))
+        .keepArchiveOf(
+            Map.of("VECRAFT_ARCHIVE", "/a", "VECRAFT_ARCHIVE_INTERVAL_S", "2", "OTHER_KEY", "k"));
+    assertThat(runJournalNode()).endsWith("[/a|2|]");
+
+    LocalCluster.find(directory).orElseThrow().keepArchiveOf(Map.of());
+    assertThat(runJournalNode()).endsWith("[||]");
+  }
+
+  private String runJournalNode() throws IOException {
+    LocalCluster cluster = LocalCluster.find(directory).orElseThrow();
+    cluster.start("journal-1");
+    cluster.process("journal-1").handle().ifPresent(process -> process.onExit().join());
+    return cluster.logEnd("journal-1");
+  }
+}
