@@ -180,7 +180,11 @@ def test_a_vanished_archive_is_a_problem(program: Program, tmp_path: Path) -> No
     await_archived(server, write(server, "third"))
     assert metric(server, "missing") == 0
     server.stop()
-    assert "docs: 3 records" in program.run("snapshot", "verify", "--from", "A", "--restore").stdout
+    verified = program.run("snapshot", "verify", "--from", "A", "--restore")
+    assert "docs: 3 records" in verified.stdout
+    # Of the log of its temporary server, the command shows the progress only, and as text.
+    assert "INFO  PastJournal: replaying the journal" in verified.stderr
+    assert all("PastJournal" in line for line in verified.stderr.splitlines() if "INFO" in line)
 
 
 def test_a_killed_restore_is_no_empty_database(program: Program, tmp_path: Path) -> None:

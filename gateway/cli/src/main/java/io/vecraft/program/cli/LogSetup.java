@@ -19,6 +19,13 @@ import java.util.Objects;
  * because reading XML delays every start. Logback finds it through {@code META-INF/services}.
  */
 public final class LogSetup extends ContextAwareBase implements Configurator {
+  /**
+   * A system property of commands that run a server of the past for themselves. They log as text,
+   * and only warnings and the progress of its replay.
+   */
+  static final String BRIEF = "vecraft.log.brief";
+
+  private static final String REPLAY = "io.vecraft.program.standalone.PastJournal";
   private static final String TEXT = "%d{HH:mm:ss.SSS} %-5level %logger{0}: %msg %kvp{NONE}%n";
   private static final List<String> QUIET = List.of("io.netty", "io.grpc", "com.linecorp.armeria");
 
@@ -27,8 +34,10 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     if (System.getProperty(ClassicConstants.CONFIG_FILE_PROPERTY) != null) {
       return ExecutionStatus.INVOKE_NEXT_IF_ANY;
     }
+    boolean brief = Boolean.getBoolean(BRIEF);
     // The launcher chooses text for a terminal.
-    String format = setting("VECRAFT_LOG_FORMAT", System.getProperty("vecraft.log.format", "json"));
+    String usual = brief ? "text" : System.getProperty("vecraft.log.format", "json");
+    String format = setting("VECRAFT_LOG_FORMAT", usual);
     Encoder<ILoggingEvent> encoder = format.equalsIgnoreCase("text") ? text() : json();
     encoder.setContext(logs);
     encoder.start();
@@ -40,7 +49,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
 
     Logger root = logs.getLogger(Logger.ROOT_LOGGER_NAME);
     root.addAppender(appender);
-    root.setLevel(level("VECRAFT_LOG_LEVEL", Level.INFO));
+    root.setLevel(level("VECRAFT_LOG_LEVEL", brief ? Level.WARN : Level.INFO));
+    logs.getLogger(REPLAY).setLevel(level("VECRAFT_LOG_LEVEL", Level.INFO));
     QUIET.forEach(library -> logs.getLogger(library).setLevel(Level.WARN));
     // Its errors are events of the protocol; one that matters ends the process with our message.
     logs.getLogger("org.apache.ratis").setLevel(level("VECRAFT_RATIS_LOG_LEVEL", Level.OFF));

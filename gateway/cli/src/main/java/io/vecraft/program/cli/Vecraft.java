@@ -84,6 +84,9 @@ public final class Vecraft implements Runnable {
   /** Commands that describe the others. */
   private static final Set<String> NEED_ALL = Set.of("completion", "help");
 
+  /** Commands that may run a server of the past for themselves. */
+  private static final Set<String> READ_THE_PAST = Set.of("snapshot", "collection", "undo");
+
   private static volatile boolean isProcess;
 
   @CommandLine.Spec CommandSpec spec = CommandSpec.create();
@@ -91,6 +94,9 @@ public final class Vecraft implements Runnable {
   /** Runs the command line and ends the process with its exit code. */
   public static void main(String[] arguments) {
     isProcess = true;
+    if (arguments.length > 0 && READ_THE_PAST.contains(arguments[0])) {
+      System.setProperty(LogSetup.BRIEF, "true");
+    }
     TemporaryDirectory.problem().ifPresent(problem -> System.err.println("warning: " + problem));
     System.exit(run(arguments));
   }
