@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.program.cli.connection.ClientCommand;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.output.Output;
-import io.vecraft.program.cli.output.TextFormatter;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.rest.RestClient;
 import java.util.ArrayList;

@@ -67,9 +67,7 @@ class GapRestoreTest {
 
   private static int count(RestClient api, String collection) {
     ObjectNode strong = RestClient.object().put("consistency_level", "strong");
-    return api.post(RestClient.path(collection) + "/vectors/count", strong)
-        .path("count")
-        .asInt();
+    return api.post(RestClient.path(collection) + "/vectors/count", strong).path("count").asInt();
   }
 
   private static String metrics(RestClient api) throws IOException {

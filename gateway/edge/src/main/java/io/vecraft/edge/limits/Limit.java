@@ -4,7 +4,7 @@ package io.vecraft.edge.limits;
  * Every limit of the edge: its flag, its default and the range that may be configured. A request
  * beyond one is told which, by the flag's name.
  */
-public enum Limit {
+public enum Limit implements ConfigurableLimit {
   DIMENSION("max-dimension", 4_096, 1, 65_536, "dimensions of a vector"),
   K("max-k", 10_000, 1, 10_000, "results of a search"),
   EF("max-ef", 20_000, 1, 1_000_000, "candidates that a search may ask the graph to keep"),
@@ -66,42 +66,14 @@ public enum Limit {
       "milliseconds that a connection stays open without a request; load balancers must close"
           + " first");
 
-  private final String flag;
-  private final long byDefault;
-  private final long min;
-  private final long max;
-  private final String help;
+  private final Definition definition;
 
   Limit(String flag, long byDefault, long min, long max, String help) {
-    this.flag = flag;
-    this.byDefault = byDefault;
-    this.min = min;
-    this.max = max;
-    this.help = help;
+    this.definition = new Definition(flag, byDefault, min, max, help);
   }
 
-  /** The name of the flag, without dashes in front. */
-  public String flag() {
-    return flag;
-  }
-
-  /** The value when nothing is configured. */
-  public long byDefault() {
-    return byDefault;
-  }
-
-  /** The smallest value that may be configured. */
-  public long min() {
-    return min;
-  }
-
-  /** The largest value that may be configured. */
-  public long max() {
-    return max;
-  }
-
-  /** What is counted, for help texts and errors. */
-  public String help() {
-    return help;
+  @Override
+  public Definition definition() {
+    return definition;
   }
 }

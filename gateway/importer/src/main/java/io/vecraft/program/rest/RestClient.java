@@ -31,8 +31,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * The {@linkplain VecraftClient Java client} as imports and commands use it: with JSON that keeps every digit,
- * for output, and with errors that name options. Safe for use by many threads.
+ * The {@linkplain VecraftClient Java client} as imports and commands use it: with JSON that keeps
+ * every digit, for output, and with errors that name options. Safe for use by many threads.
  */
 public final class RestClient implements AutoCloseable {
   /** Keeps every digit of a number. */

@@ -98,8 +98,7 @@ class RestClientTest {
         new RestClient(endpoint, Optional.empty(), Duration.ofSeconds(1), Duration.ofMillis(100))) {
       assertThatThrownBy(() -> api.get("/v1/x"))
           .hasMessageContaining("no server answers at " + endpoint)
-          .isInstanceOfSatisfying(
-              ApiException.class, e -> assertThat(e.status()).isZero());
+          .isInstanceOfSatisfying(ApiException.class, e -> assertThat(e.status()).isZero());
     }
   }
 

@@ -1,5 +1,6 @@
 package io.vecraft.program.assembly;
 
+import io.vecraft.edge.limits.ConfigurableLimit;
 import java.util.EnumMap;
 import java.util.Map;
 
@@ -7,7 +8,7 @@ import java.util.Map;
  * Limits of the parts behind the gateway: each a flag, and a line of the metric {@code
  * vecraft_limit}. What the gateway refuses is {@link io.vecraft.edge.limits.Limit}.
  */
-public enum EngineLimit {
+public enum EngineLimit implements ConfigurableLimit {
   APPEND_BYTES(
       "max-append-bytes", 64L << 20, 1L << 16, 1L << 30, "bytes of one record of the journal"),
   JOURNAL_IN_FLIGHT_BYTES(
@@ -59,43 +60,15 @@ public enum EngineLimit {
       1_000_000,
       "vectors of a shard that wait for the graph and are scanned exactly");
 
-  private final String flag;
-  private final long byDefault;
-  private final long min;
-  private final long max;
-  private final String help;
+  private final Definition definition;
 
   EngineLimit(String flag, long byDefault, long min, long max, String help) {
-    this.flag = flag;
-    this.byDefault = byDefault;
-    this.min = min;
-    this.max = max;
-    this.help = help;
+    this.definition = new Definition(flag, byDefault, min, max, help);
   }
 
-  /** The name of the flag, without dashes in front. */
-  public String flag() {
-    return flag;
-  }
-
-  /** The value when nothing is configured. */
-  public long byDefault() {
-    return byDefault;
-  }
-
-  /** The smallest value that may be configured. */
-  public long min() {
-    return min;
-  }
-
-  /** The largest value that may be configured. */
-  public long max() {
-    return max;
-  }
-
-  /** What is counted. */
-  public String help() {
-    return help;
+  @Override
+  public Definition definition() {
+    return definition;
   }
 
   /**
@@ -106,12 +79,7 @@ public enum EngineLimit {
   public static Map<EngineLimit, Long> with(Map<EngineLimit, Long> changes) {
     var values = new EnumMap<EngineLimit, Long>(EngineLimit.class);
     for (EngineLimit limit : values()) {
-      long value = changes.getOrDefault(limit, limit.byDefault);
-      if (value < limit.min || value > limit.max) {
-        throw new IllegalArgumentException(
-            "--%s %d is not in %d..%d".formatted(limit.flag, value, limit.min, limit.max));
-      }
-      values.put(limit, value);
+      values.put(limit, limit.requireInRange(changes.getOrDefault(limit, limit.byDefault())));
     }
     return values;
   }

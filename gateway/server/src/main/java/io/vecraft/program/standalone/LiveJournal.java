@@ -88,7 +88,8 @@ final class LiveJournal implements ServedJournal {
 
   static LiveJournal open(StandaloneConfig config, CloseStack opened) {
     UnfinishedRestore.requireNone(config.dataDirectory());
-    Path directory = DataDirectory.createFolder(config.dataDirectory().resolve(DataDirectory.JOURNAL));
+    Path directory =
+        DataDirectory.createFolder(config.dataDirectory().resolve(DataDirectory.JOURNAL));
     Partitions partitions =
         ClusterIdentity.read(directory)
             .map(ClusterIdentity::partitions)

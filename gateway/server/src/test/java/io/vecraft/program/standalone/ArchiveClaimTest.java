@@ -185,9 +185,7 @@ class ArchiveClaimTest {
     assertThatThrownBy(() -> DatabaseRestore.of(latest)).hasMessageContaining("version " + common);
     try (Standalone server = start("data")) {
       long version = write(server);
-      await()
-          .atMost(Duration.ofMinutes(1))
-          .until(() -> latest.point().mark().stamp() >= version);
+      await().atMost(Duration.ofMinutes(1)).until(() -> latest.point().mark().stamp() >= version);
       assertThat(send(server, "GET", "/v1/archive", "").path("problem").asText())
           .contains("has a fork");
     }

@@ -21,7 +21,8 @@ import java.util.Optional;
  * @param api its client
  * @param opened what ends with it
  */
-public record PastServer(Standalone server, RestClient api, CloseStack opened) implements AutoCloseable {
+public record PastServer(Standalone server, RestClient api, CloseStack opened)
+    implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 

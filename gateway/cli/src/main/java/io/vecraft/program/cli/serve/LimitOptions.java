@@ -1,5 +1,6 @@
 package io.vecraft.program.cli.serve;
 
+import io.vecraft.edge.limits.ConfigurableLimit;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.limits.Limits;
 import io.vecraft.program.assembly.EngineLimit;
@@ -7,6 +8,7 @@ import io.vecraft.program.cli.arguments.Defaults;
 import io.vecraft.program.failure.UsageException;
 import java.util.Collection;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -22,35 +24,33 @@ public final class LimitOptions {
   public static void add(CommandSpec spec, Collection<Limit> edge, Collection<EngineLimit> engine) {
     ArgGroupSpec.Builder group =
         ArgGroupSpec.builder().exclusive(false).validate(false).heading("%nLimits:%n").order(100);
-    edge.forEach(l -> group.addArg(flag(l.flag(), l.help(), l.byDefault())));
-    engine.forEach(l -> group.addArg(flag(l.flag(), l.help(), l.byDefault())));
+    edge.forEach(l -> group.addArg(flag(l)));
+    engine.forEach(l -> group.addArg(flag(l)));
     spec.addArgGroup(group.build());
   }
 
-  private static OptionSpec flag(String name, String help, long byDefault) {
-    return OptionSpec.builder("--" + name)
+  private static OptionSpec flag(ConfigurableLimit limit) {
+    return OptionSpec.builder("--" + limit.flag())
         .paramLabel("N")
         .type(Long.class)
-        .description(help + ". Default: " + byDefault + ".")
+        .description(limit.help() + ". Default: " + limit.byDefault() + ".")
         .build();
   }
 
   /** The limits of the edge as the command line sets them. */
   public static Limits edge(CommandSpec spec) {
-    Map<Limit, Long> changes = new EnumMap<>(Limit.class);
-    for (Limit limit : Limit.values()) {
-      Long value = value(spec, limit.flag());
-      if (value != null) {
-        changes.put(limit, value);
-      }
-    }
-    return Limits.defaults().with(changes);
+    return Limits.defaults().with(changes(spec, Limit.class));
   }
 
   /** The other limits that the command line sets. */
   public static Map<EngineLimit, Long> engine(CommandSpec spec) {
-    Map<EngineLimit, Long> changes = new EnumMap<>(EngineLimit.class);
-    for (EngineLimit limit : EngineLimit.values()) {
+    return changes(spec, EngineLimit.class);
+  }
+
+  private static <L extends Enum<L> & ConfigurableLimit> Map<L, Long> changes(
+      CommandSpec spec, Class<L> limits) {
+    Map<L, Long> changes = new EnumMap<>(limits);
+    for (L limit : EnumSet.allOf(limits)) {
       Long value = value(spec, limit.flag());
       if (value != null) {
         changes.put(limit, value);

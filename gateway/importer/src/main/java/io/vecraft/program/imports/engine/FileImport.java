@@ -264,8 +264,7 @@ public final class FileImport {
   }
 
   /** What is left of an import that failed, and how to continue. */
-  private String advice(ImportState state, long stored, boolean refused)
-      throws IOException {
+  private String advice(ImportState state, long stored, boolean refused) throws IOException {
     if (refused && stored == 0 && target.removeIfNew()) {
       state.finish();
       return "No record was stored; collection %s, created for them, is removed."

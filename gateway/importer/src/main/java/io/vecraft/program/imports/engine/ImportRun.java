@@ -43,7 +43,13 @@ final class ImportRun {
   private final AtomicLong stored = new AtomicLong();
   private DuplicateIds.Report duplicates = new DuplicateIds.Report(0, List.of());
 
-  ImportRun(RestClient api, ImportDisplay display, String collection, int batch, int concurrency, long limit) {
+  ImportRun(
+      RestClient api,
+      ImportDisplay display,
+      String collection,
+      int batch,
+      int concurrency,
+      long limit) {
     this.api = api;
     this.display = display;
     this.collection = collection;

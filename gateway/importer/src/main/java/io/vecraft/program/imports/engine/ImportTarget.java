@@ -159,7 +159,8 @@ public final class ImportTarget {
           since = System.nanoTime();
         } else if (System.nanoTime() - since > INDEX_PATIENCE.toNanos()) {
           display.note(
-              "%,d vectors are not in the index yet; searches find them, but take longer.".formatted(now));
+              "%,d vectors are not in the index yet; searches find them, but take longer."
+                  .formatted(now));
           return;
         }
         progress.add(Math.max(0, left - now));

@@ -85,17 +85,14 @@ record SchemaAdditions(Map<String, String> fields) {
     }
   }
 
-  private static void require(SchemaValidator validator, Path file, ImportRecord record, ImportDisplay display) {
+  private static void require(
+      SchemaValidator validator, Path file, ImportRecord record, ImportDisplay display) {
     try {
       validator.check(record.metadataJson());
     } catch (MetadataException e) {
       throw new ImportException(
           "%s: %s (id %s): %s"
-              .formatted(
-                  file,
-                  record.place(),
-                  display.printable(record.id()),
-                  e.getMessage()),
+              .formatted(file, record.place(), display.printable(record.id()), e.getMessage()),
           e);
     }
   }

@@ -146,7 +146,8 @@ class ImportRunTest {
 
   private long run(ImportState state, int concurrency) {
     try (RestClient api = server.api(Duration.ofMillis(50))) {
-      return new ImportRun(api, new Silent(), "c", 10, concurrency, Long.MAX_VALUE).run(new Numbers(), state);
+      return new ImportRun(api, new Silent(), "c", 10, concurrency, Long.MAX_VALUE)
+          .run(new Numbers(), state);
     }
   }
 
