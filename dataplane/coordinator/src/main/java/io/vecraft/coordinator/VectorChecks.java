@@ -2,7 +2,9 @@ package io.vecraft.coordinator;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.index.vector.Metric;
 import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.storage.read.CollectionMetric;
 
 /** What holds for every vector that is written or searched for. */
 public final class VectorChecks {
@@ -40,7 +42,7 @@ public final class VectorChecks {
               : "the vector holds a number that is not finite",
           field);
     }
-    if (collection.getMetric().equals("cosine") && squared < COSINE_SQUARED_NORM_MIN) {
+    if (CollectionMetric.of(collection) == Metric.COSINE && squared < COSINE_SQUARED_NORM_MIN) {
       throw new VecraftException(
           ErrorCode.INVALID_VECTOR,
           squared == 0

@@ -38,6 +38,7 @@ public final class FakeShard implements ShardReader {
   private final FakeCluster cluster;
   private final List<Version> versions = new ArrayList<>();
   public final AtomicInteger searches = new AtomicInteger();
+  public volatile SearchSpec lastSearch;
 
   /** Stamps that were waited for. */
   public final Set<Long> waits = ConcurrentHashMap.newKeySet();
@@ -154,6 +155,7 @@ public final class FakeShard implements ShardReader {
   public SearchHits search(SearchSpec search, long asOf, Deadline deadline) {
     check(asOf);
     searches.incrementAndGet();
+    lastSearch = search;
     try {
       if (!gate.await(Math.max(0, deadline.remainingNanos()), TimeUnit.NANOSECONDS)) {
         deadline.check("standing still");
@@ -167,7 +169,7 @@ public final class FakeShard implements ShardReader {
             .sorted(
                 Comparator.comparingDouble(SearchHits.Hit::distance)
                     .thenComparing(hit -> hit.record().version()))
-            .limit(search.k())
+            .limit(search.options().getK())
             .toList();
     return new SearchHits(hits, true, "scan", versions.size());
   }

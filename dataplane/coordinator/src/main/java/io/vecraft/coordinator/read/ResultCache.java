@@ -74,7 +74,7 @@ final class ResultCache {
 
   void put(Key key, Result result) {
     if (cache.isPresent() && admits(key)) {
-      cache.get().put(key, result);
+      cache.get().put(key.withOwnVector(), result);
     }
   }
 
@@ -90,7 +90,7 @@ final class ResultCache {
   }
 
   private static int weight(Key key, Result result) {
-    long bytes = ENTRY_BYTES + 4L * key.search.vector().length + 8L * key.applied.length;
+    long bytes = ENTRY_BYTES + 4L * key.vector.length + 8L * key.applied.length;
     bytes += key.search.filter().map(f -> 2L * f.toString().length()).orElse(0L);
     for (ScoredHit hit : result.hits()) {
       bytes +=
@@ -104,39 +104,46 @@ final class ResultCache {
 
   /** A query against one state of a collection. */
   static final class Key {
+    /** Records compare arrays by identity, so all keys have this one in place of their vector. */
+    private static final float[] NO_VECTOR = {};
+
     private final long collectionId;
     private final long schemaStamp;
+    private final float[] vector;
+
+    /** It is compared as a whole, so that no option can be left out. */
     private final SearchSpec search;
-    private final Optional<Float> scoreThreshold;
+
     private final long[] applied;
     private final int hash;
 
     /**
-     * @param search its vector is copied: the caller may use it again
      * @param applied operations applied, by shard
      */
-    Key(
-        long collectionId,
-        long schemaStamp,
-        SearchSpec search,
-        Optional<Float> scoreThreshold,
-        long[] applied) {
+    Key(long collectionId, long schemaStamp, SearchSpec search, long[] applied) {
       this.collectionId = collectionId;
       this.schemaStamp = schemaStamp;
-      this.search =
-          new SearchSpec(
-              search.vector().clone(),
-              search.k(),
-              search.ef(),
-              search.exact(),
-              search.filter(),
-              search.include());
-      this.scoreThreshold = scoreThreshold;
+      this.vector = search.vector();
+      this.search = search.with(NO_VECTOR);
       this.applied = applied;
-      int h = Arrays.hashCode(search.vector());
+      int h = Arrays.hashCode(vector);
       h = 31 * h + Arrays.hashCode(applied);
-      h = 31 * h + search.filter().hashCode();
-      this.hash = 31 * h + Long.hashCode(collectionId) + search.k();
+      h = 31 * h + this.search.hashCode();
+      this.hash = 31 * h + Long.hashCode(collectionId);
+    }
+
+    private Key(Key other, float[] vector) {
+      this.collectionId = other.collectionId;
+      this.schemaStamp = other.schemaStamp;
+      this.vector = vector;
+      this.search = other.search;
+      this.applied = other.applied;
+      this.hash = other.hash;
+    }
+
+    /** An equal key that can be kept: the caller may use its vector again. */
+    private Key withOwnVector() {
+      return new Key(this, vector.clone());
     }
 
     /** Operations applied to all shards. */
@@ -155,14 +162,9 @@ final class ResultCache {
           && hash == k.hash
           && collectionId == k.collectionId
           && schemaStamp == k.schemaStamp
-          && search.k() == k.search.k()
-          && search.ef() == k.search.ef()
-          && search.exact() == k.search.exact()
-          && search.include().equals(k.search.include())
-          && scoreThreshold.equals(k.scoreThreshold)
           && Arrays.equals(applied, k.applied)
-          && Arrays.equals(search.vector(), k.search.vector())
-          && search.filter().equals(k.search.filter());
+          && Arrays.equals(vector, k.vector)
+          && search.equals(k.search);
     }
   }
 }

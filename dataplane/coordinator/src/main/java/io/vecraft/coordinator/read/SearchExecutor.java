@@ -8,6 +8,9 @@ import io.vecraft.coordinator.VectorChecks;
 import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.read.ReadPlanner.ShardChoice;
 import io.vecraft.coordinator.read.SearchAnswer.ScoredHit;
+import io.vecraft.index.vector.Metric;
+import io.vecraft.proto.storage.SearchOptions;
+import io.vecraft.storage.read.CollectionMetric;
 import io.vecraft.storage.read.SearchHits;
 import io.vecraft.storage.read.SearchSpec;
 import java.util.ArrayList;
@@ -55,7 +58,7 @@ final class SearchExecutor {
       throw e;
     }
     VectorChecks.check(request.search().vector(), plan.collection().getDefinition(), "vector");
-    if (request.search().k() < 1) {
+    if (request.search().options().getK() < 1) {
       throw new VecraftException(ErrorCode.INVALID_ARGUMENT, "k must be 1 or more", "k");
     }
     return searched(request, plan, started);
@@ -99,15 +102,15 @@ final class SearchExecutor {
               plan, request.options(), k.operationsApplied(), plan.targets().size(), true);
       return answer(cached.get(), info, plan.warningsAnd(checked.warnings()), started);
     }
-    String metric = plan.collection().getDefinition().getMetric();
+    Metric metric = CollectionMetric.of(plan.collection().getDefinition());
     SearchSpec search = request.search().with(checked.filter());
     ShardFanOut.Parts<SearchHits> parts =
         reads.run(
             plan,
             request.options(),
-            request.search().exact() ? PartKind.EXACT_SEARCH : PartKind.SEARCH,
+            search.options().getExact() ? PartKind.EXACT_SEARCH : PartKind.SEARCH,
             (target, reader) -> reader.search(search, plan.asOf(), request.options().deadline()));
-    ResultCache.Result result = merge(request, metric, parts.parts());
+    ResultCache.Result result = merge(search.options(), metric, parts.parts());
     if (cache.enabled() && parts.parts().size() == plan.shardsTotal()) {
       long[] applied = parts.applied().stream().mapToLong(Long::longValue).toArray();
       cache.put(key(request, plan, applied), result);
@@ -157,17 +160,14 @@ final class SearchExecutor {
 
   private static ResultCache.Key key(SearchRequestSpec request, ReadPlan plan, long[] applied) {
     return new ResultCache.Key(
-        plan.collection().getId(),
-        plan.collection().getSchemaStamp(),
-        request.search(),
-        request.scoreThreshold(),
-        applied);
+        plan.collection().getId(), plan.collection().getSchemaStamp(), request.search(), applied);
   }
 
   private static ResultCache.Result merge(
-      SearchRequestSpec request, String metric, List<SearchHits> shards) {
+      SearchOptions options, Metric metric, List<SearchHits> shards) {
     var hits = new ArrayList<ScoredHit>();
-    float threshold = request.scoreThreshold().orElse(Float.NEGATIVE_INFINITY);
+    float threshold =
+        options.hasScoreThreshold() ? options.getScoreThreshold() : Float.NEGATIVE_INFINITY;
     boolean exact = true;
     long visited = 0;
     for (SearchHits shard : shards) {
@@ -183,8 +183,8 @@ final class SearchExecutor {
     if (shards.size() > 1) {
       hits.sort(NEAREST_FIRST);
     }
-    int k = request.search().k();
-    List<ScoredHit> nearest = hits.stream().limit(k).map(hit -> inRange(metric, hit)).toList();
+    List<ScoredHit> nearest =
+        hits.stream().limit(options.getK()).map(hit -> inRange(metric, hit)).toList();
     String strategy =
         shards.stream()
             .map(SearchHits::strategy)
@@ -198,18 +198,18 @@ final class SearchExecutor {
    * The hit with its distance in the range of the metric, which rounding may leave by a little.
    * Only for the answer: the order is that of the distances as computed.
    */
-  static ScoredHit inRange(String metric, ScoredHit hit) {
-    float distance = metric.equals("cosine") ? Math.clamp(hit.distance(), 0f, 2f) : hit.distance();
+  static ScoredHit inRange(Metric metric, ScoredHit hit) {
+    float distance = metric == Metric.COSINE ? Math.clamp(hit.distance(), 0f, 2f) : hit.distance();
     return distance == hit.distance()
         ? hit
         : new ScoredHit(hit.record(), score(metric, distance), distance);
   }
 
-  static float score(String metric, float distance) {
+  static float score(Metric metric, float distance) {
     return switch (metric) {
-      case "cosine" -> 1 - distance;
-      case "dot" -> -distance;
-      default -> 1 / (1 + distance);
+      case COSINE -> 1 - distance;
+      case DOT -> -distance;
+      case L2 -> 1 / (1 + distance);
     };
   }
 

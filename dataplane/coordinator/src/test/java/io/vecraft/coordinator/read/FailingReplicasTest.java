@@ -8,7 +8,7 @@ import io.vecraft.coordinator.FakeCluster;
 import io.vecraft.coordinator.FakeShard;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
-import io.vecraft.storage.read.SearchSpec;
+import io.vecraft.storage.read.TestSearch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,9 +80,8 @@ class FailingReplicasTest {
   }
 
   private SearchAnswer search(ReadOptions options) {
-    var spec =
-        new SearchSpec(new float[] {0, 0}, 1_000, 0, false, Optional.empty(), Include.METADATA);
-    return wired.query.search(new SearchRequestSpec("docs", spec, Optional.empty(), options));
+    var spec = TestSearch.near(0, 0).k(1_000).build();
+    return wired.query.search(new SearchRequestSpec("docs", spec, options));
   }
 
   @Test

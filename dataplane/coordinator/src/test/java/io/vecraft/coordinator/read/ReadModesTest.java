@@ -11,7 +11,7 @@ import io.vecraft.coordinator.Warning;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
-import io.vecraft.storage.read.SearchSpec;
+import io.vecraft.storage.read.TestSearch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,8 +71,8 @@ class ReadModesTest {
   }
 
   private SearchAnswer search(ReadOptions options, float x, float y) {
-    var spec = new SearchSpec(new float[] {x, y}, 10, 0, false, Optional.empty(), Include.METADATA);
-    return query.search(new SearchRequestSpec("docs", spec, Optional.empty(), options));
+    var spec = TestSearch.near(x, y).build();
+    return query.search(new SearchRequestSpec("docs", spec, options));
   }
 
   private static List<String> ids(SearchAnswer answer) {
@@ -92,11 +92,9 @@ class ReadModesTest {
     }
     List<String> before = List.of();
     for (int k = 1; k <= written.size(); k++) {
-      var spec =
-          new SearchSpec(new float[] {1, 1}, k, 0, false, Optional.empty(), Include.METADATA);
+      var spec = TestSearch.near(1, 1).k(k).build();
       ReadOptions options = at(ConsistencyLevel.STRONG);
-      List<String> found =
-          ids(query.search(new SearchRequestSpec("docs", spec, Optional.empty(), options)));
+      List<String> found = ids(query.search(new SearchRequestSpec("docs", spec, options)));
       assertThat(found).hasSize(k);
       assertThat(found.subList(0, k - 1)).isEqualTo(before);
       before = found;
@@ -206,17 +204,12 @@ class ReadModesTest {
 
   @Test
   void anUnknownCollectionIsNotFoundButTheDefaultIsEmpty() {
-    var spec = new SearchSpec(new float[] {1}, 10, 0, false, Optional.empty(), Include.METADATA);
+    var spec = TestSearch.near(1).build();
     assertCode(
         ErrorCode.COLLECTION_NOT_FOUND,
-        () ->
-            query.search(
-                new SearchRequestSpec(
-                    "nope", spec, Optional.empty(), at(ConsistencyLevel.EVENTUAL))));
+        () -> query.search(new SearchRequestSpec("nope", spec, at(ConsistencyLevel.EVENTUAL))));
     SearchAnswer answer =
-        query.search(
-            new SearchRequestSpec(
-                "default", spec, Optional.empty(), at(ConsistencyLevel.EVENTUAL)));
+        query.search(new SearchRequestSpec("default", spec, at(ConsistencyLevel.EVENTUAL)));
     assertThat(answer.hits()).isEmpty();
     assertThat(answer.consistency().shardsTotal()).isZero();
     assertThat(answer.warnings()).extracting(Warning::code).containsExactly("collection_not_found");
@@ -386,13 +379,10 @@ class ReadModesTest {
         ErrorCode.INVALID_VECTOR, () -> search(at(ConsistencyLevel.EVENTUAL), Float.MAX_VALUE, 1));
     cluster.collection("angles", 2, 1, "cosine");
     wired.settle();
-    var zero = new SearchSpec(new float[2], 10, 0, false, Optional.empty(), Include.METADATA);
+    var zero = TestSearch.near(new float[2]).build();
     assertCode(
         ErrorCode.INVALID_VECTOR,
-        () ->
-            query.search(
-                new SearchRequestSpec(
-                    "angles", zero, Optional.empty(), at(ConsistencyLevel.EVENTUAL))));
+        () -> query.search(new SearchRequestSpec("angles", zero, at(ConsistencyLevel.EVENTUAL))));
   }
 
   @Test

@@ -16,7 +16,7 @@ import io.vecraft.coordinator.read.rpc.GrpcQueryService;
 import io.vecraft.coordinator.read.rpc.RemoteQueryProcessor;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
-import io.vecraft.storage.read.SearchSpec;
+import io.vecraft.storage.read.TestSearch;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,8 +89,8 @@ class RemoteQueryTest {
   }
 
   private SearchAnswer search() {
-    var spec = new SearchSpec(new float[] {1, 1}, 5, 0, false, Optional.empty(), Include.METADATA);
-    return query.search(new SearchRequestSpec("docs", spec, Optional.empty(), strong()));
+    var spec = TestSearch.near(1, 1).k(5).build();
+    return query.search(new SearchRequestSpec("docs", spec, strong()));
   }
 
   @Test
@@ -173,10 +173,7 @@ class RemoteQueryTest {
             e -> assertThat(e.code()).isEqualTo(ErrorCode.COLLECTION_NOT_FOUND));
     var threshold =
         new SearchRequestSpec(
-            "docs",
-            new SearchSpec(new float[3], 5, 0, false, Optional.empty(), Include.METADATA),
-            Optional.of(0.5f),
-            strong());
+            "docs", TestSearch.near(new float[3]).k(5).scoreThreshold(0.5f).build(), strong());
     assertThatThrownBy(() -> query.search(threshold))
         .isInstanceOfSatisfying(
             VecraftException.class,

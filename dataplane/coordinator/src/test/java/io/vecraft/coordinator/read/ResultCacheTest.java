@@ -3,9 +3,8 @@ package io.vecraft.coordinator.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vecraft.storage.read.Include;
-import io.vecraft.storage.read.SearchSpec;
+import io.vecraft.storage.read.TestSearch;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ResultCacheTest {
@@ -13,9 +12,8 @@ class ResultCacheTest {
 
   /** Searches as the coordinator does; returns whether the cache had the result. */
   private boolean hits(int query) {
-    var search =
-        new SearchSpec(new float[] {query}, 1, 0, false, Optional.empty(), Include.NOTHING);
-    var key = new ResultCache.Key(1, 1, search, Optional.empty(), new long[] {1});
+    var search = TestSearch.near(query).k(1).include(Include.NOTHING).build();
+    var key = new ResultCache.Key(1, 1, search, new long[] {1});
     boolean hit = cache.get(key).isPresent();
     if (!hit) {
       cache.put(key, new ResultCache.Result(List.of(), true, "scan", 0));
@@ -28,6 +26,17 @@ class ResultCacheTest {
     for (int query = 0; query < 3 * ResultCache.UNUSED_MAX; query++) {
       assertThat(List.of(hits(query), hits(query))).containsExactly(false, true);
     }
+  }
+
+  @Test
+  void aKeptKeyDoesNotChangeWithTheVectorOfItsCaller() {
+    float[] vector = {1};
+    var key =
+        new ResultCache.Key(
+            1, 1, TestSearch.near(vector).k(1).include(Include.NOTHING).build(), new long[] {1});
+    cache.put(key, new ResultCache.Result(List.of(), true, "scan", 0));
+    vector[0] = 2;
+    assertThat(List.of(hits(1), hits(2))).containsExactly(true, false);
   }
 
   @Test

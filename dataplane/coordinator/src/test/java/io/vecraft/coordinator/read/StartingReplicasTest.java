@@ -9,7 +9,7 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.FakeCluster;
 import io.vecraft.coordinator.Warning;
 import io.vecraft.storage.read.Include;
-import io.vecraft.storage.read.SearchSpec;
+import io.vecraft.storage.read.TestSearch;
 import java.util.List;
 import java.util.Optional;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -82,9 +82,8 @@ class StartingReplicasTest {
     try (var wired = wiring.wire(cluster, QueryConfig.defaults())) {
       QueryProcessor query = wired.query;
       ReadOptions eventual = at(ConsistencyLevel.EVENTUAL);
-      var search =
-          new SearchSpec(new float[] {1, 1}, 10, 0, false, Optional.empty(), Include.METADATA);
-      var searchRequest = new SearchRequestSpec("docs", search, Optional.empty(), eventual);
+      var search = TestSearch.near(1, 1).build();
+      var searchRequest = new SearchRequestSpec("docs", search, eventual);
       assertThat(
               List.of(
                   count(query, eventual).warnings(),

@@ -23,7 +23,7 @@ import io.vecraft.journal.catalog.ShardHash;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
-import io.vecraft.storage.read.SearchSpec;
+import io.vecraft.storage.read.TestSearch;
 import io.vecraft.storage.read.VersionView;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -123,15 +123,8 @@ class WritePathTest {
           .isEqualTo(100);
     }
     var spec =
-        new SearchSpec(
-            new float[] {1, 0},
-            5,
-            0,
-            false,
-            Optional.of(FilterParser.fromSql("year >= 98")),
-            Include.METADATA);
-    SearchAnswer found =
-        cluster.query.search(new SearchRequestSpec("docs", spec, Optional.empty(), strong()));
+        TestSearch.near(1, 0).k(5).filter(Optional.of(FilterParser.fromSql("year >= 98"))).build();
+    SearchAnswer found = cluster.query.search(new SearchRequestSpec("docs", spec, strong()));
     assertThat(found.hits()).extracting(h -> h.record().id()).containsOnly("r98", "r99");
     assertThat(found.consistency().shardsAnswered()).isEqualTo(3);
     assertThat(found.consistency().indexVersion()).isEqualTo(100);

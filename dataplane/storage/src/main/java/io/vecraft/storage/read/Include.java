@@ -1,5 +1,7 @@
 package io.vecraft.storage.read;
 
+import io.vecraft.proto.storage.Included;
+
 /**
  * What a read carries beside id and version.
  *
@@ -10,4 +12,12 @@ public record Include(boolean metadata, boolean vector) {
   public static final Include METADATA = new Include(true, false);
   public static final Include ALL = new Include(true, true);
   public static final Include NOTHING = new Include(false, false);
+
+  public static Include of(Included message) {
+    return new Include(message.getMetadata(), message.getVector());
+  }
+
+  public Included message() {
+    return Included.newBuilder().setMetadata(metadata).setVector(vector).build();
+  }
 }

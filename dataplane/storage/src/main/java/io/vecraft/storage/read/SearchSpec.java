@@ -1,22 +1,30 @@
 package io.vecraft.storage.read;
 
 import io.vecraft.index.filter.Filter;
+import io.vecraft.proto.storage.SearchOptions;
 import java.util.Optional;
 
 /**
- * A nearest-neighbour search of one shard.
+ * A nearest-neighbour search. Vector and filter stay beside the message, so that a search within
+ * one process converts neither.
  *
  * @param vector the query; not changed, not kept
- * @param k at most this many hits, 1 to 10,000
- * @param ef candidates that the graph search keeps; 0 lets the index choose
- * @param exact every visible record is compared
  * @param filter only matching records
- * @param include what hits carry
+ * @param options everything else, as the gateway made it
  */
-public record SearchSpec(
-    float[] vector, int k, int ef, boolean exact, Optional<Filter> filter, Include include) {
+public record SearchSpec(float[] vector, Optional<Filter> filter, SearchOptions options) {
   /** The same search with another filter. */
   public SearchSpec with(Optional<Filter> other) {
-    return new SearchSpec(vector, k, ef, exact, other, include);
+    return new SearchSpec(vector, other, options);
+  }
+
+  /** The same search with another vector. */
+  public SearchSpec with(float[] other) {
+    return new SearchSpec(other, filter, options);
+  }
+
+  /** The same search with other options. */
+  public SearchSpec with(SearchOptions other) {
+    return new SearchSpec(vector, filter, other);
   }
 }

@@ -140,10 +140,11 @@ final class RemoteShardReader implements ShardReader {
             SearchRequest.newBuilder()
                 .setShard(shard)
                 .setAsOf(asOf)
-                .setSearch(WireReads.toWire(search))
+                .setSearch(WireSearches.toWire(search))
                 .build(),
             deadline);
     replica.answered(answer.getPosition(), asOf);
+    WireSearches.requireRead(search.options(), answer.getOptionsRead(), "a storage node");
     return WireReads.fromWire(answer);
   }
 
@@ -157,7 +158,7 @@ final class RemoteShardReader implements ShardReader {
                 .setShard(shard)
                 .setAsOf(asOf)
                 .addAllIds(ids)
-                .setInclude(WireReads.toWire(include))
+                .setInclude(include.message())
                 .build(),
             due()),
         asOf);
@@ -171,7 +172,7 @@ final class RemoteShardReader implements ShardReader {
             .setShard(shard)
             .setAsOf(asOf)
             .setLimit(limit)
-            .setInclude(WireReads.toWire(include));
+            .setInclude(include.message());
     filter.ifPresent(f -> request.setFilter(WireFilters.toWire(f)));
     afterId.ifPresent(request::setAfterId);
     return records(
@@ -188,7 +189,7 @@ final class RemoteShardReader implements ShardReader {
             .setFromVersion(page.from())
             .setSkip(page.skip())
             .setBytes(page.bytes())
-            .setInclude(WireReads.toWire(page.include()))
+            .setInclude(page.include().message())
             .build();
     return records(
         node.call(replica, StorageServiceGrpc.getByVersionMethod(), request, due()), asOf);

@@ -45,6 +45,8 @@ import io.vecraft.proto.storage.VersionsRequest;
 import io.vecraft.proto.storage.VersionsResponse;
 import io.vecraft.proto.storage.WatchRequest;
 import io.vecraft.proto.storage.WatchResponse;
+import io.vecraft.storage.read.CollectionMetric;
+import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.OperationOutcome;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.SearchHits;
@@ -176,12 +178,14 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
   }
 
   private SearchSpec searchSpec(SearchRequest request) {
-    SearchSpec spec = WireReads.fromWire(request.getSearch());
-    if (spec.k() < 1) {
+    SearchSpec spec = WireSearches.fromWire(request.getSearch(), "a storage node");
+    if (spec.options().getK() < 1) {
       throw new VecraftException(ErrorCode.INVALID_ARGUMENT, "k must be 1 or more", "k");
     }
     Optional<CollectionState> collection =
         node.catalog().collection(request.getShard().getCollectionId());
+    // The index of a collection with an unknown metric would measure by another one.
+    collection.ifPresent(state -> CollectionMetric.of(state.getDefinition()));
     if (collection.isPresent()
         && collection.get().getDefinition().getDimension() != spec.vector().length) {
       throw new VecraftException(
@@ -205,10 +209,7 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
               request.getAsOf(),
               replica
                   .reader()
-                  .get(
-                      request.getIdsList(),
-                      request.getAsOf(),
-                      WireReads.fromWire(request.getInclude())));
+                  .get(request.getIdsList(), request.getAsOf(), Include.of(request.getInclude())));
         });
   }
 
@@ -229,7 +230,7 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
                       request.hasAfterId() ? Optional.of(request.getAfterId()) : Optional.empty(),
                       request.getLimit(),
                       request.getAsOf(),
-                      WireReads.fromWire(request.getInclude())));
+                      Include.of(request.getInclude())));
         });
   }
 
@@ -245,7 +246,7 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
                   Math.max(1, request.getFromVersion()),
                   WireReads.notNegative(request.getSkip(), "skip"),
                   Math.clamp(request.getBytes(), 1, PAGE_BYTES_MAX),
-                  WireReads.fromWire(request.getInclude()));
+                  Include.of(request.getInclude()));
           return records(
               replica, request.getAsOf(), replica.reader().byVersion(page, request.getAsOf()));
         });

@@ -10,6 +10,7 @@ import io.vecraft.proto.storage.Decimal;
 import io.vecraft.proto.storage.FilterNode;
 import io.vecraft.proto.storage.FilterValue;
 import io.vecraft.proto.storage.Moment;
+import io.vecraft.storage.read.OlderProcess;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.DateTimeException;
@@ -91,7 +92,7 @@ public final class WireFilters {
    * The tree of a message.
    *
    * @throws VecraftException {@code invalid_argument} when it is none, or deeper than any filter
-   *     that can be parsed
+   *     that can be parsed; {@code unavailable} when only a later release knows a part of it
    */
   public static Filter fromWire(FilterNode node) {
     return fromWire(node, 1);
@@ -101,6 +102,7 @@ public final class WireFilters {
     if (depth > DEPTH_MAX) {
       throw invalid("nests deeper than " + DEPTH_MAX);
     }
+    OlderProcess.refuseUnknownFields(OlderProcess.EITHER, node);
     return switch (node.getKind()) {
       case AND -> new Filter.And(parts(node, depth));
       case OR -> new Filter.Or(parts(node, depth));
@@ -116,7 +118,9 @@ public final class WireFilters {
           new Filter.In(
               field(node), node.getValuesList().stream().map(WireFilters::value).toList());
       case EXISTS -> new Filter.Exists(field(node));
-      case KIND_UNSPECIFIED, UNRECOGNIZED -> throw invalid("has a node of an unknown kind");
+      case KIND_UNSPECIFIED -> throw invalid("has a node of an unknown kind");
+      case UNRECOGNIZED ->
+          throw OlderProcess.doesNotKnow(OlderProcess.EITHER, "filter kind " + node.getKindValue());
     };
   }
 
@@ -139,11 +143,15 @@ public final class WireFilters {
       case GTE -> Filter.Operator.GTE;
       case LT -> Filter.Operator.LT;
       case LTE -> Filter.Operator.LTE;
-      case OPERATOR_UNSPECIFIED, UNRECOGNIZED -> throw invalid("has an unknown operator");
+      case OPERATOR_UNSPECIFIED -> throw invalid("has an unknown operator");
+      case UNRECOGNIZED ->
+          throw OlderProcess.doesNotKnow(
+              OlderProcess.EITHER, "filter operator " + node.getOperatorValue());
     };
   }
 
   private static Filter.Value value(FilterValue value) {
+    OlderProcess.refuseUnknownFields(OlderProcess.EITHER, value);
     return switch (value.getValueCase()) {
       case TEXT ->
           value.hasTextAsTime()

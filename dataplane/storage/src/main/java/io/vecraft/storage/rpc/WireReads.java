@@ -2,21 +2,16 @@ package io.vecraft.storage.rpc;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.storage.Hit;
-import io.vecraft.proto.storage.Included;
 import io.vecraft.proto.storage.OperationResult;
-import io.vecraft.proto.storage.SearchParameters;
 import io.vecraft.proto.storage.SearchResponse;
 import io.vecraft.proto.storage.ShardRef;
 import io.vecraft.proto.storage.StatsResponse;
 import io.vecraft.proto.storage.StoredRecord;
 import io.vecraft.proto.storage.StoredVersion;
-import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.OperationOutcome;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.SearchHits;
-import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardStats;
 import io.vecraft.storage.read.VersionView;
@@ -40,41 +35,6 @@ public final class WireReads {
 
   static ShardId fromWire(ShardRef shard) {
     return new ShardId(shard.getCollectionId(), shard.getShard());
-  }
-
-  public static Included toWire(Include include) {
-    return Included.newBuilder()
-        .setMetadata(include.metadata())
-        .setVector(include.vector())
-        .build();
-  }
-
-  public static Include fromWire(Included include) {
-    return new Include(include.getMetadata(), include.getVector());
-  }
-
-  public static SearchParameters toWire(SearchSpec search) {
-    var wire =
-        SearchParameters.newBuilder()
-            .setVector(WireBytes.of(search.vector()))
-            .setK(search.k())
-            .setEf(search.ef())
-            .setExact(search.exact())
-            .setInclude(toWire(search.include()));
-    search.filter().ifPresent(filter -> wire.setFilter(WireFilters.toWire(filter)));
-    return wire.build();
-  }
-
-  public static SearchSpec fromWire(SearchParameters search) {
-    return new SearchSpec(
-        WireBytes.floats(search.getVector()),
-        search.getK(),
-        notNegative(search.getEf(), "ef"),
-        search.getExact(),
-        search.hasFilter()
-            ? Optional.of(WireFilters.fromWire(search.getFilter()))
-            : Optional.<Filter>empty(),
-        fromWire(search.getInclude()));
   }
 
   public static StoredRecord toWire(RecordView record) {
@@ -104,6 +64,7 @@ public final class WireReads {
   static SearchResponse.Builder toWire(SearchHits hits) {
     var wire =
         SearchResponse.newBuilder()
+            .setOptionsRead(true)
             .setExact(hits.exact())
             .setStrategy(hits.strategy())
             .setVisited(hits.visited());

@@ -7,6 +7,8 @@ import io.vecraft.index.vector.OrdinalFilter;
 import io.vecraft.index.vector.SearchResult;
 import io.vecraft.index.vector.VectorIndex;
 import io.vecraft.index.vector.WalkLimit;
+import io.vecraft.proto.storage.SearchOptions;
+import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.SearchHits;
 import io.vecraft.storage.read.SearchSpec;
 import java.util.ArrayList;
@@ -33,6 +35,7 @@ public final class ShardSearch {
   private final VersionTable rows;
   private final ShardVectors vectors;
   private final SearchSpec spec;
+  private final SearchOptions options;
   private final long stamp;
   private final Deadline deadline;
   private int checks;
@@ -44,6 +47,7 @@ public final class ShardSearch {
     this.rows = state.rows();
     this.vectors = state.vectors();
     this.spec = spec;
+    this.options = spec.options();
     this.stamp = stamp;
     this.deadline = deadline;
   }
@@ -63,11 +67,11 @@ public final class ShardSearch {
     OrdinalFilter visible = ordinal -> look() && vectors.visibleRow(ordinal, stamp) != NONE;
     int size = index.size();
     long records = reads.count(Optional.empty(), stamp);
-    if (spec.exact() || SearchPlanner.scanAll(size, effort())) {
+    if (options.getExact() || SearchPlanner.scanAll(size, effort())) {
       return scan(index, IntIterator.range(0, size), visible, "scan", 0);
     }
     SearchResult result = throughGraph(index, visible, effort(), WalkLimit.NONE);
-    if (result.size() < Math.min(spec.k(), records)) {
+    if (result.size() < Math.min(options.getK(), records)) {
       return scan(index, IntIterator.range(0, size), visible, "scan", result.visited());
     }
     return hits(result, false, "graph", result.visited());
@@ -81,29 +85,30 @@ public final class ShardSearch {
         narrowing.exact()
             ? (double) possible / Math.max(1, end)
             : SearchPlanner.sampledShare(end, possible, row -> accepts(narrowing, row));
-    if (spec.exact() || SearchPlanner.scanMatching(index, possible, share, spec.k(), effort())) {
+    if (options.getExact()
+        || SearchPlanner.scanMatching(index, possible, share, options.getK(), effort())) {
       return scanMatching(index, narrowing, end, 0);
     }
     var matches = new CountedMatches(narrowing);
     long visitMax = SearchPlanner.visitMax(possible);
     boolean scanAmongRefused =
-        spec.ef() == 0
-            && SearchPlanner.scanAmongRefused(index, possible, share, spec.k(), effort());
+        options.getEf() == 0
+            && SearchPlanner.scanAmongRefused(index, possible, share, options.getK(), effort());
     WalkLimit limit =
         compared -> compared > visitMax || scanAmongRefused && matches.isClearlyBelow(share);
     SearchResult result = throughGraph(index, matches, effort(), limit);
     long visited = result.visited();
-    if (result.size() == spec.k()
-        && spec.ef() == 0
+    if (result.size() == options.getK()
+        && options.getEf() == 0
         && SearchPlanner.isAmongRefused(share, matches.share())) {
       int wider = SearchPlanner.EF_FACTOR_AMONG_REFUSED * effort();
-      if (SearchPlanner.scanMatching(index, possible, matches.share(), spec.k(), wider)) {
+      if (SearchPlanner.scanMatching(index, possible, matches.share(), options.getK(), wider)) {
         return scanMatching(index, narrowing, end, visited);
       }
       result = throughGraph(index, matches, wider, limit);
       visited += result.visited();
     }
-    if (result.size() < spec.k()) {
+    if (result.size() < options.getK()) {
       return scanMatching(index, narrowing, end, visited);
     }
     return hits(result, false, "graph_filtered", visited);
@@ -123,7 +128,7 @@ public final class ShardSearch {
       OrdinalFilter filter,
       String strategy,
       long visited) {
-    SearchResult result = index.scan(spec.vector(), spec.k(), ordinals, filter);
+    SearchResult result = index.scan(spec.vector(), options.getK(), ordinals, filter);
     return hits(result, true, strategy, visited + result.visited());
   }
 
@@ -131,17 +136,17 @@ public final class ShardSearch {
   private SearchResult throughGraph(
       VectorIndex index, OrdinalFilter filter, int ef, WalkLimit limit) {
     int[] unlinked = index.unlinked();
-    SearchResult graph = index.search(spec.vector(), spec.k(), ef, filter, limit);
+    SearchResult graph = index.search(spec.vector(), options.getK(), ef, filter, limit);
     // A walk that gave up has no hits; those of the tail alone must not pass for its result.
     if (unlinked.length == 0 || graph.size() == 0 && unlinked.length < index.size()) {
       return graph;
     }
-    SearchResult tail = index.scan(spec.vector(), spec.k(), IntIterator.of(unlinked), filter);
+    SearchResult tail = index.scan(spec.vector(), options.getK(), IntIterator.of(unlinked), filter);
     return merge(graph, tail);
   }
 
   private SearchResult merge(SearchResult graph, SearchResult tail) {
-    int[] ordinals = new int[Math.min(spec.k(), graph.size() + tail.size())];
+    int[] ordinals = new int[Math.min(options.getK(), graph.size() + tail.size())];
     float[] distances = new float[ordinals.length];
     int size = 0;
     int g = 0;
@@ -176,15 +181,16 @@ public final class ShardSearch {
 
   private SearchHits hits(SearchResult result, boolean exact, String strategy, long visited) {
     List<SearchHits.Hit> hits = new ArrayList<>(result.size());
+    Include include = Include.of(options.getInclude());
     for (int i = 0; i < result.size(); i++) {
       int row = vectors.visibleRow(result.ordinals()[i], stamp);
-      hits.add(new SearchHits.Hit(reads.view(row, spec.include()), result.distances()[i]));
+      hits.add(new SearchHits.Hit(reads.view(row, include), result.distances()[i]));
     }
     return new SearchHits(hits, exact, strategy, visited);
   }
 
   private int effort() {
-    return Math.max(spec.k(), spec.ef() > 0 ? spec.ef() : EF_DEFAULT);
+    return Math.max(options.getK(), options.getEf() > 0 ? options.getEf() : EF_DEFAULT);
   }
 
   /** Looks at the clock once in a while; always true. */

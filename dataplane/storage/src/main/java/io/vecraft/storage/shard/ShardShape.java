@@ -6,6 +6,7 @@ import io.vecraft.index.vector.Metric;
 import io.vecraft.index.vector.Quantization;
 import io.vecraft.index.vector.VectorIndexConfig;
 import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.storage.read.CollectionMetric;
 
 /**
  * What a collection's definition means for its shards.
@@ -27,12 +28,8 @@ public record ShardShape(VectorIndexConfig vectors, MetadataSchema schema) {
    * range, which the gateway keeps out, counts as the nearest one: a log can always be applied.
    */
   public static ShardShape of(CollectionDefinition definition) {
-    Metric metric =
-        switch (definition.getMetric()) {
-          case "dot" -> Metric.DOT;
-          case "l2" -> Metric.L2;
-          default -> Metric.COSINE;
-        };
+    // The log of a collection with an unknown metric is applied too; its searches are refused.
+    Metric metric = CollectionMetric.ifKnown(definition).orElse(Metric.COSINE);
     int m =
         definition.getHnswM() == 0 ? M_DEFAULT : Math.clamp(definition.getHnswM(), M_MIN, M_MAX);
     int ef =

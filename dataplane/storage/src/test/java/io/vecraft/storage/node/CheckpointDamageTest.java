@@ -10,9 +10,9 @@ import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.storage.read.Include;
-import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
+import io.vecraft.storage.read.TestSearch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -145,7 +145,7 @@ class CheckpointDamageTest {
       query[i] = numbers.nextFloat() - 0.5f;
     }
     for (boolean exact : new boolean[] {true, false}) {
-      var spec = new SearchSpec(query, 10, 2_000, exact, Optional.empty(), Include.ALL);
+      var spec = TestSearch.near(query).ef(2_000).exact(exact).include(Include.ALL).build();
       answers.put(
           "search " + exact,
           reader.search(spec, at, Deadline.afterMillis(60_000)).hits().stream()

@@ -17,6 +17,7 @@ import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
+import io.vecraft.storage.read.TestSearch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -121,8 +122,13 @@ class CheckpointTest {
         var filter = Optional.of(FilterParser.fromSql("n < 3"));
         assertThat(b.count(filter, at)).isEqualTo(a.count(filter, at));
         SearchSpec spec =
-            new SearchSpec(
-                new float[] {random.nextFloat(), 0.5f, 0.5f}, 5, 50, true, filter, Include.ALL);
+            TestSearch.near(random.nextFloat(), 0.5f, 0.5f)
+                .k(5)
+                .ef(50)
+                .exact(true)
+                .filter(filter)
+                .include(Include.ALL)
+                .build();
         assertThat(ids(b, spec, at)).isEqualTo(ids(a, spec, at));
         assertThat(b.scroll(filter, Optional.empty(), 100, at, Include.NOTHING))
             .extracting(v -> v.id() + v.version())

@@ -15,8 +15,8 @@ import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.ResourceUse;
 import io.vecraft.storage.read.ResourceUse.Resource;
-import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.ShardReader;
+import io.vecraft.storage.read.TestSearch;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -172,7 +172,7 @@ class CompactionTest {
   private void nearest(
       List<ShardReader> readers, long at, boolean exact, Map<String, Row> expected) {
     float[] query = {random.nextFloat(), random.nextFloat(), random.nextFloat(), 0};
-    var spec = new SearchSpec(query, IDS, 200, exact, Optional.empty(), Include.NOTHING);
+    var spec = TestSearch.near(query).k(IDS).ef(200).exact(exact).include(Include.NOTHING).build();
     List<String> hits = new ArrayList<>();
     for (ShardReader reader : readers) {
       reader

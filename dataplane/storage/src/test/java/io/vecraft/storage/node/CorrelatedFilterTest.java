@@ -8,10 +8,9 @@ import io.vecraft.index.filter.FilterParser;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Operation;
-import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.SearchHits;
-import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.ShardReader;
+import io.vecraft.storage.read.TestSearch;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -166,7 +165,7 @@ class CorrelatedFilterTest {
       ShardReader reader, float[] query, int clusters, int ef, boolean exact, long stamp) {
     var filter = Optional.of(FilterParser.fromSql("cluster < " + clusters));
     return reader.search(
-        new SearchSpec(query, 10, ef, exact, filter, Include.METADATA),
+        TestSearch.near(query).ef(ef).exact(exact).filter(filter).build(),
         stamp,
         Deadline.afterMillis(60_000));
   }

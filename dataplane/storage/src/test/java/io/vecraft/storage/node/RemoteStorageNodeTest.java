@@ -24,9 +24,9 @@ import io.vecraft.proto.storage.StorageServiceGrpc;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.SearchHits;
-import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
+import io.vecraft.storage.read.TestSearch;
 import io.vecraft.storage.replay.ReplayGate;
 import io.vecraft.storage.rpc.FreezableServer;
 import io.vecraft.storage.rpc.GrpcStorageService;
@@ -143,7 +143,7 @@ class RemoteStorageNodeTest {
     Filter filter = FilterParser.fromSql("i >= 10 AND NOT (i = 20 OR i IN (31, 32))");
     for (long asOf : new long[] {middle, now}) {
       for (Optional<Filter> f : List.of(Optional.<Filter>empty(), Optional.of(filter))) {
-        var spec = new SearchSpec(new float[] {12, 1, 2}, 7, 0, false, f, Include.ALL);
+        var spec = TestSearch.near(12, 1, 2).k(7).filter(f).include(Include.ALL).build();
         assertSame(there.search(spec, asOf, soon()), here.search(spec, asOf, soon()));
         assertThat(there.count(f, asOf)).isEqualTo(here.count(f, asOf));
         assertRecords(

@@ -14,8 +14,8 @@ import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.OperationOutcome;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.SearchHits;
-import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.ShardReader;
+import io.vecraft.storage.read.TestSearch;
 import io.vecraft.storage.replay.ReplayGate;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -245,7 +245,7 @@ class StorageNodeTest {
     for (boolean exact : new boolean[] {true, false}) {
       SearchHits hits =
           reader.search(
-              new SearchSpec(query, 10, 100, exact, filter, Include.METADATA),
+              TestSearch.near(query).ef(100).exact(exact).filter(filter).build(),
               stamp,
               Deadline.afterMillis(60_000));
       List<Integer> found =

@@ -3,11 +3,13 @@ package io.vecraft.storage.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.UnknownFieldSet;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.storage.FilterNode;
+import io.vecraft.storage.read.OlderProcess;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -99,7 +101,6 @@ class WireFiltersTest {
                 new Filter.Value.Num(BigDecimal.ONE)));
     assertInvalid(FilterNode.getDefaultInstance());
     assertInvalid(FilterNode.newBuilder().setKind(FilterNode.Kind.NOT).build());
-    assertInvalid(FilterNode.newBuilder().setKindValue(99).build());
     assertInvalid(valid.toBuilder().clearField().build());
     assertInvalid(valid.toBuilder().clearOperator().build());
     assertInvalid(valid.toBuilder().clearValues().build());
@@ -109,6 +110,30 @@ class WireFiltersTest {
     var noMoment = valid.toBuilder();
     noMoment.getValuesBuilder(0).getMomentBuilder().setSeconds(Long.MAX_VALUE);
     assertInvalid(noMoment.build());
+  }
+
+  @Test
+  void whatOnlyALaterReleaseKnowsIsRefused() {
+    var valid =
+        WireFilters.toWire(
+            new Filter.Compare(
+                new FieldPath(List.of("a")), Filter.Operator.EQ, new Filter.Value.Bool(true)));
+    var later = UnknownFieldSet.newBuilder().mergeVarintField(99, 1).build();
+    var laterValue = valid.toBuilder();
+    laterValue.getValuesBuilder(0).setUnknownFields(later);
+    for (FilterNode.Builder part :
+        List.of(
+            valid.toBuilder().setKindValue(99),
+            valid.toBuilder().setOperatorValue(99),
+            valid.toBuilder().setUnknownFields(later),
+            laterValue)) {
+      var tree = FilterNode.newBuilder().setKind(FilterNode.Kind.NOT).addParts(part).build();
+      assertThatThrownBy(() -> WireFilters.fromWire(tree))
+          .hasMessageContainingAll("older than its caller", " 99");
+      assertThatThrownBy(() -> OlderProcess.refuseAnythingUnknown("a process", tree))
+          .hasMessageContainingAll("older than its caller", " 99 of ");
+    }
+    OlderProcess.refuseAnythingUnknown("a process", valid);
   }
 
   private static void assertInvalid(FilterNode node) {

@@ -26,7 +26,11 @@ public final class SearchBody {
                "max_staleness_ms": 500, "filters": {"category": "documents"}}
               """)
           .field("vector", VECTOR, SearchParams::vector, "The query")
-          .field("k", upTo(Limit.K).orElse(Checks.DEFAULT_K), SearchParams::k, "Number of results")
+          .field(
+              "k",
+              upTo(Limit.K).orElse(Checks.DEFAULT_K),
+              (p, v) -> p.options().setK(v),
+              "Number of results")
           .take(
               ReadFields.TABLE,
               p -> p.read,
@@ -44,12 +48,12 @@ public final class SearchBody {
           .field(
               "exact",
               BOOL,
-              SearchParams::exact,
+              (p, v) -> p.options().setExact(v),
               "Compares all vectors. Without it the search may miss some of the nearest.")
           .field(
               "ef",
               upTo(Limit.EF),
-              SearchParams::ef,
+              (p, v) -> p.options().setEf(v),
               "Candidates that the search keeps: more find more of the nearest and take longer."
                   + " Vectors of very different lengths need more with metric l2.")
           .field(
@@ -60,7 +64,7 @@ public final class SearchBody {
           .field(
               "score_threshold",
               number("threshold"),
-              SearchParams::scoreThreshold,
+              (p, v) -> p.options().setScoreThreshold(v),
               "Leaves out results with a lower score")
           .take(ReadFields.TABLE, p -> p.read);
 

@@ -1,11 +1,18 @@
 package io.vecraft.edge.call;
 
 import io.vecraft.index.filter.Filter;
+import io.vecraft.proto.storage.SearchOptions;
 import io.vecraft.storage.read.Include;
 import java.util.Optional;
 
 /** A search as a client asks for it. For one thread. */
 public final class SearchParams {
+  private static final SearchOptions DEFAULTS =
+      SearchOptions.newBuilder()
+          .setK(Checks.DEFAULT_K)
+          .setInclude(Include.METADATA.message())
+          .build();
+
   /** How to read. */
   public final ReadParams read = new ReadParams();
 
@@ -13,12 +20,8 @@ public final class SearchParams {
   String collection = Checks.DEFAULT_COLLECTION;
   Optional<float[]> vector = Optional.empty();
   Optional<String> text = Optional.empty();
-  int k = Checks.DEFAULT_K;
-  int ef;
-  boolean exact;
   Optional<Filter> filter = Optional.empty();
-  Include include = Include.METADATA;
-  Optional<Float> scoreThreshold = Optional.empty();
+  private final SearchOptions.Builder options = DEFAULTS.toBuilder();
 
   /** The collection asked for, else the default one. */
   public String collection() {
@@ -32,7 +35,12 @@ public final class SearchParams {
 
   /** What hits carry. */
   public Include include() {
-    return include;
+    return Include.of(options.getInclude());
+  }
+
+  /** The options, which reach query processor and shards as they are set here. */
+  public SearchOptions.Builder options() {
+    return options;
   }
 
   public SearchParams collection(String name) {
@@ -51,34 +59,13 @@ public final class SearchParams {
     return this;
   }
 
-  public SearchParams k(int value) {
-    k = value;
-    return this;
-  }
-
-  /** Candidates that the graph search keeps; 0 lets the index choose. */
-  public SearchParams ef(int value) {
-    ef = value;
-    return this;
-  }
-
-  public SearchParams exact(boolean value) {
-    exact = value;
-    return this;
-  }
-
   public SearchParams filter(Filter value) {
     filter = Optional.of(value);
     return this;
   }
 
   public SearchParams include(Include value) {
-    include = value;
-    return this;
-  }
-
-  public SearchParams scoreThreshold(float value) {
-    scoreThreshold = Optional.of(value);
+    options.setInclude(value.message());
     return this;
   }
 }

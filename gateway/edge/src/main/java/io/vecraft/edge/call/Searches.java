@@ -6,6 +6,7 @@ import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.ReadOptions;
 import io.vecraft.coordinator.read.SearchAnswer;
 import io.vecraft.coordinator.read.SearchRequestSpec;
+import io.vecraft.proto.storage.SearchOptions;
 import io.vecraft.storage.read.SearchSpec;
 import java.util.List;
 
@@ -26,32 +27,29 @@ public final class Searches {
   public final class Prepared {
     private final Call call;
     private final SearchParams params;
-    private final ReadOptions options;
+    private final SearchOptions options;
+    private final ReadOptions read;
 
     private Prepared(Call call, SearchParams params) {
       this.call = call;
       this.params = params;
-      this.options = params.read.options(call);
+      this.options = params.options().build();
+      this.read = params.read.options(call);
     }
 
     /** Whether it is short and waits for nothing, so that it may run on any thread. */
     public boolean atOnce() {
       return params.text.isEmpty()
-          && !params.exact
           && params.filter.isEmpty()
-          && Math.max(params.k, params.ef) <= CANDIDATES_AT_ONCE
-          && query.answersAtOnce(params.collection, options);
+          && isShort(options)
+          && query.answersAtOnce(params.collection, read);
     }
 
     public SearchAnswer run() {
       float[] vector = params.vector.orElseGet(this::embedded);
       return query.search(
           new SearchRequestSpec(
-              params.collection,
-              new SearchSpec(
-                  vector, params.k, params.ef, params.exact, params.filter, params.include),
-              params.scoreThreshold,
-              options));
+              params.collection, new SearchSpec(vector, params.filter, options), read));
     }
 
     private float[] embedded() {
@@ -67,6 +65,13 @@ public final class Searches {
         throw e;
       }
     }
+  }
+
+  /** An option counts as long work unless it is named here, so a new one blocks no connection. */
+  private static boolean isShort(SearchOptions options) {
+    var others = options.toBuilder().clearK().clearEf().clearInclude().clearScoreThreshold();
+    return Math.max(options.getK(), options.getEf()) <= CANDIDATES_AT_ONCE
+        && others.build().equals(SearchOptions.getDefaultInstance());
   }
 
   /** Checks what concerns more than one field, and whether the caller may. */

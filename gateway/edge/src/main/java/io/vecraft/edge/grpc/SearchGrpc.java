@@ -1,11 +1,12 @@
 package io.vecraft.edge.grpc;
 
+import static io.vecraft.edge.body.SearchBody.TABLE;
+
 import io.grpc.stub.StreamObserver;
 import io.vecraft.coordinator.read.SearchAnswer;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.SearchParams;
 import io.vecraft.edge.call.Searches;
-import io.vecraft.edge.limits.Limit;
 import io.vecraft.proto.api.ScoredVector;
 import io.vecraft.proto.api.SearchInfo;
 import io.vecraft.proto.api.SearchRequest;
@@ -31,7 +32,7 @@ final class SearchGrpc extends VectorSearchServiceGrpc.VectorSearchServiceImplBa
   }
 
   private GrpcRunner.Staged<SearchResponse> prepare(GrpcCall call, SearchRequest request) {
-    SearchParams params = params(request);
+    SearchParams params = params(request, convert);
     params.read.headers(call.headers());
     Searches.Prepared prepared =
         searches.prepare(call.call().inSession(convert.token(request.getSessionToken())), params);
@@ -52,7 +53,8 @@ final class SearchGrpc extends VectorSearchServiceGrpc.VectorSearchServiceImplBa
     };
   }
 
-  private SearchParams params(SearchRequest request) {
+  /** Each field is read by its getter: a search is too frequent for reflection. */
+  static SearchParams params(SearchRequest request, Convert convert) {
     Checks checks = convert.checks();
     var params = new SearchParams();
     if (request.getVectorCount() > 0) {
@@ -63,10 +65,10 @@ final class SearchGrpc extends VectorSearchServiceGrpc.VectorSearchServiceImplBa
       params.text(checks.text(request.getText(), "text"));
     }
     if (request.getK() != 0) {
-      params.k(checks.positive(Limit.K, request.getK(), "k"));
+      TABLE.set("k", request.getK(), checks, params);
     }
     if (request.getEf() != 0) {
-      params.ef(checks.positive(Limit.EF, request.getEf(), "ef"));
+      TABLE.set("ef", request.getEf(), checks, params);
     }
     Convert.level(request.getConsistencyLevel(), params.read);
     Convert.staleness(request.getMaxStalenessMs(), params.read);
@@ -78,13 +80,12 @@ final class SearchGrpc extends VectorSearchServiceGrpc.VectorSearchServiceImplBa
     params.read.allowPartial(request.getAllowPartial());
     params.collection(convert.collection(request.getCollection(), "collection"));
     convert.filter(request.getFilter(), request.getFiltersMap()).ifPresent(params::filter);
-    params.exact(request.getExact());
+    if (request.getExact()) {
+      TABLE.set("exact", true, checks, params);
+    }
     params.include(new Include(true, request.getIncludeVector()));
     if (request.hasScoreThreshold()) {
-      if (!Float.isFinite(request.getScoreThreshold())) {
-        throw Checks.invalid("the threshold is not finite", "score_threshold");
-      }
-      params.scoreThreshold(request.getScoreThreshold());
+      TABLE.set("score_threshold", request.getScoreThreshold(), checks, params);
     }
     return params;
   }

@@ -29,15 +29,19 @@ import io.vecraft.coordinator.read.SearchRequestSpec;
 import io.vecraft.journal.api.WireErrors;
 import io.vecraft.journal.client.GrpcJournalApi;
 import io.vecraft.proto.query.CollectionChecksums;
+import io.vecraft.proto.query.CollectionSearch;
 import io.vecraft.proto.query.DescribeRequest;
 import io.vecraft.proto.query.ListRequest;
 import io.vecraft.proto.query.QueryServiceGrpc;
+import io.vecraft.proto.query.SearchResult;
+import io.vecraft.storage.rpc.WireSearches;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -89,11 +93,16 @@ public final class RemoteQueryProcessor implements QueryProcessor, AutoCloseable
 
   @Override
   public SearchAnswer search(SearchRequestSpec request) {
-    return WireAnswers.fromWire(
-        call(
-            QueryServiceGrpc.getSearchMethod(),
-            WireQueries.toWire(request),
-            request.options().deadline()));
+    CollectionSearch wire = WireQueries.toWire(request);
+    Deadline deadline = request.options().deadline();
+    Function<QueryPeers.Peer, SearchResult> attempt =
+        peer -> {
+          SearchResult result = ask(peer, QueryServiceGrpc.getSearchMethod(), wire, deadline);
+          WireSearches.requireRead(
+              request.search().options(), result.getOptionsRead(), WireQueries.PROCESS);
+          return result;
+        };
+    return WireAnswers.fromWire(firstAnswer(peers.inTurn(), attempt, deadline).value());
   }
 
   @Override
@@ -198,6 +207,11 @@ public final class RemoteQueryProcessor implements QueryProcessor, AutoCloseable
 
   private <Q, A> Answer<A> call(
       List<QueryPeers.Peer> order, MethodDescriptor<Q, A> method, Q request, Deadline deadline) {
+    return firstAnswer(order, peer -> ask(peer, method, request, deadline), deadline);
+  }
+
+  private <A> Answer<A> firstAnswer(
+      List<QueryPeers.Peer> order, Function<QueryPeers.Peer, A> attempt, Deadline deadline) {
     long pausedMs = 0;
     long pauseMs = FIRST_PAUSE_MS;
     List<QueryPeers.Peer> next = order;
@@ -206,7 +220,7 @@ public final class RemoteQueryProcessor implements QueryProcessor, AutoCloseable
     while (true) {
       for (QueryPeers.Peer peer : next) {
         try {
-          return new Answer<>(ask(peer, method, request, deadline), peer);
+          return new Answer<>(attempt.apply(peer), peer);
         } catch (VecraftException e) {
           if (!ASK_ANOTHER.contains(e.code())) {
             throw e;

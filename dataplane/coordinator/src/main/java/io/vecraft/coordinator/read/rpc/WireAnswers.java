@@ -69,6 +69,7 @@ final class WireAnswers {
   static SearchResult toWire(SearchAnswer answer) {
     var wire =
         SearchResult.newBuilder()
+            .setOptionsRead(true)
             .setConsistency(toWire(answer.consistency()))
             .setExact(answer.info().exact())
             .setStrategy(answer.info().strategy())

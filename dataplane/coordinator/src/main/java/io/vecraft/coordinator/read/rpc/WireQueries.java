@@ -19,13 +19,18 @@ import io.vecraft.proto.query.Level;
 import io.vecraft.proto.query.Options;
 import io.vecraft.proto.query.RecordHistory;
 import io.vecraft.proto.storage.FilterNode;
+import io.vecraft.storage.read.Include;
+import io.vecraft.storage.read.OlderProcess;
+import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.rpc.WireFilters;
-import io.vecraft.storage.rpc.WireReads;
+import io.vecraft.storage.rpc.WireSearches;
 import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Requests of reads as messages. The deadline is the call's, not a field. */
 final class WireQueries {
+  static final String PROCESS = "a query processor";
+
   private WireQueries() {}
 
   static Level toWire(ConsistencyLevel level) {
@@ -60,6 +65,10 @@ final class WireQueries {
   }
 
   static ReadOptions fromWire(Options options, Deadline deadline) {
+    OlderProcess.refuseUnknownFields(PROCESS, options);
+    if (options.getLevel() == Level.UNRECOGNIZED) {
+      throw OlderProcess.doesNotKnow(PROCESS, "consistency level " + options.getLevelValue());
+    }
     if (options.getMaxStalenessMs() < 0
         || options.getMinRequiredStamp() < 0
         || options.getSessionStamp() < 0
@@ -80,25 +89,31 @@ final class WireQueries {
     var wire =
         CollectionSearch.newBuilder()
             .setCollection(request.collection())
-            .setSearch(WireReads.toWire(request.search()))
+            .setSearch(WireSearches.toWire(request.search()))
             .setOptions(toWire(request.options()));
-    request.scoreThreshold().ifPresent(wire::setScoreThreshold);
+    // Releases up to 38647442 have this option outside the search, here and below.
+    if (request.search().options().hasScoreThreshold()) {
+      wire.setScoreThreshold(request.search().options().getScoreThreshold());
+    }
     return wire.build();
   }
 
   static SearchRequestSpec fromWire(CollectionSearch request, Deadline deadline) {
+    SearchSpec search = WireSearches.fromWire(request.getSearch(), PROCESS);
+    if (!request.getSearch().hasOptions() && request.hasScoreThreshold()) {
+      search =
+          search.with(
+              search.options().toBuilder().setScoreThreshold(request.getScoreThreshold()).build());
+    }
     return new SearchRequestSpec(
-        request.getCollection(),
-        WireReads.fromWire(request.getSearch()),
-        request.hasScoreThreshold() ? Optional.of(request.getScoreThreshold()) : Optional.empty(),
-        fromWire(request.getOptions(), deadline));
+        request.getCollection(), search, fromWire(request.getOptions(), deadline));
   }
 
   static CollectionGet toWire(GetRequestSpec request) {
     return CollectionGet.newBuilder()
         .setCollection(request.collection())
         .addAllIds(request.ids())
-        .setInclude(WireReads.toWire(request.include()))
+        .setInclude(request.include().message())
         .setOptions(toWire(request.options()))
         .build();
   }
@@ -107,7 +122,7 @@ final class WireQueries {
     return new GetRequestSpec(
         request.getCollection(),
         request.getIdsList(),
-        WireReads.fromWire(request.getInclude()),
+        Include.of(request.getInclude()),
         fromWire(request.getOptions(), deadline));
   }
 
@@ -116,7 +131,7 @@ final class WireQueries {
         CollectionScroll.newBuilder()
             .setCollection(request.collection())
             .setLimit(request.limit())
-            .setInclude(WireReads.toWire(request.include()))
+            .setInclude(request.include().message())
             .setOptions(toWire(request.options()));
     request.filter().ifPresent(filter -> wire.setFilter(WireFilters.toWire(filter)));
     request.cursor().ifPresent(wire::setCursor);
@@ -129,7 +144,7 @@ final class WireQueries {
         filter(request.hasFilter(), request.getFilter()),
         positive(request.getLimit(), "limit"),
         request.hasCursor() ? Optional.of(request.getCursor()) : Optional.empty(),
-        WireReads.fromWire(request.getInclude()),
+        Include.of(request.getInclude()),
         fromWire(request.getOptions(), deadline));
   }
 

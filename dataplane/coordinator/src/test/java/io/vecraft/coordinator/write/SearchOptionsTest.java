@@ -1,0 +1,123 @@
+package io.vecraft.coordinator.write;
+
+import static io.vecraft.coordinator.write.RealCluster.request;
+import static io.vecraft.coordinator.write.RealCluster.strong;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.vecraft.coordinator.read.SearchAnswer;
+import io.vecraft.coordinator.read.SearchRequestSpec;
+import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.storage.SearchOptions;
+import io.vecraft.storage.read.Include;
+import io.vecraft.storage.read.SearchSpec;
+import io.vecraft.storage.read.TestSearch;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Every field of {@link SearchOptions} changes the answer of real shards, and the key of the cache.
+ * The collection has two shards and the metric l2; record {@code r<i>} has the vector (i, 0) and
+ * the metadata {@code {"i": i}}.
+ */
+class SearchOptionsTest {
+  private static final int RECORDS = 400;
+
+  /** It walks the graphs and finds r0, r1 and r2. */
+  private static final SearchSpec PLAIN = TestSearch.near(0, 0).k(3).ef(4).build();
+
+  private static RealCluster cluster;
+
+  /** A change of the options, and what holds for the answer only with that change. */
+  private record Case(
+      UnaryOperator<SearchOptions.Builder> change, Predicate<SearchAnswer> effect) {}
+
+  private static Case caseOf(String option) {
+    return switch (option) {
+      case "k" -> new Case(o -> o.setK(2), a -> ids(a).equals(List.of("r0", "r1")));
+      case "ef" -> new Case(o -> o.setEf(RECORDS), a -> a.info().visited() >= RECORDS);
+      case "exact" -> new Case(o -> o.setExact(true), a -> a.info().exact());
+      case "include" ->
+          new Case(
+              o -> o.setInclude(Include.ALL.message()),
+              a -> a.hits().getFirst().record().vector().length == 2);
+      case "score_threshold" ->
+          new Case(o -> o.setScoreThreshold(0.9f), a -> ids(a).equals(List.of("r0")));
+      default -> throw new AssertionError("add a case that shows the effect of " + option);
+    };
+  }
+
+  @BeforeAll
+  static void start(@TempDir Path directory) {
+    cluster = new RealCluster(directory, 1);
+    cluster.admin.create(
+        request("create"),
+        CollectionDefinition.newBuilder()
+            .setName("docs")
+            .setDimension(2)
+            .setMetric("l2")
+            .setShards(2)
+            .build());
+    var items = new ArrayList<WriteItem.Upsert>();
+    for (int i = 0; i < RECORDS; i++) {
+      byte[] metadata = ("{\"i\":" + i + "}").getBytes(UTF_8);
+      items.add(new WriteItem.Upsert("r" + i, new float[] {i, 0}, metadata, "", Condition.NONE));
+    }
+    cluster.writes.upsert(request("fill"), "docs", items, Ack.APPLIED);
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .until(() ->
+            cluster.nodes.getFirst().readers().stream()
+                .allMatch(r -> r.stats().vectorsNotIndexed() == 0));
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  static List<String> options() {
+    return SearchOptions.getDescriptor().getFields().stream()
+        .map(FieldDescriptor::getName)
+        .toList();
+  }
+
+  @ParameterizedTest
+  @MethodSource("options")
+  void theOptionChangesTheAnswer(String option) {
+    Case example = caseOf(option);
+    SearchOptions changed = example.change().apply(PLAIN.options().toBuilder()).build();
+    FieldDescriptor field = SearchOptions.getDescriptor().findFieldByName(option);
+    assertThat(changed.toBuilder().clearField(field).build())
+        .as("the case changes no other option")
+        .isEqualTo(PLAIN.options().toBuilder().clearField(field).build());
+
+    SearchAnswer plain = search(PLAIN);
+    assertThat(ids(plain)).containsExactly("r0", "r1", "r2");
+    assertThat(plain).as("without %s", option).matches(example.effect().negate());
+    for (boolean cached : List.of(false, true)) {
+      SearchAnswer answer = search(PLAIN.with(changed));
+      assertThat(answer).as("with %s", option).matches(example.effect());
+      assertThat(answer.consistency().cacheHit()).isEqualTo(cached);
+    }
+  }
+
+  private static SearchAnswer search(SearchSpec search) {
+    return cluster.query.search(new SearchRequestSpec("docs", search, strong()));
+  }
+
+  private static List<String> ids(SearchAnswer answer) {
+    return answer.hits().stream().map(hit -> hit.record().id()).toList();
+  }
+}

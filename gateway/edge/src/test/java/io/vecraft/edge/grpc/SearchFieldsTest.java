@@ -1,0 +1,180 @@
+package io.vecraft.edge.grpc;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.protobuf.util.JsonFormat;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.edge.body.Bodies;
+import io.vecraft.edge.body.SearchBody;
+import io.vecraft.edge.call.Checks;
+import io.vecraft.edge.call.SearchParams;
+import io.vecraft.edge.call.SessionTokens;
+import io.vecraft.edge.limits.Limits;
+import io.vecraft.proto.api.SearchRequest;
+import io.vecraft.proto.storage.SearchOptions;
+import io.vecraft.storage.read.Include;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import org.assertj.core.api.RecursiveComparisonAssert;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Every field of a search means the same over REST and gRPC, and every option has a field. */
+class SearchFieldsTest {
+  private static final Checks CHECKS = new Checks(Limits.defaults());
+  private static final Convert CONVERT =
+      new Convert(CHECKS, new SessionTokens("test", 1, List.of()));
+
+  /** The members of a body and of a message that set one field, as JSON with single quotes. */
+  private record Sample(String rest, String grpc) {
+    static Sample of(String field, Object value) {
+      String member = "'" + field + "': " + value;
+      return new Sample(member, member);
+    }
+  }
+
+  /** A boolean, a number, a choice or a plain text needs no entry: its schema gives a sample. */
+  private static final Map<String, Sample> SAMPLES =
+      Map.ofEntries(
+          Map.entry("vector", Sample.of("vector", "[1, 2]")),
+          Map.entry("collection", Sample.of("collection", "'books'")),
+          Map.entry("as_of", Sample.of("as_of", "'7'")),
+          Map.entry("min_required_offset", Sample.of("min_required_offset", 7)),
+          Map.entry(
+              "consistency_level",
+              new Sample("'consistency_level': 'strong'", "'consistency_level': 'STRONG'")),
+          Map.entry("filters", new Sample("'filters': 'year > 1'", "'filter': 'year > 1'")),
+          Map.entry(
+              "include",
+              new Sample("'include': ['metadata', 'vector']", "'include_vector': true")));
+
+  /** The pages of the manual that say what the fields mean. */
+  private static final List<String> PAGES = List.of("search.md", "consistency.md");
+
+  private static JsonNode schemas;
+
+  @BeforeAll
+  static void readSchemas() throws IOException {
+    try (InputStream in = SearchBody.class.getResourceAsStream("/io/vecraft/edge/openapi.json")) {
+      schemas = new ObjectMapper().readTree(in).at("/components/schemas/SearchRequest/properties");
+    }
+  }
+
+  static List<String> fields() {
+    return schemas.properties().stream().map(Map.Entry::getKey).toList();
+  }
+
+  static List<String> boundedFields() {
+    return fields().stream()
+        .filter(field -> schemas.get(field).path("maximum").isIntegralNumber())
+        .toList();
+  }
+
+  @ParameterizedTest
+  @MethodSource("fields")
+  void restAndGrpcReadTheFieldAlike(String field) throws IOException {
+    Sample sample = sample(field);
+    assertParams(rest(sample.rest())).as("SearchBody sets " + field).isNotEqualTo(rest(""));
+    assertParams(grpc(sample.grpc()))
+        .as("SearchGrpc reads " + field)
+        .isEqualTo(rest(sample.rest()));
+  }
+
+  @ParameterizedTest
+  @MethodSource("boundedFields")
+  void grpcRefusesANumberAboveTheRangeOfTheTable(String field) {
+    Sample above = Sample.of(field, schemas.get(field).get("maximum").asLong() + 1);
+    assertThatThrownBy(() -> grpc(above.grpc()))
+        .satisfiesAnyOf(
+            e ->
+                assertThat(e)
+                    .isInstanceOfSatisfying(
+                        VecraftException.class,
+                        refusal -> assertThat(refusal.field()).contains(field)),
+            // The type of the message's field may end where the range does.
+            e -> assertThat(e).hasMessageContaining(Long.toString(Integer.MAX_VALUE + 1L)));
+  }
+
+  @Test
+  void everyOptionIsSetByAField() {
+    SearchOptions plain = rest("").options().build();
+    var unset = new HashSet<>(SearchOptions.getDescriptor().getFields());
+    for (String field : fields()) {
+      SearchOptions options = rest(sample(field).rest()).options().build();
+      unset.removeIf(option -> !options.getField(option).equals(plain.getField(option)));
+    }
+    assertThat(unset).as("options without a row in SearchBody and openapi.json").isEmpty();
+  }
+
+  /** An option that is always set would make older processes refuse every search. */
+  @Test
+  void anOptionStaysUnsetUnlessItIsAskedFor() throws IOException {
+    var plain = SearchOptions.newBuilder().setK(10).setInclude(Include.METADATA.message()).build();
+    assertThat(rest("").options().build()).isEqualTo(plain);
+    assertThat(grpc("").options().build()).isEqualTo(plain);
+  }
+
+  @Test
+  void theManualExplainsEveryField() throws IOException {
+    var manual = new StringBuilder();
+    for (String page : PAGES) {
+      manual.append(Files.readString(Path.of("../../docs", page)));
+    }
+    assertThat(fields())
+        .filteredOn(field -> !manual.toString().contains("`" + field + "`"))
+        .as("fields that docs/search.md lacks")
+        .isEmpty();
+  }
+
+  private static Sample sample(String field) {
+    if (SAMPLES.containsKey(field)) {
+      return SAMPLES.get(field);
+    }
+    JsonNode schema = schemas.get(field);
+    double least = schema.path("minimum").asDouble(0);
+    double most = schema.path("maximum").asDouble(Integer.MAX_VALUE);
+    JsonNode choices = schema.path("enum");
+    return Sample.of(
+        field,
+        switch (schema.path("type").asText()) {
+          case "boolean" -> !schema.path("default").asBoolean();
+          case "integer" -> (long) Math.clamp(7, least, most);
+          case "number" -> Math.clamp(0.75, least, most);
+          case "string" -> choices.isArray() ? choices.get(choices.size() - 1) : "'a'";
+          default -> throw new AssertionError("add a value of " + field + " to SAMPLES");
+        });
+  }
+
+  private static SearchParams rest(String members) {
+    return new SearchBody(new Bodies(CHECKS)).read(json(members).getBytes(UTF_8));
+  }
+
+  private static SearchParams grpc(String members) throws IOException {
+    var request = SearchRequest.newBuilder();
+    JsonFormat.parser().merge(json(members), request);
+    return SearchGrpc.params(request.build(), CONVERT);
+  }
+
+  private static String json(String members) {
+    return "{" + members.replace('\'', '"') + "}";
+  }
+
+  private static RecursiveComparisonAssert<?> assertParams(SearchParams params) {
+    return assertThat(params)
+        .usingRecursiveComparison()
+        // Only REST has a path whose collection the body may contradict.
+        .ignoringFields("named")
+        .withEqualsForType((a, b) -> a.build().equals(b.build()), SearchOptions.Builder.class);
+  }
+}
