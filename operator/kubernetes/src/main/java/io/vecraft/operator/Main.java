@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
-import io.vecraft.operator.cluster.OperatorPods;
+import io.vecraft.operator.cluster.layout.OperatorPods;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;

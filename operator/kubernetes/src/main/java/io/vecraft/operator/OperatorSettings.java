@@ -1,6 +1,6 @@
 package io.vecraft.operator;
 
-import io.vecraft.operator.cluster.OperatorPods;
+import io.vecraft.operator.cluster.layout.OperatorPods;
 import java.util.Optional;
 import java.util.Set;
 

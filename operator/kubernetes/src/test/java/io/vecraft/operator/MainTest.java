@@ -3,7 +3,7 @@ package io.vecraft.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vecraft.crd.cluster.VecraftCluster;
-import io.vecraft.operator.cluster.OperatorPods;
+import io.vecraft.operator.cluster.layout.OperatorPods;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;

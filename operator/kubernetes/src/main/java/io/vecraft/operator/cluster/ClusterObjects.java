@@ -16,6 +16,23 @@ import io.vecraft.crd.cluster.StorageSpec;
 import io.vecraft.crd.cluster.VecraftCluster;
 import io.vecraft.crd.cluster.VolumeSpec;
 import io.vecraft.operator.apply.Labels;
+import io.vecraft.operator.cluster.etcd.EtcdObjects;
+import io.vecraft.operator.cluster.etcd.EtcdTemplate;
+import io.vecraft.operator.cluster.journal.JournalArchive;
+import io.vecraft.operator.cluster.journal.JournalPools;
+import io.vecraft.operator.cluster.layout.ClusterNames;
+import io.vecraft.operator.cluster.layout.Component;
+import io.vecraft.operator.cluster.layout.JournalPool;
+import io.vecraft.operator.cluster.layout.OperatorPods;
+import io.vecraft.operator.cluster.layout.PodGroup;
+import io.vecraft.operator.cluster.layout.Pool;
+import io.vecraft.operator.cluster.layout.Ports;
+import io.vecraft.operator.cluster.pods.Monitoring;
+import io.vecraft.operator.cluster.pods.Networks;
+import io.vecraft.operator.cluster.pods.PodParts;
+import io.vecraft.operator.cluster.pods.Workloads;
+import io.vecraft.operator.cluster.storage.StoragePlan;
+import io.vecraft.operator.cluster.storage.StorageSet;
 import io.vecraft.operator.engine.EmbeddingKeys;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +44,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The objects that run a cluster, as a pure function of its resource; {@link ClusterSecrets} has
+ * The objects that run a cluster, as a pure function of its resource; {@code ClusterSecrets} has
  * the Secrets.
  */
 final class ClusterObjects {

@@ -26,8 +26,35 @@ import io.vecraft.crd.common.ConditionState;
 import io.vecraft.crd.partition.JournalPartition;
 import io.vecraft.operator.apply.Labels;
 import io.vecraft.operator.apply.Refusals;
-import io.vecraft.operator.cluster.ClusterReport.Observed;
-import io.vecraft.operator.cluster.ClusterReport.Step;
+import io.vecraft.operator.cluster.controller.ControlStep;
+import io.vecraft.operator.cluster.etcd.EtcdStep;
+import io.vecraft.operator.cluster.etcd.EtcdTemplate;
+import io.vecraft.operator.cluster.journal.JournalPoolRemoval;
+import io.vecraft.operator.cluster.journal.JournalPools;
+import io.vecraft.operator.cluster.journal.PartitionLeaders;
+import io.vecraft.operator.cluster.journal.PartitionsStep;
+import io.vecraft.operator.cluster.layout.ClusterNames;
+import io.vecraft.operator.cluster.layout.Component;
+import io.vecraft.operator.cluster.layout.JournalPool;
+import io.vecraft.operator.cluster.layout.OperatorPods;
+import io.vecraft.operator.cluster.layout.PodGroup;
+import io.vecraft.operator.cluster.pods.Monitoring;
+import io.vecraft.operator.cluster.report.ClusterEvents;
+import io.vecraft.operator.cluster.report.ClusterReport;
+import io.vecraft.operator.cluster.report.ClusterReport.Observed;
+import io.vecraft.operator.cluster.report.ClusterReport.Step;
+import io.vecraft.operator.cluster.report.GatewayPolls;
+import io.vecraft.operator.cluster.report.NodeReport;
+import io.vecraft.operator.cluster.report.Troubles;
+import io.vecraft.operator.cluster.rollout.ImageTrials;
+import io.vecraft.operator.cluster.rollout.RollStep;
+import io.vecraft.operator.cluster.rollout.VolumesStep;
+import io.vecraft.operator.cluster.secrets.AuthorityRotation;
+import io.vecraft.operator.cluster.secrets.ClusterSecrets;
+import io.vecraft.operator.cluster.secrets.OperatorKeyStep;
+import io.vecraft.operator.cluster.secrets.SecretsStep;
+import io.vecraft.operator.cluster.storage.StoragePass;
+import io.vecraft.operator.cluster.storage.StorageSet;
 import io.vecraft.operator.control.ControlledCluster;
 import io.vecraft.operator.control.ControllerState;
 import io.vecraft.operator.control.ControllerSupervisors;
@@ -63,11 +90,11 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>Secrets: missing ones, and certificates and authorities that expire soon. Pods require
- *       roles in certificates once all have one ({@link RoleRequirement}).
+ *       roles in certificates once all have one ({@code RoleRequirement}).
  *   <li>Volumes grow to their desired size ({@link VolumesStep}).
  *   <li>etcd: a member that has lost its data is replaced ({@link EtcdStep}).
- *   <li>Storage: surplus nodes are drained ({@link StorageStep}), unused dedicated pools are
- *       removed ({@link PoolRemoval}).
+ *   <li>Storage: surplus nodes are drained ({@code StorageStep}), unused dedicated pools are
+ *       removed ({@code PoolRemoval}).
  *   <li>Objects that differ from {@link ClusterObjects} are applied.
  *   <li>Monitoring: a ServiceMonitor where Kubernetes has that kind.
  *   <li>Partitions: missing ones are added, each with a resource ({@link PartitionsStep}); unused

@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSetStatusBuilder;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import io.vecraft.crd.cluster.VecraftCluster;
+import io.vecraft.operator.cluster.secrets.ClusterSecrets;
 import io.vecraft.operator.control.ControllerSupervisors;
 import io.vecraft.operator.etcd.FakeMembers;
 import io.vecraft.operator.status.Shutdown;

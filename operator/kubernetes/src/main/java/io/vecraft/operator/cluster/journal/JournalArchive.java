@@ -1,0 +1,109 @@
+package io.vecraft.operator.cluster.journal;
+
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeBuilder;
+import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.vecraft.crd.cluster.ArchiveSpec;
+import io.vecraft.crd.cluster.ClusterSpec;
+import io.vecraft.crd.cluster.RestoreSpec;
+import io.vecraft.operator.cluster.pods.PodParts;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+
+/**
+ * What the Pods of journal nodes need for the archive that they write, and for the one that a new
+ * cluster is restored from. Storage nodes read the archive when they have lost shards.
+ *
+ * <p>The Secrets may be missing: the node reads them for each request once they exist, and a
+ * restored cluster does not need them any more.
+ */
+public record JournalArchive(Optional<ArchiveSpec> archive, Optional<RestoreSpec> restore) {
+  private static final String ARCHIVE = "archive";
+  private static final String RESTORE = "restore";
+  private static final String DIRECTORY = "/etc/vecraft/";
+
+  public static JournalArchive of(ClusterSpec spec) {
+    return new JournalArchive(
+        Optional.ofNullable(spec.archive()), Optional.ofNullable(spec.restore()));
+  }
+
+  /** For nodes that a cluster is not created with. */
+  public JournalArchive withoutRestore() {
+    return new JournalArchive(archive, Optional.empty());
+  }
+
+  public List<String> arguments() {
+    var arguments = new ArrayList<String>();
+    archive.ifPresent(spec -> {
+      arguments.add("--archive=" + spec.url());
+      arguments.add("--archive-interval-s=" + spec.intervalSeconds());
+      Optional.ofNullable(spec.windowSeconds())
+          .ifPresent(seconds -> arguments.add("--archive-window-s=" + seconds));
+    });
+    restore.ifPresent(spec -> {
+      arguments.add("--restore-from=" + spec.url());
+      arguments.add("--restore-to=" + spec.to());
+      Optional.ofNullable(spec.cluster()).ifPresent(id -> arguments.add("--restore-cluster=" + id));
+    });
+    arguments.addAll(credentials());
+    return List.copyOf(arguments);
+  }
+
+  /** For nodes that only read the archive. */
+  public List<String> readingArguments() {
+    return PodParts.concat(
+        archive.stream().map(spec -> "--archive=" + spec.url()).toList(), credentials());
+  }
+
+  private List<String> credentials() {
+    return secrets().keySet().stream()
+        .map(name -> "--%s-credentials=%s%s".formatted(name, DIRECTORY, name))
+        .toList();
+  }
+
+  public List<VolumeMount> mounts() {
+    return secrets().keySet().stream()
+        .map(name -> PodParts.mount(name, DIRECTORY + name, true))
+        .toList();
+  }
+
+  public List<Volume> volumes() {
+    return secrets().entrySet().stream()
+        .map(secret ->
+            new VolumeBuilder(PodParts.secret(secret.getKey(), secret.getValue()))
+                .editSecret()
+                .withOptional(true)
+                .endSecret()
+                .build())
+        .toList();
+  }
+
+  /** Names of Secrets, by the names of their volumes. */
+  private SequencedMap<String, String> secrets() {
+    var secrets = new TreeMap<String, String>();
+    archive
+        .flatMap(spec -> Optional.ofNullable(spec.credentialsSecret()))
+        .ifPresent(secret -> secrets.put(ARCHIVE, secret));
+    restore
+        .flatMap(spec -> Optional.ofNullable(spec.credentialsSecret()))
+        .ifPresent(secret -> secrets.put(RESTORE, secret));
+    return secrets;
+  }
+
+  public PodTemplateSpec withAccount(PodTemplateSpec template) {
+    return archive
+        .flatMap(spec -> Optional.ofNullable(spec.serviceAccount()))
+        .map(account ->
+            new PodTemplateSpecBuilder(template)
+                .editSpec()
+                .withServiceAccountName(account)
+                .endSpec()
+                .build())
+        .orElse(template);
+  }
+}

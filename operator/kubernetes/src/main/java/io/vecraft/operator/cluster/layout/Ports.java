@@ -1,0 +1,24 @@
+package io.vecraft.operator.cluster.layout;
+
+/** Ports of the processes. */
+public final class Ports {
+  /** Services between processes. */
+  public static final int INTERNAL = 9000;
+
+  /** Replication between journal nodes. */
+  public static final int REPLICATION = 9001;
+
+  /** Health and metrics. */
+  public static final int OPS = 9002;
+
+  /** The port for clients. */
+  public static final int PUBLIC = 8750;
+
+  public static final int ETCD_CLIENT = 2379;
+  public static final int ETCD_PEER = 2380;
+
+  /** Health and metrics of etcd. */
+  public static final int ETCD_OPS = 2381;
+
+  private Ports() {}
+}

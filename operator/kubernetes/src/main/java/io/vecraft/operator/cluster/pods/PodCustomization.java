@@ -1,0 +1,117 @@
+package io.vecraft.operator.cluster.pods;
+
+import io.fabric8.kubernetes.api.model.Affinity;
+import io.fabric8.kubernetes.api.model.AffinityBuilder;
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.EnvVarBuilder;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
+import io.vecraft.crd.cluster.PodSettings;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds users' settings to the Pods of a role. Settings of the role come after those of the cluster:
+ * lists are joined, and entries of maps, the priority, the affinity and the user replace earlier
+ * ones. Labels, annotations and variables of the operator stay.
+ */
+public final class PodCustomization {
+  private static final String JAVA_OPTIONS = "JDK_JAVA_OPTIONS";
+
+  private PodCustomization() {}
+
+  /**
+   * The template with the settings.
+   *
+   * @param cluster settings of all Pods
+   * @param role settings of this role
+   */
+  public static PodTemplateSpec of(
+      PodTemplateSpec template, @Nullable PodSettings cluster, @Nullable PodSettings role) {
+    PodTemplateSpec result = template;
+    for (PodSettings settings : Stream.of(cluster, role).flatMap(Stream::ofNullable).toList()) {
+      result = with(result, settings);
+    }
+    boolean platform =
+        Stream.of(cluster, role)
+            .flatMap(Stream::ofNullable)
+            .flatMap(settings -> Stream.ofNullable(settings.platformUser()))
+            .reduce(false, (earlier, later) -> later);
+    if (platform) {
+      result = withoutUser(result);
+    }
+    // The operator's come last, so that they win.
+    return new PodTemplateSpecBuilder(result)
+        .editMetadata()
+        .addToLabels(template.getMetadata().getLabels())
+        .addToAnnotations(template.getMetadata().getAnnotations())
+        .endMetadata()
+        .build();
+  }
+
+  private static PodTemplateSpec with(PodTemplateSpec template, PodSettings settings) {
+    Affinity before = template.getSpec().getAffinity();
+    return new PodTemplateSpecBuilder(template)
+        .editMetadata()
+        .addToLabels(new TreeMap<>(settings.labels()))
+        .addToAnnotations(new TreeMap<>(settings.annotations()))
+        .endMetadata()
+        .editSpec()
+        .addAllToImagePullSecrets(settings.imagePullSecrets())
+        .addToNodeSelector(new TreeMap<>(settings.nodeSelector()))
+        .addAllToTolerations(settings.tolerations())
+        .withAffinity(
+            Optional.ofNullable(settings.affinity()).map(a -> apart(a, before)).orElse(before))
+        .withPriorityClassName(
+            Optional.ofNullable(settings.priorityClassName())
+                .orElse(template.getSpec().getPriorityClassName()))
+        .editFirstContainer()
+        .withEnv(
+            environment(template.getSpec().getContainers().getFirst().getEnv(), settings.env()))
+        .endContainer()
+        .endSpec()
+        .build();
+  }
+
+  /** Everything else that restricts the Pods stays. */
+  private static PodTemplateSpec withoutUser(PodTemplateSpec template) {
+    return new PodTemplateSpecBuilder(template)
+        .editSpec()
+        .editSecurityContext()
+        .withRunAsUser(null)
+        .withRunAsGroup(null)
+        .withFsGroup(null)
+        .endSecurityContext()
+        .endSpec()
+        .build();
+  }
+
+  /** Without a rule for other Pods, those of a role still prefer different nodes. */
+  private static Affinity apart(Affinity given, Affinity before) {
+    return given.getPodAntiAffinity() != null
+        ? given
+        : new AffinityBuilder(given).withPodAntiAffinity(before.getPodAntiAffinity()).build();
+  }
+
+  /** Each name once, as server-side apply requires. */
+  private static List<EnvVar> environment(List<EnvVar> before, List<EnvVar> more) {
+    Map<String, EnvVar> all = new LinkedHashMap<>();
+    before.forEach(e -> all.put(e.getName(), e));
+    for (EnvVar added : more) {
+      all.merge(added.getName(), added, PodCustomization::replaced);
+    }
+    return List.copyOf(all.values());
+  }
+
+  /** The operator's options for Java set the size of the heap, so others are appended to them. */
+  private static EnvVar replaced(EnvVar before, EnvVar added) {
+    return added.getName().equals(JAVA_OPTIONS) && added.getValue() != null
+        ? new EnvVarBuilder(before).withValue(before.getValue() + " " + added.getValue()).build()
+        : added;
+  }
+}

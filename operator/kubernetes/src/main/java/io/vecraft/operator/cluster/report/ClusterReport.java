@@ -1,0 +1,439 @@
+package io.vecraft.operator.cluster.report;
+
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.vecraft.crd.cluster.ClusterSpec;
+import io.vecraft.crd.cluster.ClusterStatus;
+import io.vecraft.crd.cluster.JournalSpec;
+import io.vecraft.crd.cluster.QueryStatus;
+import io.vecraft.crd.cluster.VecraftCluster;
+import io.vecraft.crd.common.ConditionState;
+import io.vecraft.crd.common.ConditionStatus;
+import io.vecraft.operator.cluster.journal.ArchiveState;
+import io.vecraft.operator.cluster.journal.PartitionLeaders;
+import io.vecraft.operator.cluster.layout.ClusterNames;
+import io.vecraft.operator.cluster.layout.Component;
+import io.vecraft.operator.cluster.layout.PodGroup;
+import io.vecraft.operator.cluster.layout.Ports;
+import io.vecraft.operator.cluster.storage.StoragePass;
+import io.vecraft.operator.control.ControllerState;
+import io.vecraft.operator.roll.RollPlan;
+import io.vecraft.operator.roll.RollPlan.Decision;
+import io.vecraft.operator.status.Conditions;
+import io.vecraft.operator.status.PodTrouble;
+import java.time.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The status of a cluster, derived from observed objects. An area is ready when Kubernetes has
+ * processed its newest specification, all Pods have the newest revision, and the desired number of
+ * Pods is ready.
+ */
+public final class ClusterReport {
+  public static final String READY = "Ready";
+  static final String CERTIFICATES = "CertificatesReady";
+  static final String ROLLED_OUT = "RolledOut";
+  static final String PAUSED = "Paused";
+  static final String DISK_SPACE = "DiskSpace";
+  static final String ARCHIVE = "ArchiveReady";
+
+  /** Reason while fewer Pods than desired are ready. */
+  static final String NOT_READY = "NotReady";
+
+  /** Conditions that do not make a cluster unready. */
+  private static final Set<String> NOTICES = Set.of(DISK_SPACE, ARCHIVE);
+
+  private static final String ROLLING = "Rolling";
+
+  private ClusterReport() {}
+
+  /**
+   * Observations and failures of a pass.
+   *
+   * @param statefulSets by name
+   * @param deployments by name
+   * @param roll decision about Pods of old revisions
+   * @param partitions what delays missing partitions
+   * @param leaving what delays the removal of unused dedicated journal nodes
+   * @param leaders partitions of the journal without a leader
+   * @param journals desired sets of journal nodes
+   * @param storage what delays the desired number of storage nodes
+   * @param storages desired sets of storage nodes
+   * @param control state of the hosted controller, where that is reported
+   * @param replaced Pod of an etcd member that has lost its data
+   * @param report of the journal and storage nodes
+   * @param trouble first cause why Pods are not ready
+   * @param problems of the steps of this pass, by name of the step
+   */
+  public record Observed(
+      Map<String, StatefulSet> statefulSets,
+      Map<String, Deployment> deployments,
+      Decision roll,
+      Optional<String> partitions,
+      Optional<String> leaving,
+      PartitionLeaders leaders,
+      List<PodGroup> journals,
+      Optional<StoragePass.Waiting> storage,
+      List<PodGroup> storages,
+      Optional<ControllerState> control,
+      Optional<String> replaced,
+      NodeReport report,
+      Optional<PodTrouble> trouble,
+      Map<Step, String> problems) {
+
+    public Observed with(PodTrouble found) {
+      return new Observed(
+          statefulSets,
+          deployments,
+          roll,
+          partitions,
+          leaving,
+          leaders,
+          journals,
+          storage,
+          storages,
+          control,
+          replaced,
+          report,
+          Optional.of(found),
+          problems);
+    }
+
+    /** Groups of Pods in the order of their dependencies. */
+    public List<PodGroup> groups() {
+      return Stream.of(
+              List.of(Component.ETCD),
+              journals,
+              storages,
+              List.of(Component.QUERY, Component.GATEWAY, Component.CONTROL))
+          .<PodGroup>flatMap(List::stream)
+          .toList();
+    }
+  }
+
+  /** A step of a pass; all of them run even if some fail. */
+  public enum Step {
+    SECRETS,
+    VOLUMES,
+    ETCD,
+    STORAGE,
+    OBJECTS,
+    MONITORING,
+    PARTITIONS,
+    CONTROL,
+    ROLL
+  }
+
+  public static ClusterStatus of(
+      VecraftCluster resource, ClusterNames names, Observed observed, Clock clock) {
+    Optional<ClusterStatus> before = Optional.ofNullable(resource.getStatus());
+    long generation = resource.getMetadata().getGeneration();
+    var conditions =
+        new Conditions(before.map(ClusterStatus::conditions).orElse(List.of()), generation, clock);
+    var areas =
+        new Conditions(before.map(ClusterStatus::conditions).orElse(List.of()), generation, clock);
+    areas(resource, names, observed, areas);
+    ready(resource, observed, areas.list(), conditions);
+    areas.list().forEach(c -> conditions.add(c.type(), c.status(), c.reason(), c.message()));
+    return new ClusterStatus(
+        generation,
+        conditions.list(),
+        endpoint(resource, names),
+        resource.getSpec().authentication().secret().orElse(names.bootstrapKey()),
+        new QueryStatus(
+            Optional.ofNullable(observed.deployments().get(names.of(Component.QUERY)))
+                .map(d -> d.getStatus())
+                .map(s -> s.getReplicas())
+                .orElse(0),
+            selector(names)),
+        PodCounts.of(names, observed),
+        version(resource, conditions.list(), before));
+  }
+
+  /** Changes at the end of a rollout. */
+  private static @Nullable String version(
+      VecraftCluster resource, List<ConditionState> conditions, Optional<ClusterStatus> before) {
+    boolean ready = conditions.stream().anyMatch(c -> c.type().equals(READY) && c.holds());
+    return ready
+        ? PodCounts.tag(resource.getSpec().image())
+        : before.map(ClusterStatus::version).orElse(null);
+  }
+
+  private static String endpoint(VecraftCluster resource, ClusterNames names) {
+    String scheme = resource.getSpec().gateway().https().isPresent() ? "https" : "http";
+    return scheme + "://" + names.dns(names.of(Component.GATEWAY)) + ":" + Ports.PUBLIC;
+  }
+
+  private static String selector(ClusterNames names) {
+    return names.selector(Component.QUERY).entrySet().stream()
+        .map(e -> e.getKey() + "=" + e.getValue())
+        .collect(Collectors.joining(","));
+  }
+
+  private static void ready(
+      VecraftCluster resource,
+      Observed observed,
+      List<ConditionState> areas,
+      Conditions conditions) {
+    List<ConditionState> waiting =
+        areas.stream()
+            .filter(c -> !c.type().equals(PAUSED) && !NOTICES.contains(c.type()) && !c.holds())
+            .toList();
+    Optional<String> refused =
+        observed
+            .report()
+            .disks()
+            .filter(d -> d.level() == DiskSpace.Level.FULL)
+            .map(DiskSpace::message);
+    if (!observed.problems().isEmpty()) {
+      // A volume that cannot grow is both.
+      conditions.add(
+          READY,
+          false,
+          "Failed",
+          Stream.concat(refused.stream(), observed.problems().values().stream())
+              .collect(Collectors.joining("; ")));
+    } else if (refused.isPresent()) {
+      conditions.add(READY, false, DiskSpace.Level.FULL.reason(), refused.get());
+    } else if (waiting.isEmpty()) {
+      conditions.add(
+          READY,
+          true,
+          resource.getSpec().paused() ? "Paused" : "Ready",
+          "all parts of the cluster are ready"
+              + areas.stream()
+                  .filter(c -> NOTICES.contains(c.type()) && c.status() == ConditionStatus.FALSE)
+                  .findFirst()
+                  .map(c -> ", but " + c.message())
+                  .orElse(""));
+    } else {
+      conditions.add(
+          READY,
+          false,
+          waiting.getFirst().reason(),
+          observed.trouble().map(PodTrouble::message).orElseGet(() -> cause(waiting)));
+    }
+  }
+
+  /** The first area explains the others, unless it only waits for the rollout. */
+  private static String cause(List<ConditionState> waiting) {
+    ConditionState first = waiting.getFirst();
+    return Optional.of(waiting.getLast())
+        .filter(last -> last.type().equals(ROLLED_OUT) && first.reason().equals(ROLLING))
+        .orElse(first)
+        .message();
+  }
+
+  private static void areas(
+      VecraftCluster resource, ClusterNames names, Observed observed, Conditions areas) {
+    String secrets = observed.problems().get(Step.SECRETS);
+    areas.add(
+        CERTIFICATES,
+        secrets == null,
+        secrets == null ? "Current" : "Failed",
+        secrets == null ? "authority, certificates and first key exist" : secrets);
+    if (resource.getSpec().etcd().managed() != null) {
+      observed
+          .replaced()
+          .map(pod ->
+              new Area(
+                  false,
+                  "ReplacingMember",
+                  pod + " has lost its data and is replaced; etcd works without it"))
+          .orElseGet(() -> stateful(names.of(Component.ETCD), observed))
+          .add("EtcdReady", areas);
+    } else {
+      areas.add("EtcdReady", true, "External", "etcd is external");
+    }
+    boolean runs = runs(observed.statefulSets().get(names.of(Component.JOURNAL)));
+    if (observed.partitions().isPresent() && runs) {
+      areas.add("JournalReady", false, "AddingPartitions", observed.partitions().get());
+    } else if (observed.leaving().isPresent() && runs) {
+      areas.add("JournalReady", false, "Emptying", observed.leaving().get());
+    } else {
+      Area nodes = each(names, observed.journals(), observed);
+      observed
+          .leaders()
+          .problem()
+          .filter(problem -> nodes.ready)
+          .map(problem -> new Area(false, "NoLeader", problem))
+          .orElse(nodes)
+          .add("JournalReady", areas);
+    }
+    if (observed.storage().isPresent()) {
+      StoragePass.Waiting waiting = observed.storage().get();
+      areas.add(
+          "StorageReady",
+          false,
+          waiting.refused() ? "DrainRefused" : "Emptying",
+          waiting.message());
+    } else {
+      each(names, observed.storages(), observed).add("StorageReady", areas);
+    }
+    stateless(names.of(Component.QUERY), observed).add("QueryReady", areas);
+    stateless(names.of(Component.GATEWAY), observed).add("GatewayReady", areas);
+    control(names.of(Component.CONTROL), observed).add("ControlReady", areas);
+    switch (observed.roll()) {
+      case RollPlan.Settled() ->
+          areas.add(ROLLED_OUT, true, "Settled", "all Pods have the current settings");
+      case RollPlan.Replace(var pod, var reason) ->
+          areas.add(
+              ROLLED_OUT,
+              false,
+              "Replacing",
+              "%s restarts with the new settings (%s Pods with data have them): %s"
+                  .formatted(pod, PodCounts.updated(observed.statefulSets().values()), reason));
+      case RollPlan.Wait(var gate, var reason) ->
+          areas.add(ROLLED_OUT, false, "Waiting", gate + ": " + reason);
+    }
+    disks(resource.getSpec(), observed.report().disks(), areas);
+    if (resource.getSpec().archive() != null) {
+      archive(observed.report().archive(), areas);
+    }
+    areas.add(
+        PAUSED,
+        resource.getSpec().paused(),
+        resource.getSpec().paused() ? "Asked" : "NotAsked",
+        resource.getSpec().paused()
+            ? "the operator changes nothing but certificates"
+            : "the operator reconciles the cluster");
+  }
+
+  private static void disks(ClusterSpec spec, Optional<DiskSpace> disks, Conditions areas) {
+    boolean low = disks.filter(d -> d.level() != DiskSpace.Level.ENOUGH).isPresent();
+    if (!low && !spec.journal().volumeSuffices()) {
+      areas.add(
+          DISK_SPACE,
+          false,
+          "VolumeTooSmall",
+          "the journal needs larger volumes than %s: set journal.volume.size to %s or more"
+              .formatted(spec.journal().volume().size(), JournalSpec.VOLUME_MIN));
+      return;
+    }
+    disks.ifPresentOrElse(
+        d -> areas.add(DISK_SPACE, !low, d.level().reason(), d.message()),
+        () ->
+            areas.add(
+                DISK_SPACE,
+                ConditionStatus.UNKNOWN,
+                "NotReported",
+                "the gateways have not reported disks yet"));
+  }
+
+  private static void archive(Optional<ArchiveState> archive, Conditions areas) {
+    archive.ifPresentOrElse(
+        a -> areas.add(ARCHIVE, a.isReady(), a.reason(), a.message()),
+        () ->
+            areas.add(
+                ARCHIVE,
+                ConditionStatus.UNKNOWN,
+                "NotReported",
+                "the journal nodes have not reported an archive yet"));
+  }
+
+  /** Ready when all sets are; otherwise the state of the first one that is not. */
+  private static Area each(ClusterNames names, List<PodGroup> parts, Observed observed) {
+    List<Area> each = parts.stream().map(part -> stateful(names.of(part), observed)).toList();
+    return each.stream()
+        .filter(area -> !area.ready)
+        .findFirst()
+        .orElseGet(() ->
+            new Area(
+                true, "Ready", each.stream().map(Area::message).collect(Collectors.joining("; "))));
+  }
+
+  private static Area control(String name, Observed observed) {
+    return Optional.ofNullable(observed.problems().get(Step.CONTROL))
+        .map(problem -> new Area(false, "Failed", problem))
+        .or(() -> observed.control().map(c -> new Area(c.ready(), c.reason(), c.message())))
+        .orElseGet(() -> stateless(name, observed));
+  }
+
+  private static boolean runs(@Nullable StatefulSet set) {
+    return set != null
+        && set.getStatus() != null
+        && number(set.getStatus().getReadyReplicas()) >= set.getSpec().getReplicas();
+  }
+
+  private static Area stateful(String name, Observed observed) {
+    StatefulSet set = observed.statefulSets().get(name);
+    if (set == null || set.getStatus() == null) {
+      return new Area(false, "Starting", name + " does not exist yet");
+    }
+    int wanted = set.getSpec().getReplicas();
+    var status = set.getStatus();
+    boolean seen = set.getMetadata().getGeneration().equals(status.getObservedGeneration());
+    int ready = number(status.getReadyReplicas());
+    int updated = number(status.getUpdatedReplicas());
+    boolean rolled =
+        status.getUpdateRevision() != null && updated >= wanted
+            || status.getUpdateRevision() == null;
+    return progress(name, new Progress(wanted, ready, number(status.getReplicas()), seen, rolled));
+  }
+
+  private static Area stateless(String name, Observed observed) {
+    Deployment deployment = observed.deployments().get(name);
+    if (deployment == null || deployment.getStatus() == null) {
+      return new Area(false, "Starting", name + " does not exist yet");
+    }
+    int wanted = deployment.getSpec().getReplicas();
+    var status = deployment.getStatus();
+    boolean seen = deployment.getMetadata().getGeneration().equals(status.getObservedGeneration());
+    return progress(
+        name,
+        new Progress(
+            wanted,
+            number(status.getReadyReplicas()),
+            number(status.getReplicas()),
+            seen,
+            number(status.getUpdatedReplicas()) >= wanted));
+  }
+
+  /**
+   * Progress of a set of Pods.
+   *
+   * @param wanted Pods
+   * @param ready number of ready Pods
+   * @param present number of Pods
+   * @param seen whether Kubernetes has processed the newest specification
+   * @param rolled whether all Pods have the newest revision
+   */
+  private record Progress(int wanted, int ready, int present, boolean seen, boolean rolled) {}
+
+  /**
+   * State of an area.
+   *
+   * @param reason identifier for programs
+   * @param message explanation for people
+   */
+  private record Area(boolean ready, String reason, String message) {
+    void add(String type, Conditions areas) {
+      areas.add(type, ready, reason, message);
+    }
+  }
+
+  private static Area progress(String name, Progress p) {
+    String count = "%s has %d of %d ready".formatted(name, p.ready, p.wanted);
+    if (!p.seen) {
+      return new Area(false, "Changing", name + " is being updated");
+    } else if (p.ready < p.wanted) {
+      return new Area(false, NOT_READY, count);
+    } else if (!p.rolled) {
+      return new Area(false, ROLLING, count + ", not all of them with the new settings");
+    } else if (p.present > p.wanted) {
+      return new Area(
+          false, "Scaling", count + ", and %d more to stop".formatted(p.present - p.wanted));
+    }
+    return new Area(true, "Ready", count);
+  }
+
+  private static int number(@Nullable Integer value) {
+    return value == null ? 0 : value;
+  }
+}

@@ -1,0 +1,202 @@
+package io.vecraft.operator.cluster.rollout;
+
+import io.fabric8.kubernetes.api.model.DeletionPropagation;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.VolumeResourceRequirements;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.vecraft.crd.cluster.ClusterSpec;
+import io.vecraft.crd.cluster.VolumeSpec;
+import io.vecraft.operator.apply.Refusals;
+import io.vecraft.operator.cluster.journal.JournalPools;
+import io.vecraft.operator.cluster.layout.ClusterNames;
+import io.vecraft.operator.cluster.layout.Component;
+import io.vecraft.operator.cluster.layout.PodGroup;
+import io.vecraft.operator.cluster.storage.StorageSet;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Grows volumes that are smaller than desired:
+ *
+ * <ol>
+ *   <li>Every claim of the component, also of removed Pods, requests the desired size. Kubernetes
+ *       refuses that if the StorageClass does not allow it; then this component stays unchanged,
+ *       and others still grow.
+ *   <li>The StatefulSet is deleted without its Pods, because its claim template is immutable.
+ *       Claims that have no volume yet are deleted, too.
+ *   <li>It is recreated with the other objects and adopts its running Pods.
+ * </ol>
+ *
+ * A size smaller than that of the StatefulSet is refused. A size that the StorageClass refused can
+ * be reverted, because nothing has grown.
+ *
+ * <p>Idempotent: after a crash, the step starts again and skips what is done.
+ */
+public final class VolumesStep {
+  private static final Logger LOG = LoggerFactory.getLogger(VolumesStep.class);
+  private static final String STORAGE = "storage";
+
+  private final KubernetesClient client;
+  private final ClusterNames names;
+  private final Map<PodGroup, VolumeSpec> wanted = new LinkedHashMap<>();
+  private final Consumer<String> report;
+
+  /**
+   * For one pass.
+   *
+   * @param journals sets of dedicated journal nodes
+   * @param storage sets of storage nodes
+   * @param report receives a description of each completed action
+   */
+  public VolumesStep(
+      KubernetesClient client,
+      ClusterNames names,
+      ClusterSpec spec,
+      List<JournalPools.Wanted> journals,
+      List<StorageSet> storage,
+      Consumer<String> report) {
+    this.client = client;
+    this.names = names;
+    this.report = report;
+    wanted.put(Component.JOURNAL, spec.journal().volume());
+    journals.forEach(set -> wanted.put(set.part(), set.spec().volume()));
+    storage.forEach(set -> wanted.put(set.part(), set.spec().volume()));
+    Optional.ofNullable(spec.etcd().managed())
+        .ifPresent(etcd -> wanted.put(Component.ETCD, etcd.volume()));
+  }
+
+  /**
+   * Runs the step.
+   *
+   * @param sets from a cache, by name
+   * @param leaving receives the names of sets whose volumes do not have the desired size: they must
+   *     not be applied in this pass, even if this step fails
+   */
+  public void run(Map<String, StatefulSet> sets, Set<String> leaving) {
+    Map<PodGroup, StatefulSet> growing = new LinkedHashMap<>();
+    var smaller = new ArrayList<String>();
+    var refused = new ArrayList<String>();
+    wanted.forEach((part, volume) -> {
+      StatefulSet set = sets.get(names.of(part));
+      int difference = set == null ? 0 : difference(set, volume);
+      if (set != null && difference != 0) {
+        leaving.add(set.getMetadata().getName());
+        if (difference > 0) {
+          growing.put(part, set);
+        } else {
+          smaller.add(set.getMetadata().getName());
+        }
+      }
+    });
+    growing.forEach((part, set) -> {
+      if (set.getMetadata().getDeletionTimestamp() == null) {
+        try {
+          grow(part, set, Objects.requireNonNull(wanted.get(part)));
+        } catch (KubernetesClientException e) {
+          LOG.warn("{} does not grow", set.getMetadata().getName(), e);
+          refused.add(refusal(set, e));
+        }
+      }
+    });
+    if (!smaller.isEmpty()) {
+      refused.add(
+          "volume.size is smaller than what %s has: volumes only grow"
+              .formatted(String.join(", ", smaller)));
+    }
+    if (!refused.isEmpty()) {
+      throw new IllegalStateException(String.join("; ", refused));
+    }
+  }
+
+  private static String refusal(StatefulSet set, KubernetesClientException e) {
+    String name = set.getMetadata().getName();
+    PersistentVolumeClaim claim = set.getSpec().getVolumeClaimTemplates().getFirst();
+    String size = requested(claim).map(Quantity::toString).orElse("its size");
+    String why = Refusals.message(e);
+    return why.contains("storageclass")
+        ? "%s stays at %s: %s does not allow volumes to grow. Set allowVolumeExpansion there, or set volume.size back"
+            .formatted(
+                name,
+                size,
+                Optional.ofNullable(claim.getSpec().getStorageClassName())
+                    .map(c -> "StorageClass " + c)
+                    .orElse("the default StorageClass"))
+        : "%s stays at %s: %s".formatted(name, size, why);
+  }
+
+  /** Greater than 0 when the desired size is larger than that of the set. */
+  private static int difference(StatefulSet set, VolumeSpec volume) {
+    return set.getSpec().getVolumeClaimTemplates().stream()
+        .flatMap(claim -> requested(claim).stream())
+        .mapToInt(has -> bytes(volume.size()).compareTo(bytes(has)))
+        .findFirst()
+        .orElse(0);
+  }
+
+  private static boolean less(Optional<Quantity> has, Quantity wants) {
+    return has.map(h -> bytes(h).compareTo(bytes(wants)) < 0).orElse(false);
+  }
+
+  private static BigDecimal bytes(Quantity quantity) {
+    return Quantity.getAmountInBytes(quantity);
+  }
+
+  private static Optional<Quantity> requested(PersistentVolumeClaim claim) {
+    return Optional.ofNullable(claim.getSpec().getResources())
+        .map(VolumeResourceRequirements::getRequests)
+        .map(requests -> requests.get(STORAGE));
+  }
+
+  private void grow(PodGroup part, StatefulSet set, VolumeSpec volume) {
+    List<PersistentVolumeClaim> smaller =
+        client
+            .persistentVolumeClaims()
+            .inNamespace(names.namespace())
+            .withLabels(names.selector(part))
+            .list()
+            .getItems()
+            .stream()
+            .filter(claim -> less(requested(claim), volume.size()))
+            .toList();
+    for (PersistentVolumeClaim claim : smaller) {
+      if (!isPending(claim)) {
+        LOG.info("{} grows to {}", claim.getMetadata().getName(), volume.size());
+        client
+            .resource(claim)
+            .patch(
+                PatchContext.of(PatchType.JSON_MERGE),
+                "{\"spec\":{\"resources\":{\"requests\":{\"storage\":\"%s\"}}}}"
+                    .formatted(volume.size()));
+        report.accept(
+            "the volume %s grows to %s".formatted(claim.getMetadata().getName(), volume.size()));
+      }
+    }
+    LOG.info("recreating {} for larger volumes", set.getMetadata().getName());
+    client.resource(set).withPropagationPolicy(DeletionPropagation.ORPHAN).delete();
+    // After the set, which would create them again with the old size.
+    smaller.stream()
+        .filter(VolumesStep::isPending)
+        .forEach(claim -> client.resource(claim).delete());
+  }
+
+  /** Without a volume, a claim has no data and cannot be changed. */
+  private static boolean isPending(PersistentVolumeClaim claim) {
+    return Optional.ofNullable(claim.getStatus())
+        .filter(status -> "Pending".equals(status.getPhase()))
+        .isPresent();
+  }
+}

@@ -1,0 +1,129 @@
+package io.vecraft.operator.cluster.storage;
+
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.vecraft.crd.cluster.VecraftCluster;
+import io.vecraft.crd.collection.Collection;
+import io.vecraft.operator.cluster.layout.ClusterNames;
+import io.vecraft.operator.cluster.layout.PodGroup;
+import io.vecraft.operator.cluster.layout.Pool;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * The storage nodes of a cluster in one pass: {@link StorageStep} for every desired set, {@link
+ * PoolRemoval} for each unused pool. For one thread.
+ */
+public final class StoragePass {
+  private final KubernetesClient client;
+  private final VecraftCluster cluster;
+  private final ClusterNames names;
+  private final Map<String, StatefulSet> sets;
+  private final Consumer<String> report;
+  private final List<StorageSet> wanted;
+  private final List<Pool> left;
+  private final List<String> waiting = new ArrayList<>();
+  private boolean refused;
+
+  /**
+   * What delays the desired number of nodes.
+   *
+   * @param refused whether the cluster has refused to shrink a desired set. Unused pools do not
+   *     count: their collection may not have been moved or dropped yet
+   */
+  public record Waiting(String message, boolean refused) {}
+
+  /** Runs a step and records its failure. */
+  public interface Attempt {
+    /** Returns whether the step succeeded. */
+    boolean run(Runnable step);
+  }
+
+  /**
+   * For one pass.
+   *
+   * @param sets from a cache, by name
+   * @param collections resources of the cluster's collections
+   * @param report receives a description of each completed action
+   */
+  public StoragePass(
+      KubernetesClient client,
+      VecraftCluster cluster,
+      ClusterNames names,
+      Map<String, StatefulSet> sets,
+      Stream<Collection> collections,
+      Consumer<String> report) {
+    this.client = client;
+    this.cluster = cluster;
+    this.names = names;
+    this.sets = sets;
+    this.report = report;
+    this.wanted = StorageSet.of(cluster, collections);
+    this.left = StorageSet.left(sets.values().stream(), wanted);
+  }
+
+  /** The desired sets, the shared one first. */
+  public List<StorageSet> wanted() {
+    return wanted;
+  }
+
+  /** Pools that are being drained. */
+  public List<Pool> left() {
+    return left;
+  }
+
+  /** What delays the desired number of nodes. */
+  public Optional<Waiting> waiting() {
+    return waiting.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Waiting(String.join("; ", waiting), refused));
+  }
+
+  /**
+   * Runs the steps.
+   *
+   * @param leaving names of sets that are not applied in this pass; receives more of them
+   * @return the size of each desired set
+   */
+  public List<StorageSet.Planned> run(Set<String> leaving, Attempt attempt) {
+    var planned = new ArrayList<StorageSet.Planned>();
+    for (StorageSet set : wanted) {
+      StoragePlan plan = plan(set, leaving, attempt);
+      plan.waiting().ifPresent(waiting::add);
+      refused |= plan.refused();
+      planned.add(new StorageSet.Planned(set, plan));
+    }
+    for (Pool pool : left) {
+      StatefulSet set = Objects.requireNonNull(sets.get(names.of(pool)));
+      attempt.run(() -> waiting.add(new PoolRemoval(client, names, pool, step(pool, 0)).run(set)));
+    }
+    return List.copyOf(planned);
+  }
+
+  /**
+   * The size of a set. If that is unknown, an existing set keeps its size and a missing one is not
+   * created, because it could have fewer Pods than exist.
+   */
+  private StoragePlan plan(StorageSet wanted, Set<String> leaving, Attempt attempt) {
+    String name = names.of(wanted.part());
+    Optional<StatefulSet> set = Optional.ofNullable(sets.get(name));
+    StorageStep step = step(wanted.part(), wanted.spec().replicas());
+    var plan = new AtomicReference<StoragePlan>(step.untaken(set));
+    boolean taken = attempt.run(() -> plan.set(step.run(set, !leaving.contains(name))));
+    if (set.isEmpty() && !taken) {
+      leaving.add(name);
+    }
+    return plan.get();
+  }
+
+  private StorageStep step(PodGroup part, int nodes) {
+    return new StorageStep(client, cluster, names, part, nodes, report);
+  }
+}

@@ -1,0 +1,165 @@
+package io.vecraft.operator.cluster.storage;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.vecraft.crd.cluster.VecraftCluster;
+import io.vecraft.operator.apply.Labels;
+import io.vecraft.operator.cluster.layout.ClusterNames;
+import io.vecraft.operator.cluster.layout.PodGroup;
+import io.vecraft.operator.engine.Gateway;
+import io.vecraft.operator.engine.GatewayException;
+import io.vecraft.operator.engine.Gateways;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Drains storage nodes of one set and plans its size ({@link StorageOrders}). The StatefulSet
+ * records the nodes that the operator drains. Without a response of the gateways, and while the
+ * StatefulSet is recreated for larger volumes, the set keeps its size.
+ */
+final class StorageStep {
+  private final KubernetesClient client;
+  private final VecraftCluster cluster;
+  private final ClusterNames names;
+  private final PodGroup part;
+  private final int wanted;
+  private final Consumer<String> report;
+
+  /**
+   * For one pass.
+   *
+   * @param part Pods of the set
+   * @param wanted desired number of nodes
+   * @param report receives a description of each completed action
+   */
+  StorageStep(
+      KubernetesClient client,
+      VecraftCluster cluster,
+      ClusterNames names,
+      PodGroup part,
+      int wanted,
+      Consumer<String> report) {
+    this.client = client;
+    this.cluster = cluster;
+    this.names = names;
+    this.part = part;
+    this.wanted = wanted;
+    this.report = report;
+  }
+
+  /**
+   * The plan for a failed step: the set keeps its size.
+   *
+   * @param set of the storage nodes, from a cache
+   */
+  StoragePlan untaken(Optional<StatefulSet> set) {
+    return StoragePlan.unchanged(
+        set.map(s -> s.getSpec().getReplicas()).orElse(wanted),
+        draining(set),
+        "storage nodes cannot be drained: their state is unknown");
+  }
+
+  /**
+   * Runs the step.
+   *
+   * @param set of the storage nodes, from a cache
+   * @param applied whether the set is applied in this pass, which is required to record drained
+   *     nodes
+   */
+  StoragePlan run(Optional<StatefulSet> set, boolean applied) {
+    int there = set.map(s -> s.getSpec().getReplicas()).orElseGet(this::orphans);
+    Set<String> draining = draining(set);
+    if (StoragePlan.settled(wanted, there, draining, names.of(part))) {
+      return StoragePlan.settled(wanted, draining);
+    }
+    if (!applied) {
+      return StoragePlan.unchanged(
+          there, draining, "storage nodes are drained after their volumes have grown");
+    }
+    return new StorageOrders(new ThroughGateways(), names.of(part)).give(wanted, there, draining);
+  }
+
+  /** Number of Pods of a StatefulSet that was deleted to be recreated. */
+  private int orphans() {
+    return StoragePlan.there(
+        client
+            .pods()
+            .inNamespace(names.namespace())
+            .withLabels(names.selector(part))
+            .list()
+            .getItems()
+            .stream()
+            .map(p -> p.getMetadata().getName())
+            .toList(),
+        names.of(part));
+  }
+
+  /**
+   * Cancels the drain of removed nodes.
+   *
+   * @param nodes their names
+   */
+  void forget(Set<String> nodes) throws GatewayException {
+    var gateways = new ThroughGateways();
+    for (String node : nodes) {
+      gateways.stay(node);
+    }
+  }
+
+  private static Set<String> draining(Optional<StatefulSet> set) {
+    return set.map(StorageStep::draining).orElse(Set.of());
+  }
+
+  /** Nodes of a set that the operator drains. */
+  static Set<String> draining(StatefulSet set) {
+    return Optional.ofNullable(set.getMetadata().getAnnotations())
+        .map(a -> a.get(Labels.LEAVING))
+        .filter(text -> !text.isEmpty())
+        .<Set<String>>map(text -> new TreeSet<>(Set.of(text.split(","))))
+        .orElse(Set.of());
+  }
+
+  /** The nodes as reported by the gateways, which are looked up at the first call. */
+  private final class ThroughGateways implements StorageOrders.Nodes {
+    private Optional<Gateway> found = Optional.empty();
+
+    private Gateway gateway() throws GatewayException {
+      if (found.isEmpty()) {
+        found =
+            Gateways.of(client, cluster, "kubernetes/" + names.namespace() + "/" + names.cluster());
+      }
+      return found.orElseThrow(() -> new GatewayException("the cluster has no gateways yet"));
+    }
+
+    @Override
+    public Map<String, Long> leaving() throws GatewayException {
+      Map<String, Long> left = new TreeMap<>();
+      for (JsonNode node : gateway().cluster().path("leaving")) {
+        left.put(node.path("node").asText(), node.path("replicas_left").asLong());
+      }
+      return left;
+    }
+
+    @Override
+    public boolean leave(String node) throws GatewayException {
+      boolean known = gateway().leave(node);
+      report.accept(
+          node
+              + (known
+                  ? " is drained and will be removed"
+                  : " is not registered and will be removed"));
+      return known;
+    }
+
+    @Override
+    public void stay(String node) throws GatewayException {
+      gateway().stay(node);
+      report.accept(node + " is no longer drained");
+    }
+  }
+}
