@@ -22,6 +22,7 @@
   <dependencies>
     <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-crds</artifactId></dependency>
     <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-control</artifactId></dependency>
+    <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-client</artifactId></dependency>
     <dependency><groupId>io.javaoperatorsdk</groupId><artifactId>operator-framework</artifactId><exclusions>
       <exclusion><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-vertx</artifactId></exclusion>
     </exclusions></dependency>

@@ -91,6 +91,29 @@ class OperatorArchitectureTest {
         .check(classes);
   }
 
+  /** The reconciler puts the components together, and none of them knows it. */
+  @Test
+  void theComponentsOfAClusterDoNotKnowTheWhole() {
+    noClasses()
+        .that()
+        .resideInAPackage("io.vecraft.operator.cluster.*")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("io.vecraft.operator.cluster")
+        .check(classes);
+  }
+
+  @Test
+  void theGatewaysAreCalledFromOnePackage() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("io.vecraft.operator.engine")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("io.vecraft.client..")
+        .check(classes);
+  }
+
   @Test
   void packagesHaveNoCycles() {
     slices().matching("io.vecraft.(**)").should().beFreeOfCycles().check(classes);

@@ -55,6 +55,7 @@ final class Connection implements AutoCloseable {
    *
    * @param apiKey empty for none
    * @param timeout of one attempt
+   * @param shared the caller's HTTP client, which is used instead of a new one and stays open
    * @param readsOwnWrites whether reads wait for what the client wrote
    */
   record Settings(
@@ -63,6 +64,7 @@ final class Connection implements AutoCloseable {
       Duration timeout,
       RetryPolicy retries,
       Optional<SSLContext> tls,
+      Optional<HttpClient> shared,
       boolean readsOwnWrites,
       Consumer<ResponseWarning> onWarning) {}
 
@@ -85,6 +87,10 @@ final class Connection implements AutoCloseable {
             0, Integer.MAX_VALUE, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
     timer = new ScheduledThreadPoolExecutor(1, factory);
     timer.setRemoveOnCancelPolicy(true);
+    http = settings.shared().orElseGet(() -> newHttpClient(settings, threads));
+  }
+
+  private static HttpClient newHttpClient(Settings settings, Executor threads) {
     HttpClient.Builder client =
         HttpClient.newBuilder()
             // An upgrade to HTTP/2 would cost the first call a round trip.
@@ -95,7 +101,7 @@ final class Connection implements AutoCloseable {
       client.proxy(HttpClient.Builder.NO_PROXY);
     }
     settings.tls().ifPresent(client::sslContext);
-    http = client.build();
+    return client.build();
   }
 
   Settings settings() {
@@ -190,6 +196,17 @@ final class Connection implements AutoCloseable {
     return Failure.local("client_closed", "the client is closed");
   }
 
+  private static void shutDown(HttpClient client, boolean waits) {
+    try {
+      HttpClient.class.getMethod("shutdownNow").invoke(client);
+      if (waits) {
+        HttpClient.class.getMethod("awaitTermination", Duration.class).invoke(client, END_LIMIT);
+      }
+    } catch (ReflectiveOperationException e) {
+      // Java 17 to 20 have no such methods: the thread ends when the client is garbage.
+    }
+  }
+
   @Override
   public void close() {
     HttpClient client = http;
@@ -200,13 +217,8 @@ final class Connection implements AutoCloseable {
     timer.shutdownNow();
     running.forEach(run -> run.fail(closed()));
     boolean waits = !(Thread.currentThread() instanceof ClientThread);
-    try {
-      HttpClient.class.getMethod("shutdownNow").invoke(client);
-      if (waits) {
-        HttpClient.class.getMethod("awaitTermination", Duration.class).invoke(client, END_LIMIT);
-      }
-    } catch (ReflectiveOperationException e) {
-      // Java 17 to 20 have no such methods: the thread ends when the client is garbage.
+    if (settings.shared().isEmpty()) {
+      shutDown(client, waits);
     }
     threads.shutdownNow();
     if (waits) {

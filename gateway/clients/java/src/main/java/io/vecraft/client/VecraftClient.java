@@ -2,6 +2,7 @@ package io.vecraft.client;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -110,6 +111,7 @@ public final class VecraftClient extends Operations implements AutoCloseable {
     private @Nullable String apiKey;
     private @Nullable Path caFile;
     private Optional<SSLContext> tls = Optional.empty();
+    private Optional<HttpClient> shared = Optional.empty();
     private Duration timeout = Duration.ofSeconds(30);
     private RetryPolicy retries = RetryPolicy.DEFAULT;
     private boolean readsOwnWrites = true;
@@ -149,6 +151,15 @@ public final class VecraftClient extends Operations implements AutoCloseable {
     /** Decides about certificates, for example to send one of the client; replaces a CA file. */
     public Builder sslContext(SSLContext context) {
       tls = Optional.of(context);
+      return this;
+    }
+
+    /**
+     * Sends through an HTTP client of the caller, so that many clients can share its connections.
+     * Its settings of TLS and proxies apply instead of this builder's, and closing leaves it open.
+     */
+    public Builder httpClient(HttpClient client) {
+      shared = Optional.of(client);
       return this;
     }
 
@@ -210,7 +221,8 @@ public final class VecraftClient extends Operations implements AutoCloseable {
                   key.isBlank() ? "" : Checks.header(key, "api_key"),
                   timeout,
                   retries,
-                  tls.or(() -> authorities.map(Builder::trusting)),
+                  shared.isPresent() ? tls : tls.or(() -> authorities.map(Builder::trusting)),
+                  shared,
                   readsOwnWrites,
                   onWarning)),
           limits);

@@ -2,13 +2,14 @@ package io.vecraft.operator.engine;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.vecraft.common.net.WholeAnswer;
+import io.vecraft.client.RestRequest;
+import io.vecraft.client.RestResponse;
+import io.vecraft.client.VecraftClient;
+import io.vecraft.client.VecraftException;
 import java.io.IOException;
-import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -30,11 +31,11 @@ public final class Gateway {
   private static final String COLLECTIONS = "/v1/collections";
   private static final String KEYS = "/v1/keys";
   private static final String SNAPSHOTS = "/v1/snapshots";
-  private static final int UNAUTHORIZED = 401;
+  private static final int REDIRECT = 300;
   private static final int NOT_FOUND = 404;
 
-  /** A response: the HTTP status and the body. */
-  private record Answer(int status, JsonNode body) {}
+  /** A response: the HTTP status, and the body or the field that was not found. */
+  private record Answer(int status, JsonNode body, String field) {}
 
   private final String endpoint;
   private final HttpClient http;
@@ -178,7 +179,7 @@ public final class Gateway {
       return true;
     }
     // An unknown path does not mean that the node has no replicas.
-    if (!answer.body().path("error").path("field").asText().equals("node")) {
+    if (!answer.field().equals("node")) {
       throw new GatewayException(NOT_FOUND, "the gateways cannot drain a node");
     }
     return false;
@@ -252,63 +253,65 @@ public final class Gateway {
       String method, String path, Optional<ObjectNode> body, Map<String, String> headers)
       throws GatewayException {
     String used = key;
-    HttpResponse<byte[]> response = send(method, path, body, headers, used);
-    if (response.statusCode() == UNAUTHORIZED) {
-      Optional<String> other = instead.apply(used);
-      if (other.isPresent()) {
-        key = other.get();
-        response = send(method, path, body, headers, other.get());
-      }
+    try {
+      return send(method, path, body, headers, used);
+    } catch (GatewayException e) {
+      Optional<String> other = e.isUnauthenticated() ? instead.apply(used) : Optional.empty();
+      key = other.orElseThrow(() -> e);
+      return send(method, path, body, headers, other.get());
     }
-    return answer(response);
   }
 
-  private HttpResponse<byte[]> send(
+  /**
+   * One attempt, since the next pass is the operator's retry. The client lives for this call only,
+   * so that no cluster keeps a thread; the connections belong to {@link Connections}.
+   */
+  private Answer send(
       String method,
       String path,
       Optional<ObjectNode> body,
       Map<String, String> headers,
       String used)
       throws GatewayException {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(endpoint + path))
-            .timeout(CALL)
-            .header("Authorization", "Bearer " + used)
-            .header("X-Collection-Owner", owner)
-            .header("Content-Type", "application/json")
-            .method(
-                method,
-                body.map(b -> HttpRequest.BodyPublishers.ofString(b.toString()))
-                    .orElseGet(HttpRequest.BodyPublishers::noBody));
-    headers.forEach(request::header);
-    try {
-      return WholeAnswer.of(http, request.build(), HttpResponse.BodyHandlers.ofByteArray());
+    VecraftClient.Builder builder =
+        VecraftClient.builder().httpClient(http).endpoint(endpoint).apiKey(used).timeout(CALL);
+    try (VecraftClient client = builder.build()) {
+      RestRequest request = RestRequest.of(method, path).header("X-Collection-Owner", owner).once();
+      for (Map.Entry<String, String> header : headers.entrySet()) {
+        request = request.header(header.getKey(), header.getValue());
+      }
+      if (body.isPresent()) {
+        request = request.json(JSON.writeValueAsBytes(body.get()));
+      }
+      RestResponse response = client.call(request);
+      if (response.status() >= REDIRECT) {
+        throw new GatewayException(response.status(), "HTTP " + response.status());
+      }
+      return new Answer(response.status(), JSON.readTree(response.body()), "");
     } catch (IOException e) {
-      throw new GatewayException(0, "no response from " + endpoint + ": " + e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new GatewayException(0, "interrupted");
+      throw noResponse(e.toString());
+    } catch (VecraftException e) {
+      return refused(e);
     }
   }
 
-  private Answer answer(HttpResponse<byte[]> response) throws GatewayException {
-    try {
-      JsonNode answer = JSON.readTree(response.body());
-      if (response.statusCode() >= 300 && response.statusCode() != NOT_FOUND) {
-        JsonNode error = answer.path("error");
-        String field = error.path("field").asText();
-        String code = error.path("code").asText("unknown");
-        throw new GatewayException(
-            response.statusCode(),
-            "%s [%s]"
-                .formatted(
-                    error.path("message").asText("HTTP " + response.statusCode()),
-                    field.isEmpty() ? code : code + ": " + field),
-            field);
-      }
-      return new Answer(response.statusCode(), answer);
-    } catch (IOException e) {
-      throw new GatewayException(0, "no response from " + endpoint + ": " + e);
+  /** The answer of a target that does not exist; every other error is thrown. */
+  private Answer refused(VecraftException e) throws GatewayException {
+    // An error without a code is not from a gateway, so its 404 does not mean that a target is gone.
+    if (e.status() == 0 || e.code().equals("http_" + e.status())) {
+      throw noResponse(e.getCause() == null ? e.reason() : e.getCause().toString());
     }
+    String field = e.field().orElse("");
+    if (e.status() == NOT_FOUND) {
+      return new Answer(NOT_FOUND, MissingNode.getInstance(), field);
+    }
+    throw new GatewayException(
+        e.status(),
+        "%s [%s]".formatted(e.reason(), field.isEmpty() ? e.code() : e.code() + ": " + field),
+        field);
+  }
+
+  private GatewayException noResponse(String cause) {
+    return new GatewayException("no response from " + endpoint + ": " + cause);
   }
 }

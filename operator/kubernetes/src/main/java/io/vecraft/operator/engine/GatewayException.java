@@ -37,6 +37,11 @@ public final class GatewayException extends Exception {
     return field;
   }
 
+  /** Whether the gateways refused the key. */
+  boolean isUnauthenticated() {
+    return status == 401;
+  }
+
   /** Whether the cluster responded that it cannot take the request now. */
   public boolean isBackPressure() {
     return status == 429;

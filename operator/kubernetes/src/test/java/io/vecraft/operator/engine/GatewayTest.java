@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -72,6 +73,28 @@ class GatewayTest {
     status = 404;
     answer = "{\"error\":{\"code\":\"not_found\",\"message\":\"there is nothing\"}}";
     assertThatThrownBy(() -> gateway().leave("s-1")).isInstanceOf(GatewayException.class);
+  }
+
+  @Test
+  void aCallIsSentOnceAndLeavesNoThread() {
+    status = 503;
+    answer = "{\"error\":{\"code\":\"unavailable\",\"message\":\"no leader\"}}";
+    assertThatThrownBy(() -> gateway().list())
+        .isInstanceOfSatisfying(GatewayException.class, e -> assertThat(e.isTransient()).isTrue())
+        .hasMessage("no leader [unavailable]");
+    assertThat(asked).hasSize(1);
+    assertThat(Thread.getAllStackTraces().keySet())
+        .filteredOn(thread -> thread.getName().startsWith("vecraft-client"))
+        .allSatisfy(thread -> assertThat(thread.join(Duration.ofSeconds(30))).isTrue());
+  }
+
+  @Test
+  void thePageOfAProxyDoesNotMeanThatACollectionIsGone() {
+    status = 404;
+    answer = "<html>not found</html>";
+    assertThatThrownBy(() -> gateway().drop("c"))
+        .isInstanceOfSatisfying(GatewayException.class, e -> assertThat(e.isTransient()).isTrue())
+        .hasMessageStartingWith("no response from http://");
   }
 
   @Test
