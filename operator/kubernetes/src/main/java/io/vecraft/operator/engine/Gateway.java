@@ -297,7 +297,8 @@ public final class Gateway {
 
   /** The answer of a target that does not exist; every other error is thrown. */
   private Answer refused(VecraftException e) throws GatewayException {
-    // An error without a code is not from a gateway, so its 404 does not mean that a target is gone.
+    // An error without a code is not from a gateway, so its 404 does not mean that a target is
+    // gone.
     if (e.status() == 0 || e.code().equals("http_" + e.status())) {
       throw noResponse(e.getCause() == null ? e.reason() : e.getCause().toString());
     }

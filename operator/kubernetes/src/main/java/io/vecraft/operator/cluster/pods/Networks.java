@@ -74,7 +74,8 @@ public final class Networks {
   }
 
   /** Admits these components to these ports. */
-  public static NetworkPolicyIngressRule from(ClusterNames names, List<PodGroup> parts, int... ports) {
+  public static NetworkPolicyIngressRule from(
+      ClusterNames names, List<PodGroup> parts, int... ports) {
     return new NetworkPolicyIngressRuleBuilder()
         .withFrom(parts.stream().map(c -> peer(names, c)).toList())
         .withPorts(policyPorts(ports))
@@ -82,7 +83,8 @@ public final class Networks {
   }
 
   /** The policy with access for the operator, where it needs that. */
-  public static NetworkPolicy alsoFrom(Optional<OperatorPods> operator, int port, NetworkPolicy policy) {
+  public static NetworkPolicy alsoFrom(
+      Optional<OperatorPods> operator, int port, NetworkPolicy policy) {
     return operator
         .map(pods ->
             new NetworkPolicyBuilder(policy)

@@ -59,7 +59,8 @@ public final class ClusterSecrets {
    *
    * @param pools whose journal nodes have the journal's certificate
    */
-  public ClusterSecrets(ClusterNames names, ClusterSpec spec, List<JournalPool> pools, Clock clock) {
+  public ClusterSecrets(
+      ClusterNames names, ClusterSpec spec, List<JournalPool> pools, Clock clock) {
     this.names = names;
     this.spec = spec;
     this.pools = List.copyOf(pools);
