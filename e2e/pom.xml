@@ -19,4 +19,14 @@
     <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-log</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.opentelemetry.proto</groupId><artifactId>opentelemetry-proto</artifactId><scope>test</scope></dependency>
   </dependencies>
+  <profiles>
+    <!-- A build without tests has no jar of them. -->
+    <profile>
+      <id>tests</id>
+      <activation><property><name>!maven.test.skip</name></property></activation>
+      <dependencies>
+        <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-log</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

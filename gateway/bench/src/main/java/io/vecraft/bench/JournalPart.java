@@ -1,6 +1,5 @@
 package io.vecraft.bench;
 
-import io.vecraft.journal.log.server.JournalBench;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -15,7 +15,6 @@ import io.vecraft.journal.clock.MachineTime;
 import io.vecraft.journal.clock.QuorumClock;
 import io.vecraft.journal.clock.StampClock;
 import io.vecraft.journal.log.raft.RaftMember;
-import io.vecraft.journal.log.raft.WarmUp;
 import io.vecraft.journal.log.server.ClusterIdentity;
 import io.vecraft.journal.log.server.FileClockBound;
 import io.vecraft.journal.log.server.GrpcClockService;

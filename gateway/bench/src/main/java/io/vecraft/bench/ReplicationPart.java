@@ -1,6 +1,5 @@
 package io.vecraft.bench;
 
-import io.vecraft.journal.log.raft.RaftBench;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

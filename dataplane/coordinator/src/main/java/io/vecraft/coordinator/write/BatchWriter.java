@@ -5,6 +5,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.write.Appender.Outcome;
+import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.catalog.ShardHash;
 import io.vecraft.proto.journal.Append;
 import io.vecraft.proto.journal.AppendBatchResponse;
@@ -240,7 +241,8 @@ final class BatchWriter {
   private void settle(Request request, List<Written> written, ResultList results) {
     List<Written> waiting = new ArrayList<>();
     for (Written w : written) {
-      boolean conditional = w.group().operations().stream().anyMatch(Operations::conditional);
+      boolean conditional =
+          w.group().operations().stream().anyMatch(OperationEffect::isConditional);
       results.written(w.group().positions(), w.stamp());
       if (conditional || request.ack() == Ack.APPLIED) {
         waiting.add(w);
@@ -276,13 +278,13 @@ final class BatchWriter {
       shards.forEach(
           shard -> cluster.replicas().awaitAll(shard, w.stamp(), request.context().deadline()));
     }
-    if (operations.stream().noneMatch(Operations::conditional)) {
+    if (operations.stream().noneMatch(OperationEffect::isConditional)) {
       return;
     }
     Map<Integer, Kind> kinds =
         outcomes.read(operations, w.stamp(), barrier, request.context().deadline());
     for (int i = 0; i < operations.size(); i++) {
-      if (Operations.conditional(operations.get(i))) {
+      if (OperationEffect.isConditional(operations.get(i))) {
         results.decided(w.group().positions().get(i), w.stamp(), Optional.ofNullable(kinds.get(i)));
       }
     }
@@ -291,7 +293,8 @@ final class BatchWriter {
   private static void unknown(
       Request request, Written w, VecraftException error, ResultList results) {
     for (int i = 0; i < w.group().operations().size(); i++) {
-      if (request.ack() == Ack.APPLIED || Operations.conditional(w.group().operations().get(i))) {
+      if (request.ack() == Ack.APPLIED
+          || OperationEffect.isConditional(w.group().operations().get(i))) {
         results.unknown(w.group().positions().get(i), w.stamp(), error);
       }
     }

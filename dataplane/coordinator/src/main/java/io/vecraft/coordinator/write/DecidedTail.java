@@ -4,6 +4,7 @@ import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.ClusterAccess;
+import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.catalog.ShardHomes;
 import io.vecraft.proto.journal.CollectionState;
@@ -159,7 +160,7 @@ final class DecidedTail implements Lineage.Tail {
   /** Waits for the shards of a conditional record, unless there are others to hand on meanwhile. */
   private boolean awaitDecision(Record record, boolean mayWait, Deadline deadline) {
     for (Operation operation : record.getOperationsList()) {
-      if (!Operations.isWrite(operation)) {
+      if (!OperationEffect.writesRecord(operation)) {
         continue;
       }
       ShardId shard = ShardIds.of(operation);

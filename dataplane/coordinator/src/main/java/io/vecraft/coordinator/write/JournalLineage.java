@@ -3,6 +3,7 @@ package io.vecraft.coordinator.write;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.ClusterAccess;
+import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.catalog.ShardHash;
@@ -138,7 +139,9 @@ public final class JournalLineage implements Lineage {
         continue;
       }
       Optional<ShardId> shard =
-          Operations.isWrite(operation) ? Optional.of(ShardIds.of(operation)) : Optional.empty();
+          OperationEffect.writesRecord(operation)
+              ? Optional.of(ShardIds.of(operation))
+              : Optional.empty();
       String outcome = "applied";
       List<String> appliedBy = List.of();
       if (shard.isPresent()) {
@@ -157,7 +160,7 @@ public final class JournalLineage implements Lineage {
           new DecidedOperation(
               collectionId,
               name(catalog, collectionId, operation),
-              Operations.recordId(operation),
+              OperationEffect.id(operation),
               Operations.kind(operation),
               outcome,
               partition,
@@ -178,10 +181,10 @@ public final class JournalLineage implements Lineage {
     return operations.stream()
         .map(o -> {
           Optional<CollectionState> c = catalog.collection(o.getCollectionId());
-          return c.isEmpty() || !Operations.isWrite(o)
+          return c.isEmpty() || !OperationEffect.writesRecord(o)
               ? o
               : o.toBuilder()
-                  .setShard(ShardHash.shardOf(Operations.recordId(o), c.get().getPlacementsCount()))
+                  .setShard(ShardHash.shardOf(OperationEffect.id(o), c.get().getPlacementsCount()))
                   .build();
         })
         .toList();

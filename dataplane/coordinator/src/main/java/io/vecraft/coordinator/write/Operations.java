@@ -6,12 +6,11 @@ import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Delete;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Patch;
-import io.vecraft.proto.journal.Precondition;
 import io.vecraft.proto.journal.Upsert;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** Items as operations of the journal, and back. */
+/** Items as operations of the journal. */
 final class Operations {
   private Operations() {}
 
@@ -64,36 +63,6 @@ final class Operations {
         ByteBuffer.allocate(vector.length * Float.BYTES).order(ByteOrder.LITTLE_ENDIAN);
     bytes.asFloatBuffer().put(vector);
     return ByteString.copyFrom(bytes);
-  }
-
-  /** Id of the record that the operation writes; empty for other kinds. */
-  static String recordId(Operation operation) {
-    return switch (operation.getKindCase()) {
-      case UPSERT -> operation.getUpsert().getId();
-      case PATCH -> operation.getPatch().getId();
-      case DELETE -> operation.getDelete().getId();
-      default -> "";
-    };
-  }
-
-  static boolean isWrite(Operation operation) {
-    return operation.hasUpsert() || operation.hasPatch() || operation.hasDelete();
-  }
-
-  /** The precondition of a write; the default instance when it has none. */
-  static Precondition precondition(Operation operation) {
-    return switch (operation.getKindCase()) {
-      case UPSERT -> operation.getUpsert().getPrecondition();
-      case PATCH -> operation.getPatch().getPrecondition();
-      case DELETE -> operation.getDelete().getPrecondition();
-      default -> Precondition.getDefaultInstance();
-    };
-  }
-
-  /** Whether the effect depends on the record's state: a patch needs its presence. */
-  static boolean conditional(Operation operation) {
-    return operation.hasPatch()
-        || precondition(operation).getKindCase() != Precondition.KindCase.KIND_NOT_SET;
   }
 
   /** The kind in answers, lower case. */

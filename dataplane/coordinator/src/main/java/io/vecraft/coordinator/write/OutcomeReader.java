@@ -2,6 +2,7 @@ package io.vecraft.coordinator.write;
 
 import io.vecraft.common.Deadline;
 import io.vecraft.coordinator.ClusterAccess;
+import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.storage.read.OperationOutcome;
 import io.vecraft.storage.read.OperationOutcome.Kind;
@@ -32,7 +33,10 @@ final class OutcomeReader {
   Map<Integer, Kind> read(
       List<Operation> operations, long stamp, long barrierStamp, Deadline deadline) {
     var shards = new TreeSet<ShardId>(ShardIds.ORDER);
-    operations.stream().filter(Operations::isWrite).map(ShardIds::of).forEach(shards::add);
+    operations.stream()
+        .filter(OperationEffect::writesRecord)
+        .map(ShardIds::of)
+        .forEach(shards::add);
     var kinds = new HashMap<Integer, Kind>();
     for (ShardId shard : shards) {
       if (cluster.replicas().of(shard).isEmpty()) {
@@ -54,7 +58,8 @@ final class OutcomeReader {
     }
     for (int i = 0; i < operations.size(); i++) {
       Operation operation = operations.get(i);
-      if (Operations.isWrite(operation) && ShardIds.of(operation).equals(reader.shard())) {
+      if (OperationEffect.writesRecord(operation)
+          && ShardIds.of(operation).equals(reader.shard())) {
         kinds.put(i, fromHistory(reader, operation, stamp));
       }
     }
@@ -63,14 +68,14 @@ final class OutcomeReader {
 
   /** The outcome no longer kept, from the versions of the record. */
   private static Kind fromHistory(ShardReader reader, Operation operation, long stamp) {
-    List<VersionView> versions = reader.history(Operations.recordId(operation), stamp + 1, 2);
+    List<VersionView> versions = reader.history(OperationEffect.id(operation), stamp + 1, 2);
     boolean wrote = !versions.isEmpty() && versions.getFirst().version() == stamp;
     Optional<VersionView> before = versions.stream().filter(v -> v.version() < stamp).findFirst();
     boolean existed = before.isPresent() && !before.get().kind().equals("delete");
     if (wrote) {
       return operation.hasDelete() ? Kind.DELETED : existed ? Kind.UPDATED : Kind.CREATED;
     }
-    boolean absenceDecided = operation.hasPatch() || !Operations.conditional(operation);
+    boolean absenceDecided = operation.hasPatch() || !OperationEffect.isConditional(operation);
     return !existed && absenceDecided ? Kind.NOT_FOUND : Kind.CONFLICT;
   }
 }

@@ -4,6 +4,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.write.Appender.Outcome;
+import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.Append;
 import io.vecraft.proto.journal.CollectionState;
@@ -49,7 +50,7 @@ final class TransactionWriter {
 
   WriteAnswer write(WriteContext context, List<TransactionOperation> operations, Ack ack) {
     Written written = append(context, operations);
-    boolean conditional = written.operations().stream().anyMatch(Operations::conditional);
+    boolean conditional = written.operations().stream().anyMatch(OperationEffect::isConditional);
     Map<Integer, Kind> kinds = Map.of();
     if (conditional || ack == Ack.APPLIED) {
       try {
@@ -70,7 +71,7 @@ final class TransactionWriter {
     }
     var results = new ArrayList<ItemResult>(operations.size());
     for (int i = 0; i < operations.size(); i++) {
-      String id = Operations.recordId(written.operations().get(i));
+      String id = OperationEffect.id(written.operations().get(i));
       results.add(
           ItemResult.of(id, written.stamp(), outcome(written.operations().get(i), kinds.get(i))));
     }
@@ -237,7 +238,8 @@ final class TransactionWriter {
       Operation operation = written.operations().get(i);
       Kind kind = kinds.get(i);
       boolean failed =
-          kind == Kind.CONFLICT || (kind == Kind.NOT_FOUND && Operations.conditional(operation));
+          kind == Kind.CONFLICT
+              || (kind == Kind.NOT_FOUND && OperationEffect.isConditional(operation));
       if (failed) {
         String why = kind == Kind.CONFLICT ? "its condition does not hold" : "no such record";
         return Optional.of(
@@ -247,7 +249,7 @@ final class TransactionWriter {
                     .formatted(
                         i,
                         Operations.kind(operation),
-                        Operations.recordId(operation),
+                        OperationEffect.id(operation),
                         operations.get(i).collection(),
                         why),
                 "operations[" + i + "]"));
@@ -265,7 +267,7 @@ final class TransactionWriter {
     if (operation.hasDelete()) {
       return ItemResult.Outcome.DELETED;
     }
-    if (kind == null || !Operations.conditional(operation)) {
+    if (kind == null || !OperationEffect.isConditional(operation)) {
       return operation.hasPatch() ? ItemResult.Outcome.UPDATED : ItemResult.Outcome.WRITTEN;
     }
     return kind == Kind.CREATED ? ItemResult.Outcome.CREATED : ItemResult.Outcome.UPDATED;

@@ -4,6 +4,7 @@ import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.ClusterAccess;
+import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.TraceRequest;
 import io.vecraft.storage.read.ShardId;
@@ -66,7 +67,7 @@ final class VersionLimit {
           throw new VecraftException(
               ErrorCode.BACK_PRESSURE,
               "record %s has %d versions in its time-travel window, the limit is %d"
-                  .formatted(Operations.recordId(operations.get(position)), max, max),
+                  .formatted(OperationEffect.id(operations.get(position)), max, max),
               field.apply(position) + ".id");
         });
   }
@@ -79,7 +80,7 @@ final class VersionLimit {
     if (freshest.isEmpty() || isFar(freshest.get())) {
       return Optional.empty();
     }
-    List<String> ids = positions.stream().map(i -> Operations.recordId(operations.get(i))).toList();
+    List<String> ids = positions.stream().map(i -> OperationEffect.id(operations.get(i))).toList();
     try {
       OptionalInt first = freshest.get().within(deadline).firstWithVersions(ids, max);
       return first.isPresent() ? Optional.of(positions.get(first.getAsInt())) : Optional.empty();

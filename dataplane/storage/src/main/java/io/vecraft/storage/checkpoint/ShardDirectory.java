@@ -33,6 +33,7 @@ public final class ShardDirectory {
   private static final String TEMPORARY = ".tmp";
   private static final String DAMAGED = ".damaged";
   private static final String STAGED = ".new";
+  private static final String INCOMING = ".incoming";
   private static final String COLLECTION = "collection-";
 
   private static final Logger LOG = LoggerFactory.getLogger(ShardDirectory.class);
@@ -59,6 +60,11 @@ public final class ShardDirectory {
   /** A directory beside this one for a checkpoint that {@link #adopt} may put in its place. */
   public ShardDirectory staged() {
     return new ShardDirectory(node, shard, path.getFileName() + STAGED);
+  }
+
+  /** A directory next to this one for the files of a checkpoint that another node sends. */
+  public ShardDirectory incoming() {
+    return new ShardDirectory(node, shard, path.getFileName() + INCOMING);
   }
 
   /**
@@ -131,18 +137,21 @@ public final class ShardDirectory {
    */
   public void create() throws IOException {
     if (!Files.isDirectory(path)) {
-      for (Path directory : List.of(collection, path)) {
-        try {
-          Files.createDirectory(directory);
-        } catch (FileAlreadyExistsException e) {
-          // Another shard of the collection may have created it.
-          if (!Files.isDirectory(directory)) {
-            throw e;
-          }
-        }
-      }
+      createDirectory(collection);
+      createDirectory(path);
       sync(collection);
       sync(node);
+    }
+  }
+
+  private static void createDirectory(Path directory) throws IOException {
+    try {
+      Files.createDirectory(directory);
+    } catch (FileAlreadyExistsException e) {
+      // Another shard of the collection may have created it.
+      if (!Files.isDirectory(directory)) {
+        throw e;
+      }
     }
   }
 

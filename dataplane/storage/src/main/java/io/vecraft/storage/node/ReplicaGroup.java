@@ -1,6 +1,7 @@
 package io.vecraft.storage.node;
 
 import io.vecraft.index.memory.DamagedBlockException;
+import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.ShardHomes;
 import io.vecraft.proto.journal.CollectionState;
@@ -11,7 +12,6 @@ import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.replay.MergeTarget;
 import io.vecraft.storage.replay.PartitionMerge;
 import io.vecraft.storage.replay.PartitionReplay;
-import io.vecraft.storage.shard.Preconditions;
 import io.vecraft.storage.shard.ShardState;
 import java.util.Arrays;
 import java.util.List;
@@ -193,7 +193,7 @@ final class ReplicaGroup implements MergeTarget {
     int[] ordinals = NOTHING;
     for (int i = 0; i < record.getOperationsCount(); i++) {
       Operation operation = record.getOperations(i);
-      if (!operation.hasUpsert() || Preconditions.conditional(operation)) {
+      if (!operation.hasUpsert() || OperationEffect.isConditional(operation)) {
         continue;
       }
       ShardReplica replica =

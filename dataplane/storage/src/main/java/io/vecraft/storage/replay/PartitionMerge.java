@@ -2,6 +2,7 @@ package io.vecraft.storage.replay;
 
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.memory.DamagedBlockException;
+import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.Operation;
@@ -9,7 +10,6 @@ import io.vecraft.proto.journal.PullResponse;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.TransactionOutcome;
 import io.vecraft.storage.read.ShardId;
-import io.vecraft.storage.shard.Preconditions;
 import io.vecraft.storage.shard.ShardState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -307,7 +307,7 @@ public final class PartitionMerge {
     Optional<ShardState> last = Optional.empty();
     for (int i = 0; i < record.getOperationsCount(); i++) {
       Operation operation = record.getOperations(i);
-      if (!Preconditions.writesRecord(operation)) {
+      if (!OperationEffect.writesRecord(operation)) {
         continue;
       }
       Optional<ShardId> id =

@@ -1,5 +1,7 @@
 package io.vecraft.storage.replay;
 
+import io.vecraft.journal.api.OperationEffect;
+import io.vecraft.journal.api.OperationEffect.Verdict;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.ShardHash;
 import io.vecraft.proto.journal.CollectionState;
@@ -7,7 +9,6 @@ import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.TransactionOutcome;
 import io.vecraft.storage.read.ShardId;
-import io.vecraft.storage.shard.Preconditions;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +34,7 @@ public final class Transactions {
         .map(c ->
             new ShardId(
                 c.getId(),
-                ShardHash.shardOf(Preconditions.id(operation), c.getDefinition().getShards())));
+                ShardHash.shardOf(OperationEffect.id(operation), c.getDefinition().getShards())));
   }
 
   /** The DATA partition of a shard. */
@@ -53,10 +54,10 @@ public final class Transactions {
     boolean conditional = false;
     Set<ShardId> shards = new HashSet<>();
     for (Operation operation : operations) {
-      if (!Preconditions.writesRecord(operation)) {
+      if (!OperationEffect.writesRecord(operation)) {
         continue;
       }
-      conditional |= Preconditions.conditional(operation);
+      conditional |= OperationEffect.isConditional(operation);
       shards.add(
           shardOf(operation, catalog).orElse(new ShardId(operation.getCollectionId(), NOWHERE)));
     }
@@ -81,15 +82,15 @@ public final class Transactions {
     var outcome = TransactionOutcome.newBuilder().setTransactionStamp(transaction.getStamp());
     for (int i = 0; i < transaction.getOperationsCount(); i++) {
       Operation operation = transaction.getOperations(i);
-      if (!Preconditions.conditional(operation)) {
+      if (!OperationEffect.isConditional(operation)) {
         continue;
       }
       Optional<ShardId> shard = shardOf(operation, catalog);
       boolean holds =
           shard.isPresent()
-              && Preconditions.check(
-                      operation, before.version(shard.get(), Preconditions.id(operation)))
-                  == Preconditions.Verdict.HOLDS;
+              && OperationEffect.decide(
+                      operation, before.version(shard.get(), OperationEffect.id(operation)))
+                  == Verdict.HOLDS;
       if (!holds) {
         outcome.addFailedOperations(i);
       }

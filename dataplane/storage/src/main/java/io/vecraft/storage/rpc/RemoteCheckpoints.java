@@ -14,16 +14,13 @@ import io.vecraft.storage.read.ShardId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HashSet;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * The checkpoints of a storage node in another process. What comes is put into a directory beside
@@ -52,7 +49,7 @@ public final class RemoteCheckpoints implements CheckpointSource {
 
   @Override
   public Optional<Manifest> copyCheckpoint(ShardId shard, ShardDirectory into) throws IOException {
-    Path incoming = into.path().resolveSibling(into.path().getFileName() + ".incoming");
+    ShardDirectory incoming = into.incoming();
     try {
       Iterator<CheckpointPart> parts =
           PlacementServiceGrpc.newBlockingStub(channel)
@@ -66,15 +63,15 @@ public final class RemoteCheckpoints implements CheckpointSource {
       if (!manifest.shard().equals(shard)) {
         throw new IOException("the checkpoint is of " + manifest.shard() + ", not of " + shard);
       }
-      remove(incoming);
-      Files.createDirectories(incoming);
-      receive(parts, manifest, incoming);
-      into.take(incoming, manifest);
+      incoming.discard();
+      incoming.create();
+      receive(parts, manifest, incoming.path());
+      into.take(incoming.path(), manifest);
       return Optional.of(manifest);
     } catch (StatusRuntimeException e) {
       throw new IOException("storage node " + name + ": " + e.getStatus(), e);
     } finally {
-      remove(incoming);
+      incoming.discard();
     }
   }
 
@@ -101,19 +98,6 @@ public final class RemoteCheckpoints implements CheckpointSource {
           channel.write(bytes);
         }
       }
-    }
-  }
-
-  private static void remove(Path directory) throws IOException {
-    if (Files.isDirectory(directory)) {
-      List<Path> files;
-      try (Stream<Path> listed = Files.list(directory)) {
-        files = listed.toList();
-      }
-      for (Path file : files) {
-        Files.deleteIfExists(file);
-      }
-      Files.deleteIfExists(directory);
     }
   }
 }

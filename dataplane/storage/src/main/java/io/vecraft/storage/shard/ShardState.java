@@ -4,6 +4,8 @@ import io.vecraft.index.filter.MetadataSchema;
 import io.vecraft.index.metadata.MetadataException;
 import io.vecraft.index.metadata.MetadataIndex;
 import io.vecraft.index.metadata.MetadataJson;
+import io.vecraft.journal.api.OperationEffect;
+import io.vecraft.journal.api.OperationEffect.Verdict;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Patch;
 import io.vecraft.proto.journal.Record;
@@ -135,7 +137,7 @@ public final class ShardState implements AutoCloseable {
    */
   public void prepare(Record record, int operation, int[] ordinals) {
     Operation op = record.getOperations(operation);
-    if (op.hasUpsert() && !Preconditions.conditional(op)) {
+    if (op.hasUpsert() && !OperationEffect.isConditional(op)) {
       Upsert upsert = op.getUpsert();
       int newest = ids.find(upsert.getIdBytes().toByteArray());
       if (newest == NONE || !vectors.holds(rows.ordinal(newest), upsert.getVector())) {
@@ -155,9 +157,9 @@ public final class ShardState implements AutoCloseable {
     for (int position : operations) {
       Operation operation = record.getOperations(position);
       int ordinal = position < prepared.length ? prepared[position] : NONE;
-      byte[] recordId = Preconditions.idBytes(operation);
+      byte[] recordId = recordId(operation);
       int newest = ids.find(recordId);
-      switch (Preconditions.check(operation, version(newest))) {
+      switch (OperationEffect.decide(operation, version(newest))) {
         case HOLDS -> write(position, operation, recordId, newest, ordinal, MetadataJson.BYTES_MAX);
         case CONFLICT -> without(position, recordId, RowKind.CONFLICT);
         case NOT_FOUND -> without(position, recordId, RowKind.NOT_FOUND);
@@ -174,7 +176,7 @@ public final class ShardState implements AutoCloseable {
     Set<Integer> failed = new HashSet<>();
     for (int position : operations) {
       Operation operation = record.getOperations(position);
-      if (verdict(operation) != Preconditions.Verdict.HOLDS) {
+      if (verdict(operation) != Verdict.HOLDS) {
         failed.add(position);
       }
     }
@@ -195,12 +197,12 @@ public final class ShardState implements AutoCloseable {
     begin(record);
     for (int position : operations) {
       Operation operation = record.getOperations(position);
-      byte[] recordId = Preconditions.idBytes(operation);
+      byte[] recordId = recordId(operation);
       if (committed) {
         // All or nothing: a patch that makes the metadata large is not refused here.
         write(position, operation, recordId, ids.find(recordId), NONE, Integer.MAX_VALUE);
       } else if (failed.contains(position)) {
-        boolean missing = verdict(operation) == Preconditions.Verdict.NOT_FOUND;
+        boolean missing = verdict(operation) == Verdict.NOT_FOUND;
         without(position, recordId, missing ? RowKind.NOT_FOUND : RowKind.CONFLICT);
       } else {
         without(position, recordId, RowKind.ABORTED);
@@ -209,8 +211,12 @@ public final class ShardState implements AutoCloseable {
     end(record, operations.size());
   }
 
-  private Preconditions.Verdict verdict(Operation operation) {
-    return Preconditions.check(operation, version(ids.find(Preconditions.idBytes(operation))));
+  private Verdict verdict(Operation operation) {
+    return OperationEffect.decide(operation, version(ids.find(recordId(operation))));
+  }
+
+  private static byte[] recordId(Operation operation) {
+    return OperationEffect.idBytes(operation).toByteArray();
   }
 
   private void begin(Record record) {
@@ -238,7 +244,7 @@ public final class ShardState implements AutoCloseable {
   private void write(
       int position, Operation operation, byte[] recordId, int newest, int prepared, int bytesMax) {
     boolean exists = version(newest).isPresent();
-    switch (operation.getKindCase()) {
+    switch (OperationEffect.of(operation)) {
       case UPSERT -> {
         Upsert upsert = operation.getUpsert();
         int ordinal = prepared;
@@ -257,7 +263,9 @@ public final class ShardState implements AutoCloseable {
           without(position, recordId, RowKind.NOT_FOUND);
         }
       }
-      default -> throw new IllegalArgumentException("operation " + operation.getKindCase());
+      case NONE -> throw new IllegalArgumentException("operation " + operation.getKindCase());
+      // With this case the compiler demands one for every effect.
+      case null -> throw new AssertionError();
     }
   }
 

@@ -44,10 +44,12 @@ import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Shards go from one partition of a real journal to another, under replicas that follow them. */
 class MovedShardTest {
@@ -182,9 +184,16 @@ class MovedShardTest {
     return "{\"v\":" + value + "}";
   }
 
-  /** Few, or as many as {@code -Dvecraft.moves.seeds} says. */
+  /** One, or as many as {@code -Dvecraft.moves.seeds} says. */
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Long.getLong("vecraft.moves.seeds", 4));
+    return LongStream.rangeClosed(1, Long.getLong("vecraft.moves.seeds", 1));
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @ValueSource(longs = {2, 3, 4})
+  void replicasFollowShardsWithFurtherSeeds(long seed) {
+    replicasFollowShardsWhateverHappensBetween(seed);
   }
 
   /** Random writes, transactions, moves, checkpoints and restarts, against a map. */

@@ -1,6 +1,7 @@
 package io.vecraft.storage.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vecraft.common.Deadline;
 import io.vecraft.common.rpc.HostAndPort;
@@ -12,6 +13,7 @@ import io.vecraft.proto.journal.PlaceReplicas;
 import io.vecraft.proto.journal.Precondition;
 import io.vecraft.proto.journal.ReplicaPlacement;
 import io.vecraft.proto.journal.ReplicaStage;
+import io.vecraft.storage.checkpoint.ShardDirectory;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
@@ -19,6 +21,7 @@ import io.vecraft.storage.rpc.GrpcPlacementService;
 import io.vecraft.storage.rpc.RemoteCheckpoints;
 import io.vecraft.storage.rpc.StorageRpcSettings;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -98,6 +101,28 @@ class ReplicaMovesTest {
       place(c, 0, at("a", SERVING), at("b", SERVING));
       await(() -> b.reader(shard).isPresent());
       sameEverywhere(shard, a, b);
+    }
+  }
+
+  @Test
+  void aCheckpointFromTheNetworkDoesNotRecreateADirectoryThatWasMovedAway() {
+    StorageNode a = node("a");
+    CollectionState c = journal.create("docs", 2, 1, Map.of());
+    var shard = new ShardId(c.getId(), 0);
+    write(c, 1);
+    journal.readers(a, c, journal.barrier());
+    a.checkpoint();
+    var service = new GrpcPlacementService(a, StorageRpcSettings.defaults());
+    try (var channels = new InternalChannels(Optional.empty());
+        var server =
+            InternalServer.start(
+                HostAndPort.of("127.0.0.1:0"), Optional.empty(), List.of(service))) {
+      var peer =
+          new RemoteCheckpoints("a", channels.to(new HostAndPort("127.0.0.1", server.port())));
+      var into = new ShardDirectory(directory.resolve("moved"), shard);
+      assertThatThrownBy(() -> peer.copyCheckpoint(shard, into))
+          .isInstanceOf(NoSuchFileException.class);
+      assertThat(directory.resolve("moved")).doesNotExist();
     }
   }
 

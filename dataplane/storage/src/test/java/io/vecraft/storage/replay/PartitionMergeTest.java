@@ -3,6 +3,7 @@ package io.vecraft.storage.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.OperationOutcome;
@@ -17,17 +18,28 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random logs in random pieces against the model, at random stamps. */
 class PartitionMergeTest {
-  private static final int ROUNDS = Integer.getInteger("vecraft.test.rounds", 60);
+  private static final int ROUNDS = Integer.getInteger("vecraft.test.rounds", 15);
 
   @Test
   void whatIsAppliedIsAFunctionOfTheLogsHoweverTheyArrive() {
+    replayRandomLogs(ROUNDS);
+  }
+
+  @Test
+  @Tag("long")
+  void thatHoldsForMoreLogs() {
+    replayRandomLogs(60);
+  }
+
+  private void replayRandomLogs(int rounds) {
     long base = Long.getLong("vecraft.seed", 1);
     System.out.println("seed " + base + " (-Dvecraft.seed)");
-    for (int round = 0; round < ROUNDS; round++) {
+    for (int round = 0; round < rounds; round++) {
       long seed = base + round;
       ModelLogs logs = randomLogs(seed, 3, 120);
       Random random = new Random(seed);
@@ -162,9 +174,7 @@ class PartitionMergeTest {
             var operation = record.getOperations(position);
             if (operation.getCollectionId() == id.collectionId()
                 && logs.catalog.collection(id.collectionId()).isPresent()
-                && logs.shardOf(
-                        id.collectionId(), io.vecraft.storage.shard.Preconditions.id(operation))
-                    .equals(id)) {
+                && logs.shardOf(id.collectionId(), OperationEffect.id(operation)).equals(id)) {
               expected.put(position, kind);
             }
           });

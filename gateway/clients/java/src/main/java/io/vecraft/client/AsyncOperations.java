@@ -285,7 +285,7 @@ public final class AsyncOperations {
       String collection, Flow.Publisher<? extends Upsert> records, UploadOptions options) {
     return later(() ->
         CompletableFuture.supplyAsync(
-            () -> Uploader.run(this, collection, Published.stream(records), options),
+            () -> Uploader.run(this, collection, BlockingSubscriber.stream(records), options),
             connection.threads()));
   }
 

@@ -229,7 +229,7 @@ public abstract class Operations {
   /** Writes what a publisher sends; see {@link #upload(String, Stream, UploadOptions)}. */
   public UploadReport upload(
       String collection, Flow.Publisher<? extends Upsert> records, UploadOptions options) {
-    return Uploader.run(async, collection, Published.stream(records), options);
+    return Uploader.run(async, collection, BlockingSubscriber.stream(records), options);
   }
 
   /**

@@ -141,7 +141,8 @@ public final class ArchiveRetention implements AutoCloseable {
   /**
    * Runs once, in the calling thread.
    *
-   * @throws VecraftException when something is missing in the archive; nothing is deleted then
+   * @throws VecraftException when something is missing in the archive, or a later release has
+   *     written what is to be condensed; nothing is deleted then
    */
   public synchronized void run() {
     // A process that takes over runs soon.

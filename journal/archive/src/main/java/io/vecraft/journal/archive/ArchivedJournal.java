@@ -176,7 +176,7 @@ public final class ArchivedJournal implements JournalApi {
   public JournalApi restorable() {
     MomentGaps gaps = gaps();
     gaps.requireHarmless();
-    return gaps.all().isEmpty() ? this : new FilledJournal(this, gaps.all());
+    return gaps.all().isEmpty() ? this : new GapPaddedJournal(this, gaps.all());
   }
 
   /** The gaps before the end. */

@@ -1,30 +1,23 @@
 package io.vecraft.journal.archive;
 
+import com.google.common.base.Ticker;
 import io.vecraft.common.BackgroundLoop;
-import io.vecraft.common.Deadline;
-import io.vecraft.common.Waits;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.JournalApi;
+import io.vecraft.journal.archive.MarkWriter.Taken;
 import io.vecraft.journal.archive.format.Mark;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.journal.clock.StampClock;
-import io.vecraft.proto.journal.GetOffsetRequest;
-import io.vecraft.proto.journal.GetOffsetResponse;
 import io.vecraft.proto.journal.PartitionStatus;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
+import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
@@ -43,62 +36,35 @@ import org.slf4j.LoggerFactory;
  * the interval earlier. So a mark is complete soon, and not up to an interval later.
  *
  * <p>Of the other partitions the process follows how far they are archived, because it keeps what
- * is not. Safe for concurrent use.
+ * is not.
+ *
+ * <p>This class orders the steps of a run, which {@link Uploads}, {@link MarkWriter} and {@link
+ * ArchiveLag} perform. Safe for concurrent use.
  */
 public final class Archiver implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
 
-  /** A mark that only shows that nothing was written comes this often. */
-  private static final long IDLE_MARK_MILLIS = Duration.ofMinutes(1).toMillis();
-
-  /** Newest marks of this process that are kept; of the older ones the first of each day is. */
-  private static final int MARKS_KEPT = 100;
-
   private static final int INTERVAL_PARTS = 10;
-  private static final Duration ANSWER = Duration.ofSeconds(30);
-  private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(10);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
   private final Source source;
   private final Supplier<ClusterArchive> opener;
   private final Duration interval;
   private final BackgroundLoop loop;
   private final BackgroundLoop confirming;
-  private final Map<Integer, PartitionArchiver> partitions = new ConcurrentHashMap<>();
-  private final Map<Integer, Long> archivedStamps = new ConcurrentHashMap<>();
-  private final AtomicLong bytes = new AtomicLong();
-  private final AtomicLong wanted = new AtomicLong();
-  private final AtomicLong doubts = new AtomicLong();
-  private volatile Optional<Mark> recoverable = Optional.empty();
+  private final InstantSource time;
+  private final MarkWriter marks;
+  private final Uploads uploads;
+  private final ArchiveLag lag;
   private volatile Optional<String> problem = Optional.empty();
   private volatile boolean forked;
   private volatile boolean isWorking;
-  private volatile boolean keepsMarks;
   private volatile Runnable listener = () -> {};
   private volatile ArchiveGuard guard = ArchiveGuard.NONE;
 
-  // Of the run in progress.
+  // The monitor of the archiver guards these, and the changes of marks and uploads.
   private boolean isCompared;
-  private final Deque<Mark> marks = new ArrayDeque<>();
-  private final Deque<Incomplete> incomplete = new ArrayDeque<>();
-  private Optional<Mark> newest = Optional.empty();
   private Optional<ClusterArchive> opened = Optional.empty();
-
-  /** Whether no record within the offsets of the newest mark is later than its timestamp. */
-  private boolean newestCoversOffsets;
-
-  /**
-   * A mark whose records may not all be archived yet.
-   *
-   * @param covered no write lies between the timestamp of the mark and this one
-   */
-  private record Incomplete(Mark mark, long covered) {}
-
-  /**
-   * A mark that is not written yet.
-   *
-   * @param coversOffsets whether no record within its offsets is later than its timestamp
-   */
-  private record Taken(Mark mark, boolean coversOffsets) {}
 
   /**
    * What is archived.
@@ -120,6 +86,10 @@ public final class Archiver implements AutoCloseable {
       return new Source(journal, partition -> true, journal, clock, made);
     }
 
+    boolean leadsSystem() {
+      return leads.test(Partitions.SYSTEM);
+    }
+
     boolean isSingleNode() {
       return journal.equals(cluster);
     }
@@ -132,7 +102,26 @@ public final class Archiver implements AutoCloseable {
    * @param interval between two runs
    */
   public Archiver(Source source, Supplier<ClusterArchive> opener, Duration interval) {
+    this(source, opener, interval, InstantSource.system(), Ticker.systemTicker());
+  }
+
+  /**
+   * An archiver with other clocks than the machine's.
+   *
+   * @param ticker measures how long replaced objects are kept, which a jump of the time of day must
+   *     not shorten
+   */
+  Archiver(
+      Source source,
+      Supplier<ClusterArchive> opener,
+      Duration interval,
+      InstantSource time,
+      Ticker ticker) {
     this.source = source;
+    this.time = time;
+    this.marks = new MarkWriter(source);
+    this.uploads = new Uploads(source.journal(), marks::lastOffset, ticker);
+    this.lag = new ArchiveLag(time);
     this.opener = opener;
     this.interval = interval;
     this.loop = new BackgroundLoop("archiver", this::pause, this::run);
@@ -146,8 +135,8 @@ public final class Archiver implements AutoCloseable {
       return interval;
     }
     long millis = interval.toMillis();
-    long phase = source.leads().test(Partitions.SYSTEM) ? 0 : millis / INTERVAL_PARTS;
-    return Duration.ofMillis(millis - Math.floorMod(System.currentTimeMillis() - phase, millis));
+    long phase = source.leadsSystem() ? 0 : millis / INTERVAL_PARTS;
+    return Duration.ofMillis(millis - Math.floorMod(time.millis() - phase, millis));
   }
 
   /** Has a guard decide before each run whether it may write. */
@@ -172,19 +161,19 @@ public final class Archiver implements AutoCloseable {
 
   /** How often the archive has seemed to lack records; counted before a later mark is complete. */
   long doubts() {
-    return doubts.get();
+    return uploads.doubts();
   }
 
   /**
    * Keeps the marks so far, which show up to which moment the records before a gap are complete.
    */
   void keepMarks() {
-    keepsMarks = true;
+    marks.keepAll();
   }
 
   /** A mark of now, which is not written. */
   Mark now() {
-    return mark().mark();
+    return marks.take().mark();
   }
 
   /** Starts to archive; the first run begins at once. */
@@ -199,7 +188,7 @@ public final class Archiver implements AutoCloseable {
 
   /** Has the archive reach a timestamp soon, also if nothing has been written. */
   public void reach(long stamp) {
-    wanted.accumulateAndGet(stamp, Math::max);
+    marks.want(stamp);
     loop.wake();
   }
 
@@ -209,7 +198,6 @@ public final class Archiver implements AutoCloseable {
     try {
       archiveAll();
       problem = Optional.empty();
-
     } catch (RuntimeException e) {
       isWorking = isCompared;
       problem = Optional.of(String.valueOf(e.getMessage()));
@@ -223,8 +211,8 @@ public final class Archiver implements AutoCloseable {
     ClusterArchive archive = opened.orElseGet(this::open);
     var failures = new ArrayList<VecraftException>();
     var mark = new AtomicReference<Optional<Taken>>(Optional.empty());
-    if (source.leads().test(Partitions.SYSTEM)) {
-      attempt(failures, () -> mark.set(Optional.of(mark())));
+    if (source.leadsSystem()) {
+      attempt(failures, () -> mark.set(Optional.of(marks.take())));
     }
     var led = new ArrayList<PartitionStatus>();
     for (PartitionStatus status : source.journal().status().getPartitionsList()) {
@@ -243,12 +231,12 @@ public final class Archiver implements AutoCloseable {
     isWorking = true;
     listener.run();
     for (PartitionStatus status : led) {
-      attempt(failures, () -> archive(archive, status));
+      attempt(failures, () -> upload(archive, status));
     }
     if (!failures.isEmpty()) {
       throw failures.getFirst();
     }
-    mark.get().ifPresent(taken -> add(archive, taken));
+    mark.get().ifPresent(taken -> marks.add(archive, taken));
     confirmMarks();
   }
 
@@ -258,83 +246,33 @@ public final class Archiver implements AutoCloseable {
     try {
       isReplaced = guard.check();
     } catch (RuntimeException e) {
-      // Nothing can be restored from a place that has vanished.
-      recoverable = Optional.empty();
-      incomplete.clear();
+      marks.vanished();
       throw e;
     }
     if (isReplaced) {
-      partitions.clear();
-      marks.clear();
-      incomplete.clear();
-      newestCoversOffsets = false;
-      recoverable = Optional.empty();
+      marks.reset();
       opened = Optional.empty();
-      doubts.incrementAndGet();
+      uploads.reset();
     }
   }
 
   /** Gives each partition that is led here a lag, also if this process never archives anything. */
   private void beginLags() {
     try {
-      if (!source.isSingleNode()
-          && source.leads().test(Partitions.SYSTEM)
-          && !archivedStamps.containsKey(Partitions.SYSTEM)) {
+      if (!source.isSingleNode() && source.leadsSystem() && !lag.has(Partitions.SYSTEM)) {
         // A new leader is as far behind as the previous one was.
         RecoverablePoint.findIfAny(opened.orElseGet(this::open))
-            .ifPresent(point -> archivedStamps.put(Partitions.SYSTEM, point.mark().stamp()));
+            .ifPresent(point -> lag.recoverable(point.mark().stamp()));
       }
     } finally {
       source.journal().status().getPartitionsList().stream()
           .filter(status -> source.leads().test(status.getPartition()))
-          .forEach(status -> archivedStamps.putIfAbsent(status.getPartition(), closed(status)));
+          .forEach(lag::begin);
     }
   }
 
-  /** A partition that was never closed has no writes so far. */
-  private static long closed(PartitionStatus status) {
-    return status.getClosedStamp() > 0
-        ? status.getClosedStamp()
-        : Stamp.of(System.currentTimeMillis(), 0, 0);
-  }
-
-  private void add(ClusterArchive archive, Taken taken) {
-    if (!newestCoversOffsets || !isEnough(newest.orElseThrow(), taken.mark())) {
-      write(archive, taken.mark());
-      newestCoversOffsets = taken.coversOffsets();
-    }
-    if (incomplete.size() == MARKS_KEPT) {
-      incomplete.removeFirst();
-    }
-    incomplete.addLast(new Incomplete(newest.orElseThrow(), taken.mark().stamp()));
-  }
-
-  /**
-   * A restore ends at a mark whose records are all archived, by whichever node: the lag of SYSTEM
-   * is the age of that mark.
-   */
   private synchronized void confirmMarks() {
-    if (!source.leads().test(Partitions.SYSTEM)) {
-      incomplete.clear();
-    }
-    while (!incomplete.isEmpty() && isArchived(incomplete.getFirst().mark())) {
-      Incomplete complete = incomplete.removeFirst();
-      recoverable = Optional.of(complete.mark());
-      archivedStamps.put(Partitions.SYSTEM, complete.covered());
-    }
-  }
-
-  private boolean isArchived(Mark mark) {
-    for (Map.Entry<Integer, Long> last : mark.lastOffsets().entrySet()) {
-      PartitionArchiver archiver = archiver(opened.orElseThrow(), last.getKey());
-      if (last.getValue() > 0 && archiver.next() <= last.getValue()) {
-        archiver.observe();
-        if (archiver.next() <= last.getValue()) {
-          return false;
-        }
-      }
-    }
-    return true;
+    marks.confirm(mark -> uploads.isComplete(opened.orElseThrow(), mark), lag::recoverable);
   }
 
   /**
@@ -353,104 +291,25 @@ public final class Archiver implements AutoCloseable {
   private void follow(ClusterArchive archive, PartitionStatus status, List<PartitionStatus> led) {
     int partition = status.getPartition();
     if (source.leads().test(partition)) {
-      archiver(archive, partition).adopt(status.getFirstOffset(), status.getLastOffset());
+      uploads.adopt(archive, status);
       led.add(status);
     } else {
-      archiver(archive, partition).observe();
-      archivedStamps.remove(partition);
+      uploads.observe(archive, partition);
+      lag.end(partition);
     }
   }
 
-  private void archive(ClusterArchive archive, PartitionStatus status) {
-    int partition = status.getPartition();
-    bytes.addAndGet(
-        archiver(archive, partition).archive(status.getFirstOffset(), status.getLastOffset()));
-    if (partition != Partitions.SYSTEM) {
-      archivedStamps.put(partition, closed(status));
-    }
+  private void upload(ClusterArchive archive, PartitionStatus status) {
+    uploads.upload(archive, status);
+    lag.uploaded(status);
   }
 
   private ClusterArchive open() {
     ClusterArchive archive = opener.get();
-    newest = archive.newestMark();
+    marks.continueIn(archive);
     opened = Optional.of(archive);
     LOG.info("the journal is archived to {}", archive);
     return archive;
-  }
-
-  /** A mark of now: no partition gets a record up to its timestamp any more. */
-  private Taken mark() {
-    Deadline deadline = Deadline.afterMillis(ANSWER.toMillis());
-    long stamp = Waits.await(source.clock().ask(), deadline, "the clock");
-    Waits.await(source.clock().store(stamp), deadline, "the clock to store a timestamp");
-    var answers = new LinkedHashMap<Integer, CompletableFuture<GetOffsetResponse>>();
-    List<PartitionStatus> before = source.cluster().status().getPartitionsList();
-    for (PartitionStatus partition : before) {
-      answers.put(
-          partition.getPartition(),
-          source
-              .cluster()
-              .getOffset(
-                  GetOffsetRequest.newBuilder()
-                      .setPartition(partition.getPartition())
-                      .setCloseAtLeast(stamp)
-                      .build()));
-    }
-    var offsets = new LinkedHashMap<Integer, Long>();
-    answers.forEach((partition, answer) ->
-        offsets.put(
-            partition, Waits.await(answer, deadline, "partition " + partition).getOffset()));
-    boolean quiet =
-        before.stream()
-            .allMatch(p ->
-                p.getLastStamp() <= stamp
-                    && p.getLastOffset() == offsets.getOrDefault(p.getPartition(), 0L));
-    return new Taken(new Mark(stamp, source.made().dataPartitions(), offsets), quiet);
-  }
-
-  private PartitionArchiver archiver(ClusterArchive archive, int partition) {
-    return partitions.computeIfAbsent(
-        partition,
-        p ->
-            new PartitionArchiver(
-                p,
-                source.journal(),
-                archive,
-                Math.max(1, newest.map(m -> m.lastOffsets().getOrDefault(p, 0L)).orElse(0L)),
-                doubts::incrementAndGet));
-  }
-
-  /** Whether a mark would only show that a moment has passed, which nothing waits for. */
-  private boolean isEnough(Mark before, Mark mark) {
-    return before.stamp() >= wanted.get()
-        && before.lastOffsets().equals(mark.lastOffsets())
-        && Stamp.millis(mark.stamp()) - Stamp.millis(before.stamp()) < IDLE_MARK_MILLIS;
-  }
-
-  private void write(ClusterArchive archive, Mark mark) {
-    archive.write(mark);
-    if (keepsMarks) {
-      keepsMarks = false;
-      marks.clear();
-    }
-    boolean firstOfDay = newest.isEmpty() || day(newest.get()) != day(mark);
-    // The first mark after a snapshot shows that a later gap has none of its records.
-    boolean isWanted = !firstOfDay && newest.get().stamp() < wanted.get();
-    newest = Optional.of(mark);
-    if (!firstOfDay && !isWanted) {
-      marks.addLast(mark);
-    }
-    if (marks.size() > MARKS_KEPT) {
-      Mark oldest = marks.removeFirst();
-      // While another node fails to upload, a restore depends on the last complete one.
-      if (!recoverable.equals(Optional.of(oldest))) {
-        archive.delete(oldest);
-      }
-    }
-  }
-
-  private static long day(Mark mark) {
-    return Duration.ofMillis(Stamp.millis(mark.stamp())).toDays();
   }
 
   /**
@@ -459,18 +318,17 @@ public final class Archiver implements AutoCloseable {
    * @return 0 while that is not known
    */
   public long next(int partition) {
-    PartitionArchiver archiver = partitions.get(partition);
-    return archiver == null ? 0 : archiver.next();
+    return uploads.next(partition);
   }
 
   /** The timestamp of the newest mark that this process has found complete; 0 before the first. */
   long recoverableStamp() {
-    return recoverable.map(Mark::stamp).orElse(0L);
+    return marks.recoverable().map(Mark::stamp).orElse(0L);
   }
 
   /** Its time; a gap may prevent its restore, which {@link ArchiveHealer} knows. */
   public Optional<Instant> recoverable() {
-    return recoverable.map(mark -> Stamp.instant(mark.stamp()));
+    return marks.recoverable().map(mark -> Stamp.instant(mark.stamp()));
   }
 
   /**
@@ -478,7 +336,7 @@ public final class Archiver implements AutoCloseable {
    * of its first attempt while it has not archived any of a partition.
    */
   public Map<Integer, Long> archivedStamps() {
-    return Map.copyOf(archivedStamps);
+    return lag.stamps();
   }
 
   /** Why the last run failed; empty if it did not. */
@@ -498,7 +356,7 @@ public final class Archiver implements AutoCloseable {
 
   /** Bytes that were written to the archive. */
   public long bytes() {
-    return bytes.get();
+    return uploads.bytes();
   }
 
   /**
@@ -511,11 +369,11 @@ public final class Archiver implements AutoCloseable {
     confirming.stop();
     // Not interrupted when it takes too long: that would close files of the journal.
     Thread last = Thread.ofVirtual().name("archiver-end").start(this::runLast);
-    if (!last.join(CLOSE_PATIENCE)) {
+    if (!last.join(CLOSE_TIMEOUT)) {
       LOG.warn(
           "the archive has not responded in {} s: the newest records are archived after the next"
               + " start",
-          CLOSE_PATIENCE.toSeconds());
+          CLOSE_TIMEOUT.toSeconds());
     }
   }
 

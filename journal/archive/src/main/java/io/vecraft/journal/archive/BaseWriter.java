@@ -2,6 +2,7 @@ package io.vecraft.journal.archive;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.archive.format.Base;
 import io.vecraft.journal.archive.format.EmptyRecords;
 import io.vecraft.journal.archive.format.LogName;
@@ -17,6 +18,7 @@ import io.vecraft.proto.journal.Record;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +53,15 @@ final class BaseWriter {
    * @param offsets of an object, all of whose records its readers have
    */
   record Limits(int records, int offsets) {}
+
+  /**
+   * What becomes of the objects of a partition. For each of them a set has positions of operations,
+   * counted through all its records.
+   *
+   * @param replaced operations that are left out
+   * @param holding operations that lose their preconditions
+   */
+  private record Plan(List<LogName> objects, List<BitSet> replaced, List<BitSet> holding) {}
 
   /**
    * A writer that has written nothing.
@@ -121,7 +132,8 @@ final class BaseWriter {
   /**
    * Writes the base.
    *
-   * @throws VecraftException {@code data_damaged} when the archive is; nothing is changed then
+   * @throws VecraftException {@code data_damaged} when the archive is, {@code unavailable} when it
+   *     has records that are not {@linkplain KnownRecords known}; nothing is changed then
    */
   Base write() {
     long began = System.nanoTime();
@@ -131,16 +143,21 @@ final class BaseWriter {
       records.addAll(system.read(next, Integer.MAX_VALUE, PartitionArchiver.OBJECT_BYTES));
       next = records.getLast().getOffset() + 1;
     }
+    records.forEach(record -> KnownRecords.require(Partitions.SYSTEM, record));
     var made = new Partitions(point.mark().dataPartitions());
     Map<Long, CollectionLife> lives = CollectionLife.all(Catalog.empty(made), records);
     Catalog catalog = ArchivedJournal.catalog(system, made, PortableOperations.WITH_ALL_KEYS);
-    var parts = new TreeMap<Integer, Base.Part>();
-    for (Map.Entry<Integer, Coverage> partition : coverage.entrySet()) {
-      List<LogName> objects = objects(partition.getValue());
+    // All partitions are planned first: an attempt that is refused every hour must leave no
+    // objects.
+    var plans = new TreeMap<Integer, Plan>();
+    coverage.forEach((partition, of) -> {
+      List<LogName> objects = objects(of);
       if (!objects.isEmpty()) {
-        parts.put(partition.getKey(), write(partition.getKey(), objects, lives, catalog));
+        plans.put(partition, plan(partition, objects, lives, catalog));
       }
-    }
+    });
+    var parts = new TreeMap<Integer, Base.Part>();
+    plans.forEach((partition, plan) -> parts.put(partition, write(partition, plan, catalog)));
     requireInTime(began, "condensing the archive");
     var base =
         new Base(
@@ -170,21 +187,27 @@ final class BaseWriter {
         point.mark().stamp());
   }
 
-  private Base.Part write(
+  private Plan plan(
       int partition, List<LogName> objects, Map<Long, CollectionLife> lives, Catalog catalog) {
-    Optional<DecidedConditions> conditions = Optional.empty();
-    List<BitSet> replaced = List.of();
-    if (Partitions.role(partition) == PartitionRole.DATA) {
-      var log =
-          new OldLog(
-              reader(partition),
-              objects,
-              reader(Partitions.TRANSACTION),
-              coverage.getOrDefault(Partitions.TRANSACTION, Coverage.NONE).objects());
-      var decided = new DecidedConditions(log, moments, catalog).decide(limits.records());
-      replaced = new ReplacedOperations(log, moments, lives, decided, limits.records()).find();
-      conditions = Optional.of(decided);
+    if (Partitions.role(partition) != PartitionRole.DATA) {
+      List<BitSet> none = Collections.nCopies(objects.size(), new BitSet());
+      return new Plan(objects, none, none);
     }
+    var log =
+        new LogToCondense(
+            reader(partition),
+            objects,
+            reader(Partitions.TRANSACTION),
+            coverage.getOrDefault(Partitions.TRANSACTION, Coverage.NONE).objects());
+    var decided = new DecidedConditions(log, moments, catalog).decide(limits.records());
+    return new Plan(
+        objects,
+        new ReplacedOperations(log, moments, lives, decided, limits.records()).find(),
+        decided.holding());
+  }
+
+  private Base.Part write(int partition, Plan plan, Catalog catalog) {
+    List<LogName> objects = plan.objects();
     ArchivedPartition reader = reader(partition);
     long first = coverage.getOrDefault(partition, Coverage.NONE).first();
     var written = new PartWriter(point.archive(), id, partition, first, limits.offsets());
@@ -198,15 +221,11 @@ final class BaseWriter {
       int position = 0;
       for (Record record : object.records()) {
         if (record.getOffset() >= written.next) {
-          if (conditions.isPresent()) {
-            List<Operation> operations = leftOut(record, position, replaced.get(i));
-            lineage.add(record, operations);
-            operations.forEach(o ->
-                leftOut.merge(new Base.Shard(o.getCollectionId(), o.getShard()), 1L, Long::sum));
-            written.add(condensed(record, i, position, replaced.get(i), conditions.get()));
-          } else {
-            written.add(record);
-          }
+          List<Operation> operations = leftOut(record, position, plan.replaced().get(i));
+          lineage.add(record, operations);
+          operations.forEach(
+              o -> leftOut.merge(new Base.Shard(o.getCollectionId(), o.getShard()), 1L, Long::sum));
+          written.add(condensed(record, position, plan.replaced().get(i), plan.holding().get(i)));
         }
         position += record.getOperationsCount();
       }
@@ -238,17 +257,16 @@ final class BaseWriter {
   }
 
   /** The record without the operations that can go, and without conditions that are decided. */
-  private static Record condensed(
-      Record record, int object, int position, BitSet replaced, DecidedConditions conditions) {
+  private static Record condensed(Record record, int position, BitSet replaced, BitSet holding) {
     var operations = new ArrayList<Operation>();
     boolean changed = false;
     for (int o = 0; o < record.getOperationsCount(); o++) {
       Operation operation = record.getOperations(o);
       if (replaced.get(position + o)) {
         changed = true;
-      } else if (conditions.holds(object, position + o)) {
+      } else if (holding.get(position + o)) {
         changed = true;
-        operations.add(DecidedConditions.unconditional(operation));
+        operations.add(OperationEffect.withoutPrecondition(operation));
       } else {
         operations.add(operation);
       }

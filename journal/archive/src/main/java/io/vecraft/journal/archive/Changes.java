@@ -1,8 +1,9 @@
 package io.vecraft.journal.archive;
 
-import static io.vecraft.journal.archive.RecordWrites.isConditional;
-import static io.vecraft.journal.archive.RecordWrites.writesRecord;
+import static io.vecraft.journal.api.OperationEffect.isConditional;
+import static io.vecraft.journal.api.OperationEffect.writesRecord;
 
+import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.api.RequestParts;
 import io.vecraft.journal.archive.format.LogName;
 import io.vecraft.journal.catalog.CollectionHistory;
@@ -239,12 +240,7 @@ public final class Changes {
     if (!writesRecord(operation)) {
       return;
     }
-    String id =
-        switch (operation.getKindCase()) {
-          case UPSERT -> operation.getUpsert().getId();
-          case PATCH -> operation.getPatch().getId();
-          default -> operation.getDelete().getId();
-        };
+    String id = OperationEffect.id(operation);
     if (filter.id().map(id::equals).orElse(true)) {
       String kind = operation.getKindCase().name().toLowerCase(Locale.ROOT);
       Effect effect = isConditional(operation) ? Effect.CONDITIONAL : Effect.APPLIED;

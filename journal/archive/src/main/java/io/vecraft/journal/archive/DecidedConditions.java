@@ -1,29 +1,32 @@
 package io.vecraft.journal.archive;
 
-import static io.vecraft.journal.archive.RecordWrites.isConditional;
-import static io.vecraft.journal.archive.RecordWrites.key;
-import static io.vecraft.journal.archive.RecordWrites.writesRecord;
+import static io.vecraft.journal.api.OperationEffect.isConditional;
+import static io.vecraft.journal.api.OperationEffect.writesRecord;
 
+import io.vecraft.journal.api.OperationEffect;
+import io.vecraft.journal.api.OperationEffect.Verdict;
 import io.vecraft.journal.archive.RecordStamps.Key;
 import io.vecraft.journal.archive.RecordStamps.Part;
 import io.vecraft.journal.archive.format.LogObject;
 import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.Operation;
-import io.vecraft.proto.journal.Precondition;
 import io.vecraft.proto.journal.Record;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.BiConsumer;
 
 /**
  * Decides the conditional operations of a DATA partition as storage nodes do: by the version that
  * the record has at their place in the log. An operation whose condition holds can be written again
  * without it; one whose condition fails has no effect.
  *
- * <p>Some stay undecided: those after a transaction or a patch on the same record, until it is
- * written without a condition; those on shards that were in another partition; and those of
+ * <p>Some stay undecided: those after a transaction or a partial update of the same record, until
+ * it is written without a condition; those on shards that were in another partition; and those of
  * requests that may be repeated, whose outcome has to be found again.
  *
  * <p>Not thread-safe.
@@ -32,7 +35,7 @@ final class DecidedConditions {
   /** Stands for a version that is not known. */
   private static final long UNKNOWN = -1;
 
-  private final OldLog log;
+  private final LogToCondense log;
   private final NeededMoments moments;
   private final Catalog catalog;
   private final List<BitSet> holding = new ArrayList<>();
@@ -43,7 +46,7 @@ final class DecidedConditions {
    *
    * @param catalog the newest
    */
-  DecidedConditions(OldLog log, NeededMoments moments, Catalog catalog) {
+  DecidedConditions(LogToCondense log, NeededMoments moments, Catalog catalog) {
     this.log = log;
     this.moments = moments;
     this.catalog = catalog;
@@ -58,12 +61,14 @@ final class DecidedConditions {
    * Decides all that can be decided.
    *
    * @param recordsMax records of the database that are in memory at a time
+   * @throws io.vecraft.common.error.VecraftException at a record that is not {@linkplain
+   *     KnownRecords known}
    */
   DecidedConditions decide(int recordsMax) {
     Deque<Part> parts = new ArrayDeque<>(List.of(Part.ALL));
-    while (!parts.isEmpty()) {
+    for (boolean isFirst = true; !parts.isEmpty(); isFirst = false) {
       var versions = new RecordStamps(recordsMax, parts.pop());
-      pass(versions);
+      pass(versions, isFirst ? KnownRecords::require : (partition, record) -> {});
       versions.rest().forEach(parts::push);
     }
     return this;
@@ -77,6 +82,11 @@ final class DecidedConditions {
    */
   boolean holds(int object, int position) {
     return holding.get(object).get(position);
+  }
+
+  /** For each object the positions of the operations whose conditions hold. */
+  List<BitSet> holding() {
+    return holding;
   }
 
   /** Whether an operation has no effect. */
@@ -94,7 +104,7 @@ final class DecidedConditions {
             .isPresent();
   }
 
-  private void pass(RecordStamps versions) {
+  private void pass(RecordStamps versions, BiConsumer<Integer, Record> check) {
     var transaction = new ForwardReader(log.transactions(), log.transactionObjects());
     long next = 1;
     for (int i = 0; i < log.objects().size(); i++) {
@@ -102,7 +112,13 @@ final class DecidedConditions {
       int position = 0;
       for (Record record : object.records()) {
         if (record.getOffset() >= next) {
-          transaction.below(record.getStamp(), t -> forget(t, versions));
+          transaction.below(
+              record.getStamp(),
+              t -> {
+                check.accept(Partitions.TRANSACTION, t);
+                forget(t, versions);
+              });
+          check.accept(object.header().getPartition(), record);
           for (int o = 0; o < record.getOperationsCount(); o++) {
             visit(record, record.getOperations(o), i, position + o, versions);
           }
@@ -115,8 +131,8 @@ final class DecidedConditions {
 
   private static void forget(Record transaction, RecordStamps versions) {
     for (Operation operation : transaction.getOperationsList()) {
-      if (writesRecord(operation) && versions.takes(key(operation))) {
-        versions.put(key(operation), UNKNOWN, 0);
+      if (writesRecord(operation) && versions.takes(Key.of(operation))) {
+        versions.put(Key.of(operation), UNKNOWN, 0);
       }
     }
   }
@@ -126,7 +142,7 @@ final class DecidedConditions {
     if (!writesRecord(operation) || !hasWholeHistory(operation)) {
       return;
     }
-    Key key = key(operation);
+    Key key = Key.of(operation);
     if (!versions.takes(key)) {
       return;
     }
@@ -135,17 +151,18 @@ final class DecidedConditions {
     if (conditional && version == UNKNOWN) {
       return;
     }
-    if (conditional && !holds(operation, version)) {
+    OptionalLong before =
+        version == RecordStamps.NONE ? OptionalLong.empty() : OptionalLong.of(version);
+    if (conditional && OperationEffect.decide(operation, before) != Verdict.HOLDS) {
       decide(failing, record, object, position);
       return;
     }
-    switch (operation.getKindCase()) {
-      // Its result may be too large, and then it has no effect.
-      case PATCH -> versions.put(key, UNKNOWN, 0);
-      case DELETE -> versions.remove(key);
-      default -> versions.put(key, record.getStamp(), 0);
+    switch (OperationEffect.of(operation).change()) {
+      case REPLACES -> versions.put(key, record.getStamp(), 0);
+      case DELETES -> versions.remove(key);
+      default -> versions.put(key, UNKNOWN, 0);
     }
-    if (conditional && !operation.hasPatch()) {
+    if (conditional && OperationEffect.replacesRecord(operation)) {
       decide(holding, record, object, position);
     }
   }
@@ -154,33 +171,5 @@ final class DecidedConditions {
     if (!moments.hasRequests(record.getStamp())) {
       decisions.get(object).set(position);
     }
-  }
-
-  private static boolean holds(Operation operation, long version) {
-    boolean exists = version != RecordStamps.NONE;
-    Precondition condition =
-        switch (operation.getKindCase()) {
-          case UPSERT -> operation.getUpsert().getPrecondition();
-          case PATCH -> operation.getPatch().getPrecondition();
-          default -> operation.getDelete().getPrecondition();
-        };
-    return (exists || !operation.hasPatch())
-        && switch (condition.getKindCase()) {
-          case IF_ABSENT -> !exists;
-          case IF_PRESENT -> exists;
-          case IF_VERSION -> exists && version == condition.getIfVersion();
-          case KIND_NOT_SET -> true;
-        };
-  }
-
-  /** The operation without its condition. */
-  static Operation unconditional(Operation operation) {
-    Operation.Builder changed = operation.toBuilder();
-    if (operation.hasUpsert()) {
-      changed.getUpsertBuilder().clearPrecondition();
-    } else {
-      changed.getDeleteBuilder().clearPrecondition();
-    }
-    return changed.build();
   }
 }

@@ -1,5 +1,6 @@
 package io.vecraft.journal.archive;
 
+import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.archive.format.LogName;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.Stamp;
@@ -71,10 +72,11 @@ final class EarlierChanges {
       for (String object : objects(partition).stream().filter(deleted::contains).toList()) {
         var lineage = new LineageWriter(archive, partition, ArchiveRetention.OFFSETS_MAX);
         for (Record record : read(object)) {
+          KnownRecords.require(partition, record);
           lineage.add(
               record,
               record.getOperationsList().stream()
-                  .filter(o -> RecordWrites.writesRecord(o) || o.hasTransactionOutcome())
+                  .filter(o -> OperationEffect.writesRecord(o) || o.hasTransactionOutcome())
                   .toList());
         }
         lineage.end();

@@ -1,5 +1,6 @@
 package io.vecraft.journal.archive;
 
+import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.archive.format.LogWriter;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Patch;
@@ -62,25 +63,29 @@ final class LineageWriter {
         Operation.newBuilder()
             .setCollectionId(operation.getCollectionId())
             .setShard(operation.getShard());
-    switch (operation.getKindCase()) {
+    return switch (OperationEffect.of(operation)) {
       case UPSERT -> {
         Upsert upsert = operation.getUpsert();
-        stripped.setUpsert(
-            Upsert.newBuilder()
-                .setIdBytes(upsert.getIdBytes())
-                .setPrecondition(upsert.getPrecondition()));
+        yield stripped
+            .setUpsert(
+                Upsert.newBuilder()
+                    .setIdBytes(upsert.getIdBytes())
+                    .setPrecondition(upsert.getPrecondition()))
+            .build();
       }
       case PATCH -> {
         Patch patch = operation.getPatch();
-        stripped.setPatch(
-            Patch.newBuilder()
-                .setIdBytes(patch.getIdBytes())
-                .setPrecondition(patch.getPrecondition()));
+        yield stripped
+            .setPatch(
+                Patch.newBuilder()
+                    .setIdBytes(patch.getIdBytes())
+                    .setPrecondition(patch.getPrecondition()))
+            .build();
       }
-      case TRANSACTION_OUTCOME -> stripped.setTransactionOutcome(operation.getTransactionOutcome());
-      default -> stripped.setDelete(operation.getDelete());
-    }
-    return stripped.build();
+      case DELETE -> stripped.setDelete(operation.getDelete()).build();
+      // Of the other kinds only the outcomes of transactions become lineage.
+      case NONE -> stripped.setTransactionOutcome(operation.getTransactionOutcome()).build();
+    };
   }
 
   /** Ends the last object. */

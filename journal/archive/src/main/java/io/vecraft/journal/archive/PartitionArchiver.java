@@ -1,5 +1,6 @@
 package io.vecraft.journal.archive;
 
+import com.google.common.base.Ticker;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.JournalApi;
@@ -37,7 +38,7 @@ final class PartitionArchiver {
   /** Objects that are known to agree with the journal, from {@code listFrom} on. */
   private Set<LogName> known = new HashSet<>();
 
-  private final SmallObjects small = new SmallObjects();
+  private final SmallObjects small;
   private long listFrom;
 
   /** Whether the last listing lacked the newest records that were archived. */
@@ -54,7 +55,13 @@ final class PartitionArchiver {
    * @param onGap is run when records seem to be missing, before {@link #next} passes them
    */
   PartitionArchiver(
-      int partition, JournalApi journal, ClusterArchive archive, long listFrom, Runnable onGap) {
+      int partition,
+      JournalApi journal,
+      ClusterArchive archive,
+      long listFrom,
+      Runnable onGap,
+      Ticker ticker) {
+    this.small = new SmallObjects(ticker);
     this.onGap = onGap;
     this.partition = partition;
     this.journal = journal;

@@ -34,7 +34,26 @@ record PortableOperations(Predicate<String> keys) {
           false;
       case PUT_KEY -> keys.test(operation.getPutKey().getKey().getId());
       case REVOKE_KEY -> keys.test(operation.getRevokeKey().getKeyId());
-      default -> true;
+      case UPSERT,
+          PATCH,
+          DELETE,
+          TRANSACTION_OUTCOME,
+          CREATE_COLLECTION,
+          ALTER_COLLECTION,
+          DROP_COLLECTION,
+          BEGIN_CONTROL,
+          WANT_DATA_PARTITIONS,
+          OPEN_DATA_PARTITIONS,
+          WANT_SHARD_IN,
+          REHOME_SHARD,
+          SETTLE_SHARD,
+          OPEN_SHARD,
+          SEAL_SHARD,
+          REMEMBER_REQUESTS,
+          FENCE_COLLECTION,
+          RAISE_FEATURE_LEVEL,
+          KIND_NOT_SET ->
+          true;
     };
   }
 }

@@ -2,7 +2,8 @@ package io.vecraft.journal.archive;
 
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
-import com.google.protobuf.ByteString;
+import io.vecraft.journal.api.OperationEffect;
+import io.vecraft.proto.journal.Operation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -71,9 +72,10 @@ final class RecordStamps {
    * be lost.
    */
   record Key(long high, long low) {
-    static Key of(long collection, ByteString id) {
-      Hasher hasher = Hashing.sha256().newHasher().putLong(collection);
-      hasher.putBytes(id.toByteArray());
+    /** The key of the record that an operation writes. */
+    static Key of(Operation operation) {
+      Hasher hasher = Hashing.sha256().newHasher().putLong(operation.getCollectionId());
+      hasher.putBytes(OperationEffect.idBytes(operation).toByteArray());
       ByteBuffer hash = ByteBuffer.wrap(hasher.hash().asBytes());
       return new Key(hash.getLong() | 1, hash.getLong());
     }

@@ -1,8 +1,8 @@
 package io.vecraft.journal.archive;
 
-import static io.vecraft.journal.archive.RecordWrites.isConditional;
-import static io.vecraft.journal.archive.RecordWrites.writesRecord;
+import static io.vecraft.journal.api.OperationEffect.writesRecord;
 
+import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Record;
 import java.util.HashMap;
@@ -35,8 +35,7 @@ record RecordsOfCollections(LongPredicate collections) {
           if (record.getOperationsCount() == 1 && record.getOperations(0).hasTransactionOutcome()) {
             undecided.remove(record.getOperations(0).getTransactionOutcome().getTransactionStamp());
           } else if (record.getOperationsCount() > 1
-              && record.getOperationsList().stream()
-                  .anyMatch(operation -> writesRecord(operation) && isConditional(operation))) {
+              && record.getOperationsList().stream().anyMatch(OperationEffect::isConditional)) {
             undecided.put(
                 record.getStamp(),
                 record.getOperationsList().stream()

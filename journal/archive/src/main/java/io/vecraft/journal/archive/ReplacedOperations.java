@@ -1,9 +1,9 @@
 package io.vecraft.journal.archive;
 
-import static io.vecraft.journal.archive.RecordWrites.isConditional;
-import static io.vecraft.journal.archive.RecordWrites.key;
-import static io.vecraft.journal.archive.RecordWrites.writesRecord;
+import static io.vecraft.journal.api.OperationEffect.isConditional;
+import static io.vecraft.journal.api.OperationEffect.writesRecord;
 
+import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.archive.RecordStamps.Key;
 import io.vecraft.journal.archive.RecordStamps.Part;
 import io.vecraft.journal.archive.format.LogObject;
@@ -28,14 +28,15 @@ import java.util.Map;
  *   <li>An operation can go if the next write replaces the record unconditionally and no moment
  *       between the two can be read. Operations on one record do not depend on others, except in
  *       transactions.
- *   <li>A patch that stays needs what is before it. So does a conditional operation, unless its
- *       condition {@linkplain DecidedConditions is decided}, and a transaction with conditions.
+ *   <li>A partial update that stays needs what is before it. So does a conditional operation,
+ *       unless its condition {@linkplain DecidedConditions is decided}, and a transaction with
+ *       conditions.
  * </ol>
  *
  * <p>Not thread-safe.
  */
 final class ReplacedOperations {
-  private final OldLog log;
+  private final LogToCondense log;
   private final NeededMoments moments;
   private final Map<Long, CollectionLife> lives;
   private final DecidedConditions conditions;
@@ -43,13 +44,13 @@ final class ReplacedOperations {
   private final List<BitSet> replaced = new ArrayList<>();
 
   /**
-   * A search.
+   * Prepares a search of the log.
    *
    * @param conditions of the same objects
    * @param recordsMax records of the database that are in memory at a time
    */
   ReplacedOperations(
-      OldLog log,
+      LogToCondense log,
       NeededMoments moments,
       Map<Long, CollectionLife> lives,
       DecidedConditions conditions,
@@ -105,7 +106,7 @@ final class ReplacedOperations {
   private static void keepWhatItNeeds(Record transaction, RecordStamps later) {
     for (Operation operation : transaction.getOperationsList()) {
       if (writesRecord(operation)) {
-        Key key = key(operation);
+        Key key = Key.of(operation);
         if (isConditional(operation)) {
           later.remove(key);
         } else {
@@ -125,7 +126,7 @@ final class ReplacedOperations {
       replaced.get(object).set(position);
       return;
     }
-    Key key = key(operation);
+    Key key = Key.of(operation);
     if (!later.takes(key)) {
       return;
     }
@@ -137,10 +138,12 @@ final class ReplacedOperations {
     }
     if (next != RecordStamps.NONE && !whole && !moments.isRead(life, stamp, next)) {
       replaced.get(object).set(position);
-    } else if (isConditional(operation) && !conditions.holds(object, position)) {
+    } else if (!OperationEffect.replacesRecord(operation)
+        || (isConditional(operation) && !conditions.holds(object, position))) {
       later.remove(key);
     } else {
-      boolean canGo = operation.hasDelete() && !whole && conditions.hasWholeHistory(operation);
+      boolean deletes = OperationEffect.of(operation).change() == OperationEffect.Change.DELETES;
+      boolean canGo = deletes && !whole && conditions.hasWholeHistory(operation);
       later.put(key, stamp, canGo ? (object + 1L) << Integer.SIZE | position : 0);
     }
   }

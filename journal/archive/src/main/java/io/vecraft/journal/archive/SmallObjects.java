@@ -1,5 +1,6 @@
 package io.vecraft.journal.archive;
 
+import com.google.common.base.Ticker;
 import io.vecraft.journal.archive.format.LogName;
 import io.vecraft.journal.archive.format.LogWriter;
 import io.vecraft.journal.archive.format.RecordSum;
@@ -22,12 +23,17 @@ final class SmallObjects {
 
   private static final long KEPT_NANOS = Duration.ofDays(1).toNanos();
 
+  private final Ticker ticker;
   private final List<LogName> names = new ArrayList<>();
   private final Deque<Merged> merged = new ArrayDeque<>();
   private RecordSum totalBefore = RecordSum.ZERO;
   private long bytes;
 
   private record Merged(List<LogName> names, long sinceNanos) {}
+
+  SmallObjects(Ticker ticker) {
+    this.ticker = ticker;
+  }
 
   /**
    * Notes an object that was written.
@@ -71,7 +77,7 @@ final class SmallObjects {
   void merged(LogName by) {
     merged.add(
         new Merged(
-            names.stream().filter(name -> name.last() <= by.last()).toList(), System.nanoTime()));
+            names.stream().filter(name -> name.last() <= by.last()).toList(), ticker.read()));
     names.clear();
   }
 
@@ -85,7 +91,7 @@ final class SmallObjects {
   /** Those that may be deleted; each is returned once. */
   List<LogName> expired() {
     Merged oldest = merged.peekFirst();
-    return oldest != null && System.nanoTime() - oldest.sinceNanos() > KEPT_NANOS
+    return oldest != null && ticker.read() - oldest.sinceNanos() > KEPT_NANOS
         ? merged.removeFirst().names()
         : List.of();
   }

@@ -3,10 +3,12 @@ package io.vecraft.journal.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.archive.format.Base;
 import io.vecraft.journal.archive.format.EmptyRecords;
 import io.vecraft.journal.archive.format.Snapshot;
 import io.vecraft.journal.archive.store.StoreException;
+import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.catalog.ShardHash;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.BeginControl;
@@ -24,10 +26,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -86,7 +90,31 @@ class ArchiveRetentionTest {
       store.objects.clear();
       try (var journal = new RandomJournal(new Random(seed))) {
         run(journal, new Random(~seed), seed);
+        assertEveryKindWasWritten(journal);
       }
+    }
+  }
+
+  /** The comparison proves nothing about a kind of operation that the journal lacks. */
+  private static void assertEveryKindWasWritten(RandomJournal journal) {
+    Set<Operation.KindCase> missing =
+        EnumSet.complementOf(EnumSet.of(Operation.KindCase.KIND_NOT_SET));
+    journal.logs.values().stream()
+        .flatMap(List::stream)
+        .flatMap(record -> record.getOperationsList().stream())
+        .forEach(operation -> missing.remove(operation.getKindCase()));
+    assertThat(missing)
+        .as("kinds that neither RandomJournal nor AdministrativeOperations writes")
+        .isEmpty();
+    for (int partition : List.of(Partitions.TRANSACTION, Partitions.FIRST_DATA)) {
+      assertThat(
+              journal.logs.get(partition).stream()
+                  .flatMap(record -> record.getOperationsList().stream())
+                  .filter(OperationEffect::isConditional)
+                  .map(OperationEffect::of)
+                  .distinct())
+          .as("conditional writes of RandomJournal to partition %d", partition)
+          .containsAll(EnumSet.complementOf(EnumSet.of(OperationEffect.NONE)));
     }
   }
 
@@ -96,6 +124,9 @@ class ArchiveRetentionTest {
     for (int step = 0; step < 60; step++) {
       for (int i = 3 + random.nextInt(40); i > 0; i--) {
         journal.write();
+      }
+      if (step == 10) {
+        AdministrativeOperations.append(journal);
       }
       journal.archive(List.of(cluster(whole), cluster(store)));
       if (random.nextInt(4) == 0) {

@@ -3,6 +3,7 @@ package io.vecraft.journal.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.base.Ticker;
 import com.google.protobuf.ByteString;
 import io.vecraft.common.CloseStack;
 import io.vecraft.common.error.ErrorCode;
@@ -32,6 +33,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +58,7 @@ class ArchiverTest {
   private QuorumClock clock;
   private Archiver archiver;
   private int written;
+  private Duration elapsed = Duration.ZERO;
 
   @BeforeEach
   void open() {
@@ -104,7 +107,14 @@ class ArchiverTest {
             Archive.create(store, "test")
                 .cluster(
                     journal.identity().clusterId().toString(), journal.identity().incarnation()),
-        Duration.ofSeconds(1));
+        Duration.ofSeconds(1),
+        InstantSource.system(),
+        new Ticker() {
+          @Override
+          public long read() {
+            return elapsed.toNanos();
+          }
+        });
   }
 
   private static Operation.Builder write() {
@@ -451,7 +461,7 @@ class ArchiverTest {
   }
 
   @Test
-  void manySmallObjectsAreReadAsOne() {
+  void manySmallObjectsAreReadAsOneAndDeletedADayLater() {
     for (int run = 0; run < 100; run++) {
       append(3, upsert("r" + run));
       archiver.run();
@@ -460,6 +470,17 @@ class ArchiverTest {
         Coverage.newest(Archive.open(store, "test").clusters().getFirst().log(3, 1));
     assertThat(coverage.objects()).hasSizeLessThan(15);
     assertThat(read(past(newest()), 3)).isEqualTo(live(3));
+
+    assertThat(objectsAfterAWriteAt(Duration.ofHours(23))).hasSizeGreaterThan(100);
+    assertThat(objectsAfterAWriteAt(Duration.ofHours(25))).hasSizeLessThan(17);
+    assertThat(read(past(newest()), 3)).isEqualTo(live(3));
+  }
+
+  private List<LogName> objectsAfterAWriteAt(Duration time) {
+    elapsed = time;
+    append(3, upsert("later"));
+    archiver.run();
+    return Archive.open(store, "test").clusters().getFirst().log(3, 1);
   }
 
   @Test

@@ -106,7 +106,9 @@ final class RandomJournal implements AutoCloseable {
     return catalog.requireShard(collection, shard);
   }
 
-  private void create() {
+  /** Creates a collection, and returns its id. */
+  long create() {
+    long id = catalog.nextId();
     append(
         Partitions.SYSTEM,
         List.of(
@@ -114,6 +116,7 @@ final class RandomJournal implements AutoCloseable {
                 .setCreateCollection(
                     CreateCollection.newBuilder().setDefinition(definition("c" + stamps.size())))
                 .build()));
+    return id;
   }
 
   private CollectionDefinition definition(String name) {

@@ -28,15 +28,17 @@ public final class RecordFilters {
   private static boolean concerns(
       Operation operation, Set<ShardKey> shards, Set<Long> collections) {
     return switch (operation.getKindCase()) {
-      case UPSERT, PATCH, DELETE, OPEN_SHARD, SEAL_SHARD, REMEMBER_REQUESTS ->
-          shards.contains(
-              ShardKey.newBuilder()
-                  .setCollectionId(operation.getCollectionId())
-                  .setShard(operation.getShard())
-                  .build());
+      case OPEN_SHARD, SEAL_SHARD, REMEMBER_REQUESTS -> shards.contains(shard(operation));
       case FENCE_COLLECTION -> collections.contains(operation.getCollectionId());
-      default -> true;
+      default -> !OperationEffect.writesRecord(operation) || shards.contains(shard(operation));
     };
+  }
+
+  private static ShardKey shard(Operation operation) {
+    return ShardKey.newBuilder()
+        .setCollectionId(operation.getCollectionId())
+        .setShard(operation.getShard())
+        .build();
   }
 
   /** Passes records that match every condition of a trace. */
@@ -54,15 +56,6 @@ public final class RecordFilters {
     return record.getOperationsList().stream()
         .anyMatch(o ->
             o.getCollectionId() == request.getCollectionId()
-                && idOf(o).equals(request.getRecordId()));
-  }
-
-  private static String idOf(Operation operation) {
-    return switch (operation.getKindCase()) {
-      case UPSERT -> operation.getUpsert().getId();
-      case PATCH -> operation.getPatch().getId();
-      case DELETE -> operation.getDelete().getId();
-      default -> "";
-    };
+                && OperationEffect.id(o).equals(request.getRecordId()));
   }
 }

@@ -1,6 +1,7 @@
 package io.vecraft.journal.log.partition;
 
 import io.vecraft.common.error.ErrorCode;
+import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.log.partition.Decision.Rejected;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.OwnedShard;
@@ -42,14 +43,14 @@ final class Fences {
       Operation operation = operations.get(i);
       Optional<String> reason =
           switch (operation.getKindCase()) {
-            case UPSERT, PATCH, DELETE -> refuseWrite(operation);
             case OPEN_SHARD -> refuseOpen(operation);
             case SEAL_SHARD -> refuseSeal(operation);
             case REMEMBER_REQUESTS ->
                 fenced.contains(operation.getCollectionId())
                     ? Optional.of(fencedNow(operation))
                     : Optional.empty();
-            default -> Optional.empty();
+            default ->
+                OperationEffect.writesRecord(operation) ? refuseWrite(operation) : Optional.empty();
           };
       if (reason.isPresent()) {
         return Optional.of(new Rejected(ErrorCode.MOVED, reason.get(), "operations[" + i + "]"));

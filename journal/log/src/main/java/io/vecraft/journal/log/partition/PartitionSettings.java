@@ -1,5 +1,6 @@
 package io.vecraft.journal.log.partition;
 
+import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.Stamp;
 import java.time.Duration;

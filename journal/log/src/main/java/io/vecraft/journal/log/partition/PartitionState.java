@@ -8,6 +8,7 @@ import static io.vecraft.common.error.ErrorCode.STAMP_IN_FUTURE;
 import com.google.protobuf.ByteString;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.QuorumClock;
@@ -314,10 +315,7 @@ public final class PartitionState {
       if (operation.hasTransactionOutcome() && !names(operation.getTransactionOutcome())) {
         return rejected(INVALID_ARGUMENT, "no transaction has this stamp", field);
       }
-      int needed =
-          operation.hasRaiseFeatureLevel()
-              ? operation.getRaiseFeatureLevel().getLevel()
-              : FeatureLevels.minimum(operation);
+      int needed = FeatureLevels.minimum(operation);
       int allowed = operation.hasRaiseFeatureLevel() ? settings.supportedLevel() : featureLevel;
       if (Integer.compareUnsigned(needed, allowed) > 0) {
         return rejected(

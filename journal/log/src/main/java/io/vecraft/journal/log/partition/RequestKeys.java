@@ -4,10 +4,10 @@ import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.ImmutableLongArray;
 import com.google.protobuf.ByteString;
+import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.Append;
 import io.vecraft.proto.journal.Operation;
-import io.vecraft.proto.journal.Operation.KindCase;
 import io.vecraft.proto.journal.PartitionRole;
 import io.vecraft.proto.journal.Record;
 import java.nio.charset.StandardCharsets;
@@ -153,14 +153,10 @@ public final class RequestKeys {
   }
 
   private static Scope scope(PartitionRole role, Operation operation) {
-    int kind = isWrite(operation.getKindCase()) ? 0 : operation.getKindCase().getNumber();
+    int kind = OperationEffect.writesRecord(operation) ? 0 : operation.getKindCase().getNumber();
     return role == PartitionRole.DATA
         ? new Scope(kind, operation.getCollectionId(), operation.getShard())
         : new Scope(kind, 0, 0);
-  }
-
-  static boolean isWrite(KindCase kind) {
-    return kind == KindCase.UPSERT || kind == KindCase.PATCH || kind == KindCase.DELETE;
   }
 
   private static long scopeHash(String principal, Scope scope) {

@@ -1,5 +1,6 @@
 package io.vecraft.journal.log.partition;
 
+import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.RememberedRequest;
@@ -47,7 +48,7 @@ public final class TransferredRequests {
       if (operation.getCollectionId() != collection || operation.getShard() != shard) {
         continue;
       }
-      if (RequestKeys.isWrite(operation.getKindCase())) {
+      if (OperationEffect.writesRecord(operation)) {
         written = Optional.of(operation);
       } else if (operation.hasRememberRequests()) {
         found.addAll(operation.getRememberRequests().getRequestsList());

@@ -8,7 +8,7 @@ import io.vecraft.proto.journal.ProposedClose;
 import java.nio.ByteBuffer;
 
 /** What an entry of the consensus log says. */
-sealed interface Command {
+public sealed interface Command {
 
   /** Decide these appends. */
   record Batch(Proposal proposal) implements Command {}

@@ -49,7 +49,8 @@ final class ConsensusFiles {
    * @param term current term, at least that of the replica's checkpoint
    */
   void create(long term) throws IOException {
-    files.makeDirectories(current);
+    files.makeDirectory(root);
+    files.makeDirectory(current);
     byte[] meta = "term=%d\nvotedFor=\n".formatted(term).getBytes(StandardCharsets.UTF_8);
     try (OpenFile file = files.create(current.resolve(META))) {
       file.write(ByteBuffer.wrap(meta), 0);

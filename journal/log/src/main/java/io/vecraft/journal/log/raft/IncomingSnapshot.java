@@ -27,7 +27,7 @@ final class IncomingSnapshot {
   /** Creates an empty directory. */
   Path begin() throws IOException {
     delete(directory);
-    files.makeDirectories(directory);
+    files.makeDirectory(directory);
     return directory;
   }
 

@@ -14,7 +14,7 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /** Ratis's settings, each where its default would be wrong here. */
-final class RatisSettings {
+public final class RatisSettings {
   private static final long MIB = 1 << 20;
   private static final int LOG_SEGMENT_BYTES = 16 << 20;
   private static final int LOG_SEGMENT_BYTES_MIN = 64 << 10;
@@ -30,7 +30,7 @@ final class RatisSettings {
 
   private RatisSettings() {}
 
-  static RaftProperties of(RaftConfig config) {
+  public static RaftProperties of(RaftConfig config) {
     var p = new RaftProperties();
     RaftConfigKeys.Rpc.setType(p, SupportedRpcType.GRPC);
     log(p, config);
@@ -41,7 +41,7 @@ final class RatisSettings {
   }
 
   /** Where a group that is added from now on is kept. */
-  static void storeIn(RaftProperties p, Path directory) {
+  public static void storeIn(RaftProperties p, Path directory) {
     RaftServerConfigKeys.setStorageDir(p, List.of(directory.toFile()));
     RaftServerConfigKeys.setRemovedGroupsDir(p, new File(directory.toFile(), "removed"));
   }

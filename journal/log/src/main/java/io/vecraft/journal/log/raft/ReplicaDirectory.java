@@ -185,7 +185,7 @@ final class ReplicaDirectory {
 
   /** Replaces the files by those that were fetched, if they are whole. */
   void adoptFetched() throws IOException {
-    files.makeDirectories(segments.directory());
+    files.makeDirectory(segments.directory());
     incoming.adoptComplete();
   }
 }

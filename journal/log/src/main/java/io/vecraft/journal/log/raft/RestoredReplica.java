@@ -38,6 +38,7 @@ public final class RestoredReplica {
       throws IOException {
     Path consensus = config.directory().resolve(RaftNode.groupId(config, partition).toString());
     files.deleteTree(consensus);
+    files.makeDirectory(config.directory());
     new ConsensusFiles(files, consensus).create(TERM);
     var directory =
         new ReplicaDirectory(

@@ -28,6 +28,13 @@ public final class DiskFiles implements FileAccess {
   }
 
   @Override
+  public void makeDirectory(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      Files.createDirectory(directory);
+    }
+  }
+
+  @Override
   public List<Path> list(Path directory) throws IOException {
     try (var files = Files.list(directory)) {
       return files.sorted().toList();

@@ -8,8 +8,14 @@ import java.util.List;
 /** The file system as the segments use it: small, so that tests can make it fail. */
 public interface FileAccess {
 
-  /** Makes a directory and its parents; fine if it is there. */
+  /** Creates a directory and its parents, if they are missing. Only for the start of a journal. */
   void makeDirectories(Path directory) throws IOException;
+
+  /**
+   * Creates a directory, if it is missing. It fails without the parent: recreating that would leave
+   * a part of a journal where one was moved or deleted.
+   */
+  void makeDirectory(Path directory) throws IOException;
 
   /** The files of a directory, by name. */
   List<Path> list(Path directory) throws IOException;

@@ -72,7 +72,7 @@ public final class PartitionRepair {
   public void write(LongFunction<Optional<Record>> archive) throws IOException {
     files.deleteTree(unfinished);
     try {
-      files.makeDirectories(unfinished);
+      files.makeDirectory(unfinished);
       Mark mark = mark();
       NavigableMap<Long, Path> segments = segments(mark);
       copyBeginning(segments);

@@ -121,7 +121,7 @@ public final class SegmentStore implements AutoCloseable {
       MachineTime time,
       OptionalLong lastOffset) {
     try {
-      files.makeDirectories(settings.directory());
+      files.makeDirectory(settings.directory());
       FlushMark mark = FlushMark.open(files, settings.directory());
       var recovered = new SegmentRecovery(settings, files, mark, partition, lastOffset).recover();
       return new Opened(

@@ -123,6 +123,7 @@ public final class JournalRestore {
             replica.self(), replica.members(), identity.clusterId(), RaftLogs.consensus(config));
     var held = new PartitionAssignments(Map.of());
     try {
+      files.makeDirectories(config.directory());
       for (PartitionStatus partition : source.status().getPartitionsList()) {
         int number = partition.getPartition();
         RestoredReplica.complete(

@@ -262,6 +262,7 @@ public final class RaftCluster implements AutoCloseable {
   public RaftLog leader(int partition) {
     return await()
         .atMost(Duration.ofSeconds(60))
+        .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(10))
         .until(() -> leaderNow(partition), Optional::isPresent)
         .orElseThrow();

@@ -137,10 +137,20 @@ final class RaftReplicationTest {
 
   @Test
   void anotherLeadsWhenTheLeaderIsGoneAndNothingAcknowledgedIsLost() {
+    crashLeaders(1);
+  }
+
+  @Test
+  @Tag("long")
+  void nothingAcknowledgedIsLostWhenLeadersAreGoneOneAfterTheOther() {
+    crashLeaders(3);
+  }
+
+  private void crashLeaders(int rounds) {
     open(UnaryOperator.identity());
     append(T, Appends.open(1, 0));
     var acknowledged = new ArrayList<Record>();
-    for (int round = 0; round < 3; round++) {
+    for (int round = 0; round < rounds; round++) {
       for (int i = 0; i < 20; i++) {
         Append write = Appends.write("w" + round + "-" + i, 1, 0);
         acknowledged.add(accepted(write));
@@ -442,6 +452,16 @@ final class RaftReplicationTest {
   /** What was refused once must not be accepted when the entries are applied again. */
   @Test
   void randomCrashesLeaveEveryReplicaWithWhatTheStateMachineAloneDecides() {
+    crashAtRandom(2);
+  }
+
+  @Test
+  @Tag("long")
+  void moreRandomCrashesDoToo() {
+    crashAtRandom(6);
+  }
+
+  private void crashAtRandom(int rounds) {
     long seed = Long.getLong("vecraft.seed", 1);
     System.out.println("seed " + seed + " (-Dvecraft.seed)");
     var random = new Random(seed);
@@ -449,7 +469,7 @@ final class RaftReplicationTest {
     var alone = new PartitionState(SETTINGS);
     long stamp = T;
     var expected = new ArrayList<Record>();
-    for (int round = 0; round < 6; round++) {
+    for (int round = 0; round < rounds; round++) {
       for (int i = random.nextInt(40); i >= 0; i--) {
         stamp += random.nextInt(3) * Stamp.of(1, 0, 0);
         Append append =

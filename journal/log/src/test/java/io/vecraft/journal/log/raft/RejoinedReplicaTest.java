@@ -12,10 +12,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas that were deleted, and are there again. */
+@Tag("slow")
 final class RejoinedReplicaTest {
   private static final int PARTITION = Partitions.FIRST_DATA;
   private static final PartitionSettings SETTINGS =
@@ -31,7 +33,7 @@ final class RejoinedReplicaTest {
   void oneThatHasLessThanItHasAcknowledgedVotesForNobody() throws InterruptedException {
     try (var cluster = new RaftCluster(directory, List.of(SETTINGS), UnaryOperator.identity())) {
       cluster.ask(PARTITION, log -> log.append(new Proposal(T, List.of(Appends.open(1, 0)))));
-      List.of("a", "b", "c").forEach(cluster::stop);
+      RaftCluster.each(List.of("a", "b", "c"), cluster::stop);
       // Two that have each acknowledged what the other does not have.
       cluster.floors.putAll(
           Map.of("b", new EntryPosition(1_000, 0), "c", new EntryPosition(1_000, 0)));
@@ -45,7 +47,7 @@ final class RejoinedReplicaTest {
       assertThat(cluster.nameOf(cluster.leader(PARTITION))).isIn("b", "c");
 
       // They have as much as they had: nothing is in the way.
-      List.of("a", "b", "c").forEach(cluster::stop);
+      RaftCluster.each(List.of("a", "b", "c"), cluster::stop);
       cluster.floors.replaceAll((id, floor) -> new EntryPosition(1, 0));
       cluster.start("b");
       cluster.start("c");

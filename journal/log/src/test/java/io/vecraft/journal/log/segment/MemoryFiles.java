@@ -131,6 +131,9 @@ final class MemoryFiles implements FileAccess {
   public void makeDirectories(Path directory) {}
 
   @Override
+  public void makeDirectory(Path directory) {}
+
+  @Override
   public List<Path> list(Path directory) {
     return cachedNames.keySet().stream()
         .filter(p -> directory.equals(p.getParent()))

@@ -13,7 +13,15 @@ import java.util.Set;
 final class FailingDisk {
   static final String FULL = "No space left on device";
   private static final Set<String> CHANGES =
-      Set.of("makeDirectories", "create", "rename", "write", "truncate", "sync", "syncDirectory");
+      Set.of(
+          "makeDirectories",
+          "makeDirectory",
+          "create",
+          "rename",
+          "write",
+          "truncate",
+          "sync",
+          "syncDirectory");
 
   final FileAccess files = failing(FileAccess.class, new DiskFiles());
   int changesLeft = Integer.MAX_VALUE;

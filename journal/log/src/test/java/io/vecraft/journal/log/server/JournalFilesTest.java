@@ -15,7 +15,6 @@ import io.vecraft.proto.journal.AppendResult;
 import io.vecraft.proto.journal.PullRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -141,13 +140,5 @@ final class JournalFilesTest {
       assertThat(result.getOffset()).isEqualTo(next);
       return server.identity().incarnation();
     }
-  }
-
-  @Test
-  void theMeasurementRuns() {
-    JournalBench.Result result =
-        JournalBench.run(directory.resolve("bench"), 512, 16, Duration.ofMillis(200));
-    assertThat(result.journal().records()).isPositive();
-    assertThat(result.plain().megabytesPerSecond()).isPositive();
   }
 }

@@ -118,7 +118,12 @@ final class MovedPartitionTest {
   }
 
   private String leader() {
-    return await().atMost(PATIENCE).until(this::leaderNow, Optional::isPresent).orElseThrow();
+    return await()
+        .atMost(PATIENCE)
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(20))
+        .until(this::leaderNow, Optional::isPresent)
+        .orElseThrow();
   }
 
   private void write(int count) {

@@ -94,6 +94,7 @@ final class ReplicatedJournalTest {
   private String leader() {
     return await()
         .atMost(Duration.ofSeconds(60))
+        .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(20))
         .until(this::leaderNow, Optional::isPresent)
         .orElseThrow();

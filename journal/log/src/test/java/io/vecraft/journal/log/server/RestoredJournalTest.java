@@ -26,10 +26,12 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Journal nodes that begin with the records of another journal. */
+@Tag("slow")
 final class RestoredJournalTest {
   private static final ClusterIdentity CLUSTER =
       new ClusterIdentity(new UUID(5, 8), 2, new Partitions(1), List.of(new UUID(5, 7)));
@@ -85,6 +87,8 @@ final class RestoredJournalTest {
   private JournalServer leader() {
     return await()
         .atMost(PATIENCE)
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(20))
         .until(() -> nodes.values().stream().filter(this::leads).findFirst(), Optional::isPresent)
         .orElseThrow();
   }

@@ -1,4 +1,4 @@
-package io.vecraft.journal.log.partition;
+package io.vecraft.journal.api;
 
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Upsert;
@@ -25,8 +25,11 @@ public final class FeatureLevels {
 
   private FeatureLevels() {}
 
-  /** The smallest level at which {@code operation} may be decided. */
-  static int minimum(Operation operation) {
+  /** The smallest level at which {@code operation} may be decided; unsigned. */
+  public static int minimum(Operation operation) {
+    if (operation.hasRaiseFeatureLevel()) {
+      return operation.getRaiseFeatureLevel().getLevel();
+    }
     if (!operation.hasUpsert()) {
       return FIRST;
     }

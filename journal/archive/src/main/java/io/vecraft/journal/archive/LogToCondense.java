@@ -10,7 +10,7 @@ import java.util.List;
  * @param objects of {@code data}, from its first on
  * @param transactionObjects all objects of {@code transactions}
  */
-record OldLog(
+record LogToCondense(
     ArchivedPartition data,
     List<LogName> objects,
     ArchivedPartition transactions,

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a publisher sends, for a thread that waits for it. It holds at most {@link #AHEAD} items.
  */
-final class Published<T> implements Flow.Subscriber<T>, Iterator<T> {
+final class BlockingSubscriber<T> implements Flow.Subscriber<T>, Iterator<T> {
   private static final int AHEAD = 256;
 
   private final BlockingQueue<Signal<T>> signals = new LinkedBlockingQueue<>();
@@ -25,14 +25,14 @@ final class Published<T> implements Flow.Subscriber<T>, Iterator<T> {
   private int taken;
   private @Nullable Signal<T> next;
 
-  private Published() {}
+  private BlockingSubscriber() {}
 
   /** An item, a failure, or the end. */
   private record Signal<T>(Optional<T> item, Optional<Throwable> failure) {}
 
   /** Subscribes; closing the stream cancels the subscription. */
   static <T> Stream<T> stream(Flow.Publisher<T> publisher) {
-    Published<T> items = new Published<>();
+    BlockingSubscriber<T> items = new BlockingSubscriber<>();
     publisher.subscribe(items);
     return StreamSupport.stream(
             Spliterators.spliteratorUnknownSize(items, Spliterator.ORDERED), false)

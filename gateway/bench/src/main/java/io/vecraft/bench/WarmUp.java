@@ -1,4 +1,4 @@
-package io.vecraft.journal.log.raft;
+package io.vecraft.bench;
 
 import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
@@ -7,7 +7,7 @@ import java.lang.management.ManagementFactory;
  * Turns before a measurement. Where a processor has few cores the JVM's compiler takes most of them
  * for the first minute of a load, which is then no measure of the load.
  */
-public final class WarmUp {
+final class WarmUp {
   private static final CompilationMXBean COMPILER = ManagementFactory.getCompilationMXBean();
 
   /** Part of a turn's time that may go to the compiler when it is at rest. */
@@ -16,7 +16,7 @@ public final class WarmUp {
   private WarmUp() {}
 
   /** Repeats a turn until nothing is compiled beside it any more, at most so many times. */
-  public static void run(Runnable turn, int turnsMax) {
+  static void run(Runnable turn, int turnsMax) {
     double compiling = 1;
     for (int i = 0; i < turnsMax && compiling > COMPILING_MAX; i++) {
       long before = compilingMillis();
@@ -27,7 +27,7 @@ public final class WarmUp {
   }
 
   /** Time that the compiler has taken so far in this process. */
-  public static long compilingMillis() {
+  static long compilingMillis() {
     return COMPILER.getTotalCompilationTime();
   }
 }

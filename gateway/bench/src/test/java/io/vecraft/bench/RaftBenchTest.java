@@ -1,4 +1,4 @@
-package io.vecraft.journal.log.raft;
+package io.vecraft.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

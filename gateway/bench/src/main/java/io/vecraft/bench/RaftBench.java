@@ -1,4 +1,4 @@
-package io.vecraft.journal.log.raft;
+package io.vecraft.bench;
 
 import com.google.protobuf.ByteString;
 import io.vecraft.common.net.FreePorts;
@@ -7,6 +7,13 @@ import io.vecraft.journal.clock.MachineTime;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.journal.log.Proposal;
 import io.vecraft.journal.log.partition.PartitionSettings;
+import io.vecraft.journal.log.raft.Command;
+import io.vecraft.journal.log.raft.EntryPosition;
+import io.vecraft.journal.log.raft.RaftConfig;
+import io.vecraft.journal.log.raft.RaftLog;
+import io.vecraft.journal.log.raft.RaftMember;
+import io.vecraft.journal.log.raft.RaftNode;
+import io.vecraft.journal.log.raft.RatisSettings;
 import io.vecraft.journal.log.segment.DiskFiles;
 import io.vecraft.journal.log.segment.FatalError;
 import io.vecraft.journal.log.segment.SegmentSettings;
@@ -31,6 +38,7 @@ import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
@@ -41,7 +49,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
  * does nothing, with the same settings and the same bytes in the same batches: three replicas each,
  * in this process, on this disk. The difference is what deciding, segments and checkpoints cost.
  */
-public final class RaftBench {
+final class RaftBench {
   private static final int PARTITION = Partitions.FIRST_DATA;
   private static final int ROUNDS = 4;
 
@@ -53,7 +61,7 @@ public final class RaftBench {
    * @param journal acknowledged records a second of the partition
    * @param ratis the same of Ratis alone
    */
-  public record Result(int recordBytes, int batch, int window, double journal, double ratis) {}
+  record Result(int recordBytes, int batch, int window, double journal, double ratis) {}
 
   /**
    * Runs both in turns, warmed up.
@@ -65,7 +73,7 @@ public final class RaftBench {
    * @param duration of each, in all
    * @param warmUps turns that do not count, at most
    */
-  public static Result run(
+  static Result run(
       Path directory, int recordBytes, int batch, int window, Duration duration, int warmUps)
       throws IOException {
     List<RaftNode> nodes = new ArrayList<>();
@@ -164,7 +172,13 @@ public final class RaftBench {
     RaftGroup group =
         RaftGroup.valueOf(
             RaftGroupId.valueOf(new UUID(1, 2)),
-            configs.stream().map(c -> RaftNode.peer(c.self())).toList());
+            configs.stream()
+                .map(c ->
+                    RaftPeer.newBuilder()
+                        .setId(c.self().id())
+                        .setAddress(c.self().address())
+                        .build())
+                .toList());
     for (RaftConfig config : configs) {
       RaftProperties properties = RatisSettings.of(config);
       RatisSettings.storeIn(properties, config.directory());

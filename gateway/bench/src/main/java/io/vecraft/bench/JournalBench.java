@@ -1,9 +1,12 @@
-package io.vecraft.journal.log.server;
+package io.vecraft.bench;
 
 import com.google.protobuf.ByteString;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.MachineTime;
 import io.vecraft.journal.clock.QuorumClock;
+import io.vecraft.journal.log.server.FileClockBound;
+import io.vecraft.journal.log.server.JournalConfig;
+import io.vecraft.journal.log.server.JournalServer;
 import io.vecraft.proto.journal.Append;
 import io.vecraft.proto.journal.AppendBatchRequest;
 import io.vecraft.proto.journal.OpenShard;
@@ -24,7 +27,7 @@ import java.util.Random;
  * the same bytes in the same batches. One caller, one partition, the next batch after the answer to
  * the last: the difference is what order, dedup, checksums and hand-overs cost.
  */
-public final class JournalBench {
+final class JournalBench {
   private JournalBench() {}
 
   /**
@@ -34,13 +37,13 @@ public final class JournalBench {
    * @param bytes of the records' vectors
    * @param seconds that took
    */
-  public record Rate(long records, long bytes, double seconds) {
-    public double recordsPerSecond() {
+  record Rate(long records, long bytes, double seconds) {
+    double recordsPerSecond() {
       return records / seconds;
     }
 
     /** Millions of bytes a second. */
-    public double megabytesPerSecond() {
+    double megabytesPerSecond() {
       return bytes / seconds / 1e6;
     }
   }
@@ -51,7 +54,7 @@ public final class JournalBench {
    * @param journal through the journal, durable and stamped
    * @param plain write and sync alone
    */
-  public record Result(int recordBytes, int batch, Rate journal, Rate plain) {}
+  record Result(int recordBytes, int batch, Rate journal, Rate plain) {}
 
   /**
    * Runs both, warmed up, each for the duration.
@@ -60,7 +63,7 @@ public final class JournalBench {
    * @param recordBytes of one record's vector
    * @param batch records written together
    */
-  public static Result run(Path directory, int recordBytes, int batch, Duration duration) {
+  static Result run(Path directory, int recordBytes, int batch, Duration duration) {
     try {
       Files.createDirectories(directory);
       Rate plain = plain(directory.resolve("plain"), recordBytes, batch, duration);

@@ -18,13 +18,13 @@ import java.util.stream.LongStream;
  * that offsets are dense from 1. Only for readers of collections that no gap {@linkplain
  * Gap#affects affects}. Safe for concurrent use.
  */
-final class FilledJournal extends ForwardingJournal {
+final class GapPaddedJournal extends ForwardingJournal {
   private static final int PULL_RECORDS_MAX = 1 << 14;
 
   private final Map<Integer, Gap> gaps;
   private final long end;
 
-  FilledJournal(ArchivedJournal journal, List<Gap> gaps) {
+  GapPaddedJournal(ArchivedJournal journal, List<Gap> gaps) {
     super(journal);
     this.gaps = gaps.stream().collect(Collectors.toUnmodifiableMap(Gap::partition, gap -> gap));
     this.end = journal.end();
