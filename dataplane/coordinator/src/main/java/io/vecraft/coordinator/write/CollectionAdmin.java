@@ -1,14 +1,13 @@
 package io.vecraft.coordinator.write;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.proto.journal.ApiKey;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import java.util.Collection;
-import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * Collections, keys, nodes that leave, and how many partitions there are: records of the SYSTEM
@@ -115,20 +114,15 @@ public interface CollectionAdmin {
   record Dropped(long collectionId, long stamp) {}
 
   /**
-   * A change of a collection; what is empty stays.
+   * A change of a collection.
    *
-   * @param schemaAdditions fields to declare, with their types
-   * @param timeTravelWindowS seconds
-   * @param efConstruction candidates while building the graph
-   * @param layout of the graph in memory
-   * @param replicas storage nodes that have each shard
-   * @param pool of the storage nodes that may have them
+   * @param values the new values; the schema holds additions
+   * @param fields those that change; one that has no value goes back to its default
    */
-  record Alteration(
-      Map<String, String> schemaAdditions,
-      OptionalLong timeTravelWindowS,
-      OptionalInt efConstruction,
-      Optional<String> layout,
-      OptionalInt replicas,
-      Optional<String> pool) {}
+  record Alteration(CollectionDefinition values, Set<FieldDescriptor> fields) {
+    /** Changes the fields that have a value. */
+    public static Alteration of(CollectionDefinition values) {
+      return new Alteration(values, values.getAllFields().keySet());
+    }
+  }
 }

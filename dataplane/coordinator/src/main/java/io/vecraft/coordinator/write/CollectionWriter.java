@@ -20,12 +20,10 @@ import io.vecraft.proto.journal.DropCollection;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.TraceRequest;
 import io.vecraft.proto.journal.TracedRecord;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeMap;
 
 /**
  * Writes changes of collections. Each has two steps: SYSTEM decides, then the collection's
@@ -59,7 +57,7 @@ final class CollectionWriter {
         Operation.newBuilder()
             .setCreateCollection(CreateCollection.newBuilder().setDefinition(complete))
             .build();
-    ByteString digest = RequestDigest.ofTexts("create", canonical(complete));
+    ByteString digest = DefinitionDigest.ofCreation(complete);
     Outcome outcome = system.append(context, create, digest);
     if (outcome instanceof Outcome.Failed(VecraftException error)) {
       if (error.code() != ErrorCode.COLLECTION_EXISTS) {
@@ -109,18 +107,7 @@ final class CollectionWriter {
   }
 
   Changed alter(WriteContext context, Optional<String> owner, String name, Alteration alteration) {
-    var arguments =
-        new ArrayList<>(
-            List.of(
-                name,
-                new TreeMap<>(alteration.schemaAdditions()).toString(),
-                alteration.timeTravelWindowS().toString(),
-                alteration.efConstruction().toString(),
-                alteration.replicas().toString()));
-    // What is not given is left out: a retry during an upgrade has the same digest.
-    alteration.pool().ifPresent(arguments::add);
-    alteration.layout().ifPresent(layout -> arguments.add("layout " + layout));
-    ByteString digest = RequestDigest.ofTexts("alter", arguments.toArray(String[]::new));
+    ByteString digest = DefinitionDigest.ofChange(name, alteration);
     for (int attempt = 1; attempt <= ALTER_ATTEMPTS; attempt++) {
       CollectionState state = cluster.catalogs().refresh().requireCollection(name);
       requireOwner(state.getDefinition(), owner);
@@ -250,10 +237,5 @@ final class CollectionWriter {
   private static VecraftException notFound(String name) {
     return new VecraftException(
         ErrorCode.COLLECTION_NOT_FOUND, "no collection " + name, "collection");
-  }
-
-  /** The definition as text, the same for equal definitions: maps have no fixed order. */
-  private static String canonical(CollectionDefinition d) {
-    return new TreeMap<>(d.getSchemaMap()) + d.toBuilder().clearSchema().build().toString();
   }
 }

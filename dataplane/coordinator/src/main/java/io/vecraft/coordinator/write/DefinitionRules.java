@@ -1,16 +1,19 @@
 package io.vecraft.coordinator.write;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.MetadataSchema;
-import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.journal.catalog.ReplicaMap;
 import io.vecraft.proto.journal.CollectionDefinition;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** What a collection's definition must be, and what it is where nothing is said. */
+/**
+ * What a collection's definition must be, and what it is where nothing is said. A field that is not
+ * named here is stored as the gateway has checked it, and is unset where it has its default.
+ */
 final class DefinitionRules {
   static final int DIMENSION_MAX = 65_536;
   static final int SHARDS_MAX = 256;
@@ -18,12 +21,11 @@ final class DefinitionRules {
   static final long WINDOW_S_MAX = 10L * 365 * 24 * 3_600;
   static final int M_DEFAULT = 16;
   static final int EF_CONSTRUCTION_DEFAULT = 100;
+  static final String LAYOUT_DEFAULT = "compact";
 
   private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9_-]{0,62}");
   private static final Set<String> METRICS = Set.of("cosine", "dot", "l2");
   private static final Set<String> QUANTIZATIONS = Set.of("none", "lvq8");
-
-  private static final String LAYOUT_DEFAULT = "compact";
   private static final Set<String> LAYOUTS = Set.of("", LAYOUT_DEFAULT, "fast");
 
   private DefinitionRules() {}
@@ -73,8 +75,14 @@ final class DefinitionRules {
   static CollectionDefinition altered(
       CollectionDefinition old, CollectionAdmin.Alteration alteration) {
     var d = old.toBuilder();
+    for (FieldDescriptor field : alteration.fields()) {
+      if (field.getNumber() != CollectionDefinition.SCHEMA_FIELD_NUMBER) {
+        d.clearField(field);
+      }
+    }
     alteration
-        .schemaAdditions()
+        .values()
+        .getSchemaMap()
         .forEach((field, type) -> {
           String declared = old.getSchemaOrDefault(field, type);
           if (!declared.equals(type)) {
@@ -83,23 +91,8 @@ final class DefinitionRules {
                 "%s is declared as %s: a declared type does not change".formatted(field, declared),
                 "schema." + field);
           }
-          d.putSchema(field, type);
         });
-    alteration
-        .timeTravelWindowS()
-        .ifPresent(s -> {
-          range("time_travel_window_s", s, 1, WINDOW_S_MAX);
-          d.setTimeTravelWindowS(s);
-        });
-    alteration
-        .efConstruction()
-        .ifPresent(ef -> {
-          range("index.ef_construction", ef, 1, 10_000);
-          d.setHnswEfConstruction(ef);
-        });
-    alteration.layout().ifPresent(d::setLayout);
-    alteration.replicas().ifPresent(d::setReplicas);
-    alteration.pool().ifPresent(pool -> d.setPool(NodePool.stored(pool)));
+    d.mergeFrom(alteration.values());
     return complete(d.build());
   }
 

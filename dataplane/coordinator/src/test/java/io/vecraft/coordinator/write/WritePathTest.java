@@ -29,10 +29,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -420,13 +417,14 @@ class WritePathTest {
         () -> cluster.admin.create(request("c3"), definition.toBuilder().setDimension(3).build()));
 
     var alteration =
-        new CollectionAdmin.Alteration(
-            Map.of("price", "float"),
-            OptionalLong.of(60),
-            OptionalInt.empty(),
-            Optional.of("fast"),
-            OptionalInt.of(3),
-            Optional.of("own"));
+        CollectionAdmin.Alteration.of(
+            CollectionDefinition.newBuilder()
+                .putSchema("price", "float")
+                .setTimeTravelWindowS(60)
+                .setLayout("fast")
+                .setReplicas(3)
+                .setPool("own")
+                .build());
     CollectionAdmin.Changed changed =
         cluster.admin.alter(request("a1"), Optional.empty(), "c", alteration);
     assertThat(changed.state().getDefinition().getSchemaMap()).containsEntry("price", "float");
@@ -436,13 +434,7 @@ class WritePathTest {
     assertThat(cluster.admin.alter(request("a1"), Optional.empty(), "c", alteration).state())
         .isEqualTo(changed.state());
     var elsewhere =
-        new CollectionAdmin.Alteration(
-            alteration.schemaAdditions(),
-            alteration.timeTravelWindowS(),
-            alteration.efConstruction(),
-            alteration.layout(),
-            alteration.replicas(),
-            Optional.of("fast"));
+        CollectionAdmin.Alteration.of(alteration.values().toBuilder().setPool("fast").build());
     assertCode(
         ErrorCode.REQUEST_ID_REUSED,
         () -> cluster.admin.alter(request("a1"), Optional.empty(), "c", elsewhere));
@@ -489,13 +481,8 @@ class WritePathTest {
     CollectionDefinition owned = plain.toBuilder().setOwner(resource.get()).build();
     assertThat(cluster.admin.create(request("o1"), owned).created()).isTrue();
     var shorter =
-        new CollectionAdmin.Alteration(
-            Map.of(),
-            OptionalLong.of(60),
-            OptionalInt.empty(),
-            Optional.empty(),
-            OptionalInt.empty(),
-            Optional.empty());
+        CollectionAdmin.Alteration.of(
+            CollectionDefinition.newBuilder().setTimeTravelWindowS(60).build());
 
     for (Optional<String> other : List.of(Optional.<String>empty(), Optional.of("kubernetes/x"))) {
       assertThatThrownBy(() -> cluster.admin.alter(request("o2"), other, "c", shorter))

@@ -20,6 +20,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -114,6 +115,15 @@ final class CollectionCommand implements Runnable {
         split = ",",
         description = "Settings of the vector index: m, ef_construction, quantization, layout.")
     Map<String, String> index = new LinkedHashMap<>();
+
+    /** The names of these options, for a message. */
+    static String options() {
+      List<String> names =
+          CommandSpec.forAnnotatedObject(new Changeable()).options().stream()
+              .map(OptionSpec::longestName)
+              .toList();
+      return String.join(", ", names.subList(0, names.size() - 1)) + " or " + names.getLast();
+    }
 
     void addTo(ObjectNode body) {
       if (!schema.isEmpty()) {
@@ -278,8 +288,7 @@ final class CollectionCommand implements Runnable {
       ObjectNode body = RestClient.object();
       changeable.addTo(body);
       if (body.isEmpty()) {
-        throw new UsageException(
-            "nothing to change: give --schema, --time-travel, --replicas, --pool or --index");
+        throw new UsageException("nothing to change: give " + Changeable.options());
       }
       RestClient.Answer answer = api.send(RestClient.Call.of("PATCH", path(name)).body(body));
       if (connection.json) {

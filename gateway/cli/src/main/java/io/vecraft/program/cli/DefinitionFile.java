@@ -2,23 +2,23 @@ package io.vecraft.program.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.edge.body.CollectionBody;
+import io.vecraft.edge.body.Field;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.rest.RestClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The definition of an exported collection, in a file beside that of its records: the body that
  * creates such a collection.
  */
 final class DefinitionFile {
-  /** What a collection is, wherever it is; replicas and pools belong to the cluster it was in. */
-  private static final List<String> FIELDS =
-      List.of(
-          "dimension", "metric", "shards", "schema", "time_travel_window_s", "index", "embedding");
+  /** Fields that are not exported: they belong to the cluster that the collection was in. */
+  static final Set<String> OF_THE_CLUSTER = Set.of("replicas", "pool");
 
   private DefinitionFile() {}
 
@@ -30,9 +30,10 @@ final class DefinitionFile {
   /** The definition in the server's description of a collection. */
   static ObjectNode of(JsonNode description) {
     ObjectNode definition = RestClient.object();
-    for (String field : FIELDS) {
-      if (description.has(field)) {
-        definition.set(field, description.get(field));
+    for (Field<?> field : CollectionBody.TABLE.fields()) {
+      String name = field.name();
+      if (description.has(name) && !OF_THE_CLUSTER.contains(name)) {
+        definition.set(name, description.get(name));
       }
     }
     return definition;

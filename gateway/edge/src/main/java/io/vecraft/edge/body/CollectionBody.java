@@ -1,38 +1,44 @@
 package io.vecraft.edge.body;
 
+import static io.vecraft.edge.body.DefinitionField.stored;
 import static io.vecraft.edge.body.Types.EMBEDDING;
 import static io.vecraft.edge.body.Types.POOL;
 import static io.vecraft.edge.body.Types.SCHEMA;
 import static io.vecraft.edge.body.Types.choice;
 import static io.vecraft.edge.body.Types.upTo;
 
+import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.CollectionParams;
 import io.vecraft.edge.limits.Limit;
+import io.vecraft.journal.catalog.NodePool;
 
-/** Definitions of collections and changes of them. */
+/**
+ * Definitions of collections and changes of them. {@link #TABLE} is the one list of their fields:
+ * REST, gRPC, descriptions and definition files follow it.
+ */
 public final class CollectionBody {
   private static final Table<CollectionParams> INDEX =
       new Table<CollectionParams>("IndexSettings")
           .field(
               "m",
               upTo(Limit.HNSW_M).documentedDefault(16),
-              (p, v) -> p.m(v, "index.m"),
+              stored("index.m"),
               "Links of a vector in the graph")
           .field(
               "ef_construction",
               upTo(Limit.EF_CONSTRUCTION).documentedDefault(100),
-              (p, v) -> p.efConstruction(v, "index.ef_construction"),
+              stored("index.ef_construction"),
               "Candidates kept while the graph is built")
           .changeable()
           .field(
               "quantization",
               choice("none", "lvq8").documentedDefault("none"),
-              (p, v) -> p.quantization(v, "index.quantization"),
+              stored("index.quantization"),
               "With lvq8, searches compare 8-bit codes first")
           .field(
               "layout",
               choice("compact", "fast").documentedDefault("compact"),
-              (p, v) -> p.layout(v, "index.layout"),
+              stored("index.layout"),
               "With fast, searches take less time and the index more memory")
           .changeable();
 
@@ -45,31 +51,27 @@ public final class CollectionBody {
               {"dimension": 4, "metric": "cosine", "shards": 2,
                "schema": {"category": "keyword", "year": "integer"}}
               """)
-          .field(
-              "dimension",
-              upTo(Limit.DIMENSION),
-              (p, v) -> p.dimension(v, "dimension"),
-              "Length of the vectors")
+          .field("dimension", upTo(Limit.DIMENSION), stored("dimension"), "Length of the vectors")
           .field(
               "metric",
               choice("cosine", "dot", "l2").documentedDefault("cosine"),
-              (p, v) -> p.metric(v, "metric"),
+              stored("metric"),
               "How vectors are compared")
           .field(
               "shards",
               upTo(Limit.SHARDS).documentedDefault(1),
-              (p, v) -> p.shards(v, "shards"),
+              stored("shards"),
               "Parts among which records are spread by id")
           .field(
               "schema",
               SCHEMA,
-              (p, v) -> v.forEach((name, type) -> p.schema(name, type, "schema." + name)),
+              CollectionParams::schema,
               "Declared fields of the metadata; a change adds to them")
           .changeable()
           .field(
               "time_travel_window_s",
               upTo(Limit.TIME_TRAVEL_WINDOW_S).documentedDefault(3_600),
-              (p, v) -> p.timeTravelWindowS(v, "time_travel_window_s"),
+              stored("time_travel_window_s"),
               "Seconds that reads can go back")
           .changeable()
           .object("index", INDEX, "Settings of the vector index")
@@ -77,11 +79,14 @@ public final class CollectionBody {
           .field(
               "replicas",
               upTo(Limit.REPLICAS),
-              (p, v) -> p.replicas(v, "replicas"),
+              stored("replicas"),
               "Storage nodes of a cluster that have each shard, or all where there are fewer")
           .changeable()
           .field(
-              "pool", POOL, (p, v) -> p.pool(v, "pool"), "The storage nodes that have its shards")
+              "pool",
+              POOL.documentedDefault(NodePool.SHARED),
+              stored("pool"),
+              "The storage nodes that have its shards")
           .changeable();
 
   public static final Table<CollectionParams> CHANGES =
@@ -97,11 +102,16 @@ public final class CollectionBody {
     this.bodies = bodies;
   }
 
+  /** Empty parameters for one of the tables to fill. */
+  public static CollectionParams params(Checks checks) {
+    return new CollectionParams(checks, DefinitionField.changeableOnes());
+  }
+
   public CollectionParams definition(byte[] body) {
-    return bodies.read(body, TABLE, new CollectionParams(bodies.checks()));
+    return bodies.read(body, TABLE, params(bodies.checks()));
   }
 
   public CollectionParams change(byte[] body) {
-    return bodies.read(body, CHANGES, new CollectionParams(bodies.checks()));
+    return bodies.read(body, CHANGES, params(bodies.checks()));
   }
 }

@@ -165,7 +165,7 @@ final class Types {
     return Schemas.of("type", "integer", "minimum", min, "maximum", max);
   }
 
-  private static String either(List<String> names) {
+  static String either(List<String> names) {
     String others = String.join(", ", names.subList(0, names.size() - 1));
     return others.isEmpty() ? names.getLast() : others + " or " + names.getLast();
   }

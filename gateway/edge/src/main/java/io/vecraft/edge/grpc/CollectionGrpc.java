@@ -1,6 +1,11 @@
 package io.vecraft.edge.grpc;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
 import io.grpc.stub.StreamObserver;
+import io.vecraft.edge.body.CollectionBody;
+import io.vecraft.edge.body.DefinitionField;
+import io.vecraft.edge.body.MessageFields;
 import io.vecraft.edge.call.CollectionParams;
 import io.vecraft.edge.call.CollectionService;
 import io.vecraft.edge.call.Reads;
@@ -14,7 +19,6 @@ import io.vecraft.proto.api.CreateCollectionRequest;
 import io.vecraft.proto.api.DropCollectionRequest;
 import io.vecraft.proto.api.DropCollectionResponse;
 import io.vecraft.proto.api.GetCollectionRequest;
-import io.vecraft.proto.api.IndexSettings;
 import io.vecraft.proto.api.ListCollectionsRequest;
 import io.vecraft.proto.api.ListCollectionsResponse;
 import io.vecraft.proto.api.ReplicaState;
@@ -23,10 +27,15 @@ import io.vecraft.proto.api.SwapCollectionsRequest;
 import io.vecraft.proto.api.SwapCollectionsResponse;
 import io.vecraft.proto.journal.CollectionDefinition;
 import java.nio.charset.StandardCharsets;
-import java.util.Map;
 
 /** {@code CollectionService}. */
 final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBase {
+  private static final MessageFields<CollectionParams> CREATION =
+      new MessageFields<>(
+          CollectionBody.TABLE, CreateCollectionRequest.getDescriptor(), "embedding");
+  private static final MessageFields<CollectionParams> CHANGE =
+      new MessageFields<>(CollectionBody.CHANGES, AlterCollectionRequest.getDescriptor());
+
   private final GrpcRunner runner;
   private final Convert convert;
   private final CollectionService collections;
@@ -51,39 +60,7 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
   }
 
   private CollectionParams definition(CreateCollectionRequest request) {
-    var params = new CollectionParams(convert.checks());
-    if (request.getDimension() != 0) {
-      params.dimension(request.getDimension(), "dimension");
-    }
-    if (!request.getMetric().isEmpty()) {
-      params.metric(request.getMetric(), "metric");
-    }
-    if (request.getShards() != 0) {
-      params.shards(request.getShards(), "shards");
-    }
-    if (request.getReplicas() != 0) {
-      params.replicas(request.getReplicas(), "replicas");
-    }
-    if (!request.getPool().isEmpty()) {
-      params.pool(request.getPool(), "pool");
-    }
-    schema(request.getSchemaMap(), params);
-    if (request.getTimeTravelWindowS() != 0) {
-      params.timeTravelWindowS(request.getTimeTravelWindowS(), "time_travel_window_s");
-    }
-    IndexSettings index = request.getIndex();
-    if (index.getM() != 0) {
-      params.m(index.getM(), "index.m");
-    }
-    if (index.getEfConstruction() != 0) {
-      params.efConstruction(index.getEfConstruction(), "index.ef_construction");
-    }
-    if (!index.getQuantization().isEmpty()) {
-      params.quantization(index.getQuantization(), "index.quantization");
-    }
-    if (!index.getLayout().isEmpty()) {
-      params.layout(index.getLayout(), "index.layout");
-    }
+    CollectionParams params = read(CREATION, request);
     if (request.hasEmbedding()) {
       params.embedding(
           new String(Structs.json(request.getEmbedding(), "embedding"), StandardCharsets.UTF_8));
@@ -91,8 +68,8 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
     return params;
   }
 
-  private static void schema(Map<String, String> schema, CollectionParams params) {
-    schema.forEach((name, type) -> params.schema(name, type, "schema." + name));
+  private CollectionParams read(MessageFields<CollectionParams> fields, Message request) {
+    return fields.read(request, convert.checks(), CollectionBody.params(convert.checks()));
   }
 
   @Override
@@ -102,24 +79,7 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
         out,
         call -> {
           String name = convert.checks().collection(request.getName(), "name");
-          var params = new CollectionParams(convert.checks());
-          schema(request.getSchemaMap(), params);
-          if (request.getTimeTravelWindowS() != 0) {
-            params.timeTravelWindowS(request.getTimeTravelWindowS(), "time_travel_window_s");
-          }
-          if (request.getEfConstruction() != 0) {
-            params.efConstruction(request.getEfConstruction(), "ef_construction");
-          }
-          if (!request.getLayout().isEmpty()) {
-            params.layout(request.getLayout(), "layout");
-          }
-          if (request.getReplicas() != 0) {
-            params.replicas(request.getReplicas(), "replicas");
-          }
-          if (!request.getPool().isEmpty()) {
-            params.pool(request.getPool(), "pool");
-          }
-          return changed(call, collections.alter(call.call(), name, params));
+          return changed(call, collections.alter(call.call(), name, read(CHANGE, request)));
         });
   }
 
@@ -212,30 +172,41 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
         CollectionDescription.newBuilder()
             .setName(definition.getName())
             .setId(description.state().getId())
-            .setDimension(definition.getDimension())
-            .setMetric(definition.getMetric())
-            .setShards(definition.getShards())
-            .setReplicas(definition.getReplicas())
-            .setPool(definition.getPool())
             .putAllSchema(definition.getSchemaMap())
-            .setTimeTravelWindowS(definition.getTimeTravelWindowS())
-            .setIndex(
-                IndexSettings.newBuilder()
-                    .setM(definition.getHnswM())
-                    .setEfConstruction(definition.getHnswEfConstruction())
-                    .setQuantization(definition.getQuantization())
-                    .setLayout(definition.getLayout()))
             .setOwner(definition.getOwner())
             .addAllWarnings(Convert.warnings(description.warnings(), ""))
             .setCreated(description.state().getCreatedStamp())
             .setSchemaVersion(description.state().getSchemaStamp())
             .setRecords(description.records());
-    if (!definition.getEmbeddingJson().isEmpty()) {
-      message.setEmbedding(
-          Structs.struct(definition.getEmbeddingJson().getBytes(StandardCharsets.UTF_8)));
+    for (DefinitionField field : DefinitionField.all()) {
+      if (!field.name().equals("schema")) {
+        field.described(definition).ifPresent(value -> set(message, field, value));
+      }
     }
     description.shards().forEach(shard -> message.addShardStates(shard(shard)));
     return message.build();
+  }
+
+  private static void set(Message.Builder description, DefinitionField field, Object value) {
+    Message.Builder parent =
+        field.group().isEmpty()
+            ? description
+            : description.getFieldBuilder(named(description, field.group()));
+    FieldDescriptor target = named(parent, field.name());
+    parent.setField(
+        target,
+        field.isJson()
+            ? Structs.struct(value.toString().getBytes(StandardCharsets.UTF_8))
+            : DefinitionField.typed(value, target));
+  }
+
+  private static FieldDescriptor named(Message.Builder message, String name) {
+    FieldDescriptor field = message.getDescriptorForType().findFieldByName(name);
+    if (field == null) {
+      throw new IllegalStateException(
+          message.getDescriptorForType().getName() + " in collections.proto has no field " + name);
+    }
+    return field;
   }
 
   private static ShardState shard(

@@ -21,12 +21,10 @@ import io.vecraft.journal.catalog.ShardHomes;
 import io.vecraft.proto.journal.ApiKey;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.ShardPlacement;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.TreeMap;
 
 /** Collections and keys. */
 final class CollectionRoutes {
@@ -190,32 +188,8 @@ final class CollectionRoutes {
 
   private static void description(JsonOut out, CollectionDescription description) {
     CollectionDefinition definition = description.state().getDefinition();
-    out.text("name", definition.getName())
-        .number("id", description.state().getId())
-        .number("dimension", definition.getDimension())
-        .text("metric", definition.getMetric())
-        .number("shards", definition.getShards())
-        .object("schema");
-    new TreeMap<>(definition.getSchemaMap()).forEach(out::text);
-    out.endObject()
-        .number("time_travel_window_s", definition.getTimeTravelWindowS())
-        .object("index")
-        .number("m", definition.getHnswM())
-        .number("ef_construction", definition.getHnswEfConstruction())
-        .text("quantization", definition.getQuantization());
-    if (!definition.getLayout().isEmpty()) {
-      out.text("layout", definition.getLayout());
-    }
-    out.endObject();
-    if (definition.getReplicas() != 0) {
-      out.number("replicas", definition.getReplicas());
-    }
-    if (!definition.getPool().isEmpty()) {
-      out.text("pool", definition.getPool());
-    }
-    if (!definition.getEmbeddingJson().isEmpty()) {
-      out.raw("embedding", definition.getEmbeddingJson().getBytes(StandardCharsets.UTF_8));
-    }
+    out.text("name", definition.getName()).number("id", description.state().getId());
+    DefinitionWriter.write(out, definition);
     if (!definition.getOwner().isEmpty()) {
       out.text("owner", definition.getOwner());
     }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.crd.collection.CollectionSpec;
 import io.vecraft.crd.collection.Layout;
 import io.vecraft.operator.engine.CaughtUp;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -33,6 +34,22 @@ final class CollectionPlan {
    */
   record Refuse(String reason, String message) implements Action {}
 
+  /** The fields of the gateway's definition that have one value; not schema and embedding. */
+  private static List<Setting> settings(CollectionSpec spec, String pool) {
+    return List.of(
+        Setting.of("dimension", spec.vector().dimension()).fixed("the dimension"),
+        Setting.of("metric", spec.vector().metric().text()).fixed("the metric"),
+        Setting.of("shards", spec.shards()).fixed("the number of shards"),
+        Setting.of("time_travel_window_s", spec.timeTravelWindowSeconds()),
+        Setting.of("replicas", spec.replicas()),
+        Setting.of("pool", pool).omittedAt(CaughtUp.SHARED),
+        Setting.of("index.m", spec.index().m()).fixed("index.m"),
+        Setting.of("index.ef_construction", spec.index().efConstruction()),
+        Setting.of("index.quantization", spec.vector().encoding().quantization())
+            .fixed("the encoding"),
+        Setting.of("index.layout", spec.index().layout().text()).omittedAt(Layout.COMPACT.text()));
+  }
+
   /**
    * Returns the next action.
    *
@@ -53,7 +70,7 @@ final class CollectionPlan {
               ? "the collection was created without a resource and is not taken over"
               : "the collection belongs to " + owned);
     }
-    Optional<String> fixed = fixedDifference(spec, is);
+    Optional<String> fixed = fixedDifference(spec, pool, is);
     if (fixed.isPresent()) {
       return new Refuse(
           "Conflict", fixed.get() + " of the existing collection differs and cannot be changed");
@@ -76,22 +93,11 @@ final class CollectionPlan {
             "the journal opens its partitions first: %d of %d are open".formatted(open, wanted));
   }
 
-  private static Optional<String> fixedDifference(CollectionSpec spec, JsonNode is) {
-    JsonNode index = is.path("index");
-    if (is.path("dimension").asInt() != spec.vector().dimension()) {
-      return Optional.of("the dimension");
-    }
-    if (!is.path("metric").asText().equals(spec.vector().metric().text())) {
-      return Optional.of("the metric");
-    }
-    if (is.path("shards").asInt() != spec.shards()) {
-      return Optional.of("the number of shards");
-    }
-    if (index.path("m").asInt() != spec.index().m()) {
-      return Optional.of("index.m");
-    }
-    if (!index.path("quantization").asText().equals(spec.vector().encoding().quantization())) {
-      return Optional.of("the encoding");
+  private static Optional<String> fixedDifference(CollectionSpec spec, String pool, JsonNode is) {
+    for (Setting setting : settings(spec, pool)) {
+      if (setting.fixedAs().isPresent() && setting.differsFrom(is)) {
+        return setting.fixedAs();
+      }
     }
     Optional<String> embedding = EmbeddingPlan.difference(spec.texts(), is.path("embedding"));
     if (embedding.isPresent()) {
@@ -117,53 +123,15 @@ final class CollectionPlan {
     if (!additions.isEmpty()) {
       change.set("schema", additions);
     }
-    Integer replicas = spec.replicas();
-    if (replicas != null && is.path("replicas").asInt() != replicas) {
-      change.put("replicas", replicas);
-    }
-    if (!is.path("pool").asText(CaughtUp.SHARED).equals(pool)) {
-      change.put("pool", pool);
-    }
-    if (is.path("time_travel_window_s").asLong() != spec.timeTravelWindowSeconds()) {
-      change.put("time_travel_window_s", spec.timeTravelWindowSeconds());
-    }
-    JsonNode index = is.path("index");
-    if (index.path("ef_construction").asInt() != spec.index().efConstruction()) {
-      change.withObject("/index").put("ef_construction", spec.index().efConstruction());
-    }
-    String layout = spec.index().layout().text();
-    if (!index.path("layout").asText(Layout.COMPACT.text()).equals(layout)) {
-      change.withObject("/index").put("layout", layout);
-    }
+    settings(spec, pool).stream().filter(s -> s.differsFrom(is)).forEach(s -> s.addTo(change));
     return change;
   }
 
   private static ObjectNode definition(CollectionSpec spec, String pool) {
     ObjectNode definition = JsonNodeFactory.instance.objectNode();
-    definition
-        .put("dimension", spec.vector().dimension())
-        .put("metric", spec.vector().metric().text())
-        .put("shards", spec.shards())
-        .put("time_travel_window_s", spec.timeTravelWindowSeconds());
-    Integer replicas = spec.replicas();
-    if (replicas != null) {
-      definition.put("replicas", replicas);
-    }
-    if (!pool.equals(CaughtUp.SHARED)) {
-      definition.put("pool", pool);
-    }
+    settings(spec, pool).stream().filter(Setting::isNeeded).forEach(s -> s.addTo(definition));
     ObjectNode schema = definition.putObject("schema");
     new TreeMap<>(spec.schema()).forEach((field, type) -> schema.put(field, type.text()));
-    ObjectNode index =
-        definition
-            .putObject("index")
-            .put("m", spec.index().m())
-            .put("ef_construction", spec.index().efConstruction())
-            .put("quantization", spec.vector().encoding().quantization());
-    // Gateways of earlier releases do not know the field.
-    if (spec.index().layout() != Layout.COMPACT) {
-      index.put("layout", spec.index().layout().text());
-    }
     spec.texts()
         .ifPresent(e ->
             definition.set("embedding", EmbeddingPlan.definition(e, spec.vector().dimension())));

@@ -49,7 +49,7 @@ class CollectionPlanTest {
         .hasToString(
             """
             Create[definition={"dimension":3,"metric":"cosine","shards":1,"time_travel_window_s":3600,\
-            "schema":{"year":"integer"},"index":{"m":16,"ef_construction":100,"quantization":"none"}}]\
+            "index":{"m":16,"ef_construction":100,"quantization":"none"},"schema":{"year":"integer"}}]\
             """);
   }
 

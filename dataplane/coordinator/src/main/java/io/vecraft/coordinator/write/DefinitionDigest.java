@@ -1,0 +1,81 @@
+package io.vecraft.coordinator.write;
+
+import static io.vecraft.proto.journal.CollectionDefinition.HNSW_EF_CONSTRUCTION_FIELD_NUMBER;
+import static io.vecraft.proto.journal.CollectionDefinition.LAYOUT_FIELD_NUMBER;
+import static io.vecraft.proto.journal.CollectionDefinition.POOL_FIELD_NUMBER;
+import static io.vecraft.proto.journal.CollectionDefinition.REPLICAS_FIELD_NUMBER;
+import static io.vecraft.proto.journal.CollectionDefinition.SCHEMA_FIELD_NUMBER;
+import static io.vecraft.proto.journal.CollectionDefinition.TIME_TRAVEL_WINDOW_S_FIELD_NUMBER;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.vecraft.coordinator.write.CollectionAdmin.Alteration;
+import io.vecraft.journal.catalog.NodePool;
+import io.vecraft.proto.journal.CollectionDefinition;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/**
+ * The digests by which the journal recognizes a retry of a creation or a change. They cover every
+ * field of the definition, also a future one.
+ *
+ * <p>Invariant: a request that a release could make keeps its digest, so that a retry after an
+ * upgrade has its first outcome. A field that is not given therefore adds nothing.
+ */
+final class DefinitionDigest {
+  private DefinitionDigest() {}
+
+  /** The digest of a creation; the definition has its defaults. */
+  static ByteString ofCreation(CollectionDefinition complete) {
+    return RequestDigest.ofTexts(
+        "create", schema(complete) + complete.toBuilder().clearSchema().build());
+  }
+
+  static ByteString ofChange(String name, Alteration alteration) {
+    CollectionDefinition values = alteration.values();
+    var given = new TreeMap<Integer, FieldDescriptor>();
+    alteration.fields().forEach(field -> given.put(field.getNumber(), field));
+
+    // The released fields have forms of their own, in which defaults are written out.
+    var arguments = new ArrayList<String>();
+    arguments.add(name);
+    given.remove(SCHEMA_FIELD_NUMBER);
+    arguments.add(schema(values));
+    long window = values.getTimeTravelWindowS();
+    arguments.add(
+        given.remove(TIME_TRAVEL_WINDOW_S_FIELD_NUMBER) == null
+            ? OptionalLong.empty().toString()
+            : OptionalLong.of(window == 0 ? DefinitionRules.WINDOW_S_DEFAULT : window).toString());
+    int ef = values.getHnswEfConstruction();
+    arguments.add(
+        given.remove(HNSW_EF_CONSTRUCTION_FIELD_NUMBER) == null
+            ? OptionalInt.empty().toString()
+            : OptionalInt.of(ef == 0 ? DefinitionRules.EF_CONSTRUCTION_DEFAULT : ef).toString());
+    arguments.add(
+        given.remove(REPLICAS_FIELD_NUMBER) == null
+            ? OptionalInt.empty().toString()
+            : OptionalInt.of(values.getReplicas()).toString());
+    if (given.remove(POOL_FIELD_NUMBER) != null) {
+      arguments.add(NodePool.of(values));
+    }
+    if (given.remove(LAYOUT_FIELD_NUMBER) != null) {
+      String layout = values.getLayout();
+      arguments.add("layout " + (layout.isEmpty() ? DefinitionRules.LAYOUT_DEFAULT : layout));
+    }
+
+    Map<FieldDescriptor, Object> set = values.getAllFields();
+    for (FieldDescriptor field : given.values()) {
+      // The space keeps this apart from the name of a pool.
+      arguments.add(field.getName() + (set.containsKey(field) ? " = " + set.get(field) : " reset"));
+    }
+    return RequestDigest.ofTexts("alter", arguments.toArray(String[]::new));
+  }
+
+  /** The schema as text, the same for equal schemas: maps have no fixed order. */
+  private static String schema(CollectionDefinition definition) {
+    return new TreeMap<>(definition.getSchemaMap()).toString();
+  }
+}
