@@ -16,18 +16,6 @@ import java.util.Optional;
 
 /** Deletes of one record, of several ids or by filter. */
 public final class DeleteBody {
-  static final Table<Parts> TABLE =
-      new Table<Parts>("DeleteRequest")
-          .about("One of id, ids and filters; if_version goes with id")
-          .oneOf("id", "ids", "filters")
-          .rule("dependentRequired", "{\"if_version\": [\"id\"]}")
-          .example("{\"ids\": [\"doc-2\"]}")
-          .field("ids", IDS, (p, v) -> p.ids = Optional.of(v), "The records to delete")
-          .field("filters", FILTER, (p, v) -> p.filter = Optional.of(v), "Deletes all that match")
-          .field("ack", ACK, (p, v) -> p.ack = v, RecordBody.ABOUT_ACK)
-          .field("id", ID, (p, v) -> p.id = Optional.of(v), "The one record to delete")
-          .field("if_version", VERSION, (p, v) -> p.ifVersion = v, RecordBody.ABOUT_IF_VERSION);
-
   private final Bodies bodies;
 
   public DeleteBody(Bodies bodies) {
@@ -46,8 +34,20 @@ public final class DeleteBody {
     record Matching(Filter filter, Ack ack) implements Delete {}
   }
 
-  /** The fields while they are read. */
+  /** The fields, and their values while they are read. */
   static final class Parts {
+    static final Table<Parts> TABLE =
+        new Table<Parts>("DeleteRequest")
+            .about("One of id, ids and filters; if_version goes with id")
+            .oneOf("id", "ids", "filters")
+            .rule("dependentRequired", "{\"if_version\": [\"id\"]}")
+            .example("{\"ids\": [\"doc-2\"]}")
+            .field("ids", IDS, (p, v) -> p.ids = Optional.of(v), "The records to delete")
+            .field("filters", FILTER, (p, v) -> p.filter = Optional.of(v), "Deletes all that match")
+            .field("ack", ACK, (p, v) -> p.ack = v, RecordBody.ABOUT_ACK)
+            .field("id", ID, (p, v) -> p.id = Optional.of(v), "The one record to delete")
+            .field("if_version", VERSION, (p, v) -> p.ifVersion = v, RecordBody.ABOUT_IF_VERSION);
+
     private Optional<List<String>> ids = Optional.empty();
     private Optional<Filter> filter = Optional.empty();
     private Ack ack = Ack.JOURNAL;
@@ -56,7 +56,7 @@ public final class DeleteBody {
   }
 
   public Delete read(byte[] body) {
-    Parts p = bodies.read(body, TABLE, new Parts());
+    Parts p = bodies.read(body, Parts.TABLE, new Parts());
     if (p.ids.isPresent() && p.filter.isPresent()) {
       throw Checks.invalid("ids and filters exclude each other", "filters");
     }

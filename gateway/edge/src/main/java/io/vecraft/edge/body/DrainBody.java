@@ -2,27 +2,27 @@ package io.vecraft.edge.body;
 
 /** How a node is to leave. */
 public final class DrainBody {
-  static final Table<Parts> TABLE =
-      new Table<Parts>("DrainRequest")
-          .field(
-              "force",
-              Types.BOOL,
-              (p, v) -> p.force = v,
-              "Leave even though fewer replicas than wanted remain");
-
   private final Bodies bodies;
 
   public DrainBody(Bodies bodies) {
     this.bodies = bodies;
   }
 
-  /** The fields while they are read. */
+  /** The fields, and their values while they are read. */
   static final class Parts {
+    static final Table<Parts> TABLE =
+        new Table<Parts>("DrainRequest")
+            .field(
+                "force",
+                Types.BOOL,
+                (p, v) -> p.force = v,
+                "Leave even though fewer replicas than wanted remain");
+
     private boolean force;
   }
 
   /** Whether it is to leave even though fewer replicas than wanted remain. */
   public boolean force(byte[] body) {
-    return bodies.read(body, TABLE, new Parts()).force;
+    return bodies.read(body, Parts.TABLE, new Parts()).force;
   }
 }

@@ -12,32 +12,6 @@ public final class KeyBody {
   private static final int NAME_CHARS = 128;
   private static final int MOST_GRANTS = 256;
 
-  private static final Map<String, Object> GRANT =
-      Schemas.with(
-          Types.STRING.schema(),
-          "description",
-          "read, write or admin, each alone or followed by :COLLECTION",
-          "pattern",
-          "^(read|write|admin)(:[a-z0-9][a-z0-9_-]{0,62})?$");
-  private static final Type<List<String>> GRANTS =
-      Type.of(Schemas.list(GRANT, MOST_GRANTS), (in, bodies) -> grants(in));
-
-  static final Table<Parts> TABLE =
-      new Table<Parts>("KeyRequest")
-          .example("{\"name\": \"reader of docs\", \"grants\": [\"read:docs\"]}")
-          .field(
-              "name",
-              Types.STRING.describedAs(Schemas.text(NAME_CHARS)),
-              (p, v) -> p.name = v,
-              "Tells people what the key is for")
-          .needsByLaterCheck("name")
-          .field(
-              "grants",
-              GRANTS,
-              (p, v) -> p.grants = v,
-              "Each is read, write or admin, alone or followed by :COLLECTION")
-          .needsByLaterCheck("grants");
-
   private final Bodies bodies;
 
   public KeyBody(Bodies bodies) {
@@ -47,14 +21,40 @@ public final class KeyBody {
   /** A key that is to be made. */
   public record Key(String name, List<String> grants) {}
 
-  /** The fields while they are read. */
+  /** The fields, and their values while they are read. */
   static final class Parts {
+    private static final Map<String, Object> GRANT =
+        Schemas.with(
+            Types.STRING.schema(),
+            "description",
+            "read, write or admin, each alone or followed by :COLLECTION",
+            "pattern",
+            "^(read|write|admin)(:[a-z0-9][a-z0-9_-]{0,62})?$");
+    private static final Type<List<String>> GRANTS =
+        Type.of(Schemas.list(GRANT, MOST_GRANTS), (in, bodies) -> grants(in));
+
+    static final Table<Parts> TABLE =
+        new Table<Parts>("KeyRequest")
+            .example("{\"name\": \"reader of docs\", \"grants\": [\"read:docs\"]}")
+            .field(
+                "name",
+                Types.STRING.describedAs(Schemas.text(NAME_CHARS)),
+                (p, v) -> p.name = v,
+                "Tells people what the key is for")
+            .needsByLaterCheck("name")
+            .field(
+                "grants",
+                GRANTS,
+                (p, v) -> p.grants = v,
+                "Each is read, write or admin, alone or followed by :COLLECTION")
+            .needsByLaterCheck("grants");
+
     private String name = "";
     private List<String> grants = List.of();
   }
 
   public Key read(byte[] body) {
-    Parts p = bodies.read(body, TABLE, new Parts());
+    Parts p = bodies.read(body, Parts.TABLE, new Parts());
     return checked(new Key(p.name, p.grants), bodies.checks());
   }
 

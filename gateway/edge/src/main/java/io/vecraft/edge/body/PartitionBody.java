@@ -11,36 +11,36 @@ public final class PartitionBody {
   /** Of a pool of its own, where nothing else is said: one may be lost. */
   private static final int REPLICAS = 3;
 
-  static final Table<Parts> TABLE =
-      new Table<Parts>("PartitionRequest")
-          .field(
-              "pool",
-              Type.ofText(Types.POOL.schema(), (name, checks, path) -> pool(name, path)),
-              (p, v) -> p.pool = v,
-              "The journal nodes that are to have it")
-          .needs("pool", "a pool is needed, '" + NodePool.SHARED + "' for where the others are")
-          .field(
-              "replicas",
-              Types.whole(0, PartitionHomes.REPLICAS_MAX),
-              (p, v) -> p.replicas = OptionalInt.of(v),
-              "In the shared pool 0 means all nodes, and is the default; elsewhere the default is "
-                  + REPLICAS);
-
   private final Bodies bodies;
 
   public PartitionBody(Bodies bodies) {
     this.bodies = bodies;
   }
 
-  /** The fields while they are read. */
+  /** The fields, and their values while they are read. */
   static final class Parts {
+    static final Table<Parts> TABLE =
+        new Table<Parts>("PartitionRequest")
+            .field(
+                "pool",
+                Type.ofText(Types.POOL.schema(), (name, checks, path) -> pool(name, path)),
+                (p, v) -> p.pool = v,
+                "The journal nodes that are to have it")
+            .needs("pool", "a pool is needed, '" + NodePool.SHARED + "' for where the others are")
+            .field(
+                "replicas",
+                Types.whole(0, PartitionHomes.REPLICAS_MAX),
+                (p, v) -> p.replicas = OptionalInt.of(v),
+                "In the shared pool 0 means all nodes, and is the default; elsewhere the default is "
+                    + REPLICAS);
+
     private String pool = "";
     private OptionalInt replicas = OptionalInt.empty();
   }
 
   /** The params; without replicas it is {@value #REPLICAS}, in the shared pool all. */
   public PartitionParams params(byte[] body) {
-    Parts p = bodies.read(body, TABLE, new Parts());
+    Parts p = bodies.read(body, Parts.TABLE, new Parts());
     boolean shared = p.pool.equals(NodePool.SHARED);
     return new PartitionParams(p.pool, p.replicas.orElse(shared ? 0 : REPLICAS));
   }

@@ -19,51 +19,6 @@ public final class QueryBody {
   private static final String ABOUT_CURSOR = "From the answer with the page before";
   private static final String ABOUT_INCLUDE = "What each record carries";
 
-  private static final Type<Integer> PAGE = Types.upTo(Limit.PAGE).orElse(Checks.DEFAULT_LIMIT);
-  private static final Type<String> CURSOR =
-      Type.ofText(Schemas.text(CURSOR_CHARS), (text, checks, path) -> cursor(text, path));
-
-  private static final Table<Parts> READ =
-      new Table<Parts>("Read").take(ReadFields.TABLE, p -> p.read);
-
-  static final Table<Parts> GET =
-      READ.extended("GetRequest")
-          .about("Exactly one of ids and id")
-          .oneOf("ids", "id")
-          .example("{\"ids\": [\"doc-1\", \"doc-2\"], \"include\": [\"metadata\"]}")
-          .field("ids", IDS, (p, v) -> p.ids = v, "The records to read")
-          .field(
-              "include",
-              INCLUDE.orElse(Include.ALL, List.of("metadata", "vector")),
-              (p, v) -> p.include = v,
-              ABOUT_INCLUDE)
-          .field("id", ID, (p, v) -> p.id = v, "The one record to read");
-
-  static final Table<Parts> SCROLL =
-      READ.extended("ScrollRequest")
-          .example("{\"filters\": \"year >= 2020 AND NOT category = 'drafts'\", \"limit\": 100}")
-          .field("filters", FILTER, (p, v) -> p.filter = Optional.of(v), "Lists those that match")
-          .field("limit", PAGE, (p, v) -> p.limit = v, "Records of a page")
-          .field("cursor", CURSOR, (p, v) -> p.cursor = Optional.of(v), ABOUT_CURSOR)
-          .field(
-              "include",
-              INCLUDE.orElse(Include.METADATA, List.of("metadata")),
-              (p, v) -> p.include = v,
-              ABOUT_INCLUDE);
-
-  static final Table<Parts> COUNT =
-      READ.extended("CountRequest")
-          .example("{\"filters\": {\"year\": {\"$gte\": 2020}}, \"consistency_level\": \"strong\"}")
-          .field("filters", FILTER, (p, v) -> p.filter = Optional.of(v), "Counts those that match");
-
-  static final Table<Parts> HISTORY =
-      READ.extended("HistoryRequest")
-          .example("{\"id\": \"..\"}")
-          .field("id", ID, (p, v) -> p.id = v, "The record whose versions are listed")
-          .needs("id")
-          .field("limit", PAGE, (p, v) -> p.limit = v, "Versions of a page")
-          .field("cursor", CURSOR, (p, v) -> p.cursor = Optional.of(v), ABOUT_CURSOR);
-
   private final Bodies bodies;
 
   public QueryBody(Bodies bodies) {
@@ -91,8 +46,55 @@ public final class QueryBody {
   /** A count. */
   public record Count(Optional<Filter> filter, ReadParams read) {}
 
-  /** The fields while they are read. */
+  /** The fields, and their values while they are read. */
   static final class Parts {
+    private static final Type<Integer> PAGE = Types.upTo(Limit.PAGE).orElse(Checks.DEFAULT_LIMIT);
+    private static final Type<String> CURSOR =
+        Type.ofText(Schemas.text(CURSOR_CHARS), (text, checks, path) -> cursor(text, path));
+
+    private static final Table<Parts> READ =
+        new Table<Parts>("Read").take(ReadFields.TABLE, p -> p.read);
+
+    static final Table<Parts> GET =
+        READ.extended("GetRequest")
+            .about("Exactly one of ids and id")
+            .oneOf("ids", "id")
+            .example("{\"ids\": [\"doc-1\", \"doc-2\"], \"include\": [\"metadata\"]}")
+            .field("ids", IDS, (p, v) -> p.ids = v, "The records to read")
+            .field(
+                "include",
+                INCLUDE.orElse(Include.ALL, List.of("metadata", "vector")),
+                (p, v) -> p.include = v,
+                ABOUT_INCLUDE)
+            .field("id", ID, (p, v) -> p.id = v, "The one record to read");
+
+    static final Table<Parts> SCROLL =
+        READ.extended("ScrollRequest")
+            .example("{\"filters\": \"year >= 2020 AND NOT category = 'drafts'\", \"limit\": 100}")
+            .field("filters", FILTER, (p, v) -> p.filter = Optional.of(v), "Lists those that match")
+            .field("limit", PAGE, (p, v) -> p.limit = v, "Records of a page")
+            .field("cursor", CURSOR, (p, v) -> p.cursor = Optional.of(v), ABOUT_CURSOR)
+            .field(
+                "include",
+                INCLUDE.orElse(Include.METADATA, List.of("metadata")),
+                (p, v) -> p.include = v,
+                ABOUT_INCLUDE);
+
+    static final Table<Parts> COUNT =
+        READ.extended("CountRequest")
+            .example(
+                "{\"filters\": {\"year\": {\"$gte\": 2020}}, \"consistency_level\": \"strong\"}")
+            .field(
+                "filters", FILTER, (p, v) -> p.filter = Optional.of(v), "Counts those that match");
+
+    static final Table<Parts> HISTORY =
+        READ.extended("HistoryRequest")
+            .example("{\"id\": \"..\"}")
+            .field("id", ID, (p, v) -> p.id = v, "The record whose versions are listed")
+            .needs("id")
+            .field("limit", PAGE, (p, v) -> p.limit = v, "Versions of a page")
+            .field("cursor", CURSOR, (p, v) -> p.cursor = Optional.of(v), ABOUT_CURSOR);
+
     private final ReadParams read = new ReadParams();
     private List<String> ids = List.of();
     private String id = "";
@@ -103,7 +105,7 @@ public final class QueryBody {
   }
 
   public Get get(byte[] body) {
-    Parts p = bodies.read(body, GET, new Parts());
+    Parts p = bodies.read(body, Parts.GET, new Parts());
     if (p.id.isEmpty()) {
       return new Get(bodies.checks().ids(p.ids, "ids"), false, p.include, p.read);
     }
@@ -114,17 +116,17 @@ public final class QueryBody {
   }
 
   public History history(byte[] body) {
-    Parts p = bodies.read(body, HISTORY, new Parts());
+    Parts p = bodies.read(body, Parts.HISTORY, new Parts());
     return new History(p.id, p.limit, p.cursor, p.read);
   }
 
   public Scroll scroll(byte[] body) {
-    Parts p = bodies.read(body, SCROLL, new Parts());
+    Parts p = bodies.read(body, Parts.SCROLL, new Parts());
     return new Scroll(p.filter, p.limit, p.cursor, p.include, p.read);
   }
 
   public Count count(byte[] body) {
-    Parts p = bodies.read(body, COUNT, new Parts());
+    Parts p = bodies.read(body, Parts.COUNT, new Parts());
     return new Count(p.filter, p.read);
   }
 

@@ -26,96 +26,6 @@ public final class RecordBody {
   static final String ABOUT_IF_VERSION = "Only if the record has this version";
   private static final String ABOUT_PATCH = "The keys to set or remove";
 
-  static final Table<Parts> RECORD =
-      new Table<Parts>("Record")
-          .about("Exactly one of vector and text; if_absent and if_version exclude each other")
-          .oneOf("vector", "text")
-          .rule(
-              "not",
-              """
-              {"required": ["if_absent", "if_version"],
-               "properties": {"if_absent": {"const": true}}}
-              """)
-          .field("id", ID, (p, v) -> p.id = v, "Without one, the server makes one")
-          .field("vector", VECTOR, (p, v) -> p.vector = Optional.of(v), "The record's vector")
-          .field(
-              "text",
-              TEXT,
-              (p, v) -> p.text = v,
-              "Embedded by the collection's provider; excludes vector. Kept in the metadata as"
-                  + " text, unless that has a field text or no room for it")
-          .field("metadata", METADATA, (p, v) -> p.metadata = v, "Stored with it, for filters")
-          .field("if_absent", BOOL, (p, v) -> p.ifAbsent = v, "Only if no record has this id")
-          .field("if_version", VERSION, (p, v) -> p.ifVersion = v, ABOUT_IF_VERSION);
-
-  static final Table<Parts> SINGLE =
-      RECORD
-          .extended("InsertRequest")
-          .example(
-              """
-              {"collection": "docs", "id": "doc-1", "vector": [0.1, 0.2, 0.3, 0.4],
-               "metadata": {"category": "documents", "year": 2024}}
-              """)
-          .field(
-              "collection",
-              COLLECTION.orElse(Checks.DEFAULT_COLLECTION),
-              (p, v) -> p.collection = v,
-              "Where to write")
-          .field("ack", ACK, (p, v) -> p.ack = v, ABOUT_ACK);
-
-  static final Table<Parts> BATCH =
-      new Table<Parts>("UpsertRequest")
-          .example(
-              """
-              {"vectors": [
-                {"id": "doc-1", "vector": [0.1, 0.2, 0.3, 0.4],
-                 "metadata": {"category": "documents"}},
-                {"id": "doc-2", "vector": [0.4, 0.3, 0.2, 0.1], "if_absent": true}],
-               "ack": "applied"}
-              """)
-          .field(
-              "vectors",
-              Type.of(Schemas.list(Schemas.ref(RECORD), Limit.BATCH_ITEMS), RecordBody::records),
-              (p, v) -> p.records = v,
-              "The records to write; no id twice")
-          .needs("vectors")
-          .field("ack", ACK, (p, v) -> p.ack = v, ABOUT_ACK);
-
-  private static final Table<Parts> PATCH_FIELDS =
-      new Table<Parts>("Patch")
-          .about(
-              "Keys merge, null removes. A new text of a record whose vector was made of its text"
-                  + " also makes a new vector")
-          .field("metadata", METADATA, (p, v) -> p.metadata = v, ABOUT_PATCH)
-          .field("if_version", VERSION, (p, v) -> p.ifVersion = v, ABOUT_IF_VERSION)
-          .field("ack", ACK, (p, v) -> p.ack = v, ABOUT_ACK);
-
-  static final Table<Parts> PATCH =
-      PATCH_FIELDS
-          .extended("PatchRequest")
-          .example("{\"metadata\": {\"year\": 2025, \"category\": null}}")
-          .needs("metadata");
-
-  static final Table<Parts> PATCH_ONE =
-      PATCH_FIELDS
-          .extended("PatchOneRequest")
-          .example("{\"id\": \"..\", \"metadata\": {\"year\": 2025, \"category\": null}}")
-          .field("id", ID, (p, v) -> p.id = v, "The record to change")
-          .needs("id")
-          .needs("metadata");
-
-  static final Table<Parts> TRANSACTION_PATCH =
-      new Table<Parts>("TransactionPatch")
-          .take(PATCH_ONE, p -> p, "id", "metadata", "if_version")
-          .needs("id")
-          .needs("metadata");
-
-  static final Table<Parts> TRANSACTION_DELETE =
-      new Table<Parts>("TransactionDelete")
-          .field("id", ID, (p, v) -> p.id = v, "The record to delete")
-          .needs("id")
-          .take(RECORD, p -> p, "if_version");
-
   private final Bodies bodies;
 
   public RecordBody(Bodies bodies) {
@@ -131,8 +41,101 @@ public final class RecordBody {
   /** Changes for one record. */
   public record Patch(WriteItem.Patch item, Ack ack) {}
 
-  /** The fields while they are read. Errors of its methods are about fields below {@code path}. */
+  /**
+   * The fields, and their values while they are read. Errors of its methods are about fields below
+   * {@code path}.
+   */
   static final class Parts {
+    static final Table<Parts> RECORD =
+        new Table<Parts>("Record")
+            .about("Exactly one of vector and text; if_absent and if_version exclude each other")
+            .oneOf("vector", "text")
+            .rule(
+                "not",
+                """
+                {"required": ["if_absent", "if_version"],
+                 "properties": {"if_absent": {"const": true}}}
+                """)
+            .field("id", ID, (p, v) -> p.id = v, "Without one, the server makes one")
+            .field("vector", VECTOR, (p, v) -> p.vector = Optional.of(v), "The record's vector")
+            .field(
+                "text",
+                TEXT,
+                (p, v) -> p.text = v,
+                "Embedded by the collection's provider; excludes vector. Kept in the metadata as"
+                    + " text, unless that has a field text or no room for it")
+            .field("metadata", METADATA, (p, v) -> p.metadata = v, "Stored with it, for filters")
+            .field("if_absent", BOOL, (p, v) -> p.ifAbsent = v, "Only if no record has this id")
+            .field("if_version", VERSION, (p, v) -> p.ifVersion = v, ABOUT_IF_VERSION);
+
+    static final Table<Parts> SINGLE =
+        RECORD
+            .extended("InsertRequest")
+            .example(
+                """
+                {"collection": "docs", "id": "doc-1", "vector": [0.1, 0.2, 0.3, 0.4],
+                 "metadata": {"category": "documents", "year": 2024}}
+                """)
+            .field(
+                "collection",
+                COLLECTION.orElse(Checks.DEFAULT_COLLECTION),
+                (p, v) -> p.collection = v,
+                "Where to write")
+            .field("ack", ACK, (p, v) -> p.ack = v, ABOUT_ACK);
+
+    static final Table<Parts> BATCH =
+        new Table<Parts>("UpsertRequest")
+            .example(
+                """
+                {"vectors": [
+                  {"id": "doc-1", "vector": [0.1, 0.2, 0.3, 0.4],
+                   "metadata": {"category": "documents"}},
+                  {"id": "doc-2", "vector": [0.4, 0.3, 0.2, 0.1], "if_absent": true}],
+                 "ack": "applied"}
+                """)
+            .field(
+                "vectors",
+                Type.of(Schemas.list(Schemas.ref(RECORD), Limit.BATCH_ITEMS), RecordBody::records),
+                (p, v) -> p.records = v,
+                "The records to write; no id twice")
+            .needs("vectors")
+            .field("ack", ACK, (p, v) -> p.ack = v, ABOUT_ACK);
+
+    private static final Table<Parts> PATCH_FIELDS =
+        new Table<Parts>("Patch")
+            .about(
+                "Keys merge, null removes. A new text of a record whose vector was made of its text"
+                    + " also makes a new vector")
+            .field("metadata", METADATA, (p, v) -> p.metadata = v, ABOUT_PATCH)
+            .field("if_version", VERSION, (p, v) -> p.ifVersion = v, ABOUT_IF_VERSION)
+            .field("ack", ACK, (p, v) -> p.ack = v, ABOUT_ACK);
+
+    static final Table<Parts> PATCH =
+        PATCH_FIELDS
+            .extended("PatchRequest")
+            .example("{\"metadata\": {\"year\": 2025, \"category\": null}}")
+            .needs("metadata");
+
+    static final Table<Parts> PATCH_ONE =
+        PATCH_FIELDS
+            .extended("PatchOneRequest")
+            .example("{\"id\": \"..\", \"metadata\": {\"year\": 2025, \"category\": null}}")
+            .field("id", ID, (p, v) -> p.id = v, "The record to change")
+            .needs("id")
+            .needs("metadata");
+
+    static final Table<Parts> TRANSACTION_PATCH =
+        new Table<Parts>("TransactionPatch")
+            .take(PATCH_ONE, p -> p, "id", "metadata", "if_version")
+            .needs("id")
+            .needs("metadata");
+
+    static final Table<Parts> TRANSACTION_DELETE =
+        new Table<Parts>("TransactionDelete")
+            .field("id", ID, (p, v) -> p.id = v, "The record to delete")
+            .needs("id")
+            .take(RECORD, p -> p, "if_version");
+
     private String id = "";
     private Optional<float[]> vector = Optional.empty();
     private String text = "";
@@ -159,25 +162,25 @@ public final class RecordBody {
   }
 
   public Single single(byte[] body) {
-    Parts p = bodies.read(body, SINGLE, new Parts());
+    Parts p = bodies.read(body, Parts.SINGLE, new Parts());
     return new Single(p.collection, p.record(bodies.checks(), ""), p.ack);
   }
 
   public Batch batch(byte[] body) {
-    Parts p = bodies.read(body, BATCH, new Parts());
+    Parts p = bodies.read(body, Parts.BATCH, new Parts());
     return new Batch(p.records, p.ack);
   }
 
   /** A patch of the record that the path names. */
   public Patch patch(byte[] body, String id) {
-    Parts p = bodies.read(body, PATCH, new Parts());
+    Parts p = bodies.read(body, Parts.PATCH, new Parts());
     p.id = id;
     return new Patch(p.patch(bodies.checks(), ""), p.ack);
   }
 
   /** A patch that names its record itself. */
   public Patch patchOne(byte[] body) {
-    Parts p = bodies.read(body, PATCH_ONE, new Parts());
+    Parts p = bodies.read(body, Parts.PATCH_ONE, new Parts());
     return new Patch(p.patch(bodies.checks(), ""), p.ack);
   }
 
@@ -187,7 +190,8 @@ public final class RecordBody {
     in.array();
     while (in.element()) {
       String path = "vectors[" + records.size() + "]";
-      RecordParams record = RECORD.read(in, bodies, new Parts()).record(bodies.checks(), path);
+      RecordParams record =
+          Parts.RECORD.read(in, bodies, new Parts()).record(bodies.checks(), path);
       if (!record.id().isEmpty()) {
         bodies.checks().unique(seen, record.id(), path + ".id");
       }

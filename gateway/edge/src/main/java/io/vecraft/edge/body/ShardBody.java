@@ -6,28 +6,28 @@ import io.vecraft.journal.catalog.Partitions;
 public final class ShardBody {
   private static final int LAST = Partitions.FIRST_DATA + Partitions.MAX_DATA_PARTITIONS - 1;
 
-  static final Table<Parts> TABLE =
-      new Table<Parts>("ShardRequest")
-          .field(
-              "partition",
-              Types.whole(Partitions.FIRST_DATA, LAST),
-              (p, v) -> p.partition = v,
-              "The partition of the journal that is to take the shard's writes")
-          .needs("partition", "the number of a data partition is needed");
-
   private final Bodies bodies;
 
   public ShardBody(Bodies bodies) {
     this.bodies = bodies;
   }
 
-  /** The fields while they are read. */
+  /** The fields, and their values while they are read. */
   static final class Parts {
+    static final Table<Parts> TABLE =
+        new Table<Parts>("ShardRequest")
+            .field(
+                "partition",
+                Types.whole(Partitions.FIRST_DATA, LAST),
+                (p, v) -> p.partition = v,
+                "The partition of the journal that is to take the shard's writes")
+            .needs("partition", "the number of a data partition is needed");
+
     private int partition;
   }
 
   /** The number of a DATA partition, 3 to 202. */
   public int partition(byte[] body) {
-    return bodies.read(body, TABLE, new Parts()).partition;
+    return bodies.read(body, Parts.TABLE, new Parts()).partition;
   }
 }

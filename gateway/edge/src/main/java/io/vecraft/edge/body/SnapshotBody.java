@@ -9,30 +9,34 @@ public final class SnapshotBody {
   /** The longest window of an archive. */
   private static final long KEEP_SECONDS_MAX = Duration.ofDays(3_650).toSeconds();
 
-  private static final Type<String> NAME =
-      Type.ofText(Schemas.ref("SnapshotName"), (name, checks, path) -> Checks.snapshot(name, path));
-
-  static final Table<Parts> TABLE =
-      new Table<Parts>("SnapshotRequest")
-          .example("{\"name\": \"before-migration\", \"keep_s\": 2592000}")
-          .field(
-              "name", NAME, (p, v) -> p.name = v, "Without one, the server makes one of the moment")
-          .field("at", Types.MOMENT, (p, v) -> p.stamp = v, "The moment; missing: now")
-          .field(
-              "keep_s",
-              Types.wholeLong(1, KEEP_SECONDS_MAX),
-              (p, v) -> p.keepSeconds = v,
-              "Seconds after which the snapshot is deleted; missing: it is kept until it is"
-                  + " deleted");
-
   private final Bodies bodies;
 
   public SnapshotBody(Bodies bodies) {
     this.bodies = bodies;
   }
 
-  /** The fields while they are read. */
+  /** The fields, and their values while they are read. */
   static final class Parts {
+    private static final Type<String> NAME =
+        Type.ofText(
+            Schemas.ref("SnapshotName"), (name, checks, path) -> Checks.snapshot(name, path));
+
+    static final Table<Parts> TABLE =
+        new Table<Parts>("SnapshotRequest")
+            .example("{\"name\": \"before-migration\", \"keep_s\": 2592000}")
+            .field(
+                "name",
+                NAME,
+                (p, v) -> p.name = v,
+                "Without one, the server makes one of the moment")
+            .field("at", Types.MOMENT, (p, v) -> p.stamp = v, "The moment; missing: now")
+            .field(
+                "keep_s",
+                Types.wholeLong(1, KEEP_SECONDS_MAX),
+                (p, v) -> p.keepSeconds = v,
+                "Seconds after which the snapshot is deleted; missing: it is kept until it is"
+                    + " deleted");
+
     private String name = "";
     private long stamp;
     private long keepSeconds;
@@ -40,7 +44,7 @@ public final class SnapshotBody {
 
   /** Reads a request. */
   public NewSnapshot read(byte[] body) {
-    Parts p = bodies.read(body, TABLE, new Parts());
+    Parts p = bodies.read(body, Parts.TABLE, new Parts());
     return new NewSnapshot(p.name, p.stamp, p.keepSeconds);
   }
 

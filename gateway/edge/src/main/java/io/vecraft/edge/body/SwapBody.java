@@ -2,15 +2,6 @@ package io.vecraft.edge.body;
 
 /** Two collections that exchange their names. */
 public final class SwapBody {
-  private static final Type<String> NAME = Types.STRING.describedAs(Types.COLLECTION.schema());
-
-  static final Table<Parts> TABLE =
-      new Table<Parts>("SwapRequest")
-          .field("a", NAME, (p, v) -> p.a = v, "One collection")
-          .needsByLaterCheck("a")
-          .field("b", NAME, (p, v) -> p.b = v, "The collection with which it exchanges its name")
-          .needsByLaterCheck("b");
-
   private final Bodies bodies;
 
   public SwapBody(Bodies bodies) {
@@ -20,15 +11,24 @@ public final class SwapBody {
   /** The names of both. */
   public record Pair(String a, String b) {}
 
-  /** The fields while they are read. */
+  /** The fields, and their values while they are read. */
   static final class Parts {
+    private static final Type<String> NAME = Types.STRING.describedAs(Types.COLLECTION.schema());
+
+    static final Table<Parts> TABLE =
+        new Table<Parts>("SwapRequest")
+            .field("a", NAME, (p, v) -> p.a = v, "One collection")
+            .needsByLaterCheck("a")
+            .field("b", NAME, (p, v) -> p.b = v, "The collection with which it exchanges its name")
+            .needsByLaterCheck("b");
+
     private String a = "";
     private String b = "";
   }
 
   /** Reads a request. */
   public Pair read(byte[] body) {
-    Parts p = bodies.read(body, TABLE, new Parts());
+    Parts p = bodies.read(body, Parts.TABLE, new Parts());
     return new Pair(bodies.checks().collection(p.a, "a"), bodies.checks().collection(p.b, "b"));
   }
 }

@@ -16,7 +16,8 @@ import java.util.function.Function;
  * parameters of type {@code P}, checks gRPC messages through {@link MessageFields}, and is the
  * source of the object's schema in the OpenAPI document and of its part of docs/rest.md.
  *
- * <p>Immutable: the methods that define a table return a new one.
+ * <p>Immutable: the methods that define a table return a new one. A table in the class of its
+ * parameters is built by the first request that needs it, not while the server starts.
  */
 public final class Table<P> {
   private final String name;

@@ -1,8 +1,8 @@
 package io.vecraft.edge.body;
 
-import static io.vecraft.edge.body.RecordBody.RECORD;
-import static io.vecraft.edge.body.RecordBody.TRANSACTION_DELETE;
-import static io.vecraft.edge.body.RecordBody.TRANSACTION_PATCH;
+import static io.vecraft.edge.body.RecordBody.Parts.RECORD;
+import static io.vecraft.edge.body.RecordBody.Parts.TRANSACTION_DELETE;
+import static io.vecraft.edge.body.RecordBody.Parts.TRANSACTION_PATCH;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
@@ -21,45 +21,6 @@ import java.util.Set;
 
 /** Transactions. */
 public final class TransactionBody {
-  private static final Table<Operation> OPERATION =
-      new Table<Operation>("TransactionOperation")
-          .about("Exactly one of upsert, patch and delete")
-          .oneOf("upsert", "patch", "delete")
-          .field(
-              "collection",
-              Types.COLLECTION.orElse(Checks.DEFAULT_COLLECTION),
-              (p, v) -> p.collection = v,
-              "Where to write")
-          .custom("upsert", RECORD, (in, bodies, p) -> p.upsert(in, bodies), "Writes a record")
-          .custom(
-              "patch",
-              TRANSACTION_PATCH,
-              (in, bodies, p) -> p.patch(in, bodies),
-              "Changes a record's metadata")
-          .custom(
-              "delete",
-              TRANSACTION_DELETE,
-              (in, bodies, p) -> p.delete(in, bodies),
-              "Deletes a record");
-
-  static final Table<Parts> TABLE =
-      new Table<Parts>("TransactionRequest")
-          .example(
-              """
-              {"operations": [
-                {"collection": "docs", "upsert": {"id": "doc-1", "vector": [0.1, 0.2, 0.3, 0.4]}},
-                {"collection": "docs", "delete": {"id": "doc-2"}}]}
-              """)
-          .field(
-              "operations",
-              Type.of(
-                  Schemas.list(Schemas.ref(OPERATION), Limit.TRANSACTION_OPERATIONS),
-                  TransactionBody::steps),
-              (p, v) -> p.steps = v,
-              "All happen or none; at most one for each record")
-          .needsByLaterCheck("operations")
-          .field("ack", Types.ACK, (p, v) -> p.ack = v, RecordBody.ABOUT_ACK);
-
   private final Bodies bodies;
 
   public TransactionBody(Bodies bodies) {
@@ -69,8 +30,47 @@ public final class TransactionBody {
   /** What is to happen at one instant. */
   public record Transaction(List<Step> steps, Ack ack) {}
 
-  /** The fields while they are read. */
+  /** The fields, and their values while they are read. */
   static final class Parts {
+    private static final Table<Operation> OPERATION =
+        new Table<Operation>("TransactionOperation")
+            .about("Exactly one of upsert, patch and delete")
+            .oneOf("upsert", "patch", "delete")
+            .field(
+                "collection",
+                Types.COLLECTION.orElse(Checks.DEFAULT_COLLECTION),
+                (p, v) -> p.collection = v,
+                "Where to write")
+            .custom("upsert", RECORD, (in, bodies, p) -> p.upsert(in, bodies), "Writes a record")
+            .custom(
+                "patch",
+                TRANSACTION_PATCH,
+                (in, bodies, p) -> p.patch(in, bodies),
+                "Changes a record's metadata")
+            .custom(
+                "delete",
+                TRANSACTION_DELETE,
+                (in, bodies, p) -> p.delete(in, bodies),
+                "Deletes a record");
+
+    static final Table<Parts> TABLE =
+        new Table<Parts>("TransactionRequest")
+            .example(
+                """
+                {"operations": [
+                  {"collection": "docs", "upsert": {"id": "doc-1", "vector": [0.1, 0.2, 0.3, 0.4]}},
+                  {"collection": "docs", "delete": {"id": "doc-2"}}]}
+                """)
+            .field(
+                "operations",
+                Type.of(
+                    Schemas.list(Schemas.ref(OPERATION), Limit.TRANSACTION_OPERATIONS),
+                    TransactionBody::steps),
+                (p, v) -> p.steps = v,
+                "All happen or none; at most one for each record")
+            .needsByLaterCheck("operations")
+            .field("ack", Types.ACK, (p, v) -> p.ack = v, RecordBody.ABOUT_ACK);
+
     private List<Step> steps = List.of();
     private Ack ack = Ack.JOURNAL;
   }
@@ -107,7 +107,7 @@ public final class TransactionBody {
 
   public Transaction read(byte[] body) {
     bodies.checks().limits().check(Limit.TRANSACTION_BYTES, body.length, "");
-    Parts p = bodies.read(body, TABLE, new Parts());
+    Parts p = bodies.read(body, Parts.TABLE, new Parts());
     if (p.steps.isEmpty()) {
       throw Checks.invalid("at least one is needed", "operations");
     }
@@ -126,7 +126,7 @@ public final class TransactionBody {
   }
 
   private static Step step(JsonIn in, Bodies bodies, Set<List<String>> seen) {
-    Operation p = OPERATION.read(in, bodies, new Operation());
+    Operation p = Parts.OPERATION.read(in, bodies, new Operation());
     if (p.path.isEmpty()) {
       throw Checks.invalid("upsert, patch or delete is needed", in.path());
     }

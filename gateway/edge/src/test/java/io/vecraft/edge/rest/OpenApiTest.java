@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.rpc.Tracing;
 import io.vecraft.edge.body.ApiDocument;
+import io.vecraft.edge.body.RestPage;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.Health;
 import io.vecraft.edge.call.RequestSpans;
@@ -113,6 +114,13 @@ class OpenApiTest {
   @Test
   void theServedDocumentIsCurrent() throws IOException {
     assertCurrent(Path.of("src/main/resources" + SystemRoutes.OPEN_API), TEXT);
+  }
+
+  @Test
+  void theReferencePageIsCurrent() throws IOException {
+    assertCurrent(
+        Path.of("../../docs/rest.md"),
+        RestPage.of(GENERATED, route -> service.endpoints().get(route).permission()));
   }
 
   private static void assertCurrent(Path file, String text) throws IOException {
