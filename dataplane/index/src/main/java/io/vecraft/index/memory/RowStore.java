@@ -152,7 +152,7 @@ public final class RowStore implements AutoCloseable {
       RowFile file =
           RowFile.open(directory, files.get(chunk), arena, access, rowBytes, first, perChunk);
       mapped[chunk] = file;
-      segments[chunk] = file.data();
+      segments[chunk] = AllMemory.register(arena, file.data(), rowBytes);
       stored.add(new Stored(files.get(chunk), perChunk));
     }
     if (mapped.length < files.size()) {
@@ -242,7 +242,7 @@ public final class RowStore implements AutoCloseable {
     if (chunk > 0) {
       NativeMemory.useHugePages(memory);
     }
-    return memory;
+    return AllMemory.register(arena, memory, rowBytes);
   }
 
   // Small stores stay on small pages: a huge page is committed whole.

@@ -24,6 +24,12 @@ final class Slots {
   /** The largest slot: a chunk of a {@link RowStore}. */
   static final long BYTES_MAX = 16 << 20;
 
+  /**
+   * Freed slots of each size that are not reused yet. A stale address is recognized only until its
+   * slot is reused.
+   */
+  static final int QUARANTINED = AllMemory.CHECKED ? 64 : 0;
+
   private static final int PER_SLAB = 64;
   private static final long SLAB_BYTES_MIN = 4 << 20;
 
@@ -86,8 +92,8 @@ final class Slots {
 
   private Optional<MemorySegment> take(Size size) {
     synchronized (size) {
-      if (!size.free.isEmpty()) {
-        return Optional.of(size.free.pop());
+      if (size.free.size() > QUARANTINED) {
+        return Optional.of(QUARANTINED == 0 ? size.free.pop() : size.free.removeLast());
       }
       if (size.used == size.slab.byteSize()) {
         Optional<MemorySegment> slab = map.apply(Math.max(PER_SLAB * size.bytes, SLAB_BYTES_MIN));

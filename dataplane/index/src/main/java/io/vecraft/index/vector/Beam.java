@@ -1,8 +1,5 @@
 package io.vecraft.index.vector;
 
-import static java.lang.foreign.ValueLayout.JAVA_FLOAT_UNALIGNED;
-import static java.lang.foreign.ValueLayout.JAVA_INT_UNALIGNED;
-
 import io.vecraft.index.memory.AllMemory;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -23,13 +20,14 @@ final class Beam {
   static final int WIDTH_MAX = 512;
 
   private static final VectorSpecies<Integer> INTS = IntVector.SPECIES_PREFERRED;
+  private static final int VECTOR_BYTES = INTS.vectorByteSize();
 
   /** Places after the last that a vector may cover. */
   private static final int PADDING = 16;
 
   private static final int ARRAY_BYTES = (WIDTH_MAX + PADDING) * Integer.BYTES;
 
-  private final MemorySegment memory = Arena.ofAuto().allocate(2L * ARRAY_BYTES, 64);
+  private final MemorySegment memory = AllMemory.allocate(Arena.ofAuto(), 2, ARRAY_BYTES);
   private final long keys = memory.address();
   private int width;
   private int next;
@@ -83,9 +81,9 @@ final class Beam {
   /** The place of a node, else the last. */
   private int placeOf(int node) {
     for (int from = 0; from < places(); from += INTS.length()) {
+      MemorySegment all = AllMemory.checked(nodes(), 4L * from, VECTOR_BYTES);
       int lane =
-          IntVector.fromMemorySegment(
-                  INTS, AllMemory.SEGMENT, nodes() + 4L * from, ByteOrder.nativeOrder())
+          IntVector.fromMemorySegment(INTS, all, nodes() + 4L * from, ByteOrder.LITTLE_ENDIAN)
               .eq(node)
               .firstTrue();
       if (lane < INTS.length()) {
@@ -111,7 +109,7 @@ final class Beam {
 
   /** Marks the node that {@link #peek} returns as expanded. */
   void expand() {
-    AllMemory.SEGMENT.set(JAVA_INT_UNALIGNED, nodes() + 4L * next, -1);
+    AllMemory.setInt(nodes(), 4L * next, -1);
     do {
       next++;
     } while (next < width && node(next) < 0);
@@ -133,15 +131,15 @@ final class Beam {
   }
 
   private float key(int place) {
-    return AllMemory.SEGMENT.get(JAVA_FLOAT_UNALIGNED, keys + 4L * place);
+    return AllMemory.getFloat(keys, 4L * place);
   }
 
   private int node(int place) {
-    return AllMemory.SEGMENT.get(JAVA_INT_UNALIGNED, nodes() + 4L * place);
+    return AllMemory.getInt(nodes(), 4L * place);
   }
 
   private void set(int place, float key, int node) {
-    AllMemory.SEGMENT.set(JAVA_FLOAT_UNALIGNED, keys + 4L * place, key);
-    AllMemory.SEGMENT.set(JAVA_INT_UNALIGNED, nodes() + 4L * place, node);
+    AllMemory.setFloat(keys, 4L * place, key);
+    AllMemory.setInt(nodes(), 4L * place, node);
   }
 }

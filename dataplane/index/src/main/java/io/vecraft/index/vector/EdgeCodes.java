@@ -12,6 +12,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.VectorMask;
 import jdk.incubator.vector.VectorOperators;
@@ -56,7 +57,6 @@ final class EdgeCodes implements AutoCloseable {
   private static final ValueLayout.OfFloat FLOAT = FloatEncoding.FLOAT;
   private static final ValueLayout.OfInt INT =
       ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-  private static final ValueLayout.OfByte BYTE = ValueLayout.JAVA_BYTE;
 
   private final Metric metric;
   private final int dimension;
@@ -158,11 +158,21 @@ final class EdgeCodes implements AutoCloseable {
     rows.ensure(count);
   }
 
-  /** Where the codes of a node are. */
+  /**
+   * Where the codes of a node are.
+   *
+   * @throws IndexOutOfBoundsException if no vector has that ordinal
+   */
   long row(int node) {
-    // A walk that outlasts its layout meets nodes that were appended later.
-    rows.ensure(node + 1L);
+    if (node >= rows.capacity()) {
+      growTo(node);
+    }
     return rows.address(node);
+  }
+
+  /** A walk that outlasts its layout meets nodes that were appended later. */
+  private void growTo(int node) {
+    rows.ensure(Objects.checkIndex(node, vectors.count()) + 1);
   }
 
   /** Where a block of a row is. */
@@ -172,17 +182,17 @@ final class EdgeCodes implements AutoCloseable {
 
   /** The neighbour in a slot of a block, or -1. */
   static int neighbourIn(long block, int slot) {
-    return AllMemory.SEGMENT.get(INT, block + (long) slot * Integer.BYTES) - 1;
+    return AllMemory.getInt(block, (long) slot * Integer.BYTES) - 1;
   }
 
   /** The neighbour in a slot of a row, or -1. */
   int neighbour(long row, int slot) {
-    return AllMemory.SEGMENT.get(INT, address(row, slot)) - 1;
+    return AllMemory.getInt(row, offset(slot)) - 1;
   }
 
   /** Whether a row has codes of all links; else those have to be scored one by one. */
   static boolean isComplete(long row) {
-    return AllMemory.SEGMENT.get(INT, row + COMPLETE) != 0;
+    return AllMemory.getInt(row, COMPLETE) != 0;
   }
 
   /**
@@ -193,9 +203,9 @@ final class EdgeCodes implements AutoCloseable {
   void complete(int node, float[] from) {
     float squared = Kernels.dot(from, from);
     long row = row(node);
-    AllMemory.SEGMENT.set(FLOAT, row, squared > 0 ? Math.min(1 / squared, Float.MAX_VALUE) : 0);
+    AllMemory.setFloat(row, 0, squared > 0 ? Math.min(1 / squared, Float.MAX_VALUE) : 0);
     VarHandle.releaseFence();
-    AllMemory.SEGMENT.set(INT, row + COMPLETE, 1);
+    AllMemory.setInt(row, COMPLETE, 1);
     rows.changed(node);
   }
 
@@ -268,38 +278,36 @@ final class EdgeCodes implements AutoCloseable {
   }
 
   private float scale(long row, int slot) {
-    return AllMemory.SEGMENT.get(FLOAT, address(row, slot) + SCALES);
+    return AllMemory.getFloat(row, offset(slot) + SCALES);
   }
 
-  /** Where the neighbour of a slot is; its numbers are at their offsets from there. */
-  private long address(long row, int slot) {
-    return block(row, slot / SLOTS) + (long) (slot % SLOTS) * Integer.BYTES;
+  /** Where in a row the neighbour of a slot is; its numbers are at their offsets from there. */
+  private long offset(int slot) {
+    return block(0, slot / SLOTS) + (long) (slot % SLOTS) * Integer.BYTES;
   }
 
   private void write(long row, int slot, int neighbour, Edge edge, float[] from, float[] to) {
-    long at = address(row, slot);
-    MemorySegment memory = AllMemory.SEGMENT;
+    long at = offset(slot);
     // Infinitely far while the parts do not belong together.
-    memory.set(FLOAT, at + ADDS, Float.POSITIVE_INFINITY);
+    AllMemory.setFloat(row, at + ADDS, Float.POSITIVE_INFINITY);
     VarHandle.releaseFence();
     writeBits(block(row, slot / SLOTS) + CODES, slot % SLOTS, from, to);
-    memory.set(FLOAT, at + SCALES, edge.scale);
-    memory.set(INT, at, neighbour + 1);
+    AllMemory.setFloat(row, at + SCALES, edge.scale);
+    AllMemory.setInt(row, at, neighbour + 1);
     VarHandle.releaseFence();
-    memory.set(FLOAT, at + ADDS, edge.add);
+    AllMemory.setFloat(row, at + ADDS, edge.add);
   }
 
   private static void writeBits(long codes, int slot, float[] from, float[] to) {
     int shift = slot >> 4 << 2;
     int kept = 0xf0 >> shift;
     // Even bytes are the first eight of sixteen neighbours: so they are read, two bytes at a time.
-    long at = codes + 2 * (slot & 7) + ((slot >> 3) & 1);
-    MemorySegment memory = AllMemory.SEGMENT;
+    long at = 2 * (slot & 7) + ((slot >> 3) & 1);
     for (int j = 0; j < from.length; j += LANES) {
       long bits = signs(from, to, j).toLong();
       for (int i = 0; i < LANES; i += 4) {
         int four = (int) (bits >> i) & 15;
-        memory.set(BYTE, at, (byte) (memory.get(BYTE, at) & kept | four << shift));
+        AllMemory.setByte(codes, at, (byte) (AllMemory.getByte(codes, at) & kept | four << shift));
         at += SLOTS / 2;
       }
     }
@@ -361,7 +369,8 @@ final class EdgeCodes implements AutoCloseable {
             long at = (long) i * rowBytes();
             // A torn row would give wrong estimates permanently.
             synchronized (graph.lock(node)) {
-              MemorySegment.copy(AllMemory.SEGMENT, row(node), copy, at, rowBytes());
+              long row = row(node);
+              MemorySegment.copy(AllMemory.checked(row, 0, rowBytes()), row, copy, at, rowBytes());
             }
             edited |= disableFrom(nodes, node, copy, at);
           }
@@ -376,7 +385,7 @@ final class EdgeCodes implements AutoCloseable {
   private boolean disableFrom(int ordinal, int node, MemorySegment copy, long row) {
     boolean edited = false;
     for (int slot = 0; slot < slots(); slot++) {
-      long at = address(row, slot);
+      long at = row + offset(slot);
       if (copy.get(INT, at) > ordinal) {
         copy.set(INT, at, node + 1);
         copy.set(FLOAT, at + ADDS, Float.POSITIVE_INFINITY);

@@ -82,7 +82,7 @@ final class EdgeQuery {
   }
 
   private static float inverseSquare(long row) {
-    return AllMemory.SEGMENT.get(FloatEncoding.FLOAT, row);
+    return AllMemory.getFloat(row, 0);
   }
 
   /**

@@ -81,6 +81,11 @@ final class FloatEncoding implements VectorEncoding {
     }
   }
 
+  /** Vectors that were added. */
+  long count() {
+    return vectors.capacity();
+  }
+
   /** The inverse of the Euclidean length, 0 for a vector of zeros; finite. */
   static float inverseLength(float[] vector) {
     // Four sums, because each addition waits for the one before.
@@ -231,7 +236,7 @@ final class FloatEncoding implements VectorEncoding {
       if (metric == Metric.DOT) {
         return Scores.ordered(-Kernels.dotOne(query, row));
       }
-      float norm = AllMemory.SEGMENT.get(FLOAT, norms.address(ordinal));
+      float norm = AllMemory.getFloat(norms.address(ordinal), 0);
       return Scores.ordered(1 - Kernels.dotOne(query, row) * norm);
     }
 
@@ -259,7 +264,7 @@ final class FloatEncoding implements VectorEncoding {
           Kernels.dot(query, addresses, from, to, into);
           norms.addresses(ordinals, from, to, normAddresses);
           for (int i = from; i < to; i++) {
-            float norm = AllMemory.SEGMENT.get(FLOAT, normAddresses[i]);
+            float norm = AllMemory.getFloat(normAddresses[i], 0);
             into[i] = Scores.ordered(1 - into[i] * norm);
           }
         }

@@ -286,7 +286,7 @@ final class Graph implements AutoCloseable {
     int width = width(level);
     int count = 0;
     while (count < width) {
-      int link = AllMemory.SEGMENT.get(INT, at + ((long) count << 2));
+      int link = AllMemory.getInt(at, (long) count << 2);
       if (link == 0) {
         break;
       }

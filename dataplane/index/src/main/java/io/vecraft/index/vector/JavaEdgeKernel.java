@@ -1,7 +1,6 @@
 package io.vecraft.index.vector;
 
 import io.vecraft.index.memory.AllMemory;
-import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import jdk.incubator.vector.ByteVector;
@@ -51,7 +50,7 @@ final class JavaEdgeKernel implements EdgeKernel {
   public void prefetch(long address, int bytes) {
     int read = 0;
     for (int i = 0; i < bytes; i += LINE_BYTES) {
-      read |= AllMemory.SEGMENT.get(ValueLayout.JAVA_BYTE, address + i);
+      read |= AllMemory.getByte(address, i);
     }
     ahead = read;
   }
@@ -109,8 +108,9 @@ final class JavaEdgeKernel implements EdgeKernel {
   }
 
   private static FloatVector numbers(long block, int slot) {
+    long at = (long) slot << 2;
     return FloatVector.fromMemorySegment(
-        FLOATS, AllMemory.SEGMENT, block + (long) slot * Float.BYTES, LE);
+        FLOATS, AllMemory.checked(block, at, LANES * Float.BYTES), block + at, LE);
   }
 
   /**
@@ -154,7 +154,7 @@ final class JavaEdgeKernel implements EdgeKernel {
   }
 
   private static ByteVector sixteen(long address, int j) {
-    return ByteVector.fromMemorySegment(BYTES, AllMemory.SEGMENT, address + j, LE);
+    return ByteVector.fromMemorySegment(BYTES, AllMemory.checked(address, j, 16), address + j, LE);
   }
 
   /** The upper four bits of each byte; those above them do not count in a look-up. */

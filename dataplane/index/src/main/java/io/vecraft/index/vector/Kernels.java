@@ -17,6 +17,8 @@ import jdk.incubator.vector.VectorSpecies;
  * are four with one of them repeated.
  *
  * <p>Rows and queries are padded with zeros to {@link #padded} numbers, so there are no remainders.
+ * With assertions on, each method checks its rows once for the length of the array. That covers
+ * every load, because the array's own bounds are checked at the same index.
  */
 final class Kernels {
   private static final VectorSpecies<Float> FLOATS = FloatVector.SPECIES_PREFERRED;
@@ -87,9 +89,15 @@ final class Kernels {
     return total(sum);
   }
 
+  /** Both in one call, which keeps the callers within the 325 bytes that are inlined. */
+  private static int checkAndCount(float[] query, long[] rows, int from, int to) {
+    AllMemory.checkRows(rows, from, to, query.length * Float.BYTES);
+    return to - from;
+  }
+
   /** The dot products of {@code query} with float rows at the addresses. */
   static void dot(float[] query, long[] rows, int from, int to, float[] into) {
-    if (to - from == 1) {
+    if (checkAndCount(query, rows, from, to) == 1) {
       into[from] = dotOne(query, rows[from]);
       return;
     }
@@ -125,7 +133,7 @@ final class Kernels {
 
   /** The squared Euclidean distances of {@code query} to float rows at the addresses. */
   static void squaredDistance(float[] query, long[] rows, int from, int to, float[] into) {
-    if (to - from == 1) {
+    if (checkAndCount(query, rows, from, to) == 1) {
       into[from] = squaredDistanceOne(query, rows[from]);
       return;
     }
@@ -165,6 +173,7 @@ final class Kernels {
 
   /** The dot products of {@code query} with rows of signed bytes at the addresses. */
   static void dotCodes(float[] query, long[] rows, int from, int to, float[] into) {
+    AllMemory.checkRows(rows, from, to, query.length);
     if (to - from == 1) {
       into[from] = dotCodesOne(query, rows[from]);
       return;
@@ -202,6 +211,7 @@ final class Kernels {
   // One row alone, added in the same order: few instructions, beside which others can run.
 
   static float dotOne(float[] query, long row) {
+    AllMemory.check(row, 0, query.length * Float.BYTES);
     FloatVector sum = FloatVector.zero(FLOATS);
     for (int j = 0; j < query.length; j += LANES) {
       sum = numbers(row, j).fma(FloatVector.fromArray(FLOATS, query, j), sum);
@@ -210,6 +220,7 @@ final class Kernels {
   }
 
   static float squaredDistanceOne(float[] query, long row) {
+    AllMemory.check(row, 0, query.length * Float.BYTES);
     FloatVector sum = FloatVector.zero(FLOATS);
     for (int j = 0; j < query.length; j += LANES) {
       FloatVector difference = numbers(row, j).sub(FloatVector.fromArray(FLOATS, query, j));
@@ -219,6 +230,7 @@ final class Kernels {
   }
 
   static float dotCodesOne(float[] query, long row) {
+    AllMemory.check(row, 0, query.length);
     FloatVector sum = FloatVector.zero(FLOATS);
     for (int j = 0; j < query.length; j += LANES) {
       sum = codes(row, j).fma(FloatVector.fromArray(FLOATS, query, j), sum);
@@ -227,11 +239,12 @@ final class Kernels {
   }
 
   private static FloatVector numbers(long row, int j) {
-    return FloatVector.fromMemorySegment(FLOATS, AllMemory.SEGMENT, row + ((long) j << 2), LE);
+    return FloatVector.fromMemorySegment(FLOATS, AllMemory.UNCHECKED, row + ((long) j << 2), LE);
   }
 
   /** The numbers of one float row, each times {@code factor}. */
   static void scaleRow(long row, float factor, float[] into) {
+    AllMemory.check(row, 0, into.length * Float.BYTES);
     for (int j = 0; j < into.length; j += LANES) {
       numbers(row, j).mul(factor).intoArray(into, j);
     }
@@ -239,6 +252,7 @@ final class Kernels {
 
   /** The codes of one row as floats. */
   static void widenRow(long row, float[] into) {
+    AllMemory.check(row, 0, into.length);
     for (int j = 0; j < into.length; j += LANES) {
       codes(row, j).intoArray(into, j);
     }
@@ -247,11 +261,11 @@ final class Kernels {
   private static FloatVector codes(long row, int j) {
     if (ONE_PART) {
       return (FloatVector)
-          ByteVector.fromMemorySegment(BYTES, AllMemory.SEGMENT, row + j, LE).castShape(FLOATS, 0);
+          ByteVector.fromMemorySegment(BYTES, AllMemory.UNCHECKED, row + j, LE).castShape(FLOATS, 0);
     }
     int base = j / BYTES.length() * BYTES.length();
     return (FloatVector)
-        ByteVector.fromMemorySegment(BYTES, AllMemory.SEGMENT, row + base, LE)
+        ByteVector.fromMemorySegment(BYTES, AllMemory.UNCHECKED, row + base, LE)
             .castShape(FLOATS, (j - base) / LANES);
   }
 }

@@ -1,7 +1,5 @@
 package io.vecraft.index.vector;
 
-import static java.lang.foreign.ValueLayout.JAVA_LONG_UNALIGNED;
-
 import io.vecraft.index.memory.AllMemory;
 
 /**
@@ -80,22 +78,21 @@ final class Keys {
   }
 
   private static float number(long row, int i) {
-    return AllMemory.SEGMENT.get(FloatEncoding.FLOAT, row + ((long) i << 2));
+    return AllMemory.getFloat(row, (long) i << 2);
   }
 
   /** A hash of codes, whose number is a multiple of eight. */
   static long ofCodes(long row, int count) {
     long hash = 0;
     for (int i = 0; i < count; i += Long.BYTES) {
-      hash = mix(hash, AllMemory.SEGMENT.get(JAVA_LONG_UNALIGNED, row + i));
+      hash = mix(hash, AllMemory.getLong(row, i));
     }
     return hash;
   }
 
   static boolean sameCodes(long a, long b, int count) {
     for (int i = 0; i < count; i += Long.BYTES) {
-      if (AllMemory.SEGMENT.get(JAVA_LONG_UNALIGNED, a + i)
-          != AllMemory.SEGMENT.get(JAVA_LONG_UNALIGNED, b + i)) {
+      if (AllMemory.getLong(a, i) != AllMemory.getLong(b, i)) {
         return false;
       }
     }

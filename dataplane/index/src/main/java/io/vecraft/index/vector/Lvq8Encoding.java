@@ -249,8 +249,8 @@ final class Lvq8Encoding implements VectorEncoding {
       }
       float[] centre = subtracted.get();
       long row = codes.address(ordinal);
-      float scale = AllMemory.SEGMENT.get(FloatEncoding.FLOAT, row + trailer);
-      float offset = AllMemory.SEGMENT.get(FloatEncoding.FLOAT, row + trailer + 4);
+      float scale = AllMemory.getFloat(row, trailer);
+      float offset = AllMemory.getFloat(row, trailer + 4);
       boolean centred = config.metric() == Metric.L2;
       Kernels.widenRow(row, query);
       for (int i = 0; i < centre.length; i++) {
@@ -312,14 +312,13 @@ final class Lvq8Encoding implements VectorEncoding {
 
     /** The score of a row, from the product of its codes with the query. */
     private float decode(long row, float product) {
-      MemorySegment memory = AllMemory.SEGMENT;
-      long at = row + trailer;
-      float scale = memory.get(FloatEncoding.FLOAT, at);
-      float offset = memory.get(FloatEncoding.FLOAT, at + 4);
+      long at = trailer;
+      float scale = AllMemory.getFloat(row, at);
+      float offset = AllMemory.getFloat(row, at + 4);
       float dot = scale * product + offset * sum;
       return Scores.ordered(
           config.metric() == Metric.L2
-              ? memory.get(FloatEncoding.FLOAT, at + 8) + constant - 2 * dot
+              ? AllMemory.getFloat(row, at + 8) + constant - 2 * dot
               : constant - dot);
     }
 

@@ -5,6 +5,7 @@ import static java.lang.foreign.ValueLayout.JAVA_FLOAT;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import io.vecraft.index.memory.AllMemory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.foreign.Arena;
@@ -23,6 +24,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The kernel of {@code src/main/c}, loaded once when the first index needs it. {@code
  * -Dvecraft.native=false} turns it off.
+ *
+ * <p>The library checks nothing, so each call checks the memory that it hands over.
  */
 final class NativeEdgeKernel implements EdgeKernel {
   private static final Logger LOG = LoggerFactory.getLogger(NativeEdgeKernel.class);
@@ -55,8 +58,13 @@ final class NativeEdgeKernel implements EdgeKernel {
     return LIBRARY.isPresent();
   }
 
+  /** Read for each new kernel, so that one process can test searches with both. */
+  static boolean isTurnedOff() {
+    return System.getProperty("vecraft.native", "true").equalsIgnoreCase("false");
+  }
+
   private static Optional<Library> load() {
-    if (System.getProperty("vecraft.native", "true").equalsIgnoreCase("false")) {
+    if (isTurnedOff()) {
       return without("vecraft.native is false");
     }
     String platform =
@@ -127,11 +135,15 @@ final class NativeEdgeKernel implements EdgeKernel {
 
   @Override
   public int estimate(long block, long next, float share, float score, float below) {
+    int bytes = table.bytes();
+    AllMemory.check(table.address(), 0, bytes);
+    AllMemory.check(block, 0, EdgeCodes.CODES + bytes);
+    AllMemory.check(next, 0, EdgeCodes.CODES + bytes);
     try {
       return (int)
           Functions.ESTIMATE.invokeExact(
               table.address(),
-              table.bytes(),
+              bytes,
               table.unit(),
               table.offset(),
               block,
@@ -152,6 +164,11 @@ final class NativeEdgeKernel implements EdgeKernel {
     long nodes = beam.nodes();
     int width = beam.width();
     int mark = epoch;
+    // The widest registers cover sixteen places.
+    int beamBytes = ((width + 15) & -16) * Integer.BYTES;
+    AllMemory.check(keys, 0, beamBytes);
+    AllMemory.check(nodes, 0, beamBytes);
+    AllMemory.check(block, 0, EdgeCodes.SLOTS * Integer.BYTES);
     try {
       // Two calls: only a constant handle is compiled to a direct call.
       beam.resumeAt(
@@ -169,6 +186,7 @@ final class NativeEdgeKernel implements EdgeKernel {
 
   @Override
   public void prefetch(long address, int bytes) {
+    AllMemory.check(address, 0, bytes);
     try {
       Functions.PREFETCH.invokeExact(address, bytes);
     } catch (Throwable e) {

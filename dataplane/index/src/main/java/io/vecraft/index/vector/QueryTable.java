@@ -3,8 +3,6 @@ package io.vecraft.index.vector;
 import io.vecraft.index.memory.AllMemory;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
 
 /**
  * For each four numbers of a rotated query the sums of all sixteen subsets, as bytes: one
@@ -28,16 +26,13 @@ final class QueryTable {
   private static final long SECOND = 0x0101000001010000L;
   private static final long THIRD = 0x0101010100000000L;
 
-  private static final ValueLayout.OfLong EIGHT =
-      ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-
   private final MemorySegment entries;
   private float unit;
   private float offset;
 
   /** A table for {@code length} numbers, as {@link Rotation#length} returns it. */
   QueryTable(int length) {
-    entries = Arena.ofAuto().allocate(length * 4L, 64);
+    entries = AllMemory.allocate(Arena.ofAuto(), 1, length * 4);
   }
 
   /** Computes the entries; false if the numbers are too large or too small for that. */
@@ -66,8 +61,8 @@ final class QueryTable {
       int range = a + b + c + d - 2 * lowest;
       assert range <= ENTRY_MAX : range;
       long eight = a * FIRST + b * SECOND + c * THIRD - lowest * ALL;
-      AllMemory.SEGMENT.set(EIGHT, at + 4L * i, eight);
-      AllMemory.SEGMENT.set(EIGHT, at + 4L * i + Long.BYTES, eight + d * ALL);
+      AllMemory.setLong(at, 4L * i, eight);
+      AllMemory.setLong(at, 4L * i + Long.BYTES, eight + d * ALL);
       total += range;
     }
     offset = -0.5f * total * unit;

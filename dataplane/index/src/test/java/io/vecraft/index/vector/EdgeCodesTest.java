@@ -1,6 +1,7 @@
 package io.vecraft.index.vector;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import java.util.Arrays;
@@ -72,6 +73,19 @@ class EdgeCodesTest {
     public void close() {
       codes.close();
       encoding.close();
+    }
+  }
+
+  @Test
+  void rowsGrowOnlyForVectorsThatExist() {
+    try (Sample s = new Sample(Metric.L2, new float[][] {{1, 0}, {0, 1}})) {
+      long bytes = s.codes.offHeapBytes();
+      for (int node : new int[] {-1, 2, 1_000_000}) {
+        assertThatThrownBy(() -> s.codes.row(node)).isInstanceOf(IndexOutOfBoundsException.class);
+      }
+      assertThat(s.codes.offHeapBytes()).isEqualTo(bytes);
+      s.encoding.add(2, new float[] {1, 1});
+      assertThat(EdgeCodes.isComplete(s.codes.row(2))).isFalse();
     }
   }
 

@@ -3,22 +3,22 @@ package io.vecraft.index.vector;
 import static java.lang.foreign.ValueLayout.JAVA_FLOAT;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.IOException;
+import io.vecraft.index.memory.AllMemory;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The kernel of this platform, compared with the Java kernel and with a model of the beam. */
+/** The native kernel, compared with the Java kernel and with a model of the beam. */
 class EdgeKernelTest {
   private static final float[] ODD = {
     0, -0f, Float.NaN, Float.POSITIVE_INFINITY, Float.NEGATIVE_INFINITY, Float.MAX_VALUE
@@ -27,27 +27,19 @@ class EdgeKernelTest {
   private final Random random = TestVectors.random("kernel");
   private final float[] estimates = new float[EdgeCodes.SLOTS];
 
-  /** Else a kernel that fails to compile or to load would go unnoticed. */
-  @Test
-  void aMachineThatCanBuildAndRunTheNativeKernelUsesIt() throws IOException {
-    Path cpu = Path.of("/proc/cpuinfo");
-    boolean able =
-        Files.isExecutable(Path.of("/usr/bin/cc"))
-            && Files.isReadable(cpu)
-            && Files.readString(cpu).contains(" avx2 ");
-    assertThat(NativeEdgeKernel.isAvailable() || !able).isTrue();
-  }
-
   @ParameterizedTest
   @ValueSource(ints = {64, 384, 2048, 2112, 65_536})
   void estimatesHaveTheSameBits(int length) {
+    if (!TestKernels.hasNative()) {
+      return;
+    }
     var table = new QueryTable(length);
     float[] expected = new float[EdgeCodes.SLOTS];
     EdgeKernel java = new JavaEdgeKernel(table, expected);
-    EdgeKernel kernel = EdgeKernel.of(table, estimates);
+    EdgeKernel kernel = new NativeEdgeKernel(table, estimates, true);
     byte[] bytes = new byte[EdgeCodes.CODES + table.bytes()];
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment block = arena.allocate(bytes.length, 64);
+      MemorySegment block = AllMemory.allocate(arena, 1, bytes.length);
       for (int round = 0; round < 20; round++) {
         float[] query = TestVectors.gaussian(random, length);
         random.nextBytes(bytes);
@@ -69,6 +61,38 @@ class EdgeKernelTest {
     }
   }
 
+  private List<EdgeKernel> kernels(QueryTable table) {
+    List<EdgeKernel> kernels = new ArrayList<>(List.of(new JavaEdgeKernel(table, estimates)));
+    if (TestKernels.hasNative()) {
+      kernels.add(new NativeEdgeKernel(table, estimates, true));
+      kernels.add(new NativeEdgeKernel(table, estimates, false));
+    }
+    return kernels;
+  }
+
+  @Test
+  void aBlockThatIsTooShortOrFreedIsRefused() {
+    var table = new QueryTable(64);
+    var beam = new Beam();
+    beam.reset(8);
+    int bytes = EdgeCodes.CODES + table.bytes();
+    for (EdgeKernel kernel : kernels(table)) {
+      long block;
+      try (Arena arena = Arena.ofConfined()) {
+        block = AllMemory.allocate(arena, 2, bytes).address();
+        assertRefused("out of bounds", () -> kernel.estimate(block + 1, block, 1, 0, 1));
+        assertRefused("out of bounds", () -> kernel.prefetch(block, bytes + 1));
+        long end = block + bytes - 1;
+        assertRefused("out of bounds", () -> kernel.offer(end, -1, new byte[1], (byte) 1, beam));
+      }
+      assertRefused("is freed", () -> kernel.estimate(block, block, 1, 0, 1));
+    }
+  }
+
+  private static void assertRefused(String why, ThrowingCallable call) {
+    assertThatThrownBy(call).isInstanceOf(AssertionError.class).hasMessageContaining(why);
+  }
+
   private float oddOr(float usual) {
     return random.nextInt(20) == 0 ? ODD[random.nextInt(ODD.length)] : usual;
   }
@@ -81,15 +105,10 @@ class EdgeKernelTest {
   @ValueSource(ints = {1, 7, 8, 9, 16, 17, 33, 100, Beam.WIDTH_MAX})
   void aBeamKeepsTheNearestEstimateOfEachNode(int width) {
     var table = new QueryTable(64);
-    var kernels =
-        new ArrayList<>(
-            List.of(EdgeKernel.of(table, estimates), new JavaEdgeKernel(table, estimates)));
-    if (NativeEdgeKernel.isAvailable()) {
-      kernels.add(new NativeEdgeKernel(table, estimates, false));
-    }
+    List<EdgeKernel> kernels = kernels(table);
     var beam = new Beam();
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment block = arena.allocate(EdgeCodes.CODES, 64);
+      MemorySegment block = AllMemory.allocate(arena, 1, EdgeCodes.CODES);
       for (int round = 0; round < 2 + 500 / width; round++) {
         byte epoch = (byte) (round % 2 == 0 ? 1 : -3);
         byte[] marks = new byte[3 * width + 10];

@@ -1,11 +1,14 @@
 package io.vecraft.index.vector;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vecraft.index.memory.RowFormat;
 import io.vecraft.index.memory.RowStore;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -42,6 +45,28 @@ class KernelsTest {
       repeats(Kernels::dot, query, floats);
       repeats(Kernels::squaredDistance, query, floats);
       repeats(Kernels::dotCodes, query, codes);
+    }
+  }
+
+  @Test
+  void aQueryThatIsLongerThanTheRowsIsRefused() {
+    List<Kernel> kernels =
+        List.of(
+            Kernels::dot,
+            Kernels::squaredDistance,
+            Kernels::dotCodes,
+            (query, rows, _, _, _) -> Kernels.dotOne(query, rows[0]),
+            (query, rows, _, _, _) -> Kernels.squaredDistanceOne(query, rows[0]),
+            (query, rows, _, _, _) -> Kernels.dotCodesOne(query, rows[0]),
+            (query, rows, _, _, _) -> Kernels.scaleRow(rows[0], 1, query),
+            (query, rows, _, _, _) -> Kernels.widenRow(rows[0], query));
+    try (RowStore store = RowStore.ofRows(new RowFormat("short", 64, true), ROWS)) {
+      long[] rows = {store.address(0), store.address(1)};
+      for (Kernel kernel : kernels) {
+        assertThatThrownBy(() -> kernel.score(new float[80], rows, 0, 2, new float[2]))
+            .isInstanceOf(AssertionError.class)
+            .hasMessageContaining("out of bounds");
+      }
     }
   }
 

@@ -1,0 +1,61 @@
+package io.vecraft.index.vector;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Compiles the native kernel: as the build does, and with sanitizers. */
+class KernelBuildTest {
+  @TempDir Path directory;
+
+  private record Outcome(int code, String output) {}
+
+  /** Runs a line of bash, in which {@code $1} is the temporary directory. */
+  private Outcome run(String line) throws IOException, InterruptedException {
+    Path output = directory.resolve("output");
+    Process process =
+        new ProcessBuilder("bash", "-c", line, "bash", directory.toString())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    return new Outcome(process.waitFor(), Files.readString(output));
+  }
+
+  @Test
+  void aCompilerThatFailsFailsTheBuild() throws Exception {
+    Outcome outcome = run("CC=false bash src/main/c/build \"$1\"");
+    assertThat(outcome.code()).isOne();
+    assertThat(outcome.output()).contains("failed to compile", "CC=none");
+  }
+
+  @Test
+  void withoutACompilerTheBuildSucceedsAndSaysSo() throws Exception {
+    Outcome outcome = run("CC=none bash src/main/c/build \"$1\"");
+    assertThat(outcome.code()).isZero();
+    assertThat(outcome.output()).contains("no C compiler");
+  }
+
+  @Test
+  @Tag("long")
+  void theKernelStaysWithinItsMemory() throws Exception {
+    if (!TestKernels.canBuildAndRun()) {
+      return;
+    }
+    // At a random address the program may collide with the sanitizer's own memory.
+    String compile =
+        "${CC:-cc} -O1 -g -fno-pie -no-pie -fsanitize=address,undefined -fno-sanitize-recover=all"
+            + " -o \"$1/sanitized\" src/test/c/random_sizes.c";
+    Outcome compiled = run(compile);
+    assertThat(compiled.code()).as(compiled.output()).isZero();
+
+    String program =
+        "ASAN_OPTIONS=detect_leaks=0 \"$1/sanitized\" " + Long.getLong("vecraft.seed", 1);
+    assertThat(run(program + " 0")).isEqualTo(new Outcome(0, "5000 rounds\n"));
+    assertThat(run(program + " 32").output()).contains("AddressSanitizer");
+  }
+}
