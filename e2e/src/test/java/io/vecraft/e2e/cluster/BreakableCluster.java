@@ -63,27 +63,12 @@ final class BreakableCluster implements AutoCloseable {
   /**
    * Starts one and waits until it is ready.
    *
-   * @param shape its networks are as the faults need them
+   * @param setup its networks are as the faults need them
    */
-  static BreakableCluster start(Path directory, ClusterShape shape, Set<Fault> possible)
+  static BreakableCluster start(Path directory, ClusterSetup setup, Set<Fault> possible)
       throws IOException {
     boolean networks = possible.containsAll(Fault.OF_NETWORKS);
-    var cut =
-        new ClusterShape(
-            shape.journals(),
-            shape.storages(),
-            shape.queries(),
-            shape.gateways(),
-            shape.controls(),
-            shape.replicas(),
-            shape.graceSeconds(),
-            shape.dataPartitions(),
-            shape.firstPort(),
-            shape.heap(),
-            shape.electionTimeoutMs(),
-            networks);
-    LocalCluster cluster =
-        LocalCluster.create(directory, cut, Program.command(shape.heap()), Program.etcd());
+    LocalCluster cluster = setup.namespaces(networks).create(directory);
     var breakable = new BreakableCluster(cluster, directory, possible);
     try {
       breakable.start(directory);

@@ -68,10 +68,8 @@ class ClusterFaultsTest {
 
   private static void rounds(Path directory, Set<Fault> possible, long seed, int from, int to)
       throws IOException {
-    var shape =
-        new ClusterShape(
-            3, 2, 2, 2, 1, REPLICAS, GRACE_S, 2, 0, "192m", ELECTION_TIMEOUT_MS, false);
-    try (var cluster = BreakableCluster.start(directory, shape, possible)) {
+    var setup = new ClusterSetup().journals(3).storages(2).queries(2).gateways(2).replicas(REPLICAS).graceSeconds(GRACE_S).dataPartitions(2).electionTimeoutMs(ELECTION_TIMEOUT_MS);
+    try (var cluster = BreakableCluster.start(directory, setup, possible)) {
       try {
         for (int round = from; round < to; round++) {
           round(cluster, round, new Random(seed + round));

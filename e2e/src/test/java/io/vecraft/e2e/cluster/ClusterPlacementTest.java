@@ -55,23 +55,8 @@ class ClusterPlacementTest {
   }
 
   private static void round(Path directory, Random random) throws IOException {
-    var shape = new ClusterShape(1, 2, 1, 1, 1, REPLICAS, GRACE_S, 2, 0, "160m", 1_000, false);
-    LocalCluster cluster =
-        LocalCluster.create(directory, shape, Program.command("160m"), Program.etcd());
-    try {
-      cluster.start();
-      for (LocalProcess process : cluster.processes()) {
-        cluster.awaitReady(process.name(), PATIENCE);
-      }
-      move(cluster, 2 + random.nextInt(3), random);
-    } catch (IOException | RuntimeException | Error e) {
-      for (LocalProcess process : cluster.processes()) {
-        System.out.println("== " + process.name() + "\n" + cluster.logEnd(process.name()));
-      }
-      throw e;
-    } finally {
-      cluster.down();
-    }
+    var setup = new ClusterSetup().storages(2).replicas(REPLICAS).graceSeconds(GRACE_S).dataPartitions(2).heap("160m");
+    setup.run(directory, cluster -> move(cluster, 2 + random.nextInt(3), random));
   }
 
   private static void move(LocalCluster cluster, int shards, Random random) throws IOException {

@@ -39,23 +39,8 @@ class DrainedNodeTest {
   void aNodeThatLeavesTakesNothingWithIt() throws IOException {
     long seed = Long.getLong("vecraft.seed", 1);
     System.out.printf("A node leaves: -Dvecraft.seed=%d%n", seed);
-    var shape = new ClusterShape(1, 3, 1, 1, 1, REPLICAS, 300, 2, 0, "160m", 1_000, false);
-    LocalCluster cluster =
-        LocalCluster.create(directory, shape, Program.command("160m"), Program.etcd());
-    try {
-      cluster.start();
-      for (LocalProcess process : cluster.processes()) {
-        cluster.awaitReady(process.name(), PATIENCE);
-      }
-      leave(cluster, new Random(seed));
-    } catch (IOException | RuntimeException | Error e) {
-      for (LocalProcess process : cluster.processes()) {
-        System.out.println("== " + process.name() + "\n" + cluster.logEnd(process.name()));
-      }
-      throw e;
-    } finally {
-      cluster.down();
-    }
+    var setup = new ClusterSetup().storages(3).replicas(REPLICAS).dataPartitions(2).heap("160m");
+    setup.run(directory, cluster -> leave(cluster, new Random(seed)));
   }
 
   private static void leave(LocalCluster cluster, Random random) throws IOException {

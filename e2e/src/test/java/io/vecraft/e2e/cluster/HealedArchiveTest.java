@@ -1,5 +1,7 @@
 package io.vecraft.e2e.cluster;
 
+import static io.vecraft.e2e.cluster.ClusterCalls.partition;
+import static io.vecraft.e2e.cluster.ClusterCalls.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -17,7 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -35,7 +37,6 @@ class HealedArchiveTest {
   private static final String DOCS = "/v1/collections/docs";
   private static final int RECORDS = 10;
   private static final int REQUESTS_MAX = 500;
-  private static final List<Integer> TEMPORARY = List.of(429, 503, 504);
 
   @TempDir Path directory;
 
@@ -63,27 +64,14 @@ class HealedArchiveTest {
   }
 
   private Known heal(Path archive) throws IOException {
-    var shape = new ClusterShape(3, 2, 1, 1, 1, 1, 300, 2, 0, "192m", 1_000, false);
-    LocalCluster cluster =
-        LocalCluster.create(
-            directory.resolve("first"), shape, Program.command("192m"), Program.etcd());
-    try {
-      configure(cluster, archive);
-      cluster.start();
-      for (LocalProcess process : cluster.processes()) {
-        cluster.awaitReady(process.name(), PATIENCE);
+    var setup = new ClusterSetup().journals(3).storages(2).dataPartitions(2);
+    var known = new AtomicReference<Known>();
+    setup.preparation(cluster -> configure(cluster, archive)).run(directory.resolve("first"), cluster -> {
+      try (var rest = ClusterCalls.connect(cluster)) {
+        known.set(heal(rest, archive));
       }
-      try (var rest = new Rest(URI.create(cluster.endpoints().getFirst()))) {
-        return heal(rest, archive);
-      }
-    } catch (IOException | RuntimeException | Error e) {
-      for (LocalProcess process : cluster.processes()) {
-        System.out.println("== " + process.name() + "\n" + cluster.logEnd(process.name()));
-      }
-      throw e;
-    } finally {
-      cluster.down();
-    }
+    });
+    return known.get();
   }
 
   private static Known heal(Rest rest, Path archive) throws IOException {
@@ -158,16 +146,6 @@ class HealedArchiveTest {
     return rest.get(DOCS).ok().findParents("partition").getFirst();
   }
 
-  private static JsonNode partition(Rest rest, int id) throws IOException {
-    return rest.get("/v1/journal")
-        .ok()
-        .path("partitions")
-        .valueStream()
-        .filter(partition -> partition.path("id").asInt() == id)
-        .findFirst()
-        .orElseThrow();
-  }
-
   /** Writes records of both shards; returns their version. */
   private static long write(Rest rest, String prefix) {
     String records =
@@ -179,16 +157,5 @@ class HealedArchiveTest {
     return send(rest, "POST", DOCS + "/vectors", "{\"vectors\":[" + records + "]}")
         .path("hlc")
         .asLong();
-  }
-
-  /** Repeats a request while the cluster is not ready for it. */
-  private static JsonNode send(Rest rest, String method, String path, String body) {
-    String requestId = UUID.randomUUID().toString();
-    return await()
-        .atMost(PATIENCE)
-        .until(
-            () -> rest.send(method, path, requestId, body),
-            reply -> !TEMPORARY.contains(reply.status()))
-        .ok();
   }
 }

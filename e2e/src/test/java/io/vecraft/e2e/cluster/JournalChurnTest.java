@@ -1,5 +1,6 @@
 package io.vecraft.e2e.cluster;
 
+import static io.vecraft.e2e.cluster.ClusterCalls.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -65,29 +66,18 @@ class JournalChurnTest {
 
   @Test
   void aClusterThatWritesTenTimesItsDiskStaysWritable() throws IOException {
-    var shape = new ClusterShape(JOURNAL_NODES, 2, 1, 1, 1, 2, 300, 1, 0, "192m", 1_000, false);
-    LocalCluster cluster =
-        LocalCluster.create(directory, shape, Program.command("192m"), Program.etcd());
-    try {
-      configure(cluster);
-      cluster.start();
-      for (LocalProcess process : cluster.processes()) {
-        cluster.awaitReady(process.name(), PATIENCE);
-      }
-      try (var rest = new Rest(URI.create(cluster.endpoints().getFirst()))) {
+    var setup = new ClusterSetup().journals(JOURNAL_NODES).storages(2).replicas(2);
+try {
+    setup.preparation(this::configure).run(directory, cluster -> {
+      try (var rest = ClusterCalls.connect(cluster)) {
         churn(cluster, rest);
       }
-    } catch (IOException | RuntimeException | Error e) {
-      for (LocalProcess process : cluster.processes()) {
-        System.out.println("== " + process.name() + "\n" + cluster.logEnd(process.name()));
-      }
-      throw e;
-    } finally {
-      cluster.down();
+});
+} finally {
       for (SmallDisk disk : disks) {
         disk.unmount();
       }
-    }
+}
   }
 
   private void configure(LocalCluster cluster) throws IOException {
@@ -134,10 +124,10 @@ class JournalChurnTest {
       cluster.awaitReady(process.name(), PATIENCE);
     }
     write(rest, REQUESTS);
-    assertThat(partition(rest).path("first_offset").asLong()).isGreaterThan(1);
+    assertThat(partition(rest, DATA).path("first_offset").asLong()).isGreaterThan(1);
     await("what holds the journal back is named")
         .atMost(PATIENCE)
-        .until(() -> partition(rest).path("needed_by").asText().startsWith("storage node "));
+        .until(() -> partition(rest, DATA).path("needed_by").asText().startsWith("storage node "));
     await("the disk of each journal node is below its bound")
         .atMost(PATIENCE)
         .untilAsserted(() -> {
@@ -154,16 +144,6 @@ class JournalChurnTest {
     String count = "/v1/collections/docs/vectors/count";
     assertThat(rest.send("POST", count, "", "{}").ok().path("count"))
         .hasToString(Integer.toString(RECORDS));
-  }
-
-  private static JsonNode partition(Rest rest) throws IOException {
-    return rest.get("/v1/journal")
-        .ok()
-        .path("partitions")
-        .valueStream()
-        .filter(partition -> partition.path("id").asInt() == DATA)
-        .findFirst()
-        .orElseThrow();
   }
 
   /** Writes the same records again, with other contents. */

@@ -36,14 +36,8 @@ class LostDirectoriesTest {
 
   @Test
   void nodesEndAndAReplicaThatStartsSaysSo() throws IOException {
-    var shape = new ClusterShape(1, 1, 1, 1, 1, 1, 300, 1, 0, "192m", 1_000, false);
-    LocalCluster cluster =
-        LocalCluster.create(directory, shape, Program.command("192m"), Program.etcd());
-    try {
-      cluster.start();
-      for (LocalProcess process : cluster.processes()) {
-        cluster.awaitReady(process.name(), PATIENCE);
-      }
+    var setup = new ClusterSetup();
+    setup.run(directory, cluster -> {
       try (var rest =
           new Rest(
               URI.create(cluster.endpoints().getFirst()),
@@ -64,14 +58,7 @@ class LostDirectoriesTest {
         assertThat(write(rest, RECORDS).status()).isIn(503, 504);
         awaitEnd(cluster, "journal-1");
       }
-    } catch (IOException | RuntimeException | Error e) {
-      for (LocalProcess process : cluster.processes()) {
-        System.out.println("== " + process.name() + "\n" + cluster.logEnd(process.name()));
-      }
-      throw e;
-    } finally {
-      cluster.down();
-    }
+});
   }
 
   private static void fill(Rest rest) {

@@ -65,16 +65,10 @@ class LostJournalNodeTest {
   void everyJournalNodeIsReplacedAndNothingIsLost() throws IOException {
     long seed = Long.getLong("vecraft.seed", 1);
     System.out.printf("Journal nodes are lost: -Dvecraft.seed=%d%n", seed);
-    var shape = new ClusterShape(3, 2, 1, 1, 1, 2, GRACE_S, 2, 0, "192m", 1_000, false);
+    var setup = new ClusterSetup().journals(3).storages(2).replicas(2).graceSeconds(GRACE_S).dataPartitions(2);
     Path archive = directory.resolve("archive");
-    var command = new ArrayList<>(List.of("env", "VECRAFT_ARCHIVE=" + archive));
-    command.addAll(Program.command("192m"));
-    LocalCluster cluster = LocalCluster.create(directory, shape, command, Program.etcd());
-    try {
-      cluster.start();
-      for (LocalProcess process : cluster.processes()) {
-        cluster.awaitReady(process.name(), PATIENCE);
-      }
+    setup.environment(List.of("VECRAFT_ARCHIVE=" + archive));
+    setup.run(directory, cluster -> {
       var random = new Random(seed);
       UnderClients.run(cluster, random, rest -> lose(cluster, rest, random));
       checkAdded(cluster);
@@ -92,14 +86,7 @@ class LostJournalNodeTest {
             ArchivedCluster.compare(rest, moment.checksums(), moment.stamp());
             write(rest, 3);
           });
-    } catch (IOException | RuntimeException | Error e) {
-      for (LocalProcess process : cluster.processes()) {
-        System.out.println("== " + process.name() + "\n" + cluster.logEnd(process.name()));
-      }
-      throw e;
-    } finally {
-      cluster.down();
-    }
+});
   }
 
   private void lose(LocalCluster cluster, Rest rest, Random random) throws IOException {

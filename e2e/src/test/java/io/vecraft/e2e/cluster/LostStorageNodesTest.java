@@ -1,5 +1,7 @@
 package io.vecraft.e2e.cluster;
 
+import static io.vecraft.e2e.cluster.ClusterCalls.partition;
+import static io.vecraft.e2e.cluster.ClusterCalls.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -37,23 +39,17 @@ class LostStorageNodesTest {
   /** Ten times what the journal holds. */
   private static final int REQUESTS_MAX = 10 * JOURNAL_BYTES / (RECORDS * RECORD_BYTES);
 
-  private static final List<Integer> TEMPORARY = List.of(429, 503, 504);
 
   @TempDir Path directory;
 
   @Test
   void shardsAreRebuiltFromTheArchive() throws IOException {
-    var shape = new ClusterShape(1, 2, 1, 1, 1, 2, 300, 1, 0, "192m", 1_000, false);
-    LocalCluster cluster =
-        LocalCluster.create(directory, shape, Program.command("192m"), Program.etcd());
-    try {
-      configure(cluster);
-      cluster.start();
-      awaitReady(cluster);
-      try (var rest = new Rest(URI.create(cluster.endpoints().getFirst()))) {
+    var setup = new ClusterSetup().storages(2).replicas(2);
+    setup.preparation(this::configure).run(directory, cluster -> {
+      try (var rest = ClusterCalls.connect(cluster)) {
         rest.send("PUT", "/v1/collections/docs", "", "{\"dimension\":2,\"time_travel_window_s\":1}")
             .ok();
-        for (int request = 0; firstOffset(rest) == 1; request++) {
+        for (int request = 0; partition(rest, DATA).path("first_offset").asLong() == 1; request++) {
           assertThat(request).as("writes before the journal is cut").isLessThan(REQUESTS_MAX);
           write(rest, request);
         }
@@ -69,17 +65,10 @@ class LostStorageNodesTest {
             .atMost(PATIENCE)
             .ignoreExceptions()
             .untilAsserted(() -> assertThat(checksums(rest)).isEqualTo(before));
-        awaitReady(cluster);
+        ClusterSetup.awaitReady(cluster);
         write(rest, REQUESTS_MAX);
       }
-    } catch (IOException | RuntimeException | Error e) {
-      for (LocalProcess process : cluster.processes()) {
-        System.out.println("== " + process.name() + "\n" + cluster.logEnd(process.name()));
-      }
-      throw e;
-    } finally {
-      cluster.down();
-    }
+});
   }
 
   private void configure(LocalCluster cluster) throws IOException {
@@ -117,12 +106,6 @@ class LostStorageNodesTest {
     }
   }
 
-  private static void awaitReady(LocalCluster cluster) throws IOException {
-    for (LocalProcess process : cluster.processes()) {
-      cluster.awaitReady(process.name(), PATIENCE);
-    }
-  }
-
   /** Writes the same records again with other contents, and waits until the archive has them. */
   private static void write(Rest rest, int request) throws IOException {
     String text = Integer.toString(request % 10).repeat(RECORD_BYTES);
@@ -132,32 +115,10 @@ class LostStorageNodesTest {
                 "{\"id\":\"r%d\",\"vector\":[%d,%d],\"metadata\":{\"t\":\"%s\"}}"
                     .formatted(n, n + 1, request, text))
             .collect(Collectors.joining(","));
-    send(rest, "POST", "/v1/collections/docs/vectors", "{\"vectors\":[" + records + "]}").ok();
+    send(rest, "POST", "/v1/collections/docs/vectors", "{\"vectors\":[" + records + "]}");
     // A journal that is full is cut before the archive has everything.
-    send(rest, "POST", "/v1/snapshots", "{\"name\":\"s%d\"}".formatted(request)).ok();
+    send(rest, "POST", "/v1/snapshots", "{\"name\":\"s%d\"}".formatted(request));
     rest.send("DELETE", "/v1/snapshots/s" + request, "", "").ok();
-  }
-
-  /** Repeats a request while the cluster is not ready for it. */
-  private static Rest.Reply send(Rest rest, String method, String path, String body) {
-    String requestId = UUID.randomUUID().toString();
-    return await()
-        .atMost(PATIENCE)
-        .until(
-            () -> rest.send(method, path, requestId, body),
-            reply -> !TEMPORARY.contains(reply.status()));
-  }
-
-  private static long firstOffset(Rest rest) throws IOException {
-    return rest.get("/v1/journal")
-        .ok()
-        .path("partitions")
-        .valueStream()
-        .filter(partition -> partition.path("id").asInt() == DATA)
-        .findFirst()
-        .orElseThrow()
-        .path("first_offset")
-        .asLong();
   }
 
   /** The checksum of each shard, at a moment that includes every write. */

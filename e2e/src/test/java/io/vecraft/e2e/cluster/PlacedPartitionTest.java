@@ -1,5 +1,6 @@
 package io.vecraft.e2e.cluster;
 
+import static io.vecraft.e2e.cluster.ClusterCalls.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -43,29 +44,14 @@ class PlacedPartitionTest {
   void aPartitionHasNodesOfItsOwnAndNothingIsLost() throws IOException {
     long seed = Long.getLong("vecraft.seed", 1);
     System.out.printf("A partition is placed: -Dvecraft.seed=%d%n", seed);
-    var shape = new ClusterShape(3, 2, 1, 1, 1, 2, GRACE_S, 2, 0, "192m", 1_000, false);
-    LocalCluster cluster =
-        LocalCluster.create(directory, shape, Program.command("192m"), Program.etcd());
-    try {
-      cluster.start();
-      for (LocalProcess process : cluster.processes()) {
-        cluster.awaitReady(process.name(), PATIENCE);
-      }
-      UnderClients.run(cluster, new Random(seed), rest -> place(cluster, rest));
-    } catch (IOException | RuntimeException | Error e) {
-      for (LocalProcess process : cluster.processes()) {
-        System.out.println("== " + process.name() + "\n" + cluster.logEnd(process.name()));
-      }
-      throw e;
-    } finally {
-      cluster.down();
-    }
+    var setup = new ClusterSetup().journals(3).storages(2).replicas(2).graceSeconds(GRACE_S).dataPartitions(2);
+    setup.run(directory, cluster -> UnderClients.run(cluster, new Random(seed), rest -> place(cluster, rest)));
   }
 
   private void place(LocalCluster cluster, Rest rest) throws IOException {
     // There is nobody in the pool: it stays where it is, and takes writes.
     want(rest, "{\"pool\":\"" + POOL + "\"}");
-    assertThat(partition(rest).path("moving").asBoolean()).isTrue();
+    assertThat(partition(rest, PARTITION).path("moving").asBoolean()).isTrue();
     for (int i = 0; i < OWN.size(); i++) {
       String added = cluster.addJournal(POOL);
       assertThat(OWN).contains(added);
@@ -106,16 +92,6 @@ class PlacedPartitionTest {
     assertThat(wanted.path("id").asInt()).as("%s", wanted).isEqualTo(PARTITION);
   }
 
-  private static JsonNode partition(Rest rest) throws IOException {
-    return rest.get("/v1/journal")
-        .ok()
-        .path("partitions")
-        .valueStream()
-        .filter(partition -> partition.path("id").asInt() == PARTITION)
-        .findFirst()
-        .orElseThrow();
-  }
-
   private static Set<String> replicas(JsonNode partition) {
     Set<String> names = new TreeSet<>();
     partition.path("replicas").forEach(name -> names.add(name.asText()));
@@ -131,7 +107,7 @@ class PlacedPartitionTest {
         .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(300))
         .ignoreExceptionsMatching(AssertionError.class::isInstance)
-        .until(() -> partition(rest), now -> hasCome(now) && replicas(now).equals(nodes));
+        .until(() -> partition(rest, PARTITION), now -> hasCome(now) && replicas(now).equals(nodes));
   }
 
   private static void isOnSome(Rest rest, Set<String> nodes, int count) {
@@ -141,7 +117,7 @@ class PlacedPartitionTest {
             .pollInterval(Duration.ofMillis(300))
             .ignoreExceptionsMatching(AssertionError.class::isInstance)
             .until(
-                () -> partition(rest),
+                () -> partition(rest, PARTITION),
                 one -> hasCome(one) && one.path("replicas_wanted").asInt() == count);
     assertThat(replicas(now)).hasSize(count).isSubsetOf(nodes);
     System.out.printf("The partition is on %s%n", replicas(now));

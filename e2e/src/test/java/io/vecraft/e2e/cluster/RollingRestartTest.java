@@ -58,23 +58,8 @@ class RollingRestartTest {
   }
 
   private static void round(Path directory, long seed) throws IOException {
-    var shape = new ClusterShape(3, 2, 2, 2, 1, 2, GRACE_S, 2, 0, "192m", 1_000, false);
-    LocalCluster cluster =
-        LocalCluster.create(directory, shape, Program.command("192m"), Program.etcd());
-    try {
-      cluster.start();
-      for (LocalProcess process : cluster.processes()) {
-        cluster.awaitReady(process.name(), PATIENCE);
-      }
-      roll(cluster, seed);
-    } catch (IOException | RuntimeException | Error e) {
-      for (LocalProcess process : cluster.processes()) {
-        System.out.println("== " + process.name() + "\n" + cluster.logEnd(process.name()));
-      }
-      throw e;
-    } finally {
-      cluster.down();
-    }
+    var setup = new ClusterSetup().journals(3).storages(2).queries(2).gateways(2).replicas(2).graceSeconds(GRACE_S).dataPartitions(2);
+    setup.run(directory, cluster -> roll(cluster, seed));
   }
 
   private static void roll(LocalCluster cluster, long seed) throws IOException {

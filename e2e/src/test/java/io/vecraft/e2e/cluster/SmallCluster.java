@@ -29,27 +29,13 @@ final class SmallCluster {
    * @param environment of all processes, as {@code NAME=VALUE}
    */
   static void run(Path directory, List<String> environment, Action action) throws IOException {
-    var shape = new ClusterShape(3, 2, 1, 1, 1, 2, 3, 2, 0, "192m", 1_000, false);
-    var command = new ArrayList<>(List.of("env"));
-    command.addAll(environment);
-    command.addAll(Program.command("192m"));
-    LocalCluster cluster = LocalCluster.create(directory, shape, command, Program.etcd());
-    try {
-      cluster.start();
-      for (LocalProcess process : cluster.processes()) {
-        cluster.awaitReady(process.name(), PATIENCE);
-      }
-      try (var rest = new Rest(URI.create(cluster.endpoints().getFirst()))) {
+    var setup = new ClusterSetup().journals(3).storages(2).replicas(2).graceSeconds(3).dataPartitions(2);
+    setup.environment(environment);
+    setup.run(directory, cluster -> {
+      try (var rest = ClusterCalls.connect(cluster)) {
         action.run(cluster, rest);
       }
-    } catch (IOException | RuntimeException | Error e) {
-      for (LocalProcess process : cluster.processes()) {
-        System.out.println("== " + process.name() + "\n" + cluster.logEnd(process.name()));
-      }
-      throw e;
-    } finally {
-      cluster.down();
-    }
+});
   }
 
   /** The processes of a role. */

@@ -62,8 +62,8 @@ class WhatNeedsWhatTest {
 
   @BeforeEach
   void start() throws IOException {
-    var shape = new ClusterShape(3, 2, 1, 1, 1, 1, 300, 2, 0, "160m", 1_000, false);
-    cluster = BreakableCluster.start(directory, shape, EnumSet.noneOf(Fault.class));
+    var setup = new ClusterSetup().journals(3).storages(2).dataPartitions(2).heap("160m");
+    cluster = BreakableCluster.start(directory, setup, EnumSet.noneOf(Fault.class));
     operations = new EachOperation(URI.create(processes().endpoints().getFirst()));
   }
 

@@ -3,7 +3,7 @@ package io.vecraft.e2e.tracing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.vecraft.e2e.program.Program;
+import io.vecraft.e2e.cluster.ClusterSetup;
 import io.vecraft.program.local.ClusterShape;
 import io.vecraft.program.local.LocalCluster;
 import io.vecraft.program.local.LocalProcess;
@@ -82,14 +82,7 @@ final class ClusterTracingTest {
   }
 
   private LocalCluster cluster(SpanCollector collector) throws IOException {
-    var program = new ArrayList<String>();
-    program.add("env");
-    program.add("OTEL_EXPORTER_OTLP_ENDPOINT=" + collector.endpoint());
-    program.add("OTEL_BSP_SCHEDULE_DELAY=200");
-    program.addAll(Program.command("192m"));
-    var shape = new ClusterShape(1, 1, 1, 1, 0, 1, 300, 1, 0, "192m", 1_000, false);
-    String etcd = System.getenv("VECRAFT_ETCD");
-    return LocalCluster.create(directory, shape, program, Path.of(etcd == null ? "etcd" : etcd));
+    return new ClusterSetup().controls(0).environment(List.of("OTEL_EXPORTER_OTLP_ENDPOINT=" + collector.endpoint(), "OTEL_BSP_SCHEDULE_DELAY=200")).create(directory);
   }
 
   private static HttpResponse<String> send(

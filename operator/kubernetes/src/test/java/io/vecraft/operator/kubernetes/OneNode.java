@@ -8,8 +8,12 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.IllegalFormatException;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
@@ -27,6 +31,14 @@ final class OneNode implements ExtensionContext.Store.CloseableResource {
   static final Path CHARTS = Path.of("../../charts");
   static final DockerImageName K3S = DockerImageName.parse("rancher/k3s:v1.34.4-k3s1");
 
+  private static final List<Class<? extends Throwable>> MISTAKES =
+      List.of(
+          ClassCastException.class,
+          IllegalFormatException.class,
+          LinkageError.class,
+          UnsupportedOperationException.class,
+          VirtualMachineError.class);
+
   private final K3sContainer container;
   private final KubernetesClient client;
 
@@ -42,11 +54,22 @@ final class OneNode implements ExtensionContext.Store.CloseableResource {
     Definitions.apply(client);
   }
 
+  /**
+   * Waits for a condition. It may fail meanwhile, because resources lack their status at first and
+   * servers restart; each new failure is printed. A mistake of the test ends the wait at once.
+   */
   static void await(String what, Callable<Boolean> condition) {
+    Set<String> printed = ConcurrentHashMap.newKeySet();
     Awaitility.await(what)
         .atMost(Duration.ofMinutes(8))
         .pollInterval(Duration.ofMillis(500))
-        .ignoreExceptions()
+        .ignoreExceptionsMatching(failure -> {
+          // By origin, since messages have request ids.
+          if (printed.add(failure.getClass() + Arrays.toString(failure.getStackTrace()))) {
+            System.out.printf("While waiting until %s: %s%n", what, failure);
+          }
+          return MISTAKES.stream().noneMatch(mistake -> mistake.isInstance(failure));
+        })
         .until(condition);
   }
 

@@ -1,0 +1,156 @@
+package io.vecraft.e2e.cluster;
+
+import io.vecraft.e2e.program.Program;
+import io.vecraft.program.local.ClusterShape;
+import io.vecraft.program.local.LocalCluster;
+import io.vecraft.program.local.LocalProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The settings of a test's cluster by name; {@link ClusterShape} explains them. By default there is
+ * one process of each role, one replica of each shard and one data partition.
+ */
+public final class ClusterSetup {
+  static final Duration TIMEOUT = Duration.ofMinutes(5);
+
+  private static final int FREE_PORTS = 0;
+
+  private int journals = 1;
+  private int storages = 1;
+  private int queries = 1;
+  private int gateways = 1;
+  private int controls = 1;
+  private int replicas = 1;
+  private int graceSeconds = 300;
+  private int dataPartitions = 1;
+  private String heap = "192m";
+  private int electionTimeoutMs = 1_000;
+  private boolean namespaces;
+  private List<String> environment = List.of();
+  private Step preparation = _ -> {};
+
+  /** What a test does with its cluster. */
+  interface Step {
+    void run(LocalCluster cluster) throws IOException;
+  }
+
+  ClusterSetup journals(int value) {
+    journals = value;
+    return this;
+  }
+
+  ClusterSetup storages(int value) {
+    storages = value;
+    return this;
+  }
+
+  ClusterSetup queries(int value) {
+    queries = value;
+    return this;
+  }
+
+  ClusterSetup gateways(int value) {
+    gateways = value;
+    return this;
+  }
+
+  public ClusterSetup controls(int value) {
+    controls = value;
+    return this;
+  }
+
+  ClusterSetup replicas(int value) {
+    replicas = value;
+    return this;
+  }
+
+  ClusterSetup graceSeconds(int value) {
+    graceSeconds = value;
+    return this;
+  }
+
+  ClusterSetup dataPartitions(int value) {
+    dataPartitions = value;
+    return this;
+  }
+
+  ClusterSetup heap(String value) {
+    heap = value;
+    return this;
+  }
+
+  ClusterSetup electionTimeoutMs(int value) {
+    electionTimeoutMs = value;
+    return this;
+  }
+
+  ClusterSetup namespaces(boolean value) {
+    namespaces = value;
+    return this;
+  }
+
+  /** Sets variables of all processes, as {@code NAME=VALUE}. */
+  public ClusterSetup environment(List<String> value) {
+    environment = value;
+    return this;
+  }
+
+  /** Sets what {@link #run} does before any process starts. */
+  ClusterSetup preparation(Step value) {
+    preparation = value;
+    return this;
+  }
+
+  /** Creates the cluster in a new directory, without starting it. */
+  public LocalCluster create(Path directory) throws IOException {
+    var shape =
+        new ClusterShape(
+            journals,
+            storages,
+            queries,
+            gateways,
+            controls,
+            replicas,
+            graceSeconds,
+            dataPartitions,
+            FREE_PORTS,
+            heap,
+            electionTimeoutMs,
+            namespaces);
+    var command = new ArrayList<String>();
+    if (!environment.isEmpty()) {
+      command.add("env");
+      command.addAll(environment);
+    }
+    command.addAll(Program.command(heap));
+    return LocalCluster.create(directory, shape, command, Program.etcd());
+  }
+
+  /** Starts the cluster, runs the test, and stops the cluster. A failure prints the logs. */
+  void run(Path directory, Step test) throws IOException {
+    LocalCluster cluster = create(directory);
+    try {
+      preparation.run(cluster);
+      cluster.start();
+      awaitReady(cluster);
+      test.run(cluster);
+    } catch (IOException | RuntimeException | Error e) {
+      for (LocalProcess process : cluster.processes()) {
+        System.out.println("== " + process.name() + "\n" + cluster.logEnd(process.name()));
+      }
+      throw e;
+    } finally {
+      cluster.down();
+    }
+  }
+
+  static void awaitReady(LocalCluster cluster) throws IOException {
+    for (LocalProcess process : cluster.processes()) {
+      cluster.awaitReady(process.name(), TIMEOUT);
+    }
+  }
+}
