@@ -1,8 +1,6 @@
 package io.vecraft.e2e.cluster;
 
 import io.vecraft.e2e.http.Rest;
-import io.vecraft.e2e.program.Program;
-import io.vecraft.program.local.ClusterShape;
 import io.vecraft.program.local.LocalCluster;
 import io.vecraft.program.local.LocalProcess;
 import java.io.IOException;

@@ -10,7 +10,6 @@ import io.vecraft.e2e.history.SerialSearch;
 import io.vecraft.e2e.history.StampRules;
 import io.vecraft.e2e.history.Verdict;
 import io.vecraft.e2e.http.Rest;
-import io.vecraft.program.local.ClusterShape;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,7 +67,16 @@ class ClusterFaultsTest {
 
   private static void rounds(Path directory, Set<Fault> possible, long seed, int from, int to)
       throws IOException {
-    var setup = new ClusterSetup().journals(3).storages(2).queries(2).gateways(2).replicas(REPLICAS).graceSeconds(GRACE_S).dataPartitions(2).electionTimeoutMs(ELECTION_TIMEOUT_MS);
+    var setup =
+        new ClusterSetup()
+            .journals(3)
+            .storages(2)
+            .queries(2)
+            .gateways(2)
+            .replicas(REPLICAS)
+            .graceSeconds(GRACE_S)
+            .dataPartitions(2)
+            .electionTimeoutMs(ELECTION_TIMEOUT_MS);
     try (var cluster = BreakableCluster.start(directory, setup, possible)) {
       try {
         for (int round = from; round < to; round++) {

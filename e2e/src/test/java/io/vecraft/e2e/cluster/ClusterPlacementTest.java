@@ -5,12 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.e2e.history.AgreeingReplicas;
 import io.vecraft.e2e.http.Rest;
-import io.vecraft.e2e.program.Program;
 import io.vecraft.journal.catalog.NodePool;
-import io.vecraft.program.local.ClusterShape;
 import io.vecraft.program.local.LocalCluster;
 import io.vecraft.program.local.LocalCluster.Signal;
-import io.vecraft.program.local.LocalProcess;
 import io.vecraft.program.local.Placements;
 import java.io.IOException;
 import java.net.URI;
@@ -55,7 +52,13 @@ class ClusterPlacementTest {
   }
 
   private static void round(Path directory, Random random) throws IOException {
-    var setup = new ClusterSetup().storages(2).replicas(REPLICAS).graceSeconds(GRACE_S).dataPartitions(2).heap("160m");
+    var setup =
+        new ClusterSetup()
+            .storages(2)
+            .replicas(REPLICAS)
+            .graceSeconds(GRACE_S)
+            .dataPartitions(2)
+            .heap("160m");
     setup.run(directory, cluster -> move(cluster, 2 + random.nextInt(3), random));
   }
 

@@ -8,12 +8,9 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Splitter;
 import io.vecraft.e2e.http.Rest;
-import io.vecraft.e2e.program.Program;
-import io.vecraft.program.local.ClusterShape;
 import io.vecraft.program.local.LocalCluster;
 import io.vecraft.program.local.LocalProcess;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,11 +63,15 @@ class HealedArchiveTest {
   private Known heal(Path archive) throws IOException {
     var setup = new ClusterSetup().journals(3).storages(2).dataPartitions(2);
     var known = new AtomicReference<Known>();
-    setup.preparation(cluster -> configure(cluster, archive)).run(directory.resolve("first"), cluster -> {
-      try (var rest = ClusterCalls.connect(cluster)) {
-        known.set(heal(rest, archive));
-      }
-    });
+    setup
+        .preparation(cluster -> configure(cluster, archive))
+        .run(
+            directory.resolve("first"),
+            cluster -> {
+              try (var rest = ClusterCalls.connect(cluster)) {
+                known.set(heal(rest, archive));
+              }
+            });
     return known.get();
   }
 

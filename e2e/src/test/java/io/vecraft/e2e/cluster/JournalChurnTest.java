@@ -6,13 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.e2e.http.Rest;
-import io.vecraft.e2e.program.Program;
-import io.vecraft.program.local.ClusterShape;
 import io.vecraft.program.local.LocalCluster;
 import io.vecraft.program.local.LocalCluster.Signal;
 import io.vecraft.program.local.LocalProcess;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,17 +64,21 @@ class JournalChurnTest {
   @Test
   void aClusterThatWritesTenTimesItsDiskStaysWritable() throws IOException {
     var setup = new ClusterSetup().journals(JOURNAL_NODES).storages(2).replicas(2);
-try {
-    setup.preparation(this::configure).run(directory, cluster -> {
-      try (var rest = ClusterCalls.connect(cluster)) {
-        churn(cluster, rest);
-      }
-});
-} finally {
+    try {
+      setup
+          .preparation(this::configure)
+          .run(
+              directory,
+              cluster -> {
+                try (var rest = ClusterCalls.connect(cluster)) {
+                  churn(cluster, rest);
+                }
+              });
+    } finally {
       for (SmallDisk disk : disks) {
         disk.unmount();
       }
-}
+    }
   }
 
   private void configure(LocalCluster cluster) throws IOException {

@@ -5,10 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.e2e.http.Rest;
-import io.vecraft.e2e.program.Program;
-import io.vecraft.program.local.ClusterShape;
 import io.vecraft.program.local.LocalCluster;
-import io.vecraft.program.local.LocalProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -37,28 +34,30 @@ class LostDirectoriesTest {
   @Test
   void nodesEndAndAReplicaThatStartsSaysSo() throws IOException {
     var setup = new ClusterSetup();
-    setup.run(directory, cluster -> {
-      try (var rest =
-          new Rest(
-              URI.create(cluster.endpoints().getFirst()),
-              Optional.empty(),
-              Duration.ofSeconds(10),
-              PATIENCE)) {
-        fill(rest);
+    setup.run(
+        directory,
+        cluster -> {
+          try (var rest =
+              new Rest(
+                  URI.create(cluster.endpoints().getFirst()),
+                  Optional.empty(),
+                  Duration.ofSeconds(10),
+                  PATIENCE)) {
+            fill(rest);
 
-        replaceDirectory("storage-1");
-        awaitEnd(cluster, "storage-1");
-        cluster.start("storage-1");
-        await()
-            .atMost(PATIENCE)
-            .pollInterval(Duration.ofMillis(10))
-            .until(() -> isWholeElseWarns(rest.post(DOCS + "/vectors/count", Rest.object())));
+            replaceDirectory("storage-1");
+            awaitEnd(cluster, "storage-1");
+            cluster.start("storage-1");
+            await()
+                .atMost(PATIENCE)
+                .pollInterval(Duration.ofMillis(10))
+                .until(() -> isWholeElseWarns(rest.post(DOCS + "/vectors/count", Rest.object())));
 
-        replaceDirectory("journal-1");
-        assertThat(write(rest, RECORDS).status()).isIn(503, 504);
-        awaitEnd(cluster, "journal-1");
-      }
-});
+            replaceDirectory("journal-1");
+            assertThat(write(rest, RECORDS).status()).isIn(503, 504);
+            awaitEnd(cluster, "journal-1");
+          }
+        });
   }
 
   private static void fill(Rest rest) {

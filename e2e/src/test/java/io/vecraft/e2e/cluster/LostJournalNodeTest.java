@@ -6,12 +6,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.e2e.history.AgreeingReplicas;
 import io.vecraft.e2e.history.HistoryWorkload;
 import io.vecraft.e2e.http.Rest;
-import io.vecraft.e2e.program.Program;
 import io.vecraft.journal.catalog.NodePool;
-import io.vecraft.program.local.ClusterShape;
 import io.vecraft.program.local.LocalCluster;
 import io.vecraft.program.local.LocalCluster.Signal;
-import io.vecraft.program.local.LocalProcess;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.URI;
@@ -65,28 +62,36 @@ class LostJournalNodeTest {
   void everyJournalNodeIsReplacedAndNothingIsLost() throws IOException {
     long seed = Long.getLong("vecraft.seed", 1);
     System.out.printf("Journal nodes are lost: -Dvecraft.seed=%d%n", seed);
-    var setup = new ClusterSetup().journals(3).storages(2).replicas(2).graceSeconds(GRACE_S).dataPartitions(2);
+    var setup =
+        new ClusterSetup()
+            .journals(3)
+            .storages(2)
+            .replicas(2)
+            .graceSeconds(GRACE_S)
+            .dataPartitions(2);
     Path archive = directory.resolve("archive");
     setup.environment(List.of("VECRAFT_ARCHIVE=" + archive));
-    setup.run(directory, cluster -> {
-      var random = new Random(seed);
-      UnderClients.run(cluster, random, rest -> lose(cluster, rest, random));
-      checkAdded(cluster);
-      ArchivedCluster.Moment moment;
-      try (var rest = new Rest(servers(cluster).getFirst())) {
-        moment =
-            new ArchivedCluster(rest, archive, directory.resolve("elsewhere"))
-                .check(List.of(ADDED, MOVED, HistoryWorkload.collections().getFirst()));
-      }
-      cluster.down();
-      RestoredCluster.run(
-          directory.resolve("restored"),
-          archive,
-          rest -> {
-            ArchivedCluster.compare(rest, moment.checksums(), moment.stamp());
-            write(rest, 3);
-          });
-});
+    setup.run(
+        directory,
+        cluster -> {
+          var random = new Random(seed);
+          UnderClients.run(cluster, random, rest -> lose(cluster, rest, random));
+          checkAdded(cluster);
+          ArchivedCluster.Moment moment;
+          try (var rest = new Rest(servers(cluster).getFirst())) {
+            moment =
+                new ArchivedCluster(rest, archive, directory.resolve("elsewhere"))
+                    .check(List.of(ADDED, MOVED, HistoryWorkload.collections().getFirst()));
+          }
+          cluster.down();
+          RestoredCluster.run(
+              directory.resolve("restored"),
+              archive,
+              rest -> {
+                ArchivedCluster.compare(rest, moment.checksums(), moment.stamp());
+                write(rest, 3);
+              });
+        });
   }
 
   private void lose(LocalCluster cluster, Rest rest, Random random) throws IOException {

@@ -8,16 +8,12 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.vecraft.e2e.http.Rest;
-import io.vecraft.e2e.program.Program;
-import io.vecraft.program.local.ClusterShape;
 import io.vecraft.program.local.LocalCluster;
 import io.vecraft.program.local.LocalProcess;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -39,36 +35,48 @@ class LostStorageNodesTest {
   /** Ten times what the journal holds. */
   private static final int REQUESTS_MAX = 10 * JOURNAL_BYTES / (RECORDS * RECORD_BYTES);
 
-
   @TempDir Path directory;
 
   @Test
   void shardsAreRebuiltFromTheArchive() throws IOException {
     var setup = new ClusterSetup().storages(2).replicas(2);
-    setup.preparation(this::configure).run(directory, cluster -> {
-      try (var rest = ClusterCalls.connect(cluster)) {
-        rest.send("PUT", "/v1/collections/docs", "", "{\"dimension\":2,\"time_travel_window_s\":1}")
-            .ok();
-        for (int request = 0; partition(rest, DATA).path("first_offset").asLong() == 1; request++) {
-          assertThat(request).as("writes before the journal is cut").isLessThan(REQUESTS_MAX);
-          write(rest, request);
-        }
-        String before = checksums(rest);
-        for (String node : List.of("storage-1", "storage-2")) {
-          cluster.stop(node, PATIENCE);
-          MoreFiles.deleteRecursively(
-              directory.resolve("data").resolve(node), RecursiveDeleteOption.ALLOW_INSECURE);
-        }
-        cluster.start("storage-1");
-        cluster.start("storage-2");
-        await()
-            .atMost(PATIENCE)
-            .ignoreExceptions()
-            .untilAsserted(() -> assertThat(checksums(rest)).isEqualTo(before));
-        ClusterSetup.awaitReady(cluster);
-        write(rest, REQUESTS_MAX);
-      }
-});
+    setup
+        .preparation(this::configure)
+        .run(
+            directory,
+            cluster -> {
+              try (var rest = ClusterCalls.connect(cluster)) {
+                rest.send(
+                        "PUT",
+                        "/v1/collections/docs",
+                        "",
+                        "{\"dimension\":2,\"time_travel_window_s\":1}")
+                    .ok();
+                for (int request = 0;
+                    partition(rest, DATA).path("first_offset").asLong() == 1;
+                    request++) {
+                  assertThat(request)
+                      .as("writes before the journal is cut")
+                      .isLessThan(REQUESTS_MAX);
+                  write(rest, request);
+                }
+                String before = checksums(rest);
+                for (String node : List.of("storage-1", "storage-2")) {
+                  cluster.stop(node, PATIENCE);
+                  MoreFiles.deleteRecursively(
+                      directory.resolve("data").resolve(node),
+                      RecursiveDeleteOption.ALLOW_INSECURE);
+                }
+                cluster.start("storage-1");
+                cluster.start("storage-2");
+                await()
+                    .atMost(PATIENCE)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> assertThat(checksums(rest)).isEqualTo(before));
+                ClusterSetup.awaitReady(cluster);
+                write(rest, REQUESTS_MAX);
+              }
+            });
   }
 
   private void configure(LocalCluster cluster) throws IOException {

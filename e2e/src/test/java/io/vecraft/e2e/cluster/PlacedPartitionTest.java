@@ -5,11 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.e2e.http.Rest;
-import io.vecraft.e2e.program.Program;
-import io.vecraft.program.local.ClusterShape;
 import io.vecraft.program.local.LocalCluster;
 import io.vecraft.program.local.LocalCluster.Signal;
-import io.vecraft.program.local.LocalProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,8 +41,16 @@ class PlacedPartitionTest {
   void aPartitionHasNodesOfItsOwnAndNothingIsLost() throws IOException {
     long seed = Long.getLong("vecraft.seed", 1);
     System.out.printf("A partition is placed: -Dvecraft.seed=%d%n", seed);
-    var setup = new ClusterSetup().journals(3).storages(2).replicas(2).graceSeconds(GRACE_S).dataPartitions(2);
-    setup.run(directory, cluster -> UnderClients.run(cluster, new Random(seed), rest -> place(cluster, rest)));
+    var setup =
+        new ClusterSetup()
+            .journals(3)
+            .storages(2)
+            .replicas(2)
+            .graceSeconds(GRACE_S)
+            .dataPartitions(2);
+    setup.run(
+        directory,
+        cluster -> UnderClients.run(cluster, new Random(seed), rest -> place(cluster, rest)));
   }
 
   private void place(LocalCluster cluster, Rest rest) throws IOException {
@@ -107,7 +112,8 @@ class PlacedPartitionTest {
         .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(300))
         .ignoreExceptionsMatching(AssertionError.class::isInstance)
-        .until(() -> partition(rest, PARTITION), now -> hasCome(now) && replicas(now).equals(nodes));
+        .until(
+            () -> partition(rest, PARTITION), now -> hasCome(now) && replicas(now).equals(nodes));
   }
 
   private static void isOnSome(Rest rest, Set<String> nodes, int count) {

@@ -10,8 +10,6 @@ import io.vecraft.e2e.history.SerialSearch;
 import io.vecraft.e2e.history.StampRules;
 import io.vecraft.e2e.history.Verdict;
 import io.vecraft.e2e.http.Rest;
-import io.vecraft.e2e.program.Program;
-import io.vecraft.program.local.ClusterShape;
 import io.vecraft.program.local.LocalCluster;
 import io.vecraft.program.local.LocalProcess;
 import java.io.IOException;
@@ -58,7 +56,15 @@ class RollingRestartTest {
   }
 
   private static void round(Path directory, long seed) throws IOException {
-    var setup = new ClusterSetup().journals(3).storages(2).queries(2).gateways(2).replicas(2).graceSeconds(GRACE_S).dataPartitions(2);
+    var setup =
+        new ClusterSetup()
+            .journals(3)
+            .storages(2)
+            .queries(2)
+            .gateways(2)
+            .replicas(2)
+            .graceSeconds(GRACE_S)
+            .dataPartitions(2);
     setup.run(directory, cluster -> roll(cluster, seed));
   }
 

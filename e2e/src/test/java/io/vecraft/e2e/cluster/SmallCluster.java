@@ -1,15 +1,11 @@
 package io.vecraft.e2e.cluster;
 
 import io.vecraft.e2e.http.Rest;
-import io.vecraft.e2e.program.Program;
-import io.vecraft.program.local.ClusterShape;
 import io.vecraft.program.local.LocalCluster;
 import io.vecraft.program.local.LocalProcess;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 
 /** A cluster of processes with three journal nodes, two storage nodes and two data partitions. */
@@ -29,13 +25,16 @@ final class SmallCluster {
    * @param environment of all processes, as {@code NAME=VALUE}
    */
   static void run(Path directory, List<String> environment, Action action) throws IOException {
-    var setup = new ClusterSetup().journals(3).storages(2).replicas(2).graceSeconds(3).dataPartitions(2);
+    var setup =
+        new ClusterSetup().journals(3).storages(2).replicas(2).graceSeconds(3).dataPartitions(2);
     setup.environment(environment);
-    setup.run(directory, cluster -> {
-      try (var rest = ClusterCalls.connect(cluster)) {
-        action.run(cluster, rest);
-      }
-});
+    setup.run(
+        directory,
+        cluster -> {
+          try (var rest = ClusterCalls.connect(cluster)) {
+            action.run(cluster, rest);
+          }
+        });
   }
 
   /** The processes of a role. */

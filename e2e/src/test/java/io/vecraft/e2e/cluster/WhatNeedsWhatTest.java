@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.e2e.cluster.EachOperation.Kind;
 import io.vecraft.e2e.http.Rest;
-import io.vecraft.program.local.ClusterShape;
 import io.vecraft.program.local.LocalCluster;
 import io.vecraft.program.local.LocalCluster.Signal;
 import java.io.IOException;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.vecraft.e2e.cluster.ClusterSetup;
-import io.vecraft.program.local.ClusterShape;
 import io.vecraft.program.local.LocalCluster;
 import io.vecraft.program.local.LocalProcess;
 import java.io.IOException;
@@ -16,7 +15,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -82,7 +80,13 @@ final class ClusterTracingTest {
   }
 
   private LocalCluster cluster(SpanCollector collector) throws IOException {
-    return new ClusterSetup().controls(0).environment(List.of("OTEL_EXPORTER_OTLP_ENDPOINT=" + collector.endpoint(), "OTEL_BSP_SCHEDULE_DELAY=200")).create(directory);
+    return new ClusterSetup()
+        .controls(0)
+        .environment(
+            List.of(
+                "OTEL_EXPORTER_OTLP_ENDPOINT=" + collector.endpoint(),
+                "OTEL_BSP_SCHEDULE_DELAY=200"))
+        .create(directory);
   }
 
   private static HttpResponse<String> send(

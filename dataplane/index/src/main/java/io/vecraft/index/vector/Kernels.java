@@ -261,7 +261,8 @@ final class Kernels {
   private static FloatVector codes(long row, int j) {
     if (ONE_PART) {
       return (FloatVector)
-          ByteVector.fromMemorySegment(BYTES, AllMemory.UNCHECKED, row + j, LE).castShape(FLOATS, 0);
+          ByteVector.fromMemorySegment(BYTES, AllMemory.UNCHECKED, row + j, LE)
+              .castShape(FLOATS, 0);
     }
     int base = j / BYTES.length() * BYTES.length();
     return (FloatVector)
