@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import inspect
 from typing import Any
 
 import numpy as np
 import pandas as pd
 import pytest
+from vecraft_client import ApiKey
+from vecraft_client.options import SearchOptions
 
 import vecraft
 
@@ -104,3 +107,18 @@ def test_tables_have_the_values_whichever_record_comes_first(
         assert rows.to_polars()["x"].to_list()[::step] == (typed or values)
         assert [None if x is pd.NA else x for x in rows.to_pandas()["x"].tolist()][::step] == values
         assert rows._repr_html_().count("<tr>") == len(values) + 1
+
+
+def test_a_search_lists_and_checks_the_options_of_the_client(books: vecraft.Collection) -> None:
+    assert set(SearchOptions.__annotations__) < set(inspect.signature(books.search).parameters)
+    assert [hit.id for hit in books.search([1, 0, 0, 0], 3, score_threshold=0.5)] == ["a"]
+    with pytest.raises(TypeError, match="'filter'"):
+        books.search([1, 0, 0, 0], filter="year > 1900")
+
+
+def test_keys_are_created_listed_and_revoked(db: vecraft.Database) -> None:
+    key = db.client.create_key("reader", "read")
+    assert key.secret and key.secret not in repr(key)
+    assert ApiKey(key.id, "reader", ["read"]) in db.client.list_keys()
+    db.client.revoke_key(key.id)
+    assert key.id not in [other.id for other in db.client.list_keys()]

@@ -25,6 +25,7 @@ from .errors import (
     VecraftWarning,
 )
 from .models import (
+    ApiKey,
     BatchResult,
     Collection,
     ConsistencyInfo,
@@ -48,6 +49,7 @@ from .models import (
 from .retries import RetryPolicy
 
 __all__ = [
+    "ApiKey",
     "AsyncSession",
     "AsyncVecraftClient",
     "AuthenticationError",

@@ -16,6 +16,7 @@ from ._call import Answer, Call
 from ._types import Filter, Json, Moment, RecordId, Vector
 from ._writes import content_of, operation_json, record_json
 from .models import ConsistencyLevel
+from .options import CollectionChanges, CollectionOptions, SearchOptions, fields_of
 
 HISTORY_PAGE = 100
 
@@ -67,6 +68,10 @@ def _whole(value: int | None, field: str) -> int | None:
     return None if value is None else _values.whole(value, field)
 
 
+def _object(value: Mapping[str, Any] | None, field: str) -> Json | None:
+    return None if value is None else _values.metadata_of(value, field)
+
+
 def _given(**fields: Any) -> Json:
     """The fields that have a value."""
     return {name: value for name, value in fields.items() if value is not None}
@@ -88,40 +93,25 @@ def vector_search(
     text: str | None,
     k: int,
     collection: str | None,
-    consistency_level: ConsistencyLevel | str | None,
-    max_staleness_ms: int | None,
-    min_required_offset: int | None,
-    filters: Filter | None,
-    as_of: Moment | None,
-    exact: bool,
-    ef: int | None,
-    include: Iterable[str] | None,
-    score_threshold: float | None,
-    allow_partial: bool,
+    options: SearchOptions,
 ) -> Call[models.SearchResponse]:
+    fields = fields_of(SearchOptions, options, "vector_search")
+    # The level is a header, which a session fills in.
+    level = fields.pop("consistency_level", None)
     body = _given(
         k=_values.whole(k, "k"),
         text=None if text is None else _values.text_of(text, "text"),
         collection=None if collection is None else _values.collection_name(collection),
-        max_staleness_ms=_whole(max_staleness_ms, "max_staleness_ms"),
-        min_required_offset=_whole(min_required_offset, "min_required_offset"),
-        exact=True if exact else None,
-        ef=_whole(ef, "ef"),
-        include=None if include is None else _values.texts(include, "include"),
-        score_threshold=(
-            None if score_threshold is None else _values.number(score_threshold, "score_threshold")
-        ),
-        allow_partial=True if allow_partial else None,
     )
     return Call(
         "POST",
         "/v1/vectors/search",
         lambda answer: models.SearchResponse.from_json(answer.body, answer.token),
-        body=record_json(body | _read_fields(filters, as_of), vector),
-        level=models.level_of(consistency_level),
+        body=record_json(body | fields, vector),
+        level=level,
         # A read of the past has its moment; an additional level would contradict it.
-        is_read=as_of is None,
-        sees_writes=as_of is None,
+        is_read="as_of" not in fields,
+        sees_writes="as_of" not in fields,
     )
 
 
@@ -276,6 +266,7 @@ def scroll(
     cursor: str | None,
     include: Iterable[str],
     consistency_level: ConsistencyLevel | str | None,
+    max_staleness_ms: int | None,
     as_of: Moment | None,
 ) -> Call[Page]:
     body = _given(
@@ -290,6 +281,7 @@ def scroll(
         f"{_collection(collection)}/vectors/scroll",
         Page.of,
         body=_values.encode(body | _read_fields(filters, as_of if first else None)),
+        headers=_staleness(max_staleness_ms),
         level=models.level_of(consistency_level),
         is_read=first and as_of is None,
         sees_writes=first and as_of is None,
@@ -364,38 +356,38 @@ def history(
 # --- collections and the cluster ----------------------------------------------------------------
 
 
-def create_collection(name: str, definition: Json) -> Call[models.Collection]:
-    return Call(
-        "PUT",
-        _collection(name),
-        lambda a: models.Collection.from_json(a.body),
-        body=_values.encode(definition),
-        writes=True,
-    )
-
-
-def definition(
+def create_collection(
+    name: str,
     *,
     dimension: int | None,
     metric: str | None,
-    shards: int | None,
-    replicas: int | None,
-    pool: str | None,
     schema: Mapping[str, str] | None,
-    time_travel_window_s: int | None,
-    index: Mapping[str, Any] | None,
     embedding: Mapping[str, Any] | None,
-) -> Json:
-    return _given(
+    options: CollectionOptions,
+) -> Call[models.Collection]:
+    body = _given(
         dimension=_whole(dimension, "dimension"),
         metric=metric,
-        shards=_whole(shards, "shards"),
-        replicas=_whole(replicas, "replicas"),
-        pool=pool,
-        schema=None if schema is None else _values.metadata_of(schema, "schema"),
-        time_travel_window_s=_whole(time_travel_window_s, "time_travel_window_s"),
-        index=None if index is None else _values.metadata_of(index, "index"),
-        embedding=None if embedding is None else _values.metadata_of(embedding, "embedding"),
+        schema=_object(schema, "schema"),
+        embedding=_object(embedding, "embedding"),
+    )
+    return _define("PUT", name, body | fields_of(CollectionOptions, options, "create_collection"))
+
+
+def alter_collection(
+    name: str, schema: Mapping[str, str] | None, options: CollectionChanges
+) -> Call[models.Collection]:
+    body = _given(schema=_object(schema, "schema"))
+    return _define("PATCH", name, body | fields_of(CollectionChanges, options, "alter_collection"))
+
+
+def _define(method: str, name: str, body: Json) -> Call[models.Collection]:
+    return Call(
+        method,
+        _collection(name),
+        lambda a: models.Collection.from_json(a.body),
+        body=_values.encode(body),
+        writes=True,
     )
 
 
@@ -409,16 +401,6 @@ def list_collections() -> Call[list[models.Collection]]:
 
 def get_collection(name: str) -> Call[models.Collection]:
     return Call("GET", _collection(name), lambda a: models.Collection.from_json(a.body))
-
-
-def alter_collection(name: str, changes: Json) -> Call[models.Collection]:
-    return Call(
-        "PATCH",
-        _collection(name),
-        lambda a: models.Collection.from_json(a.body),
-        body=_values.encode(changes),
-        writes=True,
-    )
 
 
 def swap_collections(first: str, second: str) -> Call[None]:
@@ -464,6 +446,27 @@ def list_snapshots() -> Call[list[models.Snapshot]]:
 def delete_snapshot(name: str) -> Call[None]:
     path = f"/v1/snapshots/{quote(_values.text_of(name, 'name'), safe='')}"
     return Call("DELETE", path, lambda a: None, writes=True)
+
+
+def create_key(name: str, grants: Iterable[str] | str) -> Call[models.ApiKey]:
+    body = {"name": _values.text_of(name, "name"), "grants": _values.texts(grants, "grants")}
+    return Call(
+        "POST",
+        "/v1/keys",
+        lambda a: models.ApiKey.from_json(a.body),
+        body=_values.encode(body),
+        writes=True,
+    )
+
+
+def list_keys() -> Call[list[models.ApiKey]]:
+    return Call("GET", "/v1/keys", lambda a: [models.ApiKey.from_json(k) for k in a.body["keys"]])
+
+
+def revoke_key(id: str) -> Call[None]:
+    # With its dots encoded, no id can lead to another path.
+    name = quote(_values.text_of(id, "id"), safe="").replace(".", "%2E")
+    return Call("DELETE", f"/v1/keys/{name}", lambda a: None, writes=True)
 
 
 def archive() -> Call[Json]:

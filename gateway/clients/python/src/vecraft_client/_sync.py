@@ -20,6 +20,7 @@ from ._warn import warn
 from ._writes import Records
 from .errors import ConnectionFailedError, ResponseTimeoutError, VecraftError
 from .models import ConsistencyLevel
+from .options import CollectionChanges, CollectionOptions, SearchOptions, Unpack, lists
 from .retries import Pauses, RetryPolicy, passing
 
 T = TypeVar("T")
@@ -33,6 +34,7 @@ class Operations:
 
     # --- search ---
 
+    @lists(SearchOptions)
     def vector_search(
         self,
         vector: Vector | None = None,
@@ -40,16 +42,7 @@ class Operations:
         text: str | None = None,
         k: int = 10,
         collection: str | None = None,
-        consistency_level: ConsistencyLevel | str | None = None,
-        max_staleness_ms: int | None = None,
-        min_required_offset: int | None = None,
-        filters: Filter | None = None,
-        as_of: Moment | None = None,
-        exact: bool = False,
-        ef: int | None = None,
-        include: Iterable[str] | str | None = None,
-        score_threshold: float | None = None,
-        allow_partial: bool = False,
+        **options: Unpack[SearchOptions],
     ) -> models.SearchResponse:
         """Finds the ``k`` records nearest to a vector, or to a text in a collection of texts.
 
@@ -57,20 +50,7 @@ class Operations:
         """
         return self._run(
             _calls.vector_search(
-                vector=vector,
-                text=text,
-                k=k,
-                collection=collection,
-                consistency_level=consistency_level,
-                max_staleness_ms=max_staleness_ms,
-                min_required_offset=min_required_offset,
-                filters=filters,
-                as_of=as_of,
-                exact=exact,
-                ef=ef,
-                include=include,
-                score_threshold=score_threshold,
-                allow_partial=allow_partial,
+                vector=vector, text=text, k=k, collection=collection, options=options
             )
         )
 
@@ -228,6 +208,7 @@ class Operations:
         page_size: int = 500,
         include: Iterable[str] | str = ("metadata", "vector"),
         consistency_level: ConsistencyLevel | str | None = None,
+        max_staleness_ms: int | None = None,
         as_of: Moment | None = None,
     ) -> Iterator[models.Record]:
         """Every record of one instant exactly once, whatever is written meanwhile."""
@@ -242,6 +223,7 @@ class Operations:
                     cursor=cursor,
                     include=wanted,
                     consistency_level=consistency_level,
+                    max_staleness_ms=max_staleness_ms,
                     as_of=as_of,
                 )
             )
@@ -304,33 +286,28 @@ class Operations:
 
     # --- collections and the cluster ---
 
+    @lists(CollectionOptions)
     def create_collection(
         self,
         name: str,
         *,
         dimension: int | None = None,
         metric: str | None = None,
-        shards: int | None = None,
-        replicas: int | None = None,
-        pool: str | None = None,
         schema: Mapping[str, str] | None = None,
-        time_travel_window_s: int | None = None,
-        index: Mapping[str, Any] | None = None,
         embedding: Mapping[str, Any] | None = None,
+        **options: Unpack[CollectionOptions],
     ) -> models.Collection:
         """Creates a collection; one that exists with the same definition is returned."""
-        given = _calls.definition(
-            dimension=dimension,
-            metric=metric,
-            shards=shards,
-            replicas=replicas,
-            pool=pool,
-            schema=schema,
-            time_travel_window_s=time_travel_window_s,
-            index=index,
-            embedding=embedding,
+        return self._run(
+            _calls.create_collection(
+                name,
+                dimension=dimension,
+                metric=metric,
+                schema=schema,
+                embedding=embedding,
+                options=options,
+            )
         )
-        return self._run(_calls.create_collection(name, given))
 
     def list_collections(self) -> list[models.Collection]:
         """All collections."""
@@ -340,29 +317,16 @@ class Operations:
         """A collection with the state of its shards in ``raw``."""
         return self._run(_calls.get_collection(name))
 
+    @lists(CollectionChanges)
     def alter_collection(
         self,
         name: str,
         *,
-        replicas: int | None = None,
-        pool: str | None = None,
         schema: Mapping[str, str] | None = None,
-        time_travel_window_s: int | None = None,
-        index: Mapping[str, Any] | None = None,
+        **options: Unpack[CollectionChanges],
     ) -> models.Collection:
-        """Adds fields to the schema, changes the replicas, the pool, the window or the index."""
-        changes = _calls.definition(
-            dimension=None,
-            metric=None,
-            shards=None,
-            replicas=replicas,
-            pool=pool,
-            schema=schema,
-            time_travel_window_s=time_travel_window_s,
-            index=index,
-            embedding=None,
-        )
-        return self._run(_calls.alter_collection(name, changes))
+        """Adds fields to the schema, or changes settings."""
+        return self._run(_calls.alter_collection(name, schema, options))
 
     def swap_collections(self, first: str, second: str) -> None:
         """Exchanges the names of two collections, at one moment for all readers."""
@@ -395,6 +359,21 @@ class Operations:
     def delete_snapshot(self, name: str) -> None:
         """Deletes a snapshot; its moment can be restored until it leaves the archive's window."""
         return self._run(_calls.delete_snapshot(name))
+
+    def create_key(self, name: str, grants: Iterable[str] | str) -> models.ApiKey:
+        """Creates an API key; only this result has its ``secret``.
+
+        A grant is ``read``, ``write`` or ``admin``, alone or followed by ``:COLLECTION``.
+        """
+        return self._run(_calls.create_key(name, grants))
+
+    def list_keys(self) -> list[models.ApiKey]:
+        """The API keys, without their secrets."""
+        return self._run(_calls.list_keys())
+
+    def revoke_key(self, id: str) -> None:
+        """Revokes an API key."""
+        return self._run(_calls.revoke_key(id))
 
     def archive(self) -> Json:
         """What can be restored from the archive, and what is wrong with it."""

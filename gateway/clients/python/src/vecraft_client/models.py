@@ -5,12 +5,14 @@ from __future__ import annotations
 from collections import Counter
 from dataclasses import dataclass, field
 from enum import Enum
+from typing import cast
 
 from . import _show, _values
 from ._types import Filter, Json, Moment, RecordId, SupportsToList, Vector
 from ._writes import Delete, Patch, Upsert, plain_vector
 
 __all__ = [
+    "ApiKey",
     "BatchResult",
     "Collection",
     "ConsistencyInfo",
@@ -68,6 +70,23 @@ def level_of(value: ConsistencyLevel | str | None) -> ConsistencyLevel | None:
     )
 
 
+class _UnknownLevel(str):
+    """A level of a newer server. It is no member, so that a loop over the levels can send each."""
+
+    name = "UNKNOWN"
+
+    @property
+    def value(self) -> str:
+        return str(self)
+
+
+def _reported_level(text: str) -> ConsistencyLevel:
+    try:
+        return ConsistencyLevel(text)
+    except ValueError:
+        return cast(ConsistencyLevel, _UnknownLevel(text))
+
+
 def _stamp(value: str | int | None) -> int:
     return 0 if value is None else int(value)
 
@@ -91,8 +110,8 @@ class ConsistencyInfo:
     def from_json(cls, body: Json) -> ConsistencyInfo:
         allowed = body.get("max_allowed_staleness_ms")
         return cls(
-            level_requested=ConsistencyLevel(body.get("level_requested", "eventual")),
-            level_achieved=ConsistencyLevel(body.get("level_achieved", "eventual")),
+            level_requested=_reported_level(body.get("level_requested", "eventual")),
+            level_achieved=_reported_level(body.get("level_achieved", "eventual")),
             staleness_ms=int(body.get("staleness_ms", 0)),
             max_allowed_staleness_ms=None if allowed is None else int(allowed),
             index_version=int(body.get("index_version", 0)),
@@ -431,6 +450,20 @@ class Snapshot:
             time=body["time"],
             expires=body.get("expires"),
         )
+
+
+@dataclass(frozen=True)
+class ApiKey:
+    """An API key. ``secret`` is what clients send; only the call that creates the key has it."""
+
+    id: str
+    name: str
+    grants: list[str]
+    secret: str | None = field(default=None, repr=False)
+
+    @classmethod
+    def from_json(cls, body: Json) -> ApiKey:
+        return cls(body["id"], body["name"], list(body["grants"]), body.get("key"))
 
 
 def moment(value: Moment) -> str:

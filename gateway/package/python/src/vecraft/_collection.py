@@ -8,7 +8,6 @@ from typing import Any, overload
 
 from vecraft_client import (
     BatchResult,
-    ConsistencyLevel,
     Record,
     UploadResult,
     VecraftClient,
@@ -17,6 +16,7 @@ from vecraft_client import (
     models,
     upload,
 )
+from vecraft_client.options import SearchOptions, Unpack, lists
 
 from ._answers import Hits, Records, Scroll
 
@@ -103,18 +103,9 @@ class Collection:
 
     # --- reads ---
 
+    @lists(SearchOptions)
     def search(
-        self,
-        query: models.Vector | str,
-        k: int = 10,
-        *,
-        filters: models.Filter | None = None,
-        include: Iterable[str] | str | None = None,
-        score_threshold: float | None = None,
-        exact: bool = False,
-        ef: int | None = None,
-        as_of: models.Moment | None = None,
-        consistency_level: ConsistencyLevel | str | None = None,
+        self, query: models.Vector | str, k: int = 10, **options: Unpack[SearchOptions]
     ) -> Hits:
         """The ``k`` records nearest to a vector, or to a text in a collection with an embedding."""
         return Hits.of(
@@ -123,13 +114,7 @@ class Collection:
                 text=query if isinstance(query, str) else None,
                 k=k,
                 collection=self.name,
-                filters=filters,
-                include=include,
-                score_threshold=score_threshold,
-                exact=exact,
-                ef=ef,
-                as_of=as_of,
-                consistency_level=consistency_level,
+                **options,
             )
         )
 

@@ -17,6 +17,7 @@ from vecraft_client import (
     VecraftClient,
     VecraftError,
 )
+from vecraft_client.options import CollectionOptions, Unpack
 
 from ._collection import Collection
 from ._folder import folder_of
@@ -99,7 +100,7 @@ class Database:
         metric: str | None = None,
         schema: Mapping[str, str] | None = None,
         embedding: str | Mapping[str, Any] | None = None,
-        **options: Any,
+        **options: Unpack[CollectionOptions],
     ) -> Collection:
         """Creates a collection; one that exists with the same definition is returned.
 
@@ -111,7 +112,7 @@ class Database:
                 on all others too, only slower.
             embedding: makes vectors of texts in the server: ``"hashing"``, which needs no model, or
                 the settings of a provider.
-            options: other arguments of ``VecraftClient.create_collection``.
+            options: the other keywords of ``VecraftClient.create_collection``, such as ``shards``.
         """
         provider = {"provider": embedding} if isinstance(embedding, str) else embedding
         created = self.client.create_collection(

@@ -1,7 +1,6 @@
 package io.vecraft.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param metric how they are compared
  * @param schema the indexed fields of the metadata
  * @param records the number of records
- * @param details everything that the server reports, the state of the shards included
+ * @param details everything that the server reports, the state of the shards included; it has the
+ *     text of a metric or a field type that is {@code UNKNOWN}
  */
 public record CollectionInfo(
     String name,
@@ -29,12 +29,11 @@ public record CollectionInfo(
         .properties()
         .forEach(field ->
             schema.put(
-                field.getKey(),
-                FieldType.valueOf(field.getValue().asText().toUpperCase(Locale.ROOT))));
+                field.getKey(), WireNames.read(field.getValue().asText(), FieldType.UNKNOWN)));
     return new CollectionInfo(
         Answer.text(body, "name"),
         body.path("dimension").asInt(),
-        Metric.valueOf(body.path("metric").asText("cosine").toUpperCase(Locale.ROOT)),
+        WireNames.read(body.path("metric").asText("cosine"), Metric.UNKNOWN),
         Map.copyOf(schema),
         body.path("records").asLong(),
         Json.map(body));

@@ -2,7 +2,6 @@ package io.vecraft.client;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -41,17 +40,14 @@ public final class CollectionSpec {
     return changes().set("embedding", Fields.copy(embedding));
   }
 
-  /**
-   * Changes to an existing collection. The fields of the schema, the replicas, the pool, the
-   * time-travel window, {@code ef_construction} and {@code layout} of the index can change.
-   */
+  /** Changes to an existing collection. The server refuses settings that cannot change. */
   public static CollectionSpec changes() {
     return new CollectionSpec(Map.of());
   }
 
   /** How vectors are compared; cosine without it. */
   public CollectionSpec metric(Metric metric) {
-    return set("metric", metric.name().toLowerCase(Locale.ROOT));
+    return set("metric", WireNames.known(metric, Metric.UNKNOWN, "metric"));
   }
 
   /** The number of shards, 1 to 64. */
@@ -71,7 +67,7 @@ public final class CollectionSpec {
 
   /** Indexes a field of the metadata, which makes filters on it faster. */
   public CollectionSpec field(String path, FieldType type) {
-    return inner("schema", path, type.name().toLowerCase(Locale.ROOT));
+    return inner("schema", path, WireNames.known(type, FieldType.UNKNOWN, "schema." + path));
   }
 
   /** How far reads of the past go back. */

@@ -1,7 +1,6 @@
 package io.vecraft.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.Locale;
 
 /** How fresh a read is. */
 public enum ConsistencyLevel {
@@ -12,13 +11,15 @@ public enum ConsistencyLevel {
   /** Sees what the session wrote and read before. */
   READ_YOUR_WRITES,
   /** Sees every write that was acknowledged before the read began. */
-  STRONG;
+  STRONG,
+  /** A level of a newer server that this version of the client does not know. */
+  UNKNOWN;
 
   String wireName() {
-    return name().toLowerCase(Locale.ROOT);
+    return WireNames.of(this);
   }
 
   static ConsistencyLevel of(JsonNode wireName) {
-    return valueOf(wireName.asText("eventual").toUpperCase(Locale.ROOT));
+    return WireNames.read(wireName.asText("eventual"), UNKNOWN);
   }
 }

@@ -11,5 +11,7 @@ public enum FieldType {
   /** True or false. */
   BOOL,
   /** A time. */
-  DATETIME
+  DATETIME,
+  /** One that this version of the client does not know; see {@link CollectionInfo#details}. */
+  UNKNOWN
 }

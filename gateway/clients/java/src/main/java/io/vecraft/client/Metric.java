@@ -7,5 +7,7 @@ public enum Metric {
   /** By their dot product. */
   DOT,
   /** By their Euclidean distance. */
-  L2
+  L2,
+  /** One that this version of the client does not know; see {@link CollectionInfo#details}. */
+  UNKNOWN
 }

@@ -1,7 +1,6 @@
 package io.vecraft.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.Locale;
 
 /** What became of one record of a write. */
 public enum Outcome {
@@ -25,12 +24,7 @@ public enum Outcome {
   OTHER;
 
   static Outcome of(JsonNode wireName) {
-    for (Outcome outcome : values()) {
-      if (outcome.name().toLowerCase(Locale.ROOT).equals(wireName.asText())) {
-        return outcome;
-      }
-    }
-    return OTHER;
+    return WireNames.read(wireName.asText(), OTHER);
   }
 
   /** Whether repeating the request can still change it. */

@@ -1,0 +1,121 @@
+"""The optional keywords of searches and collections, each defined once.
+
+An option has the name of its field in the request. Its annotation holds its type and the function
+that checks and converts a value; None leaves the field out.
+"""
+
+import inspect
+import sys
+from collections.abc import Callable, Iterable, Mapping
+from functools import cache
+from typing import Annotated, Any, TypedDict, TypeVar, get_args, get_type_hints
+
+from ._types import Filter, Json, Moment
+from ._values import filter_of, metadata_of, moment_of, number, texts, whole
+from .models import ConsistencyLevel, level_of
+
+if sys.version_info >= (3, 11):
+    from typing import Unpack
+else:
+    from typing_extensions import Unpack
+
+__all__ = ["CollectionChanges", "CollectionOptions", "SearchOptions", "Unpack"]
+
+F = TypeVar("F", bound=Callable[..., Any])
+
+
+def _flag(value: Any, field: str) -> bool | None:
+    return True if value else None
+
+
+def _level(value: Any, field: str) -> ConsistencyLevel | None:
+    return level_of(value)
+
+
+def _unchanged(value: Any, field: str) -> Any:
+    return value
+
+
+class SearchOptions(TypedDict, total=False):
+    """How to search."""
+
+    consistency_level: Annotated[ConsistencyLevel | str | None, _level]
+    """How fresh the answer must be."""
+    max_staleness_ms: Annotated[int | None, whole]
+    """The bound of the level ``bounded``."""
+    min_required_offset: Annotated[int | None, whole]
+    """Waits until the write with this version is visible."""
+    filters: Annotated[Filter | None, filter_of]
+    """Only records that match."""
+    as_of: Annotated[Moment | None, moment_of]
+    """Searches the state of a past moment."""
+    exact: Annotated[bool, _flag]
+    """Compares all vectors instead of walking the graph."""
+    ef: Annotated[int | None, whole]
+    """Candidates kept in the graph: more find more of the nearest and take longer."""
+    include: Annotated[Iterable[str] | str | None, texts]
+    """What hits carry: ``metadata`` (the default) and ``vector``."""
+    score_threshold: Annotated[float | None, number]
+    """Leaves out hits with a lower score."""
+    allow_partial: Annotated[bool, _flag]
+    """Answers from the shards that can be reached, where not all can."""
+
+
+class CollectionChanges(TypedDict, total=False):
+    """The settings of a collection that can change, besides its schema."""
+
+    replicas: Annotated[int | None, whole]
+    """Storage nodes that have each shard."""
+    pool: Annotated[str | None, _unchanged]
+    """The pool of those nodes."""
+    time_travel_window_s: Annotated[int | None, whole]
+    """How far reads of the past go back."""
+    index: Annotated[Mapping[str, Any] | None, metadata_of]
+    """Settings of the vector index, such as ``{"layout": "fast"}``."""
+
+
+class CollectionOptions(CollectionChanges, total=False):
+    """The settings of a new collection, besides dimension, metric, schema and embedding."""
+
+    shards: Annotated[int | None, whole]
+    """Parts among which records are spread by id."""
+
+
+@cache
+def _declared(options: type) -> dict[str, tuple[Any, ...]]:
+    """The type and the converter of each option."""
+    hints = get_type_hints(options, include_extras=True)
+    return {name: get_args(hint) for name, hint in hints.items()}
+
+
+def fields_of(options: type, given: Mapping[str, Any], call: str) -> Json:
+    """The fields of a request. An unknown keyword is a TypeError, as with any function."""
+    declared = _declared(options)
+    for name in given:
+        if name not in declared:
+            raise TypeError(f"{call}() got an unexpected keyword argument {name!r}")
+    fields = {
+        name: convert(given[name], name)
+        for name, (_, convert) in declared.items()
+        if given.get(name) is not None
+    }
+    return {name: value for name, value in fields.items() if value is not None}
+
+
+def lists(options: type) -> Callable[[F], F]:
+    """Lists the options in place of ``**options`` for help(), inspect and get_type_hints()."""
+
+    def decorate(function: F) -> F:
+        signature = inspect.signature(function)
+        *named, rest = signature.parameters.values()
+        del function.__annotations__[rest.name]
+        for name, (kind, _) in _declared(options).items():
+            default = False if kind is bool else None
+            named.append(
+                inspect.Parameter(name, rest.KEYWORD_ONLY, default=default, annotation=kind)
+            )
+            function.__annotations__[name] = kind
+        vars(function)["__signature__"] = signature.replace(parameters=named)
+        return function
+
+    return decorate
