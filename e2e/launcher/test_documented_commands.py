@@ -411,21 +411,16 @@ def offered(program: Program, *group: str) -> set[str]:
 
 
 def test_the_table_of_commands_is_complete_and_true(program: Program) -> None:
-    table = text_of("cli.md").partition("| command | does |")[2].partition("\n\n")[0]
-    documented = set()
-    for cell in re.findall(r"^\| (`.*?`) \|", table, re.M):
-        for quoted in re.findall(r"`(.*?)`", cell):
-            *group, last = re.findall(r"[a-z][a-z\\|-]*", re.split(r" [A-Z\[-]", quoted)[0])
-            documented |= {" ".join([*group, name]) for name in last.split("\\|")}
-
+    documented = set(re.findall(r"^###? ([a-z].*)", text_of("cli-reference.md"), re.M))
     commands = offered(program)
     for name in sorted(commands):
         commands |= offered(program, name)
+    assert documented == commands
+
+    guide = text_of("cli.md").partition("| task | commands |")[2].partition("\n## ")[0]
     launcher = (HOME / "vecraft").read_text()
     of_launcher = set(re.findall(r"^  (build|image|package|test[\w-]*)\)$", launcher, re.M))
-    groups = {name.split()[0] for name in documented}
-    assert commands - documented - groups == set(), "missing in the table"
-    assert documented - commands - of_launcher == set(), "not in the program"
+    assert set(re.findall(r"`(.*?)`", guide)) - commands - of_launcher == set()
 
 
 def test_the_options_of_the_pages_exist(program: Program) -> None:
