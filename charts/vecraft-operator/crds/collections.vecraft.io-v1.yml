@@ -125,7 +125,7 @@ spec:
                     description: "Candidates examined when a vector is inserted into\
                       \ the graph."
                     maximum: 10000.0
-                    minimum: 1.0
+                    minimum: 4.0
                     type: "integer"
                   layout:
                     default: "compact"

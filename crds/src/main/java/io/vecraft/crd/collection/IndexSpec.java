@@ -23,7 +23,7 @@ public record IndexSpec(
         @JsonPropertyDescription("Neighbours of a vector in the graph; cannot be changed.")
         int m,
     @Default("100")
-        @Min(1)
+        @Min(4)
         @Max(10000)
         @JsonPropertyDescription("Candidates examined when a vector is inserted into the graph.")
         int efConstruction,
