@@ -375,10 +375,15 @@ class RemoteStorageNodeTest {
   }
 
   @Test
-  void anotherNodeAtTheAddressServesNothing() throws Exception {
-    RemoteStorageNode stranger = remote("node-2");
+  void anotherNodeAtTheAddressServesNothing() {
+    reader(journal.create("docs", 1, 1, Map.of()), 0, journal.barrier());
+    var watches = new AnsweredCalls();
+    Channel channel = watches.on(channels.to(server.address()));
+    var stranger =
+        new RemoteStorageNode("node-2", NodePool.SHARED, channel, RemoteStorageSettings.defaults());
     others.add(stranger);
-    Thread.sleep(500);
+    // An accepted watch stays open, so a second one shows that the first answer was refused.
+    eventually(() -> watches.count() >= 2);
     assertThat(stranger.serving()).isFalse();
     assertThat(stranger.readers()).isEmpty();
   }

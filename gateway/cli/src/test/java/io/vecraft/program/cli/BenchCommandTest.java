@@ -36,10 +36,12 @@ class BenchCommandTest {
     JsonNode report = RestClient.JSON.readTree(Files.readAllBytes(json));
     assertThat(report.path("machine").path("cpu").asText()).isNotEmpty();
     assertThat(report.path("machine").path("cores").asInt()).isPositive();
+    assertThat(report.path("journal")).hasSize(1);
     for (JsonNode row : report.path("journal")) {
       assertThat(row.path("journal/s").asDouble()).isPositive();
       assertThat(row.path("plain/s").asDouble()).isPositive();
     }
+    assertThat(report.path("ratis")).hasSize(1);
     for (JsonNode row : report.path("ratis")) {
       assertThat(row.path("journal/s").asDouble()).isPositive();
       assertThat(row.path("ratis/s").asDouble()).isPositive();
