@@ -198,6 +198,7 @@ class EdgeCodesTest {
     float[][] vectors = TestVectors.gaussian(TestVectors.random("later"), 3, 8);
     try (Sample s = new Sample(Metric.L2, vectors)) {
       assertThat(EdgeCodes.isComplete(s.codes.row(2))).isTrue();
+      s.encoding.add(3, s.vectors[0]);
       assertThat(EdgeCodes.isComplete(s.codes.row(3))).isFalse();
     }
   }
