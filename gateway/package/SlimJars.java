@@ -2,7 +2,7 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
+import java.time.LocalDateTime;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,15 +15,16 @@ import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.Deflater;
+import java.util.zip.CRC32;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
  * Copies the jars of the program without what it cannot use on this machine: {@code java SlimJars.java INTO PROGRAM.jar ...}.
  *
- * <p>It leaves out native libraries of other platforms, classes for earlier versions of Java, and files that only
- * other tools read. Everything else stays as it is, licences and notices included.
+ * <p>It leaves out native libraries of other platforms, classes for earlier versions of Java, files that only
+ * other tools read, {@link UnusedClasses} and {@link LocalNames}.
+ * Everything else stays as it is, licences and notices included.
  */
 final class SlimJars {
   private static final Set<String> SYSTEMS =
@@ -48,16 +49,25 @@ final class SlimJars {
   private static final List<String> UNUSED_JARS =
       List.of("animal-sniffer-annotations-", "j2objc-annotations-", "listenablefuture-9999.0-empty-");
 
+  /** Our classes name a variable that was null in their errors. The next two have copyleft licences. */
+  private static final List<String> WITH_LOCAL_NAMES =
+      List.of("io/vecraft/", "ch/qos/", "javax/annotation/", "META-INF/", "module-info");
+
+  private static final LocalDateTime TIME = LocalDateTime.of(2000, 1, 1, 0, 0);
+
   private SlimJars() {}
 
   public static void main(String[] arguments) throws IOException {
     Path into = Files.createDirectories(Path.of(arguments[0]));
     Set<String> foreign = foreign();
-    for (Path jar : withClassPath(List.of(arguments).subList(1, arguments.length))) {
+    Set<Path> jars = withClassPath(List.of(arguments).subList(1, arguments.length));
+    jars.removeIf(jar -> {
       String name = jar.getFileName().toString();
-      if (!names(name, foreign) && UNUSED_JARS.stream().noneMatch(name::startsWith)) {
-        copy(jar, into.resolve(name), foreign);
-      }
+      return names(name, foreign) || UNUSED_JARS.stream().anyMatch(name::startsWith);
+    });
+    Set<String> unused = UnusedClasses.of(jars);
+    for (Path jar : jars) {
+      copy(jar, into.resolve(jar.getFileName().toString()), foreign, unused);
     }
   }
 
@@ -99,23 +109,32 @@ final class SlimJars {
     return text.toLowerCase(Locale.ROOT).replace("x86_64", "amd64").replace("aarch_64", "aarch64");
   }
 
-  private static void copy(Path jar, Path target, Set<String> foreign) throws IOException {
+  private static void copy(Path jar, Path target, Set<String> foreign, Set<String> unused) throws IOException {
     try (JarFile source = new JarFile(jar.toFile());
         ZipOutputStream out = new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(target)))) {
-      // Archives and wheels compress whole jars, which makes them smaller than jars of compressed files.
-      out.setLevel(Deflater.NO_COMPRESSION);
       Map<String, Integer> newest = newest(source);
       for (ZipEntry entry : Collections.list(source.entries())) {
         String name = entry.getName();
         if (UNUSED.stream().anyMatch(name::startsWith)
+            || unused.contains(name)
             || (NATIVE.matcher(name).matches() && names(name, foreign))
             || isReplaced(name, newest)) {
           continue;
         }
+        byte[] content = source.getInputStream(entry).readAllBytes();
+        if (name.endsWith(".class") && WITH_LOCAL_NAMES.stream().noneMatch(name::startsWith)) {
+          content = LocalNames.remove(content);
+        }
+        CRC32 crc = new CRC32();
+        crc.update(content);
         ZipEntry copy = new ZipEntry(name);
-        copy.setLastModifiedTime(FileTime.fromMillis(entry.getTime()));
+        // Archives and wheels compress whole jars, which makes them smaller than jars of compressed files.
+        copy.setMethod(ZipEntry.STORED);
+        copy.setSize(content.length);
+        copy.setCrc(crc.getValue());
+        copy.setTimeLocal(TIME);
         out.putNextEntry(copy);
-        source.getInputStream(entry).transferTo(out);
+        out.write(content);
         out.closeEntry();
       }
     }

@@ -2,15 +2,19 @@
 
 from __future__ import annotations
 
+import contextlib
+import lzma
 import os
 import platform
 import re
 import struct
 import subprocess
 import sys
+import tempfile
 import zipfile
 from collections.abc import Iterator
 from pathlib import Path
+from subprocess import PIPE
 from typing import Any
 
 from hatchling.builders.hooks.plugin.interface import BuildHookInterface
@@ -32,7 +36,9 @@ class BuildHook(BuildHookInterface[Any]):
         program = os.environ.get("VECRAFT_PROGRAM") or build(checkout)
         client = checkout / "gateway/clients/python/src/vecraft_client"
         build_data["force_include"][str(client)] = "vecraft_client"
-        build_data["force_include"][program] = "vecraft/program"
+        self.packed = tempfile.TemporaryDirectory()
+        for file, name in files(Path(program), Path(self.packed.name)):
+            build_data["force_include"][str(file)] = f"vecraft/program/{name}"
         build_data["pure_python"] = False
         build_data["tag"] = f"py3-none-{tag(Path(program))}"
 
@@ -42,11 +48,39 @@ def build(checkout: Path) -> str:
     launcher = checkout / "vecraft"
     if not launcher.is_file():
         sys.exit("vecraft: the Python package is built in a checkout of the whole repository")
-    made = subprocess.run([launcher, "package", "program"], stdout=subprocess.PIPE, text=True)
-    if made.returncode != 0:
+    command = [str(launcher), "package", "program"]
+    with subprocess.Popen(command, stdout=PIPE, stderr=PIPE, text=True) as making:
+        assert making.stdout and making.stderr
+        for line in making.stderr:
+            show(line)
+        made = making.stdout.read()
+    if making.returncode != 0:
         # The launcher has said why.
-        sys.exit(made.returncode)
-    return made.stdout.splitlines()[-1].split("\t")[-1]
+        sys.exit(making.returncode)
+    return made.splitlines()[-1].split("\t")[-1]
+
+
+def show(line: str) -> None:
+    """pip shows the output of a build only if it fails, so progress also goes to the terminal."""
+    sys.stderr.write(line)
+    if not sys.stderr.isatty():
+        with contextlib.suppress(OSError), open("/dev/tty", "w") as terminal:
+            terminal.write(f"\r\x1b[K    {line}")
+
+
+def files(program: Path, packed: Path) -> Iterator[tuple[Path, str]]:
+    """The files of the program, each with its name in the wheel.
+
+    Class archives are a fifth of the wheel, and a third smaller with xz. _program.py unpacks them.
+    """
+    for file in sorted(program.rglob("*")):
+        name = file.relative_to(program).as_posix()
+        if file.suffix == ".jsa":
+            copy = packed / name.replace("/", "-")
+            copy.write_bytes(lzma.compress(file.read_bytes()))
+            yield copy, f"{name}.xz"
+        elif file.is_file():
+            yield file, name
 
 
 def tag(program: Path) -> str:

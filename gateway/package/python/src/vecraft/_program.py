@@ -22,7 +22,7 @@ def command() -> list[str]:
     """
     bundled = PACKAGE / "program/bin/vecraft"
     if bundled.is_file():
-        restore_times(PACKAGE / "program/lib")
+        prepare_class_archives(PACKAGE / "program")
         return [str(bundled)]
     if PACKAGE.parts[-5:] == ("gateway", "package", "python", "src", "vecraft"):
         launcher = PACKAGE.parents[4] / "vecraft"
@@ -42,18 +42,36 @@ def command() -> list[str]:
     )
 
 
-def restore_times(jars: Path) -> None:
-    """Gives the jars their time again, which installers do not keep.
+def prepare_class_archives(program: Path) -> None:
+    """Unpacks the archives of loaded classes, with which the program starts faster.
 
-    The program starts faster with its archive of loaded classes, which is valid only for jars of
-    the same time. Where they cannot be changed, as on a read-only file system, it starts without
-    that archive.
+    They are valid only for jars of their time, which installers do not keep. Where files cannot be
+    changed, as on a read-only file system, the program starts without them.
     """
-    if (jars / "vecraft-program.jar").stat().st_mtime == JAR_TIME:
+    last = program / "lib/vecraft-program.jar"
+    if last.stat().st_mtime == JAR_TIME or not os.access(last.parent, os.W_OK):
         return
-    with contextlib.suppress(OSError):
-        for jar in jars.glob("*.jar"):
+    # Some builds of Python have no lzma.
+    with contextlib.suppress(OSError, ImportError):
+        for packed in program.rglob("*.jsa.xz"):
+            unpack(packed)
+        for jar in sorted(last.parent.glob("*.jar"), key=last.__eq__):
             os.utime(jar, (JAR_TIME, JAR_TIME))
+
+
+def unpack(packed: Path) -> None:
+    """Another process may start the program meanwhile, and must not find half a file."""
+    import lzma
+
+    part = packed.with_suffix(f".{os.getpid()}")
+    try:
+        with lzma.open(packed) as source, part.open("wb") as target:
+            shutil.copyfileobj(source, target)
+            target.flush()
+            os.fsync(target.fileno())
+        part.replace(packed.with_suffix(""))
+    finally:
+        part.unlink(missing_ok=True)
 
 
 def main() -> None:
