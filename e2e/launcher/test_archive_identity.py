@@ -110,6 +110,7 @@ def test_a_copy_is_refused_until_it_has_its_own_identity(program: Program, tmp_p
         assert words in checked
 
 
+@pytest.mark.long
 def test_a_fork_is_reported_with_the_last_common_version(program: Program, tmp_path: Path) -> None:
     server = serve(program, "d")
     shared = write(server, "shared")
@@ -187,6 +188,7 @@ def test_a_vanished_archive_is_a_problem(program: Program, tmp_path: Path) -> No
     assert all("PastJournal" in line for line in verified.stderr.splitlines() if "INFO" in line)
 
 
+@pytest.mark.long
 def test_a_killed_restore_is_no_empty_database(program: Program, tmp_path: Path) -> None:
     server = serve(program, "d")
     write(server, "first")

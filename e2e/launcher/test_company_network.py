@@ -119,6 +119,7 @@ def test_an_unknown_authority_and_a_wrong_name_are_refused(
     assert not company.signers
 
 
+@pytest.mark.long
 def test_a_workload_identity_uses_proxy_and_authority(
     program: Program, company: Company, inside: Environment, tmp_path: Path
 ) -> None:
@@ -135,6 +136,7 @@ def test_a_workload_identity_uses_proxy_and_authority(
     assert len(company.tunnels) == 2
 
 
+@pytest.mark.long
 def test_a_profile_of_single_sign_on(
     program: Program, company: Company, inside: Environment, tmp_path: Path
 ) -> None:

@@ -103,6 +103,7 @@ def test_the_first_reads_after_a_start_have_every_acknowledged_write(
     assert {json.loads(line)["id"] for line in exported} == {str(i + 1) for i in range(RECORDS)}
 
 
+@pytest.mark.long
 def test_the_first_reads_of_a_restored_and_of_a_past_database(program: Program) -> None:
     server = program.serve("--data", "data", "--archive", "archive")
     fill(server)

@@ -41,7 +41,7 @@ class Suite:
 SIMULATION_SEEDS = {Tier.QUICK: 500, Tier.DEFAULT: 2_000, Tier.ALL: 10_000}
 
 # The modules that check the API description, the charts, the architecture and the documents.
-CHECKS_FIRST = ("gateway/edge", "operator/kubernetes", "gateway/program")
+CHECKS_FIRST = ("gateway/edge", "operator/kubernetes", "gateway/cli", "gateway/program")
 
 
 def suites(tier: Tier) -> list[Suite]:
