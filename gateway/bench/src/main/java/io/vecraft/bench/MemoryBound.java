@@ -1,8 +1,8 @@
 package io.vecraft.bench;
 
 /**
- * How much memory a server needs at most, as docs/benchmarks.md states it: the heap, what the JVM
- * and the network take beside it, and for each record what it takes outside the heap.
+ * How much memory a server needs at most: the heap, what the JVM and the network take beside it,
+ * and for each record what it takes outside the heap.
  *
  * @param heapMib maximum of the Java heap
  * @param records one version each, without declared metadata fields

@@ -1,0 +1,183 @@
+"""Writes the figures of report.json into docs/benchmarks.md and the README.
+
+The pages mark each place with `<!-- figures: NAME -->` and `<!-- end -->`.
+"""
+
+from __future__ import annotations
+
+import argparse
+import json
+import re
+import sys
+from collections.abc import Callable, Iterable, Sequence
+from pathlib import Path
+from typing import Any
+
+HERE = Path(__file__).resolve().parent
+HOME = HERE.parents[2]
+PAGES = (HOME / "docs/benchmarks.md", HOME / "README.md")
+PLACE = re.compile(r"(<!-- figures: (\w+) -->\n).*?(<!-- end -->)", re.DOTALL)
+
+Row = dict[str, Any]
+Report = dict[str, Any]
+
+DEFAULT = "vecraft float32"
+HEADLINE_SET = "embeddings384-cosine"
+
+
+def number(value: float) -> str:
+    """A measured rate or time gets three significant digits, because runs differ by more."""
+    return f"{value:,}" if isinstance(value, int) else f"{float(f'{value:.3g}'):,g}"
+
+
+def table(header: Sequence[str], rows: Iterable[Sequence[str | float]]) -> str:
+    listed = list(rows)
+    rule = ["---" if isinstance(cell, str) else "---:" for cell in listed[0]]
+    cells = [[cell if isinstance(cell, str) else number(cell) for cell in row] for row in listed]
+    return "".join(f"| {' | '.join(line)} |\n" for line in [header, rule, *cells])
+
+
+def columns(rows: Iterable[Row], names: dict[str, str]) -> str:
+    """`names` maps columns of the report to their headings."""
+    return table(list(names.values()), ([row[name] for name in names] for row in rows))
+
+
+def where(rows: Iterable[Row], **wanted: object) -> list[Row]:
+    return [row for row in rows if all(row[name] == value for name, value in wanted.items())]
+
+
+def machine(report: Report) -> str:
+    known = report["machine"]
+    return (
+        f"Machine: {known['cpu']}, {known['cores']} cores, {known['memory_mib'] / 1024:.0f} GiB, "
+        f"Java {known['java']}. Load average at the start: {known['load_average']}.\n"
+    )
+
+
+def summary(report: Report) -> str:
+    rest = where(report["protocol"], codes="none", protocol="REST", connections=4)[-1]
+    ingest = where(report["ingest"], codes="none")[0]
+    compared = where(report["hnswlib"], set=HEADLINE_SET)
+    default = where(compared, engine=DEFAULT)[0]
+    ours = [row for row in compared if row["engine"].startswith("vecraft")]
+    best = max(ours, key=lambda row: row["x@0.99"])
+    peer = max((row for row in compared if row not in ours), key=lambda row: row["x@0.99"])
+    generated = f"{ingest['vectors']:,} generated vectors of 384 dimensions"
+    return table(
+        ["what", "result"],
+        [
+            [
+                f"search through REST, server on one core, {generated}",
+                f"{number(rest['qps'])} queries/s at recall {rest['recall']:.3f}",
+            ],
+            [
+                "import of these vectors through REST",
+                f"searchable after {number(ingest['searchable s'])} s, "
+                f"indexed after {number(ingest['in graph s'])} s",
+            ],
+            [
+                f"the index alone, {default['vectors']:,} sentence embeddings, recall 0.99",
+                f"{default['x@0.99']:.1f} times hnswlib's rate with default settings",
+            ],
+            [
+                f"the same with `{best['engine'].removeprefix('vecraft ')}`",
+                f"{best['x@0.99']:.1f} times; {peer['engine']} reaches {peer['x@0.99']:.1f}",
+            ],
+        ],
+    )
+
+
+def libraries(report: Report) -> str:
+    rows = report["hnswlib"]
+    sets = list(dict.fromkeys(row["set"] for row in rows))
+    rates = {(row["engine"], row["set"]): row["x@0.99"] for row in rows}
+
+    def rate(engine: str, name: str) -> str:
+        factor = rates.get((engine, name))
+        return f"{factor:.1f}" if factor else "not reached"
+
+    engines = dict.fromkeys(row["engine"] for row in rows)
+    header = ["engine", *(name.removesuffix("-cosine") for name in sets)]
+    return table(header, ([e, *(rate(e, name) for name in sets)] for e in engines))
+
+
+def largest_set(report: Report) -> str:
+    name = max(report["hnswlib"], key=lambda row: row["vectors"])["set"]
+    names = {
+        "engine": "engine",
+        "build cpu s": "build, s",
+        "qps@0.95": "queries/s at 0.95",
+        "qps@0.99": "at 0.99",
+        "bytes/vector": "bytes a vector",
+    }
+    rows = where(report["hnswlib"], set=name)
+    return columns(({k: v or "not reached" for k, v in row.items()} for row in rows), names)
+
+
+def server(report: Report) -> str:
+    names = ("codes", "protocol", "recall", "qps", "P50 ms", "P99 ms", "cpu ms")
+    headings = {"qps": "queries/s", "cpu ms": "CPU ms a query"}
+    rows = where(report["protocol"], connections=4)
+    return columns(rows, {name: headings.get(name, name) for name in names})
+
+
+def filters(report: Report) -> str:
+    def times(share: float) -> list[str | float]:
+        rows = where(report["filters"], **{"accepted %": share})
+        cells = [f"{number(row['planned ms'])} ({number(row['scan ms'])})" for row in rows]
+        return [f"{share:g}%", *cells, min(row["recall"] for row in rows)]
+
+    kinds = dict.fromkeys(row["filter"] for row in report["filters"])
+    shares = dict.fromkeys(row["accepted %"] for row in report["filters"])
+    return table(["accepted", *kinds, "lowest recall"], map(times, shares))
+
+
+def consistency(report: Report) -> str:
+    def times(lag: int) -> list[str | float]:
+        rows = where(report["consistency"], **{"lag ms": lag})
+        return [lag, rows[0]["samples"], *(row["P50 ms"] for row in rows)]
+
+    levels = dict.fromkeys(row["level"] for row in report["consistency"])
+    lags = dict.fromkeys(row["lag ms"] for row in report["consistency"])
+    return table(["lag, ms", "samples", *levels], map(times, lags))
+
+
+def part(name: str, *names: str) -> Callable[[Report], str]:
+    return lambda report: columns(report[name], {column: column for column in names})
+
+
+FIGURES: dict[str, Callable[[Report], str]] = {
+    "machine": machine,
+    "summary": summary,
+    "libraries": libraries,
+    "largest_set": largest_set,
+    "server": server,
+    "mixed": part("mixed", "codes", "inserts/s", "P50 ms", "P99 ms"),
+    "filters": filters,
+    "journal": part("journal", "record bytes", "batch", "journal/s", "journal : plain"),
+    "ratis": part(
+        "ratis", "record bytes", "batch", "batches in flight", "journal/s", "journal : ratis"
+    ),
+    "clock": part("clock", "clock", "P50 ms", "P95 ms"),
+    "consistency": consistency,
+}
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--check", action="store_true", help="fails if a page has other figures")
+    check = parser.parse_args().check
+    report = json.loads((HERE / "report.json").read_text(encoding="utf-8"))
+    if report["quick"]:
+        sys.exit("report.json is of a run with --quick, whose figures mean nothing")
+    for page in PAGES:
+        old = page.read_text(encoding="utf-8")
+        new = PLACE.sub(lambda place: place[1] + FIGURES[place[2]](report) + place[3], old)
+        if not check:
+            page.write_text(new, encoding="utf-8")
+        elif new != old:
+            sys.exit(f"{page.name} differs from the report: run {Path(__file__).relative_to(HOME)}")
+
+
+if __name__ == "__main__":
+    main()
