@@ -11,15 +11,14 @@ public enum ConsistencyLevel {
   /** Sees what the session wrote and read before. */
   READ_YOUR_WRITES,
   /** Sees every write that was acknowledged before the read began. */
-  STRONG,
-  /** A level of a newer server that this version of the client does not know. */
-  UNKNOWN;
+  STRONG;
 
   String wireName() {
     return WireNames.of(this);
   }
 
+  /** Programs loop over the levels, so a newer one counts as the weakest instead of as unknown. */
   static ConsistencyLevel of(JsonNode wireName) {
-    return WireNames.read(wireName.asText("eventual"), UNKNOWN);
+    return WireNames.read(wireName.asText(), EVENTUAL);
   }
 }

@@ -63,7 +63,7 @@ class NewerServerTest {
             """));
     SearchResponse response = client.search("a", Search.nearest(1f));
     assertThat(response.hits()).extracting(SearchHit::id).containsExactly("a");
-    assertThat(response.consistency().achieved()).isEqualTo(ConsistencyLevel.UNKNOWN);
+    assertThat(response.consistency().achieved()).isEqualTo(ConsistencyLevel.EVENTUAL);
     assertThat(response.warnings()).extracting(ResponseWarning::code).containsExactly("new");
   }
 
