@@ -2,6 +2,7 @@ package io.vecraft.program.local;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.vecraft.program.assembly.ArchiveSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +27,11 @@ final class ArchiveVariables {
   void keep(Map<String, String> environment) throws IOException {
     var kept = new TreeMap<>(environment);
     kept.keySet().removeIf(name -> !name.startsWith(PREFIX));
+    String place = kept.getOrDefault(PREFIX, "");
+    if (!place.isBlank()) {
+      // Refuses a wrong place, which might contain a key, before it is stored.
+      var unused = new ArchiveSettings(place);
+    }
     JSON.writeValue(file.toFile(), kept);
   }
 

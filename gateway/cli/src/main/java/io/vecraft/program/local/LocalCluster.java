@@ -221,7 +221,8 @@ public final class LocalCluster {
    * cluster that runs stays with the archive that it was started with.
    */
   public void keepArchiveOf(Map<String, String> environment) throws IOException {
-    if (saved.processes().stream().noneMatch(this::runs)) {
+    // After a failed start, etcd may run without any journal node.
+    if (saved.processes().stream().filter(p -> p.role().equals("journal")).noneMatch(this::runs)) {
       new ArchiveVariables(directory).keep(environment);
     }
   }

@@ -1,6 +1,7 @@
 package io.vecraft.program.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,6 +26,14 @@ class LocalClusterTest {
 
     LocalCluster.find(directory).orElseThrow().keepArchiveOf(Map.of());
     assertThat(runJournalNode()).endsWith("[||]");
+  }
+
+  @Test
+  void aPlaceWithAKeyIsRefusedAndNotStored() {
+    var variables = new ArchiveVariables(directory);
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> variables.keep(Map.of("VECRAFT_ARCHIVE", "s3://KEY:SECRET@bucket/p")));
+    assertThat(directory).isEmptyDirectory();
   }
 
   private String runJournalNode() throws IOException {
