@@ -41,7 +41,7 @@ final class ReadFields {
               "min_required_offset",
               LOWER_BOUND,
               ReadParams::minRequiredStamp,
-              "A stamp that the answer must include")
+              "A timestamp that the answer must include")
           .field("as_of", MOMENT, ReadParams::asOf, "Reads the data as it was at this moment")
           .field(
               "allow_partial",

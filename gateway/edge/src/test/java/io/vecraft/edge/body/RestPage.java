@@ -34,8 +34,8 @@ public final class RestPage {
           Map.entry("Schema", "[schema](collections.md#schema)"),
           Map.entry("Embedding", "[embedding](collections.md#embedding)"),
           Map.entry("Pool", "[pool](cluster.md#where-shards-are)"),
-          Map.entry("StampOrTime", "[stamp or time](consistency.md#the-past)"),
-          Map.entry("Stamp", "stamp, as text"));
+          Map.entry("StampOrTime", "[timestamp or time](consistency.md#the-past)"),
+          Map.entry("Stamp", "timestamp, as text"));
 
   private final ApiDocument document;
   private final UnaryOperator<String> permission;
