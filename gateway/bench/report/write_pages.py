@@ -22,6 +22,7 @@ Row = dict[str, Any]
 Report = dict[str, Any]
 
 DEFAULT = "vecraft float32"
+TUNED = "vecraft lvq8 fast"
 HEADLINE_SET = "embeddings384-cosine"
 
 
@@ -60,7 +61,7 @@ def summary(report: Report) -> str:
     compared = where(report["hnswlib"], set=HEADLINE_SET)
     default = where(compared, engine=DEFAULT)[0]
     ours = [row for row in compared if row["engine"].startswith("vecraft")]
-    best = max(ours, key=lambda row: row["x@0.99"])
+    tuned = where(compared, engine=TUNED)[0]
     peer = max((row for row in compared if row not in ours), key=lambda row: row["x@0.99"])
     generated = f"{ingest['vectors']:,} generated vectors of 384 dimensions"
     return table(
@@ -80,8 +81,9 @@ def summary(report: Report) -> str:
                 f"{default['x@0.99']:.1f} times hnswlib's rate with default settings",
             ],
             [
-                f"the same with `{best['engine'].removeprefix('vecraft ')}`",
-                f"{best['x@0.99']:.1f} times; {peer['engine']} reaches {peer['x@0.99']:.1f}",
+                "the same with 8-bit codes and the layout `fast`",
+                f"{tuned['x@0.99']:.1f} times; the fastest other library, "
+                f"{peer['engine'].split()[0]}, reaches {peer['x@0.99']:.1f}",
             ],
         ],
     )
