@@ -9,11 +9,11 @@ import os
 import pathlib
 import subprocess
 import sys
-import tarfile
 
 import java_client
 from server import Server, work_directory
 from surface import broken, surface
+from unpacking import unpack
 
 HERE = pathlib.Path(__file__).resolve().parent
 CHECKOUT = HERE.parents[1]
@@ -21,8 +21,7 @@ CHECKOUT = HERE.parents[1]
 
 def check_python(kept: pathlib.Path, program: str, endpoint: str, work: pathlib.Path) -> None:
     """Runs the tests of the released Python packages but for those whose result has been corrected since."""
-    with tarfile.open(kept / "client.tar.xz") as archive:
-        archive.extractall(work, filter="data")
+    unpack(kept / "client.tar.xz", work)
     client, package = work / "gateway/clients/python", work / "gateway/package/python"
     corrected = kept / "corrected.txt"
     lines = corrected.read_text().splitlines() if corrected.exists() else []

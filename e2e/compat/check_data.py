@@ -10,13 +10,13 @@ import pathlib
 import shutil
 import subprocess
 import sys
-import tarfile
 import time
 from collections.abc import Iterable
 
 from answers import TEN_YEARS_S, Answered, ask_again, ask_all, load
 from imports import resume_import
 from server import Server, work_directory
+from unpacking import unpack
 from workload import Workload
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -37,8 +37,7 @@ class OldData:
         self._program = program
         self._kept = HERE / "data" / version
         self._work = work
-        with tarfile.open(self._kept / "data.tar.xz") as archive:
-            archive.extractall(work, filter="data")
+        unpack(self._kept / "data.tar.xz", work)
         self._made = json.loads((work / "made.json").read_text())
         # The first release had no archive.
         self._archive = work / "archive" if (work / "archive").exists() else None

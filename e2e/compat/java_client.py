@@ -10,6 +10,8 @@ import tarfile
 import zipfile
 from collections.abc import Iterator
 
+from unpacking import unpack
+
 HERE = pathlib.Path(__file__).resolve().parent
 CHECKOUT = HERE.parents[1]
 TESTS = "gateway/program/src/test/java/io/vecraft/program/api"
@@ -33,8 +35,7 @@ def keep(checkout: pathlib.Path, kept: pathlib.Path) -> None:
 
 def check(kept: pathlib.Path, program: str, work: pathlib.Path) -> None:
     """Runs the released tests with the released jar, against servers of the program."""
-    with tarfile.open(kept / "java.tar.xz") as archive:
-        archive.extractall(work, filter="data")
+    unpack(kept / "java.tar.xz", work)
     libraries = (CHECKOUT / "gateway/program/target/test.classpath").read_text().split(os.pathsep)
     foreign = [jar for jar in libraries if not pathlib.Path(jar).name.startswith("vecraft-")]
     path = os.pathsep.join([str(work / "classes"), str(work / "client.jar"), *foreign])
