@@ -65,6 +65,7 @@ def databases(program: Program) -> dict[str, Any]:
     return {database["cluster"]: database for database in listed["databases"]}
 
 
+@pytest.mark.long
 def test_a_copy_is_refused_until_it_has_its_own_identity(program: Program, tmp_path: Path) -> None:
     server = serve(program, "d")
     write(server, "shared")

@@ -54,6 +54,7 @@ def failure_of_verify(program: Program, endpoint: str, env: Environment) -> str:
     return done.stderr
 
 
+@pytest.mark.long
 def test_a_server_archives_and_embeds_through_the_proxy(
     program: Program, company: Company, inside: Environment, tmp_path: Path
 ) -> None:

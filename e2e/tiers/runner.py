@@ -49,9 +49,11 @@ class Runner:
         self.results: list[Result] = []
 
     def run_suites(self, suites: Sequence[Suite], workers: int) -> None:
-        with ThreadPoolExecutor(workers) as pool:
+        with ThreadPoolExecutor(workers) as pool, ThreadPoolExecutor(1) as beside:
             try:
-                list(pool.map(self._run_suite, suites))
+                runs = [(beside if s.waits else pool).submit(self._run_suite, s) for s in suites]
+                for run in runs:
+                    run.result()
             except BaseException:
                 self.stop()
                 raise

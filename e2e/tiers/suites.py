@@ -34,6 +34,11 @@ class Suite:
     """Whether it needs an idle machine."""
 
     @property
+    def waits(self) -> bool:
+        """Whether it mostly waits for elections and leases, and so needs no core of its own."""
+        return self.target in ("journal/log", "journal/client", "journal/catalog")
+
+    @property
     def name(self) -> str:
         return f"{self.target}:long" if self.long else self.target
 
@@ -67,9 +72,9 @@ def _interfaces() -> Iterator[Suite]:
     yield from _by_tags(Suite("launcher", Tier.DEFAULT), _sources("e2e/launcher/test_*.py"))
     yield from _by_tags(Suite("python", Tier.QUICK), _sources("gateway/*/python/tests/test_*.py"))
     yield Suite("compat", Tier.DEFAULT)
-    yield Suite("package", Tier.DEFAULT)
     yield Suite("api", Tier.DEFAULT)
     yield Suite("examples", Tier.DEFAULT, frozenset([Need.CURL]))
+    yield Suite("package", Tier.ALL)
     yield Suite("cluster", Tier.ALL, etcd)
     yield Suite("volumes", Tier.ALL, engine, long=True, alone=True)
 

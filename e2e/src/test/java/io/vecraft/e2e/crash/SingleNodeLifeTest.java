@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * returns, and snapshots are made, in a random order. After every step the first default read
  * equals the model, and every acknowledged snapshot restores to the model of its moment.
  */
+@Tag("long")
 class SingleNodeLifeTest {
   private static final long SEED = Long.getLong("vecraft.seed", 1);
   private static final int LIVES = Integer.getInteger("vecraft.life.rounds", 2);
@@ -30,7 +31,6 @@ class SingleNodeLifeTest {
   }
 
   @Test
-  @Tag("long")
   void readsAndSnapshotsAreTrueInLongerLives() throws IOException {
     for (int life = 0; life < LIVES; life++) {
       live(SEED + life, 2);

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * checkpoint before, from another node or from the journal, and never answered from. What is
  * compared with is a node that was never damaged.
  */
+@Tag("slow")
 class CheckpointDamageTest {
   /** Magic, version, row bytes, first row, rows, checksum: the end of a file of rows. */
   private static final int TRAILER_BYTES = 36;

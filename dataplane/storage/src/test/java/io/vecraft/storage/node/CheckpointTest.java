@@ -35,12 +35,14 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restarts from checkpoints, and damage of every file, against a node that never stopped. */
+@Tag("slow")
 class CheckpointTest {
   @TempDir Path directory;
   private final long seed = Long.getLong("vecraft.seed", 1);

@@ -34,6 +34,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A journal whose beginning has been removed: only what no shard needs, and a shard that is damaged
  * afterwards is made again from what is left, or said to be lost.
  */
+@Tag("slow")
 class TruncatedJournalTest {
   @TempDir Path directory;
   private final long seed = Long.getLong("vecraft.seed", 1);

@@ -25,10 +25,12 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A collection of the past comes back next to what there is now. */
+@Tag("slow")
 class CollectionRestoreTest {
   private static final int RECORDS = 1_200;
   private static final List<String> IDS =

@@ -27,10 +27,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Snapshots through a running server. */
+@Tag("slow")
 class SnapshotsTest {
   private static final String SNAPSHOTS = "/v1/snapshots";
   private static final String VECTORS = "/v1/collections/a/vectors";

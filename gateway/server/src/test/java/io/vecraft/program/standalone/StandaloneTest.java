@@ -35,10 +35,12 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A standalone as its operator meets it: metadata lost, keys, certificates renewed. */
+@Tag("slow")
 class StandaloneTest {
   private final HttpClient http = HttpClient.newHttpClient();
 
@@ -103,6 +105,7 @@ class StandaloneTest {
   }
 
   @Test
+  @Tag("long")
   void aDamagedJournalIsRepairedFromItsArchive(@TempDir Path archive) throws Exception {
     int records = 100;
     var config = config().archive(Optional.of(new ArchiveSettings(archive.toString()))).build();

@@ -33,9 +33,11 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An archive that is condensed and cleaned shows the same as one that never is. */
+@Tag("slow")
 class ArchiveRetentionTest {
   private static final int ROUNDS = Integer.getInteger("vecraft.retention.rounds", 2);
   private static final long SEED = Long.getLong("vecraft.seed", 1);

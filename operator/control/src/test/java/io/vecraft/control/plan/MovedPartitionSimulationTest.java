@@ -24,6 +24,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
  * knew. At every moment each replica that counts is there, unless its node lost it; in the end the
  * partition is where it is wanted and nobody else has anything of it.
  */
+@Tag("slow")
 class MovedPartitionSimulationTest {
   private static final int PARTITION = 3;
   private static final int SEEDS = 2_000;
