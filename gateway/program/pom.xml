@@ -21,6 +21,22 @@
   <build>
     <finalName>vecraft-program</finalName>
     <plugins>
+      <!-- A build of an older commit may have left classes here, which would hide those of the other modules. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>no-classes</id>
+            <phase>initialize</phase>
+            <goals><goal>clean</goal></goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets><fileset><directory>${project.build.outputDirectory}</directory></fileset></filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- target/dist/lib holds the program and all that it needs; the jar's manifest names the rest. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
