@@ -79,6 +79,10 @@ def files(program: Path, packed: Path) -> Iterator[tuple[Path, str]]:
             copy = packed / name.replace("/", "-")
             copy.write_bytes(lzma.compress(file.read_bytes()))
             yield copy, f"{name}.xz"
+            # An installer removes only the files that it has installed.
+            empty = copy.with_suffix(".empty")
+            empty.touch()
+            yield empty, name
         elif file.is_file():
             yield file, name
 

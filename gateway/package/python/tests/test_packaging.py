@@ -10,6 +10,8 @@ from pathlib import Path
 
 import pytest
 
+from vecraft import _program
+
 PACKAGE = Path(__file__).resolve().parents[2]
 HOME = PACKAGE.parents[1]
 HOOK = runpy.run_path(str(PACKAGE / "python/hatch_build.py"))
@@ -44,3 +46,22 @@ def test_a_new_cxx_library_raises_the_tag_of_the_wheel(monkeypatch: pytest.Monke
     monkeypatch.setattr(platform, "libc_ver", lambda: ("glibc", "2.36"))
     assert HOOK["glibc_needed"](b"GLIBC_2.2.5\0GLIBC_2.17\0GLIBCXX_3.4.19\0") == 17
     assert HOOK["glibc_needed"](b"GLIBC_2.2.5\0GLIBC_2.17\0GLIBCXX_3.4.30\0") == 36
+
+
+def test_the_first_start_unpacks_class_archives_over_installed_files(tmp_path: Path) -> None:
+    contents = {"lib/classes.jsa": b"classes" * 1_000, "lib/vecraft-program.jar": b"jar"}
+    built, installed = tmp_path / "built", tmp_path / "installed"
+    for folder in (built, installed):
+        (folder / "lib").mkdir(parents=True)
+    for name, content in contents.items():
+        (built / name).write_bytes(content)
+    for file, name in HOOK["files"](built, tmp_path):
+        (installed / name).write_bytes(file.read_bytes())
+    files = set(installed.rglob("*"))
+    assert (installed / "lib/classes.jsa").read_bytes() == b""
+
+    _program.prepare_class_archives(installed)
+
+    assert {name: (installed / name).read_bytes() for name in contents} == contents
+    assert (installed / "lib/vecraft-program.jar").stat().st_mtime == _program.JAR_TIME
+    assert set(installed.rglob("*")) == files
