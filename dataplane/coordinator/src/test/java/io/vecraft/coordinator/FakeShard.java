@@ -251,6 +251,14 @@ public final class FakeShard implements ShardReader {
   @Override
   public synchronized ShardStats stats() {
     return new ShardStats(
-        at(frontier).size(), versions.size(), 0, frontier, 0, 1_000, Optional.empty());
+        at(frontier).size(),
+        versions.size(),
+        0,
+        frontier,
+        0,
+        1_000,
+        Optional.empty(),
+        "fast",
+        "lvq8");
   }
 }

@@ -494,7 +494,9 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
             frontier(),
             replay.appliedOffset(),
             m.state().offHeapBytes(),
-            damage()));
+            damage(),
+            m.state().vectors().layoutName(),
+            m.state().vectors().quantizationName()));
   }
 
   private <T> T read(long asOf, Function<MountedShard, T> read) {

@@ -12,6 +12,10 @@ import java.util.Optional;
  * @param appliedOffset last offset applied of its DATA partition
  * @param offHeapBytes memory outside the Java heap
  * @param damage what is damaged and being rebuilt; empty in good health
+ * @param layout that the replica has now: {@code fast} or {@code compact}; empty from an older
+ *     release
+ * @param quantization that its graph is searched with now: {@code lvq8} or {@code none}; empty from
+ *     an older release
  */
 public record ShardStats(
     long records,
@@ -20,4 +24,6 @@ public record ShardStats(
     long frontier,
     long appliedOffset,
     long offHeapBytes,
-    Optional<String> damage) {}
+    Optional<String> damage,
+    String layout,
+    String quantization) {}

@@ -143,7 +143,9 @@ public final class WireReads {
             .setVectorsNotIndexed(stats.vectorsNotIndexed())
             .setFrontier(stats.frontier())
             .setAppliedOffset(stats.appliedOffset())
-            .setOffHeapBytes(stats.offHeapBytes());
+            .setOffHeapBytes(stats.offHeapBytes())
+            .setLayout(stats.layout())
+            .setQuantization(stats.quantization());
     stats.damage().ifPresent(wire::setDamage);
     return wire.build();
   }
@@ -156,7 +158,9 @@ public final class WireReads {
         stats.getFrontier(),
         stats.getAppliedOffset(),
         stats.getOffHeapBytes(),
-        stats.hasDamage() ? Optional.of(stats.getDamage()) : Optional.empty());
+        stats.hasDamage() ? Optional.of(stats.getDamage()) : Optional.empty(),
+        stats.getLayout(),
+        stats.getQuantization());
   }
 
   /** An unsigned number of a message that Java reads as negative is out of range. */

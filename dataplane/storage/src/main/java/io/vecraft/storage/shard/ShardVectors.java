@@ -14,6 +14,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -81,6 +82,16 @@ public final class ShardVectors implements AutoCloseable {
   /** The shape of the index. */
   VectorIndexConfig config() {
     return config;
+  }
+
+  /** The present layout, as definitions name it. */
+  public String layoutName() {
+    return config.layout().name().toLowerCase(Locale.ROOT);
+  }
+
+  /** The present quantization, as definitions name it. */
+  public String quantizationName() {
+    return config.quantization().name().toLowerCase(Locale.ROOT);
   }
 
   /** Changes what is kept beside the graph; called by the thread that stores. */
