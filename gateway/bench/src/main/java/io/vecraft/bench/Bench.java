@@ -68,6 +68,7 @@ public final class Bench {
       case FILTERS -> FilterPart.run(plan, scratch, report);
       case CONSISTENCY -> ConsistencyPart.run(plan, environment.servers, scratch, report);
       case HNSWLIB -> ComparisonPart.run(plan, environment.kept, scratch, report);
+      case NOTEBOOK -> NotebookPart.run(plan, environment.kept, scratch, report);
     }
   }
 }

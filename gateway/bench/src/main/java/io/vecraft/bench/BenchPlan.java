@@ -38,17 +38,21 @@ public record BenchPlan(
     FILTERS,
     CONSISTENCY,
     /** The comparison with several libraries, of which hnswlib was the first. */
-    HNSWLIB
+    HNSWLIB,
+    /** The comparison with embedded databases, from Python. */
+    NOTEBOOK
   }
 
   /**
    * Data sets of the comparison with other libraries.
    *
    * @param sentences to embed, queries included; 0 for none
+   * @param notebookSentences the same for the comparison with embedded databases
    * @param embeddings a file of NumPy with a row for each vector, instead of the sentences
    * @param generated dimensions of generated sets to compare as well
    */
-  public record Comparison(int sentences, Optional<Path> embeddings, List<Integer> generated) {
+  public record Comparison(
+      int sentences, int notebookSentences, Optional<Path> embeddings, List<Integer> generated) {
     public Comparison {
       generated = List.copyOf(generated);
     }
@@ -80,6 +84,9 @@ public record BenchPlan(
 
   /** Sentences that are embedded unless another number is asked for. */
   public static final int SENTENCES = 10_000;
+
+  /** The same for embedded databases, some of which do not index a small collection. */
+  public static final int NOTEBOOK_SENTENCES = 60_000;
 
   private static final int SENTENCES_MIN = 2_000;
 

@@ -15,7 +15,16 @@ final class EmbeddingSets {
   private static final List<String> PACKAGES =
       List.of("onnxruntime", "huggingface_hub", "tokenizers>=1,<2");
 
+  /** How many sentences to embed, queries included, and the dimensions of their data sets. */
+  record Wanted(int sentences, List<Integer> dimensions) {}
+
   private EmbeddingSets() {}
+
+  /** Makes the data sets of the comparison with other libraries. */
+  static List<Path> make(PythonSide python, BenchPlan plan, Path kept, Path scratch)
+      throws IOException {
+    return make(python, plan, new Wanted(plan.comparison().sentences(), DIMENSIONS), kept, scratch);
+  }
 
   /**
    * Embeds sentences of the JDK's documentation comments.
@@ -23,7 +32,7 @@ final class EmbeddingSets {
    * @param kept where the embeddings stay for the next run
    * @param scratch for the data sets
    */
-  static List<Path> make(PythonSide python, BenchPlan plan, Path kept, Path scratch)
+  static List<Path> make(PythonSide python, BenchPlan plan, Wanted wanted, Path kept, Path scratch)
       throws IOException {
     Path sources = Path.of(System.getProperty("java.home"), "lib", "src.zip");
     if (!Files.exists(sources)) {
@@ -36,10 +45,10 @@ final class EmbeddingSets {
                 "make",
                 kept.toString(),
                 sources.toString(),
-                Integer.toString(plan.comparison().sentences()),
+                Integer.toString(wanted.sentences),
                 Integer.toString(plan.size().queries()),
                 scratch.toString()));
-    DIMENSIONS.forEach(dimension -> arguments.add(Integer.toString(dimension)));
+    wanted.dimensions.forEach(dimension -> arguments.add(Integer.toString(dimension)));
     return sets(python.script("embeddings.py", arguments));
   }
 

@@ -51,6 +51,13 @@ final class PythonSide {
     if (installed.contains(wanted)) {
       return;
     }
+    installAgain(requirements);
+    installed.add(wanted);
+    Files.write(file, installed);
+  }
+
+  /** Installs packages whose requirements may have changed since an earlier call. */
+  void installAgain(List<String> requirements) throws IOException {
     screen.working(
         "Installing for Python: "
             + requirements.stream()
@@ -61,8 +68,6 @@ final class PythonSide {
     command.addAll(List.of("-m", "pip", "install", "-q", "--disable-pip-version-check"));
     command.addAll(requirements);
     run(command);
-    installed.add(wanted);
-    Files.write(file, installed);
   }
 
   /** Runs one of the scripts beside this class; returns its result. */

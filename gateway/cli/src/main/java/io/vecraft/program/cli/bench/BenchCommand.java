@@ -76,7 +76,7 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--rounds",
       defaultValue = "3",
       paramLabel = "N",
-      description = "Rounds of the comparison with other libraries. Default: ${DEFAULT-VALUE}.")
+      description = "Rounds of hnswlib and notebook. Default: ${DEFAULT-VALUE}.")
   int rounds = 3;
 
   @Option(
@@ -84,15 +84,15 @@ public final class BenchCommand implements Callable<Integer> {
       paramLabel = "N",
       description =
           "Sentences to embed for the comparison with other libraries, 0 for none. Default:"
-              + " 10,000.")
+              + " 10,000, and 60,000 for notebook.")
   Optional<Integer> sentences = Optional.empty();
 
   @Option(
       names = "--embeddings",
       paramLabel = "FILE",
       description =
-          "Compare with other libraries, and measure ingest and protocol, on the rows of this .npy"
-              + " file, by cosine similarity.")
+          "Measure hnswlib, notebook, ingest and protocol on the rows of this .npy file, by cosine"
+              + " similarity.")
   Optional<Path> embeddings = Optional.empty();
 
   @Option(
@@ -130,6 +130,7 @@ public final class BenchCommand implements Callable<Integer> {
             layout,
             new BenchPlan.Comparison(
                 sentences.orElse(quick ? 0 : BenchPlan.SENTENCES),
+                sentences.orElse(quick ? 0 : BenchPlan.NOTEBOOK_SENTENCES),
                 embeddings,
                 quick && dimensions.isEmpty() ? List.of(64) : dimensions),
             seed,
