@@ -11,7 +11,7 @@ sealed interface EdgeKernel permits JavaEdgeKernel, NativeEdgeKernel {
    * @param estimates receives the results of {@link #estimate}, by slot
    */
   static EdgeKernel of(QueryTable table, float[] estimates) {
-    return NativeEdgeKernel.isAvailable() && !NativeEdgeKernel.isTurnedOff()
+    return NativeLibrary.isUsed()
         ? new NativeEdgeKernel(table, estimates, true)
         : new JavaEdgeKernel(table, estimates);
   }

@@ -1,6 +1,13 @@
 package io.vecraft.index.vector;
 
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.VectorShuffle;
@@ -32,6 +39,16 @@ final class Rotation {
   private final int length;
   private final int transformed;
   private final float[][] signs;
+  private final boolean isNative = NativeLibrary.isUsed();
+
+  /** The signs of one round after the other, for the native function. */
+  private final MemorySegment allSigns;
+
+  /** A constant, so that the compiler makes a direct call of it. */
+  private static final class Function {
+    static final MethodHandle ROTATE =
+        NativeLibrary.link("vecraft_rotate", FunctionDescriptor.ofVoid(ADDRESS, ADDRESS, JAVA_INT));
+  }
 
   Rotation(int dimension) {
     this.length = length(dimension);
@@ -40,13 +57,16 @@ final class Rotation {
     // With the factor that keeps the length of what is transformed.
     float factor = (float) (1 / Math.sqrt(transformed));
     this.signs = new float[ROUNDS][length];
+    float[] all = new float[ROUNDS * length];
     for (int round = 0; round < ROUNDS; round++) {
       int first = first(round);
       for (int i = 0; i < length; i++) {
         float size = i >= first && i < first + transformed ? factor : 1;
         signs[round][i] = random.nextInt(2) == 0 ? size : -size;
       }
+      System.arraycopy(signs[round], 0, all, round * length, length);
     }
+    this.allSigns = MemorySegment.ofArray(all);
   }
 
   private static VectorShuffle<Float> partners(int distance) {
@@ -77,6 +97,19 @@ final class Rotation {
 
   /** Rotates {@link #length} numbers, of which those beyond the dimension are 0. */
   void rotate(float[] vector) {
+    if (!isNative) {
+      rotateInJava(vector);
+      return;
+    }
+    Objects.checkFromIndexSize(0, length, vector.length);
+    try {
+      Function.ROTATE.invokeExact(MemorySegment.ofArray(vector), allSigns, length);
+    } catch (Throwable e) {
+      throw new IllegalStateException("the native kernel failed", e);
+    }
+  }
+
+  private void rotateInJava(float[] vector) {
     for (int round = 0; round < ROUNDS; round++) {
       float[] sign = signs[round];
       int first = first(round);

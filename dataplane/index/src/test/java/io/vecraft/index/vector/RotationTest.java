@@ -16,12 +16,21 @@ class RotationTest {
     "768, 1568925263",
     "1536, 345495615"
   })
-  void computesTheBitsThatStoredCodesWereMadeWith(int dimension, int hash) {
+  void computesTheBitsThatStoredCodesWereMadeWith(int dimension, int hash) throws Exception {
+    if (TestKernels.hasNative()) {
+      assertThat(hashOfRotated(dimension)).isEqualTo(hash);
+    }
+    try (var _ = TestKernels.useJava()) {
+      assertThat(hashOfRotated(dimension)).isEqualTo(hash);
+    }
+  }
+
+  private static int hashOfRotated(int dimension) {
     float[] vector = new float[Rotation.length(dimension)];
     for (int i = 0; i < dimension; i++) {
       vector[i] = 1f / (i + 1);
     }
     new Rotation(dimension).rotate(vector);
-    assertThat(Arrays.hashCode(vector)).isEqualTo(hash);
+    return Arrays.hashCode(vector);
   }
 }

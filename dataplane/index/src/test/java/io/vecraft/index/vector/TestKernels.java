@@ -15,12 +15,12 @@ final class TestKernels {
 
   /** Whether the native kernel is loaded. It has to be, where it can be built and run. */
   static boolean hasNative() {
-    if (!NativeEdgeKernel.isAvailable()) {
+    if (!NativeLibrary.AVAILABLE) {
       assertThat(canBuildAndRun())
           .withFailMessage("the native kernel is missing, although this machine can build it")
           .isFalse();
     }
-    return NativeEdgeKernel.isAvailable();
+    return NativeLibrary.AVAILABLE;
   }
 
   /** Whether this machine can; otherwise prints the line that the test runner collects. */
@@ -39,7 +39,7 @@ final class TestKernels {
         || !System.getProperty("os.arch").equals("amd64")) {
       return Optional.of("it is for Linux on x86-64");
     }
-    if (NativeEdgeKernel.isTurnedOff()) {
+    if (NativeLibrary.isTurnedOff()) {
       return Optional.of(SWITCH + " is false");
     }
     String processor = Files.readString(Path.of("/proc/cpuinfo"));
@@ -53,7 +53,7 @@ final class TestKernels {
   /** Gives the Java kernel to indexes that are first used before the result is closed. */
   static AutoCloseable useJava() {
     // The library is loaded once, and only while it is not turned off.
-    boolean _ = NativeEdgeKernel.isAvailable();
+    boolean _ = NativeLibrary.AVAILABLE;
     String before = System.getProperty(SWITCH, "true");
     System.setProperty(SWITCH, "false");
     assertThat(EdgeKernel.of(new QueryTable(64), new float[EdgeCodes.SLOTS]))
