@@ -1,20 +1,13 @@
 package io.vecraft.program.imports.engine;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.StreamWriteFeature;
 import io.vecraft.program.imports.ImportRecord;
-import io.vecraft.program.imports.Place;
 import io.vecraft.program.imports.RecordSource;
 import io.vecraft.program.rest.ApiException;
 import io.vecraft.program.rest.RestClient;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
@@ -27,9 +20,6 @@ import java.util.regex.Pattern;
 final class ImportRun {
   /** A batch is cut here whatever its number of records, well below what the server takes. */
   private static final int BATCH_BYTES = 8 << 20;
-
-  private static final JsonFactory JSON =
-      JsonFactory.builder().enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER).build();
 
   /** A part of a refused request: {@code vectors[12].metadata.year}. */
   private static final Pattern ITEM = Pattern.compile("vectors\\[([0-9]{1,9})\\]\\.?(.*)");
@@ -59,7 +49,7 @@ final class ImportRun {
   }
 
   /** A record of a batch that is being put together. */
-  private record Item(Place place, byte[] json) {}
+  private record Item(ImportRecord record, byte[] json) {}
 
   /**
    * Sends what the state does not know to be acknowledged; returns how many records that was. Of
@@ -148,28 +138,21 @@ final class ImportRun {
     while (records < batch && start + records < limit && bytes < BATCH_BYTES && source.hasNext()) {
       ImportRecord record = source.next();
       ids.add(record.id(), record.place().number());
-      Item item = new Item(record.place(), json(record));
+      Item item = new Item(record, UpsertBody.packed(record));
       items.put(record.id(), item);
       bytes += item.json().length;
       records++;
     }
     rows.set(start + records);
-    ByteArrayOutputStream body = new ByteArrayOutputStream((int) bytes + 64);
-    body.writeBytes("{\"vectors\":[".getBytes(StandardCharsets.UTF_8));
-    String separator = "";
-    for (Item item : items.values()) {
-      body.writeBytes(separator.getBytes(StandardCharsets.UTF_8));
-      body.writeBytes(item.json());
-      separator = ",";
-    }
-    body.writeBytes("]}".getBytes(StandardCharsets.UTF_8));
+    List<ImportRecord> kept = items.values().stream().map(Item::record).toList();
     return new ImportWriter.Batch(
         "import-" + run + "-" + start,
-        body.toByteArray(),
+        UpsertBody.of(items.values().stream().map(Item::json).toList()),
+        Optional.of(() -> UpsertBody.of(kept.stream().map(UpsertBody::withNumbers).toList())),
         records,
         start + records,
         List.copyOf(items.keySet()),
-        items.values().stream().map(Item::place).toList());
+        kept.stream().map(ImportRecord::place).toList());
   }
 
   /** The refusal with the place and the id of the record that it is about. */
@@ -186,32 +169,5 @@ final class ImportRun {
         "%s (id %s): %s".formatted(batch.places().get(index), id, e.getMessage()),
         item.group(2),
         "");
-  }
-
-  private static byte[] json(ImportRecord record) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream(1 << 10);
-    try (JsonGenerator json = JSON.createGenerator(bytes)) {
-      write(json, record);
-    } catch (IOException e) {
-      throw new UncheckedIOException("writing to memory", e);
-    }
-    return bytes.toByteArray();
-  }
-
-  private static void write(JsonGenerator json, ImportRecord record) throws IOException {
-    json.writeStartObject();
-    json.writeStringField("id", record.id());
-    if (record.vector().isPresent()) {
-      json.writeArrayFieldStart("vector");
-      for (float value : record.vector().get()) {
-        json.writeNumber(value);
-      }
-      json.writeEndArray();
-    } else {
-      json.writeStringField("text", record.text().orElse(""));
-    }
-    json.writeFieldName("metadata");
-    json.writeRawValue(new String(record.metadataJson(), StandardCharsets.UTF_8));
-    json.writeEndObject();
   }
 }

@@ -149,11 +149,12 @@ public final class ImportTarget {
   public void awaitIndex(ImportDisplay display) throws InterruptedException {
     long left = notIndexed();
     long since = System.nanoTime();
-    long pauseMs = 50;
+    long began = since;
     try (ImportDisplay.Counter progress = display.count("vectors indexed", left)) {
       while (left > 0) {
-        Thread.sleep(pauseMs);
-        pauseMs = Math.min(1_000, pauseMs * 2);
+        // A tenth of the time so far, so that the end is not noticed much later than it came.
+        long waitedMs = Duration.ofNanos(System.nanoTime() - began).toMillis();
+        Thread.sleep(Math.clamp(waitedMs / 10, 50, 250));
         long now = notIndexed();
         if (now < left) {
           since = System.nanoTime();

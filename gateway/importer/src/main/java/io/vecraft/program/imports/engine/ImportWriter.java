@@ -15,6 +15,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Upserts batches into a collection, several at the same time and never more than that. A batch is
@@ -40,15 +41,36 @@ public final class ImportWriter implements AutoCloseable {
   private final AtomicReference<Optional<RuntimeException>> failure =
       new AtomicReference<>(Optional.empty());
 
+  /** Whether the server is of a release that takes no vectors as base64. */
+  private volatile boolean needsNumbers;
+
   /**
    * The body of one call.
    *
+   * @param withNumbers the same with arrays of numbers, if the body has its vectors as base64
    * @param records of the source in it, the last one being number {@code end - 1}
    * @param ids of the records in the order of the body, each once
    * @param places of the same records in their file
    */
   public record Batch(
-      String requestId, byte[] body, int records, long end, List<String> ids, List<Place> places) {}
+      String requestId,
+      byte[] body,
+      Optional<Supplier<byte[]>> withNumbers,
+      int records,
+      long end,
+      List<String> ids,
+      List<Place> places) {
+    /** A batch whose body servers of all releases take. */
+    public Batch(
+        String requestId,
+        byte[] body,
+        int records,
+        long end,
+        List<String> ids,
+        List<Place> places) {
+      this(requestId, body, Optional.empty(), records, end, ids, places);
+    }
+  }
 
   /**
    * @param done is called for every acknowledged batch, by any thread, in any order
@@ -132,8 +154,27 @@ public final class ImportWriter implements AutoCloseable {
   }
 
   private void deliver(Batch batch, String requestId) {
-    RestClient.Call call =
-        RestClient.Call.of("POST", path).bytes(batch.body()).requestId(requestId);
+    if (!needsNumbers || batch.withNumbers().isEmpty()) {
+      try {
+        deliver(batch.body(), requestId);
+        return;
+      } catch (ApiException e) {
+        if (batch.withNumbers().isEmpty() || !refusesTypeOfVector(e)) {
+          throw e;
+        }
+        needsNumbers = true;
+      }
+    }
+    deliver(batch.withNumbers().orElseThrow().get(), requestId);
+  }
+
+  /** A vector that is wrong in another way has the code {@code invalid_vector}. */
+  private static boolean refusesTypeOfVector(ApiException e) {
+    return e.code().equals("invalid_argument") && e.field().orElse("").endsWith("].vector");
+  }
+
+  private void deliver(byte[] body, String requestId) {
+    RestClient.Call call = RestClient.Call.of("POST", path).bytes(body).requestId(requestId);
     for (int attempt = 1; ; attempt++) {
       String undecided = undecided(api.send(call).body());
       if (undecided.isEmpty()) {

@@ -13,11 +13,14 @@ import io.vecraft.program.rest.FakeServer;
 import io.vecraft.program.rest.RestClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -155,7 +158,7 @@ class ImportRunTest {
     try {
       List<String> ids = new ArrayList<>();
       for (JsonNode record : RestClient.JSON.readTree(request.body()).path("vectors")) {
-        assertThat(record.path("vector").size()).isEqualTo(2);
+        assertThat(vector(record)).containsExactly(record.path("id").asInt(), 0.5f);
         assertThat(record.path("metadata").path("n").asText())
             .isEqualTo(record.path("id").asText());
         ids.add(record.path("id").asText());
@@ -164,6 +167,28 @@ class ImportRunTest {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private static float[] vector(JsonNode record) {
+    byte[] bytes = Base64.getDecoder().decode(record.path("vector").textValue());
+    float[] vector = new float[bytes.length / Float.BYTES];
+    ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().get(vector);
+    return vector;
+  }
+
+  @Test
+  void aServerThatTakesNoBase64GetsArraysOfNumbers() throws IOException {
+    server.answer(request ->
+        read(request).at("/vectors/0/vector").isArray()
+            ? FakeServer.ok(WRITTEN)
+            : new FakeServer.Reply(
+                400,
+                "{\"error\":{\"code\":\"invalid_argument\",\"message\":\"an array is required\","
+                    + "\"field\":\"vectors[0].vector\",\"request_id\":\"r\"}}"));
+    assertThat(run(state(false), 1)).isEqualTo(RECORDS);
+    assertThat(server.requests()).as("ten batches and one refusal").hasSize(11);
+    assertThat(read(server.requests().getLast()).at("/vectors/4"))
+        .hasToString("{\"id\":\"94\",\"vector\":[94.0,0.5],\"metadata\":{\"n\":94}}");
   }
 
   @Test
@@ -286,7 +311,7 @@ class ImportRunTest {
         pause();
       }
       assertThat(vectors.findValuesAsText("id")).doesNotHaveDuplicates();
-      vectors.forEach(v -> stored.put(v.path("id").asText(), v.at("/vector/0").asInt()));
+      vectors.forEach(v -> stored.put(v.path("id").asText(), (int) vector(v)[0]));
       return FakeServer.ok(WRITTEN);
     });
     ImportRun run;

@@ -1,0 +1,77 @@
+package io.vecraft.program.imports.engine;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.StreamWriteFeature;
+import io.vecraft.program.imports.ImportRecord;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/** Records as the JSON of an upsert. */
+final class UpsertBody {
+  private static final JsonFactory JSON =
+      JsonFactory.builder().enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER).build();
+
+  private UpsertBody() {}
+
+  /** The body of a request with records that are written already. */
+  static byte[] of(List<byte[]> records) {
+    int bytes = records.stream().mapToInt(record -> record.length + 1).sum();
+    ByteArrayOutputStream body = new ByteArrayOutputStream(bytes + 16);
+    body.writeBytes("{\"vectors\":[".getBytes(StandardCharsets.UTF_8));
+    for (int i = 0; i < records.size(); i++) {
+      if (i > 0) {
+        body.write(',');
+      }
+      body.writeBytes(records.get(i));
+    }
+    body.writeBytes("]}".getBytes(StandardCharsets.UTF_8));
+    return body.toByteArray();
+  }
+
+  /** A record with its vector as base64, so that neither side converts decimal numbers. */
+  static byte[] packed(ImportRecord record) {
+    return json(record, true);
+  }
+
+  /** A record with its vector as an array, which servers of all releases take. */
+  static byte[] withNumbers(ImportRecord record) {
+    return json(record, false);
+  }
+
+  private static byte[] json(ImportRecord record, boolean packed) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream(1 << 10);
+    try (JsonGenerator json = JSON.createGenerator(bytes)) {
+      json.writeStartObject();
+      json.writeStringField("id", record.id());
+      if (record.vector().isEmpty()) {
+        json.writeStringField("text", record.text().orElse(""));
+      } else if (packed) {
+        json.writeBinaryField("vector", littleEndian(record.vector().get()));
+      } else {
+        json.writeArrayFieldStart("vector");
+        for (float value : record.vector().get()) {
+          json.writeNumber(value);
+        }
+        json.writeEndArray();
+      }
+      json.writeFieldName("metadata");
+      json.writeRawValue(new String(record.metadataJson(), StandardCharsets.UTF_8));
+      json.writeEndObject();
+    } catch (IOException e) {
+      throw new UncheckedIOException("writing to memory", e);
+    }
+    return bytes.toByteArray();
+  }
+
+  private static byte[] littleEndian(float[] vector) {
+    ByteBuffer bytes = ByteBuffer.allocate(vector.length * Float.BYTES);
+    bytes.order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().put(vector);
+    return bytes.array();
+  }
+}
