@@ -22,6 +22,7 @@ REPLACEMENTS = [
     ),
     (r"\bAsyncBaseTransport\b", "BaseTransport"),
     (r"\bAsync([A-Z])", r"\1"),
+    (r"\._async_", "._"),
     (r"\b__a(enter|exit)__\b", r"__\1__"),
     (r"\baclose\b", "close"),
     (r"\basync (def|with|for)\b", r"\1"),

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import dataclasses
 import os
 from collections.abc import AsyncIterator, Iterable, Mapping, Sequence
 from types import TracebackType
@@ -10,13 +11,15 @@ from typing import Any, TypeVar
 
 import httpx
 
-from . import _batches, _call, _calls, _values, models
+from . import _batches, _call, _calls, _values, _writes, models
+from ._async_connections import AsyncConnections
 from ._call import Call
 from ._endpoint import address, endpoint_of, no_connection
 from ._proxy import proxy_for
 from ._tokens import LastWrite, TokenHolder, stamp_of
 from ._types import Filter, Json, Moment, RecordId, Vector
 from ._warn import warn
+from ._wire import Locator, Response, Target
 from ._writes import Records
 from .errors import ConnectionFailedError, ResponseTimeoutError, VecraftError
 from .models import ConsistencyLevel
@@ -28,6 +31,9 @@ T = TypeVar("T")
 
 class AsyncOperations:
     """Everything that a client and a session can do."""
+
+    #: Whether vectors are sent as bytes. A transport of the caller may read them, and gets numbers.
+    _packs_vectors = True
 
     async def _run(self, call: Call[T]) -> T:
         raise NotImplementedError
@@ -98,13 +104,17 @@ class AsyncOperations:
         ``ack="applied"`` answers once eventual reads see it too.
         """
         name = _call.request_id_of(request_id)
-        parts = _batches.RecordParts(collection, records)
+        parts = _batches.RecordParts(collection, records, packed=self._packs_vectors)
         results: list[models.BatchResult] = []
         try:
             for part in parts:
                 part_id = _batches.request_id_of_part(name, len(results))
                 call = _calls.upsert(collection, part, ack=ack, request_id=part_id)
-                results.append(await self._run(call))
+                try:
+                    results.append(await self._run(call))
+                except VecraftError as error:
+                    if not parts.repeats_unpacked(error):
+                        raise
         except VecraftError as error:
             parts.locate(error, name)
             raise
@@ -405,7 +415,7 @@ class AsyncVecraftClient(AsyncOperations):
         timeout_seconds: float = 30.0,
         retries: RetryPolicy | None = None,
         verify: Any = True,
-        transport: httpx.AsyncBaseTransport | None = None,
+        transport: httpx.AsyncBaseTransport | Locator | None = None,
         read_your_writes: bool = True,
     ) -> None:
         """Connects at the first call.
@@ -417,7 +427,7 @@ class AsyncVecraftClient(AsyncOperations):
             timeout_seconds: of one try.
             retries: how patient the client is.
             verify: as of httpx: True, False, or an ssl.SSLContext.
-            transport: as of httpx, to reach the server in another way.
+            transport: as of httpx, to reach the server in another way; calls then take longer.
             read_your_writes: whether reads wait for what this client wrote before; False takes the
                 fastest replica, whatever it has.
         """
@@ -431,24 +441,35 @@ class AsyncVecraftClient(AsyncOperations):
         self._headers = headers
         self._verify = verify
         self._transport = transport
+        self._packs_vectors = transport is None or isinstance(transport, Locator)
+        self._sends_numbers = not self._packs_vectors
         self._connect()
 
     def _connect(self) -> None:
+        self._proxy = proxy_for(self._url) if self._transport is None else None
+        self._http = self._connections()
+        self._process = os.getpid()
+
+    def _connections(self) -> AsyncConnections | httpx.AsyncClient:
+        """Direct ones, unless the way to the server needs httpx."""
         transport = self._transport
-        self._proxy = proxy_for(self._url) if transport is None else None
+        if isinstance(transport, Locator) or (
+            transport is None and self._proxy is None and Target.takes(self._url)
+        ):
+            target = Target(self._url, self._headers, self._verify, transport)
+            return AsyncConnections(target, self._timeout_seconds)
         if self._proxy is not None:
             try:
                 transport = httpx.AsyncHTTPTransport(verify=self._verify, proxy=self._proxy.url)
             except (ImportError, ValueError, httpx.InvalidURL) as e:
                 raise self._proxy.unusable(self._url, e) from None
-        self._http = httpx.AsyncClient(
+        return httpx.AsyncClient(
             base_url=self._url,
             headers=self._headers,
             timeout=self._timeout_seconds,
             # With a transport, httpx chooses no proxy by itself.
             transport=transport or httpx.AsyncHTTPTransport(verify=self._verify),
         )
-        self._process = os.getpid()
 
     def __getstate__(self) -> dict[str, Any]:
         return {name: value for name, value in vars(self).items() if name != "_http"}
@@ -458,7 +479,7 @@ class AsyncVecraftClient(AsyncOperations):
         self._connect()
 
     def __repr__(self) -> str:
-        return f"{type(self).__name__}({address(self._http.base_url)!r})"
+        return f"{type(self).__name__}({address(self._url)!r})"
 
     def create_session(self, token: str | None = None) -> AsyncSession:
         """A session, whose reads see what it wrote and never go back.
@@ -498,10 +519,12 @@ class AsyncVecraftClient(AsyncOperations):
         added = written if session is None and call.sees_writes else None
         pauses = Pauses(self._retries)
         while True:
+            if self._sends_numbers and call.body and _writes.is_packed(call.body):
+                call = dataclasses.replace(call, body=_writes.unpacked(call.body))
             headers = call.all_headers(request_id, session or added, default_level)
             headers |= self._time_limit
             response = await self._exchange(call, request_id, headers)
-            received: httpx.Headers | None = None
+            received: Mapping[str, str] | None = None
             if isinstance(response, VecraftError):
                 error = response
             else:
@@ -517,8 +540,8 @@ class AsyncVecraftClient(AsyncOperations):
                     result = _call.result_of(call, answer)
                     pause = pauses.next(received) if call.again(result) else None
                     if pause is None:
-                        for warning in models.ResponseWarning.list_of(answer.body):
-                            if call.shows_warnings:
+                        if call.shows_warnings and "warnings" in answer.body:
+                            for warning in models.ResponseWarning.list_of(answer.body):
                                 warn(warning.message)
                         return result
                     await asyncio.sleep(pause)
@@ -531,6 +554,9 @@ class AsyncVecraftClient(AsyncOperations):
                 if self._time_limit and error.field in self._time_limit:
                     # This server is configured to allow less.
                     self._time_limit = {}
+                    continue
+                if call.body and _writes.is_packed(call.body) and _writes.refuses_packed(error):
+                    self._sends_numbers = True
                     continue
                 # A conflict reports data as well: later reads must not return an older state.
                 if tokens:
@@ -546,7 +572,7 @@ class AsyncVecraftClient(AsyncOperations):
 
     async def _exchange(
         self, call: Call[T], request_id: str, headers: dict[str, str]
-    ) -> httpx.Response | VecraftError:
+    ) -> Response | httpx.Response | VecraftError:
         """One try: an answer, or why none came where another try may help.
 
         Raises:
@@ -557,7 +583,7 @@ class AsyncVecraftClient(AsyncOperations):
         if self._process != os.getpid():
             # A process that was forked must not use the connections of its parent.
             self._connect()
-        url = self._http.base_url
+        url = self._url
         error: VecraftError
         try:
             return await self._http.request(
@@ -599,6 +625,7 @@ class AsyncSession(AsyncOperations):
 
     def __init__(self, client: AsyncVecraftClient, token: str | None = None) -> None:
         self._client = client
+        self._packs_vectors = client._packs_vectors
         self._tokens = TokenHolder(None if token is None else _values.header(token, "token"))
 
     def __repr__(self) -> str:

@@ -8,7 +8,7 @@ from typing import Any
 
 from . import _values
 from ._rows import records_of
-from ._writes import Records, record_of, upsert_json
+from ._writes import Records, is_packed, record_of, refuses_packed, unpacked, upsert_json
 from .errors import InvalidValueError, VecraftError
 from .models import BatchResult, DeleteResult
 
@@ -75,14 +75,35 @@ class RecordParts:
     may in one request.
     """
 
-    def __init__(self, collection: str, records: Records) -> None:
+    def __init__(self, collection: str, records: Records, *, packed: bool) -> None:
         self._collection = _values.collection_name(collection)
         self._records = records_of(records)
         #: How many records were in the parts before the current one.
         self.done = 0
+        self._write = _values.packed_json if packed else _values.vector_json
+        self._part: list[bytes] = []
+        self._refused = False
 
     def __iter__(self) -> Iterator[list[bytes]]:
-        encoded = self._encoded()
+        return self._counted(self._encoded())
+
+    def repeats_unpacked(self, error: VecraftError) -> bool:
+        """Whether the error refuses packed vectors; the records then come again, as numbers."""
+        self._refused = refuses_packed(error) and any(map(is_packed, self._part))
+        return self._refused
+
+    def _counted(self, encoded: Iterator[bytes]) -> Iterator[list[bytes]]:
+        for part in self._cut(encoded):
+            self._part, self._refused = part, False
+            yield part
+            if self._refused:
+                # Numbers are longer, and may need several requests.
+                yield from self._counted(map(unpacked, part))
+            else:
+                self.done += len(part)
+
+    @staticmethod
+    def _cut(encoded: Iterator[bytes]) -> Iterator[list[bytes]]:
         waiting: list[bytes] = []
         size = 0
         for record in encoded:
@@ -98,7 +119,6 @@ class RecordParts:
         for record in _then(waiting, encoded):
             if part and (len(part) == PART_ITEMS or size + len(record) > PART_BYTES):
                 yield part
-                self.done += len(part)
                 part, size = [], 0
             part.append(record)
             size += len(record) + 1
@@ -109,7 +129,7 @@ class RecordParts:
         for index, given in enumerate(self._records):
             at = f"vectors[{index}]."
             record = record_of(given, at)
-            encoded = upsert_json(record, at, self._collection)
+            encoded = upsert_json(record, at, self._collection, self._write)
             first = seen.setdefault(_values.record_id(record.id), index)
             if first != index:
                 raise InvalidValueError(

@@ -9,9 +9,11 @@ from dataclasses import dataclass, field
 from typing import Generic, TypeVar
 
 import httpx
+import msgspec
 
 from . import _values
 from ._types import Json
+from ._wire import Response
 from .errors import VecraftError, error_for
 from .models import ConsistencyLevel
 
@@ -22,7 +24,7 @@ SERVER_SECONDS = 30
 SERVER_SECONDS_MAX = 300
 
 
-@dataclass(frozen=True)
+@dataclass(slots=True)
 class Answer:
     """An answer below 400."""
 
@@ -32,7 +34,7 @@ class Answer:
     request_id: str
 
 
-@dataclass(frozen=True)
+@dataclass(slots=True)
 class Call(Generic[T]):
     """One call. ``parse`` reads its answer; ``again`` says that an answer needs another try."""
 
@@ -82,13 +84,17 @@ def time_limit(timeout_seconds: float | None) -> dict[str, str]:
 def parse_json(content: bytes) -> Json | None:
     """The object in an answer, None when it is not one."""
     try:
-        body = json.loads(content)
-    except ValueError:
-        return None
+        body = msgspec.json.decode(content)
+    except (msgspec.DecodeError, ValueError):
+        try:
+            # The slower parser also takes what metadata may hold, such as the number 1e400.
+            body = json.loads(content)
+        except ValueError:
+            return None
     return body if isinstance(body, dict) else None
 
 
-def answer_of(response: httpx.Response, request_id: str) -> Answer:
+def answer_of(response: Response | httpx.Response, request_id: str) -> Answer:
     """The answer in a response below 400.
 
     Raises:

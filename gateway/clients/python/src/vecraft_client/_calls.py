@@ -107,7 +107,7 @@ def vector_search(
         "POST",
         "/v1/vectors/search",
         lambda answer: models.SearchResponse.from_json(answer.body, answer.token),
-        body=record_json(body | fields, vector),
+        body=record_json(body | fields, vector, write=_values.packed_json),
         level=level,
         # A read of the past has its moment; an additional level would contradict it.
         is_read="as_of" not in fields,
@@ -136,7 +136,7 @@ def insert_vector(
         "POST",
         "/v1/vectors",
         lambda a: models.WriteResult.from_json(a.body, body.get("id", ""), a.request_id, a.token),
-        body=record_json(body, vector),
+        body=record_json(body, vector, write=_values.packed_json),
         request_id=request_id,
         writes=True,
     )

@@ -30,6 +30,7 @@ _REQUEST_ID = re.compile(r"[A-Za-z0-9._:-]{1,128}")
 _LISTS = (list, tuple, Set, KeysView, ValuesView, deque, range)
 _SHOWN_CHARS = 60
 _INTEGER_MAX = 10**300
+_ENCODER = json.JSONEncoder(allow_nan=False, ensure_ascii=False, separators=(",", ":"))
 
 
 def shown(value: Any) -> str:
@@ -44,7 +45,7 @@ def refused(message: str, field: str) -> InvalidValueError:
 
 def encode(value: Any) -> bytes:
     """Compact JSON of a value that holds nothing but what JSON has."""
-    return json.dumps(value, allow_nan=False, ensure_ascii=False, separators=(",", ":")).encode()
+    return _ENCODER.encode(value).encode()
 
 
 # --- metadata and filters -----------------------------------------------------------------------

@@ -11,6 +11,7 @@ from typing import Any
 from . import _values
 from ._types import Json, SupportsToDict, Vector
 from ._warn import warn
+from .errors import VecraftError
 
 #: The metadata of a record may have this many bytes of JSON.
 METADATA_BYTES_MAX = 65_536
@@ -50,6 +51,29 @@ def record_json(
         return rest
     numbers = write(_values.floats_of(vector, f"{at}vector"))
     return VECTOR_PREFIX + numbers + (b"," if body else b"") + rest[1:]
+
+
+def is_packed(record: bytes) -> bool:
+    """Whether a record, or a search, has its vector as bytes."""
+    return record.startswith(VECTOR_PREFIX + b'"')
+
+
+def unpacked(record: bytes) -> bytes:
+    """The record with its vector as numbers."""
+    if not is_packed(record):
+        return record
+    begin = len(VECTOR_PREFIX) + 1
+    end = record.index(b'"', begin)
+    return VECTOR_PREFIX + _values.unpacked_json(record[begin:end]) + record[end + 1 :]
+
+
+def refuses_packed(error: VecraftError) -> bool:
+    """Whether the error is that of a server of the first release, which takes numbers only."""
+    return (
+        (error.status, error.code) == (400, "invalid_argument")
+        and (error.field or "").endswith("vector")
+        and "an array of numbers" in error.message
+    )
 
 
 def content_of(

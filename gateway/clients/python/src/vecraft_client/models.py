@@ -163,7 +163,7 @@ class ResponseWarning:
         ]
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, init=False)
 class SearchResult:
     """One hit. A larger score is nearer."""
 
@@ -174,15 +174,33 @@ class SearchResult:
     metadata: Json
     vector: list[float] | None = None
 
+    def __init__(
+        self,
+        id: str,
+        score: float,
+        distance: float | None,
+        version: int,
+        metadata: Json,
+        vector: list[float] | None = None,
+    ) -> None:
+        # The constructor of a frozen dataclass takes twice as long, and answers have many hits.
+        fields = self.__dict__
+        fields["id"] = id
+        fields["score"] = score
+        fields["distance"] = distance
+        fields["version"] = version
+        fields["metadata"] = metadata
+        fields["vector"] = vector
+
     @classmethod
     def from_json(cls, body: Json) -> SearchResult:
         return cls(
-            id=body["id"],
-            score=float(body["score"]),
-            distance=body.get("distance"),
-            version=_stamp(body.get("version")),
-            metadata=body.get("metadata") or {},
-            vector=body.get("vector"),
+            body["id"],
+            float(body["score"]),
+            body.get("distance"),
+            int(body.get("version") or 0),
+            body.get("metadata") or {},
+            body.get("vector"),
         )
 
     def __repr__(self) -> str:

@@ -90,6 +90,8 @@ def _declared(options: type) -> dict[str, tuple[Any, ...]]:
 
 def fields_of(options: type, given: Mapping[str, Any], call: str) -> Json:
     """The fields of a request. An unknown keyword is a TypeError, as with any function."""
+    if not given:
+        return {}
     declared = _declared(options)
     for name in given:
         if name not in declared:

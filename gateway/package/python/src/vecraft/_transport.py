@@ -2,16 +2,15 @@
 
 from __future__ import annotations
 
-import os
 from pathlib import Path
 
-import httpx
+from vecraft_client._wire import Locator
 
 from ._folder import Folder, ServerStartError, folder_of
 
 
-class FolderTransport(httpx.BaseTransport):
-    """Sends requests to the server of a folder, which is started again if it was killed."""
+class FolderTransport(Locator):
+    """Leads requests to the server of a folder, which is started again if it was killed."""
 
     def __init__(self, path: Path, start_timeout_seconds: float, folder: Folder | None) -> None:
         """Takes over the use of an attached folder; without one, the first request finds it."""
@@ -19,23 +18,13 @@ class FolderTransport(httpx.BaseTransport):
         self._start_timeout_seconds = start_timeout_seconds
         self._folder = folder
         self._attached = folder is not None
-        self._http = httpx.HTTPTransport()
-        self._process = os.getpid()
 
     def __reduce__(self) -> tuple[type[FolderTransport], tuple[Path, float, None]]:
         # Nothing is opened while it is unpickled: an error there makes a pool of processes hang.
         return FolderTransport, (self._path, self._start_timeout_seconds, None)
 
-    def handle_request(self, request: httpx.Request) -> httpx.Response:
-        server = httpx.URL(self._opened().endpoint(self._start_timeout_seconds))
-        if self._process != os.getpid():
-            # A process that was forked must not use the connections of its parent.
-            self._http = httpx.HTTPTransport()
-            self._process = os.getpid()
-        if request.url.port != server.port:
-            request.url = request.url.copy_with(port=server.port)
-            request.headers["Host"] = f"{server.host}:{server.port}"
-        return self._http.handle_request(request)
+    def port(self) -> int:
+        return int(self._opened().endpoint(self._start_timeout_seconds).rpartition(":")[2])
 
     def _opened(self) -> Folder:
         if self._folder is None:
@@ -49,7 +38,6 @@ class FolderTransport(httpx.BaseTransport):
         return self._folder
 
     def close(self) -> None:
-        self._http.close()
         attached, self._attached = self._attached, False
         if attached and self._folder is not None:
             self._folder.detach()
