@@ -66,20 +66,19 @@ public final class Applier {
    * Applies an object unless it has its desired state.
    *
    * @param live the current object, from a cache
-   * @return whether it was applied
+   * @return the object as the API server has it now, if it was applied
    */
-  public boolean apply(HasMetadata desired, Optional<? extends HasMetadata> live) {
-    Optional<String> reason = reason(desired, live);
-    reason.ifPresent(why -> {
-      LOG.info(
-          "applying {} {}/{}: {}",
-          desired.getKind(),
-          desired.getMetadata().getNamespace(),
-          desired.getMetadata().getName(),
-          why);
-      client.resource(stamped(desired)).patch(SERVER_SIDE);
-    });
-    return reason.isPresent();
+  public Optional<HasMetadata> apply(HasMetadata desired, Optional<? extends HasMetadata> live) {
+    return reason(desired, live)
+        .map(why -> {
+          LOG.info(
+              "applying {} {}/{}: {}",
+              desired.getKind(),
+              desired.getMetadata().getNamespace(),
+              desired.getMetadata().getName(),
+              why);
+          return client.resource(stamped(desired)).patch(SERVER_SIDE);
+        });
   }
 
   /** The object with the digest of itself. */

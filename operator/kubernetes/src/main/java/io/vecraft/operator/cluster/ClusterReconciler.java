@@ -241,6 +241,7 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
             OwnedObjects.byName(context, Deployment.class),
             part -> pods(context.getClient(), names, part),
             clock);
+    var objects = new ObjectsStep(resource, context, trials, clock);
     Optional<StatefulSet> etcdSet = Optional.ofNullable(sets.get(etcd(names)));
     var lostMember = new AtomicReference<Optional<String>>(Optional.empty());
     if (!resource.getSpec().paused()) {
@@ -267,18 +268,17 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
           Step.OBJECTS,
           problems,
           () ->
-              new ObjectsStep(resource, context, trials, clock)
-                  .run(
-                      ClusterObjects.of(
-                          resource,
-                          domain,
-                          pools,
-                          planned,
-                          storage.left(),
-                          new EtcdTemplate(trust.get(), pods),
-                          pods.filter(p -> controlled.hosted())),
-                      leaving,
-                      secrets));
+              objects.run(
+                  ClusterObjects.of(
+                      resource,
+                      domain,
+                      pools,
+                      planned,
+                      storage.left(),
+                      new EtcdTemplate(trust.get(), pods),
+                      pods.filter(p -> controlled.hosted())),
+                  leaving,
+                  secrets));
       attempt(Step.MONITORING, problems, () -> monitoring.run(context.getClient(), names));
       attempt(
           Step.PARTITIONS,
@@ -327,8 +327,8 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
             OwnedObjects.byName(context, JournalPartition.class).values(), clock.instant());
     var observed =
         new Observed(
-            sets,
-            OwnedObjects.byName(context, Deployment.class),
+            objects.withChanges(sets, StatefulSet.class),
+            objects.withChanges(OwnedObjects.byName(context, Deployment.class), Deployment.class),
             roll.get(),
             partitions.get(),
             emptying.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", emptying)),

@@ -15,6 +15,7 @@ import io.vecraft.operator.cluster.secrets.RoleRequirement;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +29,7 @@ final class ObjectsStep {
   private final Context<VecraftCluster> context;
   private final ImageTrials trials;
   private final Clock clock;
+  private final List<HasMetadata> applied = new ArrayList<>();
 
   /**
    * For one pass.
@@ -64,11 +66,13 @@ final class ObjectsStep {
         var same = live.getOrDefault(desired.getClass(), Map.of());
         try {
           Optional<HasMetadata> present = Optional.ofNullable(same.get(name));
-          applier.apply(
-              desired instanceof StatefulSet set
-                  ? trials.hold(set, present.map(StatefulSet.class::cast))
-                  : desired,
-              present);
+          applier
+              .apply(
+                  desired instanceof StatefulSet set
+                      ? trials.hold(set, present.map(StatefulSet.class::cast))
+                      : desired,
+                  present)
+              .ifPresent(applied::add);
         } catch (KubernetesClientException e) {
           refused.add(e);
         }
@@ -78,6 +82,18 @@ final class ObjectsStep {
     if (!refused.isEmpty()) {
       throw refused.getFirst();
     }
+  }
+
+  /**
+   * Returns objects from a cache with the changes of this step. The cache alone would show a
+   * workload as ready whose Pods are about to be replaced.
+   */
+  <T extends HasMetadata> Map<String, T> withChanges(Map<String, T> cached, Class<T> type) {
+    var current = new HashMap<>(cached);
+    applied.stream()
+        .filter(type::isInstance)
+        .forEach(object -> current.replace(object.getMetadata().getName(), type.cast(object)));
+    return current;
   }
 
   /**

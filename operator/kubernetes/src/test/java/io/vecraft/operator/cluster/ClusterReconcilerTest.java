@@ -2,12 +2,14 @@ package io.vecraft.operator.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetStatusBuilder;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import io.vecraft.crd.cluster.VecraftCluster;
 import io.vecraft.operator.cluster.secrets.ClusterSecrets;
@@ -73,6 +75,37 @@ class ClusterReconcilerTest {
     int before = kubernetes.writes().size();
     pass(cluster(""));
     assertThat(kubernetes.writes().subList(before, kubernetes.writes().size())).isEmpty();
+  }
+
+  @Test
+  void thePassThatChangesAWorkloadDoesNotReportItReady() throws IOException {
+    pass(cluster(""));
+    String path = "/apis/apps/v1/namespaces/data/deployments/main-gateway";
+    var gateway = (ObjectNode) kubernetes.find(path).getFirst();
+    int pods = gateway.at("/spec/replicas").asInt();
+    gateway.withObject("/metadata").put("generation", 1);
+    gateway
+        .putObject("status")
+        .put("observedGeneration", 1)
+        .put("replicas", pods)
+        .put("readyReplicas", pods)
+        .put("updatedReplicas", pods);
+    kubernetes.put(path, gateway.toString());
+    Context<VecraftCluster> cache = kubernetes.stillContext();
+    assertThat(gatewayReason(reconciler.reconcile(cluster(""), cache))).isEqualTo("Ready");
+
+    VecraftCluster changed = cluster(", gateway: {tls: {}}");
+    assertThat(gatewayReason(reconciler.reconcile(changed, cache))).isEqualTo("Changing");
+  }
+
+  private static String gatewayReason(UpdateControl<VecraftCluster> control) {
+    return control
+        .getResource()
+        .orElseThrow()
+        .getStatus()
+        .condition("GatewayReady")
+        .orElseThrow()
+        .reason();
   }
 
   private static final String JOURNAL = "/apis/apps/v1/namespaces/data/statefulsets/main-journal";

@@ -17,6 +17,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -84,8 +85,18 @@ public final class FakeKubernetes implements AutoCloseable {
   }
 
   /** The same, with the resources that its primary cache lists. */
-  @SuppressWarnings("unchecked")
   public <P extends HasMetadata> Context<P> context(List<P> primaries) {
+    return context(primaries, objects.values());
+  }
+
+  /** A context whose cache sees no later change, as a real one does for a while. */
+  public synchronized <P extends HasMetadata> Context<P> stillContext() {
+    return context(List.of(), objects.values().stream().map(ObjectNode::deepCopy).toList());
+  }
+
+  @SuppressWarnings("unchecked")
+  private <P extends HasMetadata> Context<P> context(
+      List<P> primaries, Collection<ObjectNode> known) {
     Object cache =
         Proxy.newProxyInstance(
             FakeKubernetes.class.getClassLoader(),
@@ -102,15 +113,15 @@ public final class FakeKubernetes implements AutoCloseable {
             (proxy, method, arguments) ->
                 switch (method.getName()) {
                   case "getClient" -> client;
-                  case "getSecondaryResourcesAsStream" -> cached((Class<?>) arguments[0]);
-                  case "getSecondaryResource" -> cached((Class<?>) arguments[0]).findFirst();
+                  case "getSecondaryResourcesAsStream" -> cached(known, (Class<?>) arguments[0]);
+                  case "getSecondaryResource" -> cached(known, (Class<?>) arguments[0]).findFirst();
                   case "getPrimaryCache" -> cache;
                   default -> throw new UnsupportedOperationException(method.getName());
                 });
   }
 
-  private synchronized Stream<?> cached(Class<?> type) {
-    return objects.values().stream()
+  private synchronized Stream<?> cached(Collection<ObjectNode> known, Class<?> type) {
+    return known.stream()
         .filter(o -> o.path("kind").asText().equals(type.getSimpleName()))
         .map(o -> client.getKubernetesSerialization().unmarshal(o.toString(), type))
         .toList()
@@ -161,7 +172,12 @@ public final class FakeKubernetes implements AutoCloseable {
                                 .unmarshal(
                                     new String(body, StandardCharsets.UTF_8), JsonNode.class)));
         ObjectNode present = objects.computeIfAbsent(path, p -> JSON.createObjectNode());
+        JsonNode before = present.path("spec").deepCopy();
         merge(present, patch);
+        if (present.path("metadata").has("generation") && !before.equals(present.path("spec"))) {
+          long generation = present.at("/metadata/generation").asLong();
+          present.withObject("/metadata").put("generation", generation + 1);
+        }
         answer(exchange, 200, present);
       }
       case "DELETE" -> {
