@@ -62,6 +62,11 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
   }
 
   @Override
+  public SearchManyAnswer searchMany(SearchManySpec request) {
+    return new SearchManyExecutor(planner, searches).search(request);
+  }
+
+  @Override
   public GetAnswer get(GetRequestSpec request) {
     ReadPlan plan =
         planner.plan(

@@ -21,6 +21,9 @@ public interface QueryProcessor {
   /** A search of the collection {@code default} before it exists has no hits. */
   SearchAnswer search(SearchRequestSpec request);
 
+  /** Several searches at one stamp. Blocks, whatever {@link #answersAtOnce} says. */
+  SearchManyAnswer searchMany(SearchManySpec request);
+
   GetAnswer get(GetRequestSpec request);
 
   ScrollAnswer scroll(ScrollRequestSpec request);

@@ -57,11 +57,38 @@ final class SearchExecutor {
       }
       throw e;
     }
-    VectorChecks.check(request.search().vector(), plan.collection().getDefinition(), "vector");
-    if (request.search().options().getK() < 1) {
+    check(request.search(), plan);
+    return searched(request, plan, started);
+  }
+
+  /** Refuses a search that does not suit the collection of the plan. */
+  static void check(SearchSpec search, ReadPlan plan) {
+    VectorChecks.check(search.vector(), plan.collection().getDefinition(), "vector");
+    if (search.options().getK() < 1) {
       throw new VecraftException(ErrorCode.INVALID_ARGUMENT, "k must be 1 or more", "k");
     }
-    return searched(request, plan, started);
+  }
+
+  /** A search that was checked, by a plan that it shares with others, and without the cache. */
+  SearchAnswer uncached(
+      SearchSpec search, CheckedFilter filter, ReadPlan plan, ReadOptions options) {
+    long started = System.nanoTime();
+    ShardFanOut.Parts<SearchHits> parts = parts(search.with(filter.filter()), plan, options);
+    Metric metric = CollectionMetric.of(plan.collection().getDefinition());
+    return answer(
+        merge(search.options(), metric, parts.parts()),
+        ConsistencyInfo.of(plan, options, parts.indexVersion(), parts.parts().size(), false),
+        plan.warningsAnd(filter.warnings()),
+        started);
+  }
+
+  private ShardFanOut.Parts<SearchHits> parts(
+      SearchSpec search, ReadPlan plan, ReadOptions options) {
+    return reads.run(
+        plan,
+        options,
+        search.options().getExact() ? PartKind.EXACT_SEARCH : PartKind.SEARCH,
+        (target, reader) -> reader.search(search, plan.asOf(), options.deadline()));
   }
 
   private SearchAnswer nothing(ReadOptions options, long started) {
@@ -104,12 +131,7 @@ final class SearchExecutor {
     }
     Metric metric = CollectionMetric.of(plan.collection().getDefinition());
     SearchSpec search = request.search().with(checked.filter());
-    ShardFanOut.Parts<SearchHits> parts =
-        reads.run(
-            plan,
-            request.options(),
-            search.options().getExact() ? PartKind.EXACT_SEARCH : PartKind.SEARCH,
-            (target, reader) -> reader.search(search, plan.asOf(), request.options().deadline()));
+    ShardFanOut.Parts<SearchHits> parts = parts(search, plan, request.options());
     ResultCache.Result result = merge(search.options(), metric, parts.parts());
     if (cache.enabled() && parts.parts().size() == plan.shardsTotal()) {
       long[] applied = parts.applied().stream().mapToLong(Long::longValue).toArray();

@@ -10,14 +10,14 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /** Vectors and metadata in messages, with no more copies than are needed. */
-final class WireBytes {
+public final class WireBytes {
   private static final byte[] NO_BYTES = {};
   private static final float[] NO_FLOATS = {};
 
   private WireBytes() {}
 
   /** Float32, little-endian. */
-  static ByteString of(float[] vector) {
+  public static ByteString of(float[] vector) {
     if (vector.length == 0) {
       return ByteString.EMPTY;
     }
@@ -28,7 +28,7 @@ final class WireBytes {
   }
 
   /** The vector of {@link #of}. */
-  static float[] floats(ByteString bytes) {
+  public static float[] floats(ByteString bytes) {
     if (bytes.isEmpty()) {
       return NO_FLOATS;
     }

@@ -22,7 +22,11 @@ import java.util.stream.Collectors;
  * Permit} enforces the row.
  */
 public enum Endpoint {
-  SEARCH(READ, COLLECTION, "vecraft.v1.VectorSearchService/Search"),
+  SEARCH(
+      READ,
+      COLLECTION,
+      "vecraft.v1.VectorSearchService/Search",
+      "vecraft.v1.VectorSearchService/SearchMany"),
   GET_RECORDS(READ, COLLECTION, "vecraft.v1.RecordService/Get"),
   SCROLL(READ, COLLECTION, "vecraft.v1.RecordService/Scroll"),
   COUNT(READ, COLLECTION, "vecraft.v1.RecordService/Count"),

@@ -92,6 +92,13 @@ public final class Table<P> {
     return table;
   }
 
+  /** Adds all fields but some of a table that fills a part of the parameters. */
+  <Q> Table<P> takeAllBut(Table<Q> other, Function<P, Q> part, String... unwanted) {
+    var wanted = new ArrayList<>(other.names.names());
+    wanted.removeAll(List.of(unwanted));
+    return take(other, part, wanted.toArray(String[]::new));
+  }
+
   private Table<P> add(Field<P> field) {
     if (names.names().contains(field.name())) {
       throw new IllegalArgumentException(name + " has " + field.name() + " twice");

@@ -176,6 +176,17 @@ public final class CallFactory {
     keys.requireValid(call.principal());
   }
 
+  /**
+   * Counts a call, which has been counted as one request, as that many.
+   *
+   * @throws VecraftException {@code rate_limited}
+   */
+  void countAs(Call call, int requests) {
+    if (requests > 1) {
+      rates.take(call.principal().name(), requests - 1);
+    }
+  }
+
   /** The token of a session that has seen no more than it came with. */
   public String sessionToken(Call call) {
     return tokens.encode(call.sessionStamp());

@@ -19,12 +19,15 @@ import io.vecraft.coordinator.read.ReadOptions;
 import io.vecraft.coordinator.read.ScrollAnswer;
 import io.vecraft.coordinator.read.ScrollRequestSpec;
 import io.vecraft.coordinator.read.SearchAnswer;
+import io.vecraft.coordinator.read.SearchManyAnswer;
+import io.vecraft.coordinator.read.SearchManySpec;
 import io.vecraft.coordinator.read.SearchRequestSpec;
 import io.vecraft.edge.metrics.Metrics;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -43,13 +46,16 @@ public final class MeasuredReads implements QueryProcessor {
   private final Metrics.Counter syncs;
   private final Metrics.Counter stale;
   private final Metrics.Counter backwards;
+  private final LongAdder batched = new LongAdder();
 
   /** In front of that. */
   public MeasuredReads(QueryProcessor query, Metrics metrics) {
     this.query = query;
     seconds =
         metrics.timer(
-            "vecraft_gateway_read_seconds", "Time of a read, failed ones too, by level", "level");
+            "vecraft_gateway_read_seconds",
+            "Time of a read, failed ones too, by level; of a batch of searches, per query",
+            "level");
     syncs =
         metrics.counter(
             "vecraft_gateway_syncs_total",
@@ -63,6 +69,10 @@ public final class MeasuredReads implements QueryProcessor {
         metrics.counter(
             "vecraft_gateway_session_violations_total",
             "Answers older than what their session had seen; there should be none");
+    metrics.counter(
+        "vecraft_gateway_batch_queries_total",
+        "Queries in batches of searches, failed ones too; a batch is one request",
+        batched::sum);
     // Rules divide by these: they are there before the first.
     syncs.labels("done");
     syncs.labels("failed");
@@ -79,6 +89,15 @@ public final class MeasuredReads implements QueryProcessor {
 
   private <T> T read(
       ReadOptions options, Supplier<T> call, Function<T, ConsistencyInfo> consistency) {
+    return read(options, 1, call, consistency);
+  }
+
+  /** A batch counts with its time per query: the alerts on slow reads are about single ones. */
+  private <T> T read(
+      ReadOptions options,
+      int queries,
+      Supplier<T> call,
+      Function<T, ConsistencyInfo> consistency) {
     boolean past = options.asOf().isPresent();
     String level = past ? AS_OF : text(options.level());
     long began = System.nanoTime();
@@ -92,7 +111,7 @@ public final class MeasuredReads implements QueryProcessor {
       }
       throw e;
     } finally {
-      seconds.labels(level).observe(System.nanoTime() - began);
+      seconds.labels(level).observe((System.nanoTime() - began) / queries);
     }
   }
 
@@ -129,6 +148,14 @@ public final class MeasuredReads implements QueryProcessor {
   @Override
   public SearchAnswer search(SearchRequestSpec request) {
     return read(request.options(), () -> query.search(request), SearchAnswer::consistency);
+  }
+
+  @Override
+  public SearchManyAnswer searchMany(SearchManySpec request) {
+    int queries = request.searches().size();
+    batched.add(queries);
+    return read(
+        request.options(), queries, () -> query.searchMany(request), SearchManyAnswer::consistency);
   }
 
   @Override

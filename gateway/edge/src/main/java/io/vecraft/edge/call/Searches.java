@@ -23,6 +23,11 @@ public final class Searches {
     this.texts = texts;
   }
 
+  /** Several searches in one call, of the same engine. */
+  BatchSearches batches(CallFactory calls, Checks checks) {
+    return new BatchSearches(query, texts, calls, checks);
+  }
+
   /** A search that was checked and may be run. */
   public final class Prepared {
     private final Call call;

@@ -20,4 +20,10 @@ public record Services(
     Archives archives,
     Health health,
     Metrics metrics,
-    Supplier<Catalog> catalog) {}
+    Supplier<Catalog> catalog) {
+
+  /** Several searches in one call. */
+  public BatchSearches batchSearches() {
+    return searches.batches(calls, checks);
+  }
+}

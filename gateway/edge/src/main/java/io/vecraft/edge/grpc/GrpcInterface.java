@@ -42,7 +42,8 @@ public final class GrpcInterface {
     var convert = new Convert(services.checks(), services.tokens());
     List<BindableService> api =
         List.of(
-            new SearchGrpc(runner, convert, services.searches()),
+            new SearchGrpc(
+                runner, convert, services.searches(), new SearchManyGrpc(convert, services)),
             new RecordGrpc(runner, convert, services.writes(), services.reads()),
             new TransactionGrpc(runner, convert, services.writes()),
             new CollectionGrpc(runner, convert, services.collections(), services.reads()),

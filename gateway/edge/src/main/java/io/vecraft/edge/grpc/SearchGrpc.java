@@ -9,6 +9,8 @@ import io.vecraft.edge.call.SearchParams;
 import io.vecraft.edge.call.Searches;
 import io.vecraft.proto.api.ScoredVector;
 import io.vecraft.proto.api.SearchInfo;
+import io.vecraft.proto.api.SearchManyRequest;
+import io.vecraft.proto.api.SearchManyResponse;
 import io.vecraft.proto.api.SearchRequest;
 import io.vecraft.proto.api.SearchResponse;
 import io.vecraft.proto.api.VectorSearchServiceGrpc;
@@ -19,16 +21,23 @@ final class SearchGrpc extends VectorSearchServiceGrpc.VectorSearchServiceImplBa
   private final GrpcRunner runner;
   private final Convert convert;
   private final Searches searches;
+  private final SearchManyGrpc batches;
 
-  SearchGrpc(GrpcRunner runner, Convert convert, Searches searches) {
+  SearchGrpc(GrpcRunner runner, Convert convert, Searches searches, SearchManyGrpc batches) {
     this.runner = runner;
     this.convert = convert;
     this.searches = searches;
+    this.batches = batches;
   }
 
   @Override
   public void search(SearchRequest request, StreamObserver<SearchResponse> out) {
     runner.staged(out, call -> prepare(call, request));
+  }
+
+  @Override
+  public void searchMany(SearchManyRequest request, StreamObserver<SearchManyResponse> out) {
+    runner.read(out, call -> batches.search(call, request));
   }
 
   private GrpcRunner.Staged<SearchResponse> prepare(GrpcCall call, SearchRequest request) {
@@ -46,9 +55,7 @@ final class SearchGrpc extends VectorSearchServiceGrpc.VectorSearchServiceImplBa
       public SearchResponse run() {
         SearchAnswer answer = Convert.filtered(request.getFilter(), prepared::run);
         String token = convert.tokens().encode(answer.consistency().sessionStamp());
-        return response(answer, params.include(), request)
-            .setSessionToken(call.token(token))
-            .build();
+        return response(answer, request).setSessionToken(call.token(token)).build();
       }
     };
   }
@@ -90,36 +97,42 @@ final class SearchGrpc extends VectorSearchServiceGrpc.VectorSearchServiceImplBa
     return params;
   }
 
-  private static SearchResponse.Builder response(
-      SearchAnswer answer, Include include, SearchRequest request) {
+  private static SearchResponse.Builder response(SearchAnswer answer, SearchRequest request) {
     SearchResponse.Builder response = SearchResponse.newBuilder();
     for (SearchAnswer.ScoredHit hit : answer.hits()) {
-      ScoredVector.Builder scored =
-          ScoredVector.newBuilder()
-              .setId(hit.record().id())
-              .setScore(hit.score())
-              .setDistance(hit.distance())
-              .setVersion(hit.record().version());
-      if (request.getMetadataAsJson()) {
-        scored.setMetadataJsonBytes(Convert.json(hit.record().metadata()));
-      } else {
-        scored.setMetadata(Structs.struct(hit.record().metadata()));
-      }
-      if (include.vector()) {
-        for (float value : hit.record().vector()) {
-          scored.addVector(value);
-        }
-      }
-      response.addResults(scored);
+      response.addResults(scored(hit, request));
     }
     return response
         .setConsistencyInfo(Convert.consistency(answer.consistency()))
         .addAllWarnings(Convert.warnings(answer.warnings(), request.getFilter()))
-        .setSearchInfo(
-            SearchInfo.newBuilder()
-                .setExact(answer.info().exact())
-                .setStrategy(answer.info().strategy())
-                .setVisited(answer.info().visited())
-                .setTookUs(answer.info().tookMicros()));
+        .setSearchInfo(info(answer.info()));
+  }
+
+  static ScoredVector.Builder scored(SearchAnswer.ScoredHit hit, SearchRequest request) {
+    ScoredVector.Builder scored =
+        ScoredVector.newBuilder()
+            .setId(hit.record().id())
+            .setScore(hit.score())
+            .setDistance(hit.distance())
+            .setVersion(hit.record().version());
+    if (request.getMetadataAsJson()) {
+      scored.setMetadataJsonBytes(Convert.json(hit.record().metadata()));
+    } else {
+      scored.setMetadata(Structs.struct(hit.record().metadata()));
+    }
+    if (request.getIncludeVector()) {
+      for (float value : hit.record().vector()) {
+        scored.addVector(value);
+      }
+    }
+    return scored;
+  }
+
+  static SearchInfo.Builder info(io.vecraft.coordinator.read.SearchInfo info) {
+    return SearchInfo.newBuilder()
+        .setExact(info.exact())
+        .setStrategy(info.strategy())
+        .setVisited(info.visited())
+        .setTookUs(info.tookMicros());
   }
 }

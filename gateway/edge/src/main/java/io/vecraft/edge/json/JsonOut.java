@@ -122,8 +122,11 @@ public final class JsonOut {
   }
 
   public JsonOut floats(String name, float[] values) {
+    return name(name).floats(values);
+  }
+
+  public JsonOut floats(float[] values) {
     return write(g -> {
-      g.writeFieldName(name);
       g.writeStartArray();
       for (float value : values) {
         g.writeNumber(value);
@@ -132,10 +135,13 @@ public final class JsonOut {
     });
   }
 
-  /** A JSON value in UTF-8 as it is; an empty one is written as an empty object. */
   public JsonOut raw(String name, byte[] json) {
+    return name(name).raw(json);
+  }
+
+  /** A JSON value in UTF-8 as it is; an empty one is written as an empty object. */
+  public JsonOut raw(byte[] json) {
     return write(g -> {
-      g.writeFieldName(name);
       if (json.length == 0) {
         g.writeStartObject();
         g.writeEndObject();

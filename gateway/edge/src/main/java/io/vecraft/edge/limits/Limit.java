@@ -13,6 +13,8 @@ public enum Limit implements ConfigurableLimit {
   COLLECTIONS("max-collections", 1_000, 1, 1_000_000, "collections of the cluster"),
   SCHEMA_FIELDS("max-schema-fields", 256, 0, 10_000, "declared fields of a collection"),
   BATCH_ITEMS("max-batch-items", 10_000, 1, 1_000_000, "items of one request"),
+  BATCH_HITS(
+      "max-batch-hits", 100_000, 1, 10_000_000, "results of a batch of searches: queries times k"),
   PAGE("max-page", 10_000, 1, 100_000, "entries of one page of a scroll, a history or a journal"),
   TRANSACTION_OPERATIONS(
       "max-transaction-operations", 1_000, 1, 100_000, "operations of a transaction"),

@@ -29,8 +29,13 @@ public final class RateLimiter {
 
   /** Takes one request; {@code rate_limited} when there is none left. */
   public void take(String principal) {
+    take(principal, 1);
+  }
+
+  /** Takes that many requests, or none and fails with {@code rate_limited}. */
+  public void take(String principal, int requests) {
     Bucket bucket = buckets.get(principal, p -> bucket(perSecond, Duration.ofSeconds(1)));
-    if (!bucket.tryConsume(1)) {
+    if (!bucket.tryConsume(requests)) {
       throw new VecraftException(
           ErrorCode.RATE_LIMITED,
           "the key %s is over %d requests a second (%s)"

@@ -10,6 +10,7 @@ import io.vecraft.edge.body.PartitionBody;
 import io.vecraft.edge.body.QueryBody;
 import io.vecraft.edge.body.RecordBody;
 import io.vecraft.edge.body.SearchBody;
+import io.vecraft.edge.body.SearchManyBody;
 import io.vecraft.edge.body.ShardBody;
 import io.vecraft.edge.body.SnapshotBody;
 import io.vecraft.edge.body.SwapBody;
@@ -40,6 +41,7 @@ public final class RestInterface {
     routes.addAll(
         new SearchRoutes(new SearchBody(bodies), services.searches(), services.checks(), writers)
             .routes());
+    routes.addAll(new SearchManyRoutes(new SearchManyBody(bodies), services, writers).routes());
     routes.addAll(
         new RecordRoutes(
                 new RecordRoutes.Bodies(

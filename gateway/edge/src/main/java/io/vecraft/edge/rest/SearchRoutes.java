@@ -94,14 +94,17 @@ final class SearchRoutes {
     }
     out.endArray();
     Writers.consistency(out, answer.consistency());
-    SearchInfo info = answer.info();
+    info(out, answer.info());
+    Writers.warnings(out, answer.warnings());
+    return out.endObject();
+  }
+
+  static void info(JsonOut out, SearchInfo info) {
     out.object("search_info")
         .bool("exact", info.exact())
         .text("strategy", info.strategy())
         .number("visited", info.visited())
         .number("took_us", info.tookMicros())
         .endObject();
-    Writers.warnings(out, answer.warnings());
-    return out.endObject();
   }
 }

@@ -25,6 +25,7 @@ public final class ApiDocument {
   static final List<Table<?>> BODIES =
       List.of(
           SearchBody.TABLE,
+          SearchManyBody.Parts.TABLE,
           RecordBody.Parts.SINGLE,
           RecordBody.Parts.BATCH,
           RecordBody.Parts.PATCH,

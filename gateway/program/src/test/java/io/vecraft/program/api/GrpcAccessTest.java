@@ -55,6 +55,7 @@ class GrpcAccessTest {
   private static final Map<String, List<String>> REQUESTS =
       Map.ofEntries(
           requests("Search", FIRST + "vector: [1, 2]"),
+          requests("SearchMany", "search {" + FIRST + "} vectors: 'AAAABBBB'"),
           requests("Insert", FIRST + "record {vector: [1, 2]}"),
           requests("Upsert", FIRST + "records {vector: [1, 2]}"),
           requests("Get", FIRST + "ids: 'a'"),

@@ -40,6 +40,7 @@ class RestAccessTest {
           bodies("POST /v1/vectors", "{'collection':'first','vector':[1,2]}"),
           bodies("POST /v1/vectors/search", "{'collection':'first','vector':[1,2]}"),
           bodies("POST " + COLLECTION + "/search", "{'vector':[1,2]}"),
+          bodies("POST " + COLLECTION + "/search/batch", "{'vectors':[[1,2],[2,1]]}"),
           bodies("PUT " + COLLECTION, "{'dimension':2}"),
           bodies("PATCH " + COLLECTION, "{'time_travel_window_s':60}"),
           bodies("POST " + COLLECTION + "/vectors", ONE),

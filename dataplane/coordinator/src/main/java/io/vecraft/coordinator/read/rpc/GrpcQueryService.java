@@ -12,6 +12,7 @@ import io.vecraft.proto.query.CollectionCount;
 import io.vecraft.proto.query.CollectionGet;
 import io.vecraft.proto.query.CollectionScroll;
 import io.vecraft.proto.query.CollectionSearch;
+import io.vecraft.proto.query.CollectionSearchMany;
 import io.vecraft.proto.query.CountResult;
 import io.vecraft.proto.query.DescribeRequest;
 import io.vecraft.proto.query.Description;
@@ -24,6 +25,7 @@ import io.vecraft.proto.query.PingResponse;
 import io.vecraft.proto.query.QueryServiceGrpc;
 import io.vecraft.proto.query.RecordHistory;
 import io.vecraft.proto.query.ScrollResult;
+import io.vecraft.proto.query.SearchManyResult;
 import io.vecraft.proto.query.SearchResult;
 import io.vecraft.storage.rpc.RpcServerCalls;
 import io.vecraft.storage.rpc.StrictMessages;
@@ -76,6 +78,15 @@ public final class GrpcQueryService implements BindableService {
       calls.answer(
           observer,
           deadline -> WireAnswers.toWire(query.search(WireQueries.fromWire(request, deadline))));
+    }
+
+    @Override
+    public void searchMany(
+        CollectionSearchMany request, StreamObserver<SearchManyResult> observer) {
+      calls.answer(
+          observer,
+          deadline ->
+              WireSearchMany.toWire(query.searchMany(WireSearchMany.fromWire(request, deadline))));
     }
 
     @Override

@@ -25,14 +25,19 @@ import io.vecraft.coordinator.read.ReadOptions;
 import io.vecraft.coordinator.read.ScrollAnswer;
 import io.vecraft.coordinator.read.ScrollRequestSpec;
 import io.vecraft.coordinator.read.SearchAnswer;
+import io.vecraft.coordinator.read.SearchManyAnswer;
+import io.vecraft.coordinator.read.SearchManySpec;
 import io.vecraft.coordinator.read.SearchRequestSpec;
+import io.vecraft.coordinator.read.SingleSearches;
 import io.vecraft.journal.api.WireErrors;
 import io.vecraft.journal.client.GrpcJournalApi;
 import io.vecraft.proto.query.CollectionChecksums;
 import io.vecraft.proto.query.CollectionSearch;
+import io.vecraft.proto.query.CollectionSearchMany;
 import io.vecraft.proto.query.DescribeRequest;
 import io.vecraft.proto.query.ListRequest;
 import io.vecraft.proto.query.QueryServiceGrpc;
+import io.vecraft.proto.query.SearchManyResult;
 import io.vecraft.proto.query.SearchResult;
 import io.vecraft.storage.rpc.WireSearches;
 import java.time.Duration;
@@ -103,6 +108,27 @@ public final class RemoteQueryProcessor implements QueryProcessor, AutoCloseable
           return result;
         };
     return WireAnswers.fromWire(firstAnswer(peers.inTurn(), attempt, deadline).value());
+  }
+
+  @Override
+  public SearchManyAnswer searchMany(SearchManySpec request) {
+    CollectionSearchMany wire = WireSearchMany.toWire(request);
+    Deadline deadline = request.options().deadline();
+    Function<QueryPeers.Peer, Optional<SearchManyResult>> attempt =
+        peer -> {
+          try {
+            return Optional.of(send(peer, QueryServiceGrpc.getSearchManyMethod(), wire, deadline));
+          } catch (StatusRuntimeException e) {
+            if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
+              return Optional.empty();
+            }
+            throw failure(peer, e);
+          }
+        };
+    return firstAnswer(peers.inTurn(), attempt, deadline)
+        .value()
+        .map(WireSearchMany::fromWire)
+        .orElseGet(() -> SingleSearches.run(this, request));
   }
 
   @Override
@@ -241,17 +267,26 @@ public final class RemoteQueryProcessor implements QueryProcessor, AutoCloseable
 
   private static <Q, A> A ask(
       QueryPeers.Peer peer, MethodDescriptor<Q, A> method, Q request, Deadline deadline) {
+    try {
+      return send(peer, method, request, deadline);
+    } catch (StatusRuntimeException e) {
+      throw failure(peer, e);
+    }
+  }
+
+  private static <Q, A> A send(
+      QueryPeers.Peer peer, MethodDescriptor<Q, A> method, Q request, Deadline deadline) {
     deadline.check("asking a query processor");
     CallOptions options =
         CallOptions.DEFAULT.withDeadlineAfter(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
-    try {
-      return ClientCalls.blockingUnaryCall(peer.calls(), method, options, request);
-    } catch (StatusRuntimeException e) {
-      if (e.getStatus().getCode() == Status.Code.UNAVAILABLE && WireErrors.fromGrpc(e).isEmpty()) {
-        peer.failed();
-      }
-      throw WireErrors.ofRead(e, peer.name());
+    return ClientCalls.blockingUnaryCall(peer.calls(), method, options, request);
+  }
+
+  private static VecraftException failure(QueryPeers.Peer peer, StatusRuntimeException e) {
+    if (e.getStatus().getCode() == Status.Code.UNAVAILABLE && WireErrors.fromGrpc(e).isEmpty()) {
+      peer.failed();
     }
+    return WireErrors.ofRead(e, peer.name());
   }
 
   private static void pause(long millis) {
