@@ -69,9 +69,15 @@ public final class GatewayServer implements AutoCloseable {
   private final ExecutorService blocking;
   private final AtomicBoolean closing;
   private final long drainMs;
+  private final InFlight inFlight;
 
   private GatewayServer(
-      Server server, ExecutorService blocking, AtomicBoolean closing, long drainMs) {
+      Server server,
+      ExecutorService blocking,
+      AtomicBoolean closing,
+      long drainMs,
+      InFlight inFlight) {
+    this.inFlight = inFlight;
     this.server = server;
     this.blocking = blocking;
     this.closing = closing;
@@ -94,9 +100,18 @@ public final class GatewayServer implements AutoCloseable {
 
   /** Starts it; returns once the port is open. */
   public static GatewayServer start(GatewayConfig config, GatewayParts parts) {
+    return start(config, parts, true);
+  }
+
+  /** The same for requests that the process sends to itself, which are not logged. */
+  public static GatewayServer startUnlogged(GatewayConfig config, GatewayParts parts) {
+    return start(config, parts, false);
+  }
+
+  private static GatewayServer start(GatewayConfig config, GatewayParts parts, boolean logged) {
     var closing = new AtomicBoolean();
     var keys = new ApiKeys(parts.catalogs()::current, config.adminKey(), config.requireKeys());
-    Services services = services(config, parts, keys, closing);
+    Services services = services(config, parts, keys, closing, logged);
     ExecutorService blocking = Context.taskWrapping(Executors.newVirtualThreadPerTaskExecutor());
     var newKeys = new NewKeys(keys, new KeyRefresh(parts.catalogs(), blocking));
     RestService rest = RestInterface.build(services, blocking, closing::get);
@@ -139,7 +154,8 @@ public final class GatewayServer implements AutoCloseable {
     }
     Server server = builder.build();
     open(server, config);
-    return new GatewayServer(server, blocking, closing, config.drainMs());
+    return new GatewayServer(
+        server, blocking, closing, config.drainMs(), services.traffic().inFlight());
   }
 
   private static void open(Server server, GatewayConfig config) {
@@ -172,7 +188,11 @@ public final class GatewayServer implements AutoCloseable {
   }
 
   private static Services services(
-      GatewayConfig config, GatewayParts parts, ApiKeys keys, AtomicBoolean closing) {
+      GatewayConfig config,
+      GatewayParts parts,
+      ApiKeys keys,
+      AtomicBoolean closing,
+      boolean logged) {
     Supplier<Catalog> catalog = parts.catalogs()::current;
     var readiness = new ArrayList<>(parts.readiness());
     readiness.add(
@@ -190,7 +210,7 @@ public final class GatewayServer implements AutoCloseable {
         .gauge("vecraft_gateway_limit", "Limits of the edge", "limit", () -> values(limits));
     return new Services(
         new CallFactory(limits, keys, new RateLimiter(limits), tokens),
-        new Traffic(parts.metrics(), inFlight, new RequestSpans(parts.tracing())),
+        new Traffic(parts.metrics(), inFlight, new RequestSpans(parts.tracing()), logged),
         checks,
         tokens,
         new Searches(query, texts),
@@ -213,6 +233,11 @@ public final class GatewayServer implements AutoCloseable {
       values.put(limit.flag(), (double) limits.get(limit));
     }
     return values;
+  }
+
+  /** Whether a request has begun and not ended; open tails and watches do not count. */
+  public boolean isBusy() {
+    return inFlight.requests().taken() > inFlight.subscriptions().taken();
   }
 
   /** The port it listens on. */

@@ -26,10 +26,19 @@ public final class Traffic {
   private final Map<Key, Metrics.Observer> observers = new ConcurrentHashMap<>();
   private final InFlight inFlight;
   private final RequestSpans spans;
+  private final boolean logged;
 
   private record Key(String protocol, String route, int status) {}
 
   public Traffic(Metrics metrics, InFlight inFlight, RequestSpans spans) {
+    this(metrics, inFlight, spans, true);
+  }
+
+  /**
+   * @param logged false for requests that the process sends to itself
+   */
+  public Traffic(Metrics metrics, InFlight inFlight, RequestSpans spans, boolean logged) {
+    this.logged = logged;
     this.inFlight = inFlight;
     this.spans = spans;
     seconds =
@@ -94,7 +103,7 @@ public final class Traffic {
         .observe(nanos);
     long ms = TimeUnit.NANOSECONDS.toMillis(nanos);
     Level level = status >= SERVER_ERROR ? Level.WARN : ms >= SLOW_MS ? Level.INFO : Level.DEBUG;
-    if (LOG.isEnabledForLevel(level)) {
+    if (LOG.isEnabledForLevel(level) && logged) {
       LOG.atLevel(level)
           .addKeyValue("request_id", requestId)
           .addKeyValue("principal", principal)
