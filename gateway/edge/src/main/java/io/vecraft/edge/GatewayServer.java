@@ -5,6 +5,7 @@ import com.linecorp.armeria.common.TlsProvider;
 import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.grpc.GrpcService;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.opentelemetry.context.Context;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.edge.auth.ApiKeys;
@@ -132,6 +133,8 @@ public final class GatewayServer implements AutoCloseable {
         .http2MaxStreamsPerConnection(limits.get(Limit.IN_FLIGHT_REQUESTS))
         .requestTimeoutMillis(limits.get(Limit.TIMEOUT_MS))
         .gracefulShutdownTimeoutMillis(QUIET_MS, DRAIN_MS)
+        // Nothing reads it. In the global one, a second server would cause a warning.
+        .meterRegistry(new CompositeMeterRegistry())
         .verboseResponses(false)
         .disableServerHeader()
         // The error handler answers every failure, and the request log has those that matter.

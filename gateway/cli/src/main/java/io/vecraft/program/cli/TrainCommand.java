@@ -33,13 +33,14 @@ final class TrainCommand implements Callable<Integer> {
   private static final String FULL = RestClient.path("train-restart");
   private static final int RESTART_DIMENSION = 32;
   private static final int RESTART_VECTORS = 3_000;
-  private static final int RESTART_SEARCHES = 50;
+  private static final int RESTART_SEARCHES = 10;
+  private static final Duration WARM_UP = Duration.ofMillis(200);
 
   @Option(names = "--client", description = "Be a client of a server that answers nothing.")
   boolean client;
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
     if (client) {
       useAsClient();
     } else {
@@ -68,22 +69,24 @@ final class TrainCommand implements Callable<Integer> {
     }
   }
 
-  private static void useAsServer() throws IOException {
+  private static void useAsServer() throws IOException, InterruptedException {
     Path directory = Files.createTempDirectory("vecraft-train");
-    StandaloneConfig config = StandaloneConfig.builder(directory).port(0).build();
+    StandaloneConfig.Builder config = StandaloneConfig.builder(directory).port(0);
     try {
-      try (Standalone server = Standalone.start(config);
+      try (Standalone server = Standalone.start(config.build());
           RestClient api = api(server)) {
         use(api);
         fill(api);
         server.nodes().forEach(StorageNode::checkpoint);
       }
       // What a restart with data takes: mapped checkpoints, a first walk through their graph.
-      try (Standalone server = Standalone.start(config);
+      try (Standalone server = Standalone.start(config.warmUp(WARM_UP).build());
           RestClient api = api(server)) {
         for (int i = 0; i < RESTART_SEARCHES; i++) {
           api.post(FULL + "/search", search(RESTART_DIMENSION).put("k", 10));
         }
+        // Its searches are those of the Python client, with a key.
+        server.awaitWarm();
       }
     } finally {
       delete(directory);
@@ -99,12 +102,10 @@ final class TrainCommand implements Callable<Integer> {
   }
 
   /** A collection that is searched through its graph. */
-  private static void fill(RestClient api) throws IOException {
-    String definition =
-        "{\"dimension\":%d,\"metric\":\"l2\",\"index\":{\"quantization\":\"lvq8\"}}"
-            .formatted(RESTART_DIMENSION);
+  private static void fill(RestClient api) {
     api.send(
-        RestClient.Call.of("PUT", FULL).body((ObjectNode) RestClient.JSON.readTree(definition)));
+        RestClient.Call.of("PUT", FULL)
+            .body(RestClient.object().put("dimension", RESTART_DIMENSION)));
     Random random = new Random(1);
     for (int from = 0; from < RESTART_VECTORS; from += 500) {
       ObjectNode body = RestClient.object();

@@ -18,6 +18,8 @@ import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.limits.Limits;
 import io.vecraft.edge.metrics.Metrics;
 import io.vecraft.journal.api.ArchiveApi;
+import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.journal.catalog.CatalogSource;
 import io.vecraft.storage.read.StorageNodeView;
 import java.util.List;
 import java.util.Optional;
@@ -49,18 +51,56 @@ public record GatewayAssembly(
   /** Starts the gateway; returns once its port is open. The caller closes it. */
   public GatewayServer start(GatewaySettings settings, Metrics metrics, Tracing tracing) {
     Limits limits = settings.limits();
+    var embeddings = EmbeddingPolicy.of(settings.embeddingUrls(), settings.embeddingKeys(), limits);
+    return GatewayServer.start(
+        config(settings), parts(query, cluster.catalogs(), embeddings, limits, metrics, tracing));
+  }
+
+  /**
+   * Starts a gateway for this process alone: on a free port of the loopback address, for one
+   * connection and one key, without metrics that can be read elsewhere, traces or a log.
+   */
+  public GatewayServer startPrivate(QueryProcessor reads, String key) {
+    Limits limits = Limits.defaults().with(Limit.CONNECTIONS, 1);
+    // The keys of clients are in the catalog, and must not be valid here.
+    Catalog empty = Catalog.empty(cluster.catalogs().current().partitions());
+    var withoutKeys =
+        new CatalogSource() {
+          @Override
+          public Catalog current() {
+            return empty;
+          }
+
+          @Override
+          public Catalog refresh() {
+            return empty;
+          }
+        };
+    var embeddings = EmbeddingPolicy.of(List.of(), Optional.empty(), limits);
+    return GatewayServer.startUnlogged(
+        new GatewayConfig(
+            "127.0.0.1", 0, true, List.of(), Optional.empty(), () -> Optional.of(key), limits, 0),
+        parts(reads, withoutKeys, embeddings, limits, new Metrics(), Tracing.none()));
+  }
+
+  private GatewayParts parts(
+      QueryProcessor reads,
+      CatalogSource catalogs,
+      EmbeddingPolicy embeddings,
+      Limits limits,
+      Metrics metrics,
+      Tracing tracing) {
     var collections = new JournalCollectionAdmin(cluster, requestIds);
-    var parts =
+    return
         new GatewayParts(
-            query,
+            reads,
             new JournalWritePath(
                 cluster, collections, requestIds, limits.getInt(Limit.RECORD_VERSIONS)),
             collections,
             new JournalLineage(cluster),
             archive,
-            new EmbeddingProviders(
-                EmbeddingPolicy.of(settings.embeddingUrls(), settings.embeddingKeys(), limits)),
-            cluster.catalogs(),
+            new EmbeddingProviders(embeddings),
+            catalogs,
             cluster.clock(),
             identity.clusterId(),
             identity.incarnation(),
@@ -69,7 +109,6 @@ public record GatewayAssembly(
             readiness,
             metrics,
             tracing);
-    return GatewayServer.start(config(settings), parts);
   }
 
   private static GatewayConfig config(GatewaySettings settings) {

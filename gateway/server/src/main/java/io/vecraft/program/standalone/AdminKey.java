@@ -37,19 +37,24 @@ public final class AdminKey {
     }
   }
 
-  /** Writes a new key to a file that does not exist, and returns it. */
-  public static String create(Path file) throws IOException {
+  /** A new key. */
+  static String random() {
     byte[] random = new byte[KEY_BYTES];
     new SecureRandom().nextBytes(random);
-    String key = "vk_" + Base64.getUrlEncoder().withoutPadding().encodeToString(random) + "\n";
+    return "vk_" + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
+  }
+
+  /** Writes a new key to a file that does not exist, and returns it. */
+  public static String create(Path file) throws IOException {
+    String key = random();
     FileAttribute<?> ownerOnly =
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
     try (FileChannel channel =
         FileChannel.open(
             file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), ownerOnly)) {
-      channel.write(StandardCharsets.US_ASCII.encode(key));
+      channel.write(StandardCharsets.US_ASCII.encode(key + "\n"));
       channel.force(true);
     }
-    return key.strip();
+    return key;
   }
 }

@@ -12,7 +12,6 @@ import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.metrics.Metrics;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.clock.Stamp;
-import io.vecraft.journal.clock.StampClock;
 import io.vecraft.program.assembly.DataDirectory;
 import io.vecraft.program.assembly.EngineConfigs;
 import io.vecraft.program.assembly.EngineLimit;
@@ -60,12 +59,14 @@ public final class Standalone implements AutoCloseable {
   private final CloseStack opened;
   private final GatewayServer gateway;
   private final List<StorageNode> nodes;
-  private final StampClock clock;
+  private final GatewayAssembly assembly;
+  private final Optional<Warming> warming;
 
   private Standalone(
-      CloseStack opened, GatewayServer gateway, List<StorageNode> nodes, StampClock clock) {
+      CloseStack opened, GatewayServer gateway, List<StorageNode> nodes, GatewayAssembly assembly, Optional<Warming> warming) {
+    this.warming = warming;
     this.opened = opened;
-    this.clock = clock;
+    this.assembly = assembly;
     this.gateway = gateway;
     this.nodes = nodes;
   }
@@ -151,7 +152,20 @@ public final class Standalone implements AutoCloseable {
     if (config.past().isEmpty()) {
       nodes.forEach(StorageNode::checkpointAtClose);
     }
-    return new Standalone(opened, gateway, nodes, clock);
+    Optional<Warming> warming = Optional.empty();
+    if (config.warmUp().isPositive()) {
+      var apart = new ClusterAccess(journal, clock, served.catalogs(), () -> nodes, startStamp);
+      warming =
+          Optional.of(
+              new Warming(
+                  config.warmUp(),
+                  nodes.getFirst(),
+                  served.catalogs(),
+                  gateway::isBusy,
+                  () -> new WarmingGateway(assembly, apart)));
+      opened.add(warming.get()).start();
+    }
+    return new Standalone(opened, gateway, nodes, assembly, warming);
   }
 
   private static GatewaySettings gatewaySettings(StandaloneConfig config) {
@@ -196,12 +210,29 @@ public final class Standalone implements AutoCloseable {
 
   /** The moment that the server is at: for one of the past, the moment that it shows. */
   public Instant now() {
-    return Stamp.instant(clock.latest());
+    return Stamp.instant(assembly.cluster().clock().latest());
   }
 
   /** The storage nodes, for tests and measurements that look at replicas. */
   public List<StorageNode> nodes() {
     return List.copyOf(nodes);
+  }
+
+  /**
+   * Waits for the first round of warming, which begins when a collection has vectors.
+   *
+   * @return the number of its searches; 0 at once without warming
+   */
+  public int awaitWarm() throws InterruptedException {
+    if (warming.isPresent()) {
+      warming.get().awaitFirstRound();
+    }
+    return warming.map(Warming::searches).orElse(0);
+  }
+
+  /** What its gateway is built from, for tests. */
+  GatewayAssembly assembly() {
+    return assembly;
   }
 
   /** Stops taking requests, lets those in flight end, makes everything durable. Idempotent. */

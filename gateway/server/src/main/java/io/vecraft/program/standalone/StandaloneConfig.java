@@ -46,6 +46,7 @@ import java.util.function.Function;
  * @param gates by the name of a storage node, what holds its replay back; for tests and
  *     measurements
  * @param cleanup how disk space is freed; changed in tests only
+ * @param warmUp how long the searches of a round of warming may take, 0 to 60 s; 0 for no warming
  */
 public record StandaloneConfig(
     Path dataDirectory,
@@ -68,11 +69,13 @@ public record StandaloneConfig(
     boolean acceptLoss,
     MachineTime time,
     Function<String, ReplayGate> gates,
-    CleanupSettings cleanup) {
+    CleanupSettings cleanup,
+    Duration warmUp) {
 
   public static final int DEFAULT_PORT = 8750;
   public static final int MAX_REPLICAS = 8;
   public static final Duration CHECKPOINT_INTERVAL_DEFAULT = Duration.ofSeconds(60);
+  private static final int WARM_UP_SECONDS_MAX = 60;
   private static final Duration CHECKPOINT_INTERVAL_MAX = Duration.ofDays(1);
 
   /**
@@ -95,6 +98,7 @@ public record StandaloneConfig(
     requireRange("port", port, 0, 65_535);
     requireRange("data-partitions", dataPartitions, 1, 200);
     requireRange("replicas", replicas, 1, MAX_REPLICAS);
+    requireRange("warm-up-s", warmUp.toSeconds(), 0, WARM_UP_SECONDS_MAX);
     if (journalBytesMax < 1 << 20) {
       throw new IllegalArgumentException(
           "journal-bytes-max " + journalBytesMax + " is below " + (1 << 20));
@@ -133,7 +137,7 @@ public record StandaloneConfig(
     }
   }
 
-  private static void requireRange(String name, int value, int min, int max) {
+  private static void requireRange(String name, long value, int min, int max) {
     if (value < min || value > max) {
       throw new IllegalArgumentException(name + " " + value + " not in " + min + ".." + max);
     }
@@ -162,6 +166,7 @@ public record StandaloneConfig(
     private MachineTime time = MachineTime.SYSTEM;
     private Function<String, ReplayGate> gates = node -> ReplayGate.OPEN;
     private CleanupSettings cleanup = CleanupSettings.DEFAULTS;
+    private Duration warmUp = Duration.ZERO;
 
     private Builder(Path dataDirectory) {
       this.dataDirectory = dataDirectory.toAbsolutePath().normalize();
@@ -269,6 +274,11 @@ public record StandaloneConfig(
       return this;
     }
 
+    public Builder warmUp(Duration value) {
+      warmUp = value;
+      return this;
+    }
+
     /**
      * The settings.
      *
@@ -296,7 +306,8 @@ public record StandaloneConfig(
           acceptLoss,
           time,
           gates,
-          cleanup);
+          cleanup,
+          warmUp);
     }
   }
 }

@@ -77,6 +77,15 @@ public final class StandaloneCommand implements Callable<Integer> {
               + " every shard and the time-travel windows have passed them. Default: 0, keep all.")
   long journalKeepBytes;
 
+  @Option(
+      names = "--warm-up-s",
+      paramLabel = "SECONDS",
+      defaultValue = "3",
+      description =
+          "How long the server may search its own data after a start, so that the first searches"
+              + " of clients are fast; 0 for never. Default: 3.")
+  int warmUpSeconds = 3;
+
   @Mixin ArchiveOptions archive = new ArchiveOptions();
 
   @Option(
@@ -145,6 +154,7 @@ public final class StandaloneCommand implements Callable<Integer> {
               .archive(at.isPresent() ? Optional.empty() : archive.settings())
               .past(past())
               .acceptLoss(acceptLoss)
+              .warmUp(Duration.ofSeconds(warmUpSeconds))
               .time(clockOffset.<MachineTime>map(MovedClock::new).orElse(MachineTime.SYSTEM))
               .build();
     } catch (IllegalArgumentException e) {

@@ -1,0 +1,98 @@
+package io.vecraft.program.standalone;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.Proxy;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * Sends searches to a port of this process as the Python client does. An HTTP library would send
+ * other headers, and give the compiler as much work as the server. Not for use by several threads.
+ */
+final class SearchConnection implements AutoCloseable {
+  private static final int TIMEOUT_MS = 30_000;
+  private static final String LENGTH = "\r\ncontent-length: ";
+  private static final String TOKEN = "\r\nx-session-token: ";
+
+  private final Socket socket = new Socket(Proxy.NO_PROXY);
+  private final byte[] buffer = new byte[16 << 10];
+  private final String start;
+  private String token = "";
+  private int sent;
+
+  SearchConnection(int port, String key) throws IOException {
+    start =
+        ("POST /v1/vectors/search HTTP/1.1\r\nHost: 127.0.0.1:%d\r\nUser-Agent: vecraft\r\n"
+                + "Accept-Encoding: gzip, deflate\r\nAuthorization: Bearer %s\r\n")
+            .formatted(port, key);
+    try {
+      socket.setTcpNoDelay(true);
+      socket.setSoTimeout(TIMEOUT_MS);
+      socket.connect(new InetSocketAddress("127.0.0.1", port), TIMEOUT_MS);
+    } catch (IOException e) {
+      socket.close();
+      throw e;
+    }
+  }
+
+  /** Returns whether the search was answered with 200. */
+  boolean search(String collection, float[] vector) throws IOException {
+    ByteBuffer floats = ByteBuffer.allocate(Float.BYTES * vector.length);
+    floats.order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().put(vector);
+    String numbers = Base64.getEncoder().encodeToString(floats.array());
+    String body = "{\"vector\":\"" + numbers + "\",\"k\":10,\"collection\":\"" + collection + "\"}";
+    String id = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
+    // A client sends a token only after it has written.
+    String session = ++sent % 2 == 0 || token.isEmpty() ? "" : "\r\nX-Session-Token: " + token;
+    String request =
+        start
+            + ("X-Request-Id: " + id + id + session)
+            + ("\r\nContent-Type: application/json\r\nContent-Length: " + body.length())
+            + ("\r\n\r\n" + body);
+    socket.getOutputStream().write(request.getBytes(ISO_8859_1));
+    String head = readAnswer();
+    token = value(head, TOKEN);
+    return head.startsWith("HTTP/1.1 200");
+  }
+
+  /** Returns the head of the answer, and skips its body. */
+  private String readAnswer() throws IOException {
+    String text = "";
+    int end;
+    while ((end = text.indexOf("\r\n\r\n")) < 0) {
+      text += new String(buffer, 0, read(), ISO_8859_1);
+    }
+    String head = text.substring(0, end + 2);
+    long missing = end + 4 + Long.parseLong(value(head, LENGTH)) - text.length();
+    while (missing > 0) {
+      missing -= read();
+    }
+    return head;
+  }
+
+  private int read() throws IOException {
+    int bytes = socket.getInputStream().read(buffer);
+    if (bytes < 0) {
+      throw new EOFException("the gateway has closed the connection");
+    }
+    return bytes;
+  }
+
+  private static String value(String head, String name) {
+    int at = head.indexOf(name);
+    return at < 0 ? "" : head.substring(at + name.length(), head.indexOf('\r', at + 1));
+  }
+
+  @Override
+  public void close() throws IOException {
+    socket.close();
+  }
+}

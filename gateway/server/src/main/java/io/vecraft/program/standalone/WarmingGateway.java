@@ -1,0 +1,107 @@
+package io.vecraft.program.standalone;
+
+import io.vecraft.common.CloseStack;
+import io.vecraft.common.Deadline;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.ClusterAccess;
+import io.vecraft.coordinator.read.ConsistencyLevel;
+import io.vecraft.coordinator.read.QueryConfig;
+import io.vecraft.coordinator.read.QueryCoordinator;
+import io.vecraft.coordinator.read.ReadOptions;
+import io.vecraft.coordinator.read.SearchAnswer;
+import io.vecraft.coordinator.read.SearchRequestSpec;
+import io.vecraft.edge.GatewayServer;
+import io.vecraft.program.assembly.GatewayAssembly;
+import io.vecraft.proto.storage.Included;
+import io.vecraft.proto.storage.SearchOptions;
+import io.vecraft.storage.read.SearchSpec;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+
+/**
+ * A second gateway over the storage nodes of a server, and its only client. It shares the code of
+ * the first one, but not its metrics, traces, log, limits, cache or keys. Not for use by several
+ * threads.
+ */
+final class WarmingGateway implements AutoCloseable {
+  /** With a cache, because searches of clients pass through one. */
+  private static final QueryConfig QUERIES = new QueryConfig(4 << 20, Duration.ofSeconds(1), 1);
+
+  private static final SearchOptions WITH_VECTORS =
+      SearchOptions.newBuilder().setK(10).setInclude(Included.newBuilder().setVector(true)).build();
+
+  private static final long TIMEOUT_MS = 5_000;
+
+  private final CloseStack opened = new CloseStack();
+  private final Random random = new Random(1);
+  private final QueryCoordinator query;
+  private final SearchConnection connection;
+  private String collection = "";
+  private float[] from = new float[0];
+  private float[] to = from;
+
+  /**
+   * @param cluster not that of the first gateway, whose choice of replicas learns from searches
+   */
+  WarmingGateway(GatewayAssembly first, ClusterAccess cluster) throws IOException {
+    try {
+      String key = AdminKey.random();
+      query = opened.add(new QueryCoordinator(QUERIES, cluster));
+      GatewayServer gateway = opened.add(first.startPrivate(query, key));
+      connection = opened.add(new SearchConnection(gateway.port(), key));
+    } catch (IOException | RuntimeException e) {
+      opened.close();
+      throw e;
+    }
+  }
+
+  /**
+   * Chooses two stored vectors, between which the next queries lie.
+   *
+   * @return false if the collection is gone, or a search of it would have to ask the journal
+   */
+  boolean aim(String name, int dimension) {
+    var read = ReadOptions.of(ConsistencyLevel.EVENTUAL, Deadline.afterMillis(TIMEOUT_MS));
+    if (!query.answersAtOnce(name, read)) {
+      return false;
+    }
+    float[] direction = new float[dimension];
+    for (int i = 0; i < dimension; i++) {
+      direction[i] = random.nextFloat() - 0.5f;
+    }
+    List<SearchAnswer.ScoredHit> hits;
+    try {
+      var search = new SearchSpec(direction, Optional.empty(), WITH_VECTORS);
+      hits = query.search(new SearchRequestSpec(name, search, read)).hits();
+    } catch (VecraftException e) {
+      return false;
+    }
+    if (hits.isEmpty()) {
+      return false;
+    }
+    collection = name;
+    from = hits.getFirst().record().vector();
+    to = hits.getLast().record().vector();
+    return true;
+  }
+
+  /** Sends one search where {@link #aim} has chosen; returns whether it succeeded. */
+  boolean search() throws IOException {
+    // The shares do not add up to 1, so that queries differ even if both vectors are the same.
+    float first = 0.4f + 0.2f * random.nextFloat();
+    float second = 0.4f + 0.2f * random.nextFloat();
+    float[] vector = new float[from.length];
+    for (int i = 0; i < vector.length; i++) {
+      vector[i] = first * from[i] + second * to[i];
+    }
+    return connection.search(collection, vector);
+  }
+
+  @Override
+  public void close() {
+    opened.close();
+  }
+}

@@ -1,0 +1,148 @@
+package io.vecraft.program.standalone;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.vecraft.edge.GatewayServer;
+import io.vecraft.edge.limits.Limit;
+import io.vecraft.edge.limits.Limits;
+import io.vecraft.program.assembly.GatewayAssembly;
+import io.vecraft.proto.journal.PartitionStatus;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/** The searches that a server sends to itself. */
+@Tag("slow")
+class WarmingTest {
+  private static final Duration BUDGET = Duration.ofMillis(300);
+  private static final float[] QUERY = {1, 1};
+
+  private final HttpClient http = HttpClient.newHttpClient();
+
+  @TempDir private Path directory;
+
+  @Test
+  void itLeavesNoTraceInJournalMetricsOrLog() throws Exception {
+    List<Long> offsets;
+    try (var server = Standalone.start(config().build())) {
+      fill(server);
+      assertThat(server.awaitWarm()).as("searches of an embedded server").isZero();
+      offsets = offsets(server);
+    }
+    var requests = (Logger) LoggerFactory.getLogger("io.vecraft.request");
+    var logged = new ListAppender<ILoggingEvent>();
+    logged.start();
+    requests.addAppender(logged);
+    requests.setLevel(Level.DEBUG);
+    Limits oneRequest = Limits.defaults().with(Limit.REQUESTS_PER_SECOND, 1);
+    try (var server = Standalone.start(config().warmUp(BUDGET).limits(oneRequest).build())) {
+      assertThat(server.awaitWarm()).isGreaterThan(10);
+
+      assertThat(logged.list).isEmpty();
+      assertThat(offsets(server)).isEqualTo(offsets);
+      assertThat(send(server, "GET", "/metrics", "")).doesNotContain("/search");
+      assertThat(logged.list).as("requests of clients").hasSize(1);
+    } finally {
+      requests.setLevel(null);
+      requests.detachAppender(logged);
+    }
+  }
+
+  @Test
+  void itWaitsForVectorsAndForTheRequestsOfClients() throws Exception {
+    var busy = new AtomicBoolean(true);
+    var asked = new Semaphore(0);
+    try (var server = Standalone.start(config().build());
+        var warming =
+            new Warming(
+                Duration.ofMinutes(1),
+                server.nodes().getFirst(),
+                server.assembly().cluster().catalogs(),
+                () -> {
+                  asked.release();
+                  return busy.get();
+                },
+                () -> new WarmingGateway(server.assembly(), server.assembly().cluster()))) {
+      warming.start();
+      fill(server);
+      asked.acquire();
+      // It may have searched while the vectors waited for the graph.
+      int before = warming.searches();
+      asked.drainPermits();
+      asked.acquire(3);
+      assertThat(warming.searches()).isEqualTo(before);
+      busy.set(false);
+
+      // It asks before each search, and counts them after a few.
+      asked.drainPermits();
+      asked.acquire(50);
+      assertThat(warming.searches()).isGreaterThan(before);
+    }
+  }
+
+  @Test
+  void itsGatewayTakesOneConnectionAndNoKeyOfAClient() throws Exception {
+    try (var server = Standalone.start(config().build())) {
+      fill(server);
+      String created = send(server, "POST", "/v1/keys", "{\"name\":\"a\",\"grants\":[\"admin\"]}");
+      String ofClient = new ObjectMapper().readTree(created).required("key").asText();
+      try (var connection = new SearchConnection(server.port(), ofClient)) {
+        assertThat(connection.search("c", QUERY)).isTrue();
+      }
+      String own = AdminKey.random();
+      GatewayAssembly assembly = server.assembly();
+      try (GatewayServer gateway = assembly.startPrivate(assembly.query(), own);
+          var connection = new SearchConnection(gateway.port(), ofClient)) {
+        assertThat(connection.search("c", QUERY)).isFalse();
+        try (var second = new SearchConnection(gateway.port(), own)) {
+          assertThatIOException().isThrownBy(() -> second.search("c", QUERY));
+        }
+      }
+    }
+  }
+
+  private StandaloneConfig.Builder config() {
+    return StandaloneConfig.builder(directory).port(0);
+  }
+
+  private static List<Long> offsets(Standalone server) {
+    return server.assembly().cluster().journal().status().getPartitionsList().stream()
+        .map(PartitionStatus::getLastOffset)
+        .toList();
+  }
+
+  private void fill(Standalone server) throws Exception {
+    send(server, "PUT", "/v1/collections/c", "{\"dimension\":2}");
+    send(
+        server,
+        "POST",
+        "/v1/collections/c/vectors",
+        "{\"vectors\":[{\"id\":\"a\",\"vector\":[1,0]},{\"id\":\"b\",\"vector\":[0,1]}]}");
+  }
+
+  private String send(Standalone server, String method, String path, String body) throws Exception {
+    var request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + path))
+            .method(method, BodyPublishers.ofString(body));
+    var answer = http.send(request.build(), BodyHandlers.ofString());
+    assertThat(answer.statusCode()).as(answer.body()).isBetween(200, 201);
+    return answer.body();
+  }
+}
