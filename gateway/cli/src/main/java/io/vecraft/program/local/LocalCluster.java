@@ -253,6 +253,8 @@ public final class LocalCluster {
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(process.log().toFile()));
     builder.environment().put("VECRAFT_HEAP", saved.shape().heap());
+    int cores = Runtime.getRuntime().availableProcessors();
+    CompilerChoice.addTo(builder.environment(), process, saved.processes(), cores);
     new ArchiveVariables(directory).addTo(builder.environment());
     Process started = builder.start();
     started.getOutputStream().close();

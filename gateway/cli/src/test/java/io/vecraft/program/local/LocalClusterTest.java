@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,22 @@ class LocalClusterTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> variables.keep(Map.of("VECRAFT_ARCHIVE", "s3://KEY:SECRET@bucket/p")));
     assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void onFewCoresOnlyStorageNodesHaveTheOptimizingCompiler() throws IOException {
+    var shape = new ClusterShape(3, 3, 2, 2, 1, 1, 0, 1, 0, "64m", 1_000, false);
+    var cluster = LocalCluster.create(directory, shape, PRINTS_ITS_VARIABLES, Path.of("etcd"));
+
+    assertThat(options(cluster, "journal-1", 2)).isEqualTo("-XX:TieredStopAtLevel=1 -Dmine");
+    assertThat(options(cluster, "storage-1", 2)).isEqualTo("-Dmine");
+    assertThat(options(cluster, "journal-1", 8)).isEqualTo("-Dmine");
+  }
+
+  private static String options(LocalCluster cluster, String name, int cores) {
+    var environment = new HashMap<>(Map.of("VECRAFT_JAVA_OPTS", "-Dmine"));
+    CompilerChoice.addTo(environment, cluster.process(name), cluster.processes(), cores);
+    return environment.getOrDefault("VECRAFT_JAVA_OPTS", "");
   }
 
   private String runJournalNode() throws IOException {

@@ -91,24 +91,23 @@ public record GatewayAssembly(
       Metrics metrics,
       Tracing tracing) {
     var collections = new JournalCollectionAdmin(cluster, requestIds);
-    return
-        new GatewayParts(
-            reads,
-            new JournalWritePath(
-                cluster, collections, requestIds, limits.getInt(Limit.RECORD_VERSIONS)),
-            collections,
-            new JournalLineage(cluster),
-            archive,
-            new EmbeddingProviders(embeddings),
-            catalogs,
-            cluster.clock(),
-            identity.clusterId(),
-            identity.incarnation(),
-            identity.ancestors(),
-            nodes,
-            readiness,
-            metrics,
-            tracing);
+    return new GatewayParts(
+        reads,
+        new JournalWritePath(
+            cluster, collections, requestIds, limits.getInt(Limit.RECORD_VERSIONS)),
+        collections,
+        new JournalLineage(cluster),
+        archive,
+        new EmbeddingProviders(embeddings),
+        catalogs,
+        cluster.clock(),
+        identity.clusterId(),
+        identity.incarnation(),
+        identity.ancestors(),
+        nodes,
+        readiness,
+        metrics,
+        tracing);
   }
 
   private static GatewayConfig config(GatewaySettings settings) {

@@ -63,7 +63,11 @@ public final class Standalone implements AutoCloseable {
   private final Optional<Warming> warming;
 
   private Standalone(
-      CloseStack opened, GatewayServer gateway, List<StorageNode> nodes, GatewayAssembly assembly, Optional<Warming> warming) {
+      CloseStack opened,
+      GatewayServer gateway,
+      List<StorageNode> nodes,
+      GatewayAssembly assembly,
+      Optional<Warming> warming) {
     this.warming = warming;
     this.opened = opened;
     this.assembly = assembly;
