@@ -9,7 +9,9 @@ package io.vecraft.index.memory;
  *     chunks are written once; otherwise files of changed chunks are written anew
  */
 public record RowFormat(String name, int rowBytes, boolean appendOnly) {
-  private static final int CHUNK_BYTES = 16 << 20;
+  /** No chunk is larger. */
+  public static final int CHUNK_BYTES = 16 << 20;
+
   private static final int ROW_BYTES_MAX = 1 << 20;
 
   public RowFormat {

@@ -80,6 +80,7 @@ public final class RowStore implements AutoCloseable {
   /** Chunks whose memory a file can replace. */
   private final Set<Integer> replaceable = ConcurrentHashMap.newKeySet();
 
+  private volatile boolean mayRelease;
   private volatile boolean rarelyRead;
 
   /** What the last write stored of a chunk. */
@@ -177,16 +178,27 @@ public final class RowStore implements AutoCloseable {
   }
 
   /**
-   * On Linux, has the memory of later chunks replaced by mappings of their files once they are full
-   * and stored, as after {@link #open}.
+   * On Linux, whether {@link #write} replaces the memory of full chunks by mappings of their files,
+   * as after {@link #open}. It applies to all chunks that were added since the first call, whatever
+   * that call said, and may change at any time.
    *
    * @throws IllegalStateException unless the rows are append-only
    */
-  public void releaseWhenStored() {
+  public void releaseWhenStored(boolean release) {
     if (!format.appendOnly()) {
       throw new IllegalStateException("rows of %s may change".formatted(format.name()));
     }
-    rarelyRead = true;
+    mayRelease = true;
+    rarelyRead = release;
+  }
+
+  /** Bytes of memory that a {@link #write} of all rows would release. */
+  public long releasableBytes() {
+    if (!rarelyRead) {
+      return 0;
+    }
+    int full = (int) (capacity >>> shift);
+    return replaceable.stream().filter(chunk -> chunk < full).count() * format.chunkBytes();
   }
 
   /** Rows that exist; never less than before. */
@@ -232,7 +244,7 @@ public final class RowStore implements AutoCloseable {
     long rows = Math.min(mask + 1, rowsMax - ((long) chunk << shift));
     // Not the first chunk: many small stores would use up the mappings of the process.
     Optional<MemorySegment> alone =
-        rarelyRead && chunk > 0
+        mayRelease && chunk > 0
             ? NativeMemory.allocateReplaceable(arena, rows * rowBytes)
             : Optional.empty();
     if (alone.isPresent()) {
@@ -427,6 +439,9 @@ public final class RowStore implements AutoCloseable {
         long first = (long) chunk << shift;
         long count = Math.min(mask + 1, rows - first);
         if (chunk < stored.size() && stored.get(chunk).rows() == count && isUnchanged(chunk)) {
+          if (count == mask + 1) {
+            release(chunk, directory, stored.get(chunk).file());
+          }
           continue;
         }
         Stored now = new Stored(writeChunk(directory, generation, first, count, editor), count);
@@ -445,7 +460,7 @@ public final class RowStore implements AutoCloseable {
 
   private void release(int chunk, Path directory, StoredFile file) {
     Path path = directory.resolve(file.name());
-    if (replaceable.remove(chunk)) {
+    if (rarelyRead && replaceable.remove(chunk)) {
       released.put(chunk, file.checksum());
       FileBacking.replace(chunks[chunk], path);
     } else if (released.getOrDefault(chunk, file.checksum()) != file.checksum()) {

@@ -19,7 +19,8 @@ import java.util.function.BooleanSupplier;
  *
  * <p>Invariants: a copy has no links and is linked to by no node; its node is in the graph before
  * the copy counts as linked; a list is ascending. Two nodes may have equal vectors all the same
- * (see {@link VectorEncoding#key}): that costs a little of the quality of the graph only.
+ * (see {@link FloatEncoding#key}): that costs a little of the quality of the graph only. Keys are
+ * those of the exact values, so they stay when the quantization changes.
  *
  * <p>For every linked vector one number is kept and stored: the key of a node, or the node of a
  * copy. Lists and the table that finds nodes are made from them. Lists take memory once there are
@@ -40,7 +41,7 @@ final class Copies implements AutoCloseable {
   private static final int PREVIOUS = Integer.BYTES;
 
   private final Graph graph;
-  private final VectorEncoding encoding;
+  private final FloatEncoding exact;
   private final RowStore nodes;
   private final RowStore rings = RowStore.create(RING);
 
@@ -55,23 +56,23 @@ final class Copies implements AutoCloseable {
   /** Whether some nodes were linked by a version that did not know of copies. */
   private volatile boolean unchecked;
 
-  private Copies(Graph graph, VectorEncoding encoding, RowStore nodes, boolean unchecked) {
+  private Copies(Graph graph, FloatEncoding exact, RowStore nodes, boolean unchecked) {
     this.graph = graph;
-    this.encoding = encoding;
+    this.exact = exact;
     this.nodes = nodes;
     this.unchecked = unchecked;
   }
 
-  static Copies create(Graph graph, VectorEncoding encoding) {
-    return new Copies(graph, encoding, RowStore.create(NODES), false);
+  static Copies create(Graph graph, FloatEncoding exact) {
+    return new Copies(graph, exact, RowStore.create(NODES), false);
   }
 
   /** Opens those of the first {@code count} vectors, whose graph is open. */
   static Copies open(
-      Graph graph, VectorEncoding encoding, IndexFiles files, int count, CopiesKnown known)
+      Graph graph, FloatEncoding exact, IndexFiles files, int count, CopiesKnown known)
       throws IOException {
     RowStore nodes = known == CopiesKnown.NONE ? RowStore.create(NODES) : files.open(NODES, count);
-    Copies copies = new Copies(graph, encoding, nodes, known != CopiesKnown.ALL && count > 0);
+    Copies copies = new Copies(graph, exact, nodes, known != CopiesKnown.ALL && count > 0);
     try {
       nodes.ensure(count);
       copies.restoreLists(count);
@@ -111,9 +112,11 @@ final class Copies implements AutoCloseable {
    * The node for a vector that is being linked: one in the graph whose vector is equal, else the
    * vector itself, which the caller is to put into the graph. Waits while another thread links the
    * node.
+   *
+   * @param encoding that the graph is walked with, and that decides what is equal
    */
-  int nodeFor(int ordinal) {
-    int key = encoding.key(ordinal);
+  int nodeFor(int ordinal, VectorEncoding encoding) {
+    int key = exact.key(ordinal);
     while (true) {
       int node;
       synchronized (this) {
@@ -129,7 +132,9 @@ final class Copies implements AutoCloseable {
           }
           return ordinal;
         }
-        if (key != 0 && nodes.getInt(ordinal, 0) == key) {
+        int stored = nodes.getInt(ordinal, 0);
+        // What is no ordinal is a key too: earlier releases computed keys from the codes.
+        if (stored == key || stored < 0 || stored >= nodes.capacity()) {
           // It was becoming a node during the checkpoint, so others may link to it.
           return ordinal;
         }
@@ -251,9 +256,9 @@ final class Copies implements AutoCloseable {
       if (!graph.isNode(node) || nodes.getInt(node, 0) != 0) {
         continue;
       }
-      int key = encoding.key(node);
+      int key = exact.key(node);
       synchronized (this) {
-        if (table().find(key, node, encoding) != NodeTable.NONE) {
+        if (table().find(key, node, exact) != NodeTable.NONE) {
           return false;
         }
         nodes.setInt(node, 0, key);

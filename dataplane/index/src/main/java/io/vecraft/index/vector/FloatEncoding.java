@@ -30,19 +30,25 @@ final class FloatEncoding implements VectorEncoding {
   private final Metric metric;
   private final RowStore vectors;
   private final RowStore norms;
-  private final boolean rarelyRead;
+  private volatile boolean rarelyRead;
 
   private FloatEncoding(VectorIndexConfig config, RowStore vectors, RowStore norms) {
     this.dimension = config.dimension();
     this.metric = config.metric();
     this.vectors = vectors;
     this.norms = norms;
-    this.rarelyRead =
-        config.quantization() != Quantization.NONE && config.layout() == Layout.COMPACT;
-    if (rarelyRead) {
-      // A search reads only those of its last candidates.
-      vectors.releaseWhenStored();
-    }
+    follow(config);
+  }
+
+  /** Keeps the vectors in memory, or leaves them to the files of checkpoints, as a shape says. */
+  void follow(VectorIndexConfig config) {
+    rarelyRead = config.releasesExactValues();
+    vectors.releaseWhenStored(rarelyRead);
+  }
+
+  /** Bytes of memory that the next checkpoint releases. */
+  long releasableBytes() {
+    return vectors.releasableBytes();
   }
 
   static FloatEncoding create(VectorIndexConfig config) {
@@ -138,8 +144,11 @@ final class FloatEncoding implements VectorEncoding {
     return new FloatScorer();
   }
 
-  @Override
-  public int key(int ordinal) {
+  /**
+   * A number, never 0, that two vectors have in common if they are the {@link #same}. Where that
+   * allows for rounding a few have another one.
+   */
+  int key(int ordinal) {
     long row = vectors.address(ordinal);
     return metric == Metric.COSINE
         ? Keys.ofDirection(row, dimension)

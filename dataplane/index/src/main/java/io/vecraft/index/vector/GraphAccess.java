@@ -9,14 +9,17 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * What searches and links of a graph use with one {@link Layout}. Another layout replaces it as a
- * whole, while the graph stays. Thread-safe.
+ * What searches and links of a graph use with one {@link Layout} and one {@link Quantization}.
+ * Another one replaces it as a whole, while the graph stays. Thread-safe.
  */
 final class GraphAccess implements AutoCloseable {
   /** A search with codes begins at the best node above this level. */
   private static final int FIRST_LEVEL = 1;
 
+  private final VectorIndexConfig config;
   private final Graph graph;
+  private final FloatEncoding exact;
+  private final VectorEncoding encoding;
   private final Optional<EdgeCodes> codes;
   private final Optional<StoredEdgeCodes> stored;
   private final Descent descent;
@@ -26,10 +29,13 @@ final class GraphAccess implements AutoCloseable {
   /** Nodes below may lack codes. */
   private final int uncoded;
 
-  private final AtomicInteger nextUncoded = new AtomicInteger();
+  private final AtomicInteger nextUncoded;
 
   /** Of the nodes below {@link #uncoded} those that are not encoded yet. */
   private final AtomicInteger withoutCodes;
+
+  /** Whether the access that replaced this one has taken over the codes of the neighbours. */
+  private volatile boolean handedOver;
 
   /**
    * Access to a graph.
@@ -45,22 +51,87 @@ final class GraphAccess implements AutoCloseable {
       VectorEncoding encoding,
       int size,
       Optional<IndexFiles> checkpoint) {
+    this(config, graph, exact, encoding, Edges.of(config, graph, exact, size, checkpoint));
+    ensure(size);
+  }
+
+  private GraphAccess(
+      VectorIndexConfig config,
+      Graph graph,
+      FloatEncoding exact,
+      VectorEncoding encoding,
+      Edges edges) {
+    this.config = config;
     this.graph = graph;
-    this.codes =
-        config.layout() == Layout.FAST && EdgeCodes.fit(config)
-            ? Optional.of(codes(config, exact, checkpoint))
-            : Optional.empty();
-    this.stored = codes.map(c -> new StoredEdgeCodes(graph, c, checkpoint));
+    this.exact = exact;
+    this.encoding = encoding;
+    this.codes = edges.codes();
+    this.stored = edges.stored();
+    this.uncoded = edges.uncoded();
+    this.nextUncoded = edges.nextUncoded();
+    this.withoutCodes = edges.withoutCodes();
     var levels = new LevelWalk(graph);
     this.descent = new Descent(graph, levels, config.metric());
     this.walk = new GraphWalk(graph, levels, descent, config.m(), config.efConstruction());
     this.scratches = new ScratchPool(() -> new Scratch(encoding, exact, graph, codes, this));
-    ensure(size);
-    this.uncoded = codes.isPresent() && codes.get().opened() < size ? size : 0;
-    this.withoutCodes = new AtomicInteger(uncoded);
   }
 
-  private static EdgeCodes codes(
+  /** The codes of the neighbours and how far they are. They do not depend on the quantization. */
+  private record Edges(
+      Optional<EdgeCodes> codes,
+      Optional<StoredEdgeCodes> stored,
+      int uncoded,
+      AtomicInteger nextUncoded,
+      AtomicInteger withoutCodes) {
+    static Edges of(
+        VectorIndexConfig config,
+        Graph graph,
+        FloatEncoding exact,
+        int size,
+        Optional<IndexFiles> checkpoint) {
+      Optional<EdgeCodes> codes =
+          config.layout() == Layout.FAST && EdgeCodes.fit(config)
+              ? Optional.of(openCodes(config, exact, checkpoint))
+              : Optional.empty();
+      int uncoded = codes.isPresent() && codes.get().opened() < size ? size : 0;
+      return new Edges(
+          codes,
+          codes.map(c -> new StoredEdgeCodes(graph, c, checkpoint)),
+          uncoded,
+          new AtomicInteger(),
+          new AtomicInteger(uncoded));
+    }
+  }
+
+  /**
+   * The access that replaces this one; called once.
+   *
+   * @param nextEncoding has the rows of all vectors
+   */
+  GraphAccess replace(VectorIndexConfig next, VectorEncoding nextEncoding, int size) {
+    if (next.layout() != config.layout()) {
+      return new GraphAccess(next, graph, exact, nextEncoding, size, Optional.empty());
+    }
+    handedOver = true;
+    var edges = new Edges(codes, stored, uncoded, nextUncoded, withoutCodes);
+    return new GraphAccess(next, graph, exact, nextEncoding, edges);
+  }
+
+  VectorIndexConfig config() {
+    return config;
+  }
+
+  /** What walks compare. It belongs to the index, and outlives this access. */
+  VectorEncoding encoding() {
+    return encoding;
+  }
+
+  /** Nodes whose codes are not known to be complete. */
+  int withoutCodes() {
+    return withoutCodes.get();
+  }
+
+  private static EdgeCodes openCodes(
       VectorIndexConfig config, FloatEncoding exact, Optional<IndexFiles> checkpoint) {
     try {
       return checkpoint.isPresent()
@@ -193,6 +264,8 @@ final class GraphAccess implements AutoCloseable {
   @Override
   public void close() {
     scratches.close();
-    codes.ifPresent(EdgeCodes::close);
+    if (!handedOver) {
+      codes.ifPresent(EdgeCodes::close);
+    }
   }
 }

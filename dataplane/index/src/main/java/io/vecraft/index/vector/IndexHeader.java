@@ -13,12 +13,13 @@ import java.util.Optional;
 /**
  * What a checkpoint says beside its rows.
  *
- * @param config the shape that the index was made with
+ * @param config the shape of the index, with the layout and quantization of its files
  * @param count vectors stored
  * @param upperRows rows of the graph's upper levels
  * @param entry entry node of the graph, or {@link Graph#NO_NODE}
  * @param mean what the codes subtract, once it is fixed
  * @param copies what is known of equal vectors
+ * @param wasQuantized whether vectors may share a node because their codes were equal
  */
 record IndexHeader(
     VectorIndexConfig config,
@@ -26,7 +27,8 @@ record IndexHeader(
     int upperRows,
     int entry,
     Optional<Mean> mean,
-    CopiesKnown copies) {
+    CopiesKnown copies,
+    boolean wasQuantized) {
   private static final String NAME = "header";
   private static final int VERSION = 3;
 
@@ -39,6 +41,8 @@ record IndexHeader(
   private static final int FIXED_BYTES = 11 * Integer.BYTES;
   private static final int WITH_MEAN = 1;
   private static final int COPIES_UNCHECKED = 2;
+  private static final int FAST = 4;
+  private static final int WAS_QUANTIZED = 8;
 
   /** How far the nodes of the graph have been compared with each other. */
   enum CopiesKnown {
@@ -62,6 +66,8 @@ record IndexHeader(
     bytes.putInt(config.quantization().ordinal());
     bytes.putInt(count).putInt(upperRows).putInt(entry);
     int marks = copies == CopiesKnown.ALL ? 0 : COPIES_UNCHECKED;
+    marks |= config.layout() == Layout.FAST ? FAST : 0;
+    marks |= wasQuantized ? WAS_QUANTIZED : 0;
     bytes.putInt(mean.isPresent() ? marks | WITH_MEAN : marks);
     mean.ifPresent(m -> bytes.asFloatBuffer().put(m.numbers()));
     try (ByteLog log = ByteLog.create(NAME)) {
@@ -73,7 +79,8 @@ record IndexHeader(
   /**
    * Reads the header of a checkpoint.
    *
-   * @throws IllegalArgumentException if the index was made with another shape than {@code config}
+   * @throws IllegalArgumentException if the index was made with another shape than {@code config},
+   *     apart from layout and quantization
    */
   static IndexHeader read(VectorIndexConfig config, IndexFiles files) throws IOException {
     long size = Integer.BYTES + (long) length(config);
@@ -95,7 +102,8 @@ record IndexHeader(
       if (dimension != config.dimension()
           || metric != config.metric().ordinal()
           || m != config.m()
-          || quantization != config.quantization().ordinal()) {
+          || quantization < 0
+          || quantization >= Quantization.values().length) {
         throw new IllegalArgumentException("the index was made with another shape: " + config);
       }
       int count = bytes.getInt();
@@ -112,8 +120,17 @@ record IndexHeader(
       if (version <= VERSION_WITHOUT_COPIES) {
         copies = CopiesKnown.NONE;
       }
-      return new IndexHeader(config, count, upperRows, entry, mean, copies);
+      // Earlier releases did not set these two marks.
+      boolean fast = (marks & FAST) != 0 || hasEdgeCodes(files);
+      Quantization codes = Quantization.values()[quantization];
+      boolean wasQuantized = (marks & WAS_QUANTIZED) != 0 || codes != Quantization.NONE;
+      VectorIndexConfig stored = config.with(codes).with(fast ? Layout.FAST : Layout.COMPACT);
+      return new IndexHeader(stored, count, upperRows, entry, mean, copies, wasQuantized);
     }
+  }
+
+  private static boolean hasEdgeCodes(IndexFiles files) {
+    return files.files().stream().anyMatch(file -> file.name().startsWith("edges-"));
   }
 
   private static int length(VectorIndexConfig config) {

@@ -34,9 +34,6 @@ final class Lvq8Encoding implements VectorEncoding {
   /** Of vectors of length 1: what rounding makes of two that are multiples of each other. */
   private static final float TOLERANCE = 0x1p-20f;
 
-  /** Offsets and ranges are rounded to multiples of its inverse in keys. */
-  private static final float ROUNDING = 1 << 12;
-
   private final VectorIndexConfig config;
   private final FloatEncoding exact;
   private final RowStore codes;
@@ -73,7 +70,12 @@ final class Lvq8Encoding implements VectorEncoding {
   }
 
   private static RowFormat format(VectorIndexConfig config) {
-    return new RowFormat(CODES, Kernels.padded(config.dimension()) + TRAILER_BYTES, true);
+    return new RowFormat(CODES, bytes(config), true);
+  }
+
+  /** Bytes for each vector. */
+  static int bytes(VectorIndexConfig config) {
+    return Kernels.padded(config.dimension()) + TRAILER_BYTES;
   }
 
   /** The mean once it is fixed. */
@@ -152,26 +154,10 @@ final class Lvq8Encoding implements VectorEncoding {
   }
 
   @Override
-  public int key(int ordinal) {
-    if (mean.isEmpty()) {
-      return exact.key(ordinal);
-    }
-    float scale = codes.getFloat(ordinal, trailer);
-    float offset = codes.getFloat(ordinal, trailer + 4);
-    long key = Keys.ofCodes(codes.address(ordinal), paddedDimension);
-    // Of multiples these two differ by rounding.
-    boolean rounded = config.metric() == Metric.COSINE;
-    key =
-        Keys.mix(
-            key, rounded ? Math.round(scale * CODE_RANGE * ROUNDING) : Float.floatToIntBits(scale));
-    key = Keys.mix(key, rounded ? Math.round(offset * ROUNDING) : Float.floatToIntBits(offset));
-    return Keys.key(key);
-  }
-
-  @Override
   public boolean same(int a, int b) {
-    if (mean.isEmpty()) {
-      return exact.same(a, b);
+    boolean equal = exact.same(a, b);
+    if (equal || mean.isEmpty()) {
+      return equal;
     }
     float tolerance = config.metric() == Metric.COSINE ? TOLERANCE : 0;
     float scales = codes.getFloat(a, trailer) - codes.getFloat(b, trailer);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -32,19 +33,13 @@ public final class VectorIndex implements AutoCloseable {
   private static final int SCAN_BATCH = 64;
 
   private final FloatEncoding exact;
-  private final VectorEncoding encoding;
   private final Graph graph;
   private final Copies copies;
   private final Object appendLock = new Object();
   private final Object checkpointLock = new Object();
   private final AtomicInteger linked = new AtomicInteger();
-
-  // Written under appendLock.
-  private volatile VectorIndexConfig config;
-  private volatile GraphAccess access;
-
-  /** Threads that close what belonged to earlier layouts. Guarded by appendLock. */
-  private final List<Thread> replaced = new ArrayList<>();
+  private final LongAdder searches = new LongAdder();
+  private final AccessChanges changes;
 
   /** Vectors that exist; written under {@link #appendLock}, after their rows. */
   private volatile int size;
@@ -55,21 +50,22 @@ public final class VectorIndex implements AutoCloseable {
   /** Vectors that were linked when the last checkpoint began. */
   private volatile int storedLinked;
 
+  /** The shape that the last checkpoint has. */
+  private volatile VectorIndexConfig storedConfig;
+
   private VectorIndex(
-      VectorIndexConfig config,
       FloatEncoding exact,
-      VectorEncoding encoding,
       Graph graph,
       Copies copies,
+      GraphAccess access,
       int size,
-      Optional<IndexFiles> checkpoint) {
-    this.config = config;
+      boolean wasQuantized) {
     this.exact = exact;
-    this.encoding = encoding;
     this.graph = graph;
     this.copies = copies;
     this.size = size;
-    this.access = new GraphAccess(config, graph, exact, encoding, size, checkpoint);
+    this.changes = new AccessChanges(exact, access, wasQuantized, appendLock, this::size);
+    this.storedConfig = access.config();
   }
 
   /** An empty index. */
@@ -81,15 +77,22 @@ public final class VectorIndex implements AutoCloseable {
           case LVQ8 -> Lvq8Encoding.create(config, exact);
         };
     Graph graph = Graph.create(config.m());
-    return new VectorIndex(
-        config, exact, encoding, graph, Copies.create(graph, encoding), 0, Optional.empty());
+    var access = new GraphAccess(config, graph, exact, encoding, 0, Optional.empty());
+    return new VectorIndex(exact, graph, Copies.create(graph, exact), access, 0, false);
+  }
+
+  /** A shape with the layout and the quantization that a checkpoint of it was written in. */
+  public static VectorIndexConfig asStored(
+      VectorIndexConfig config, Path directory, List<StoredFile> files) throws IOException {
+    return IndexHeader.read(config, new IndexFiles(directory, files)).config();
   }
 
   /**
    * Opens what {@link #checkpoint} stored: maps the files, reads little. The vectors that were
    * linked then are linked.
    *
-   * @param config as it was; {@code efConstruction} and {@code maxVectors} may differ
+   * @param config as it was; {@code efConstruction} and {@code maxVectors} may differ. Another
+   *     layout or quantization than {@link #asStored} is a {@link #change}
    * @param files what {@code checkpoint} returned
    * @throws DamagedBlockException if a file is missing or is not the one that was stored; damage
    *     inside a file is thrown by the call that touches it first
@@ -103,8 +106,13 @@ public final class VectorIndex implements AutoCloseable {
     try {
       FloatEncoding exact = FloatEncoding.open(config, index, count);
       opened.add(exact);
+      // Codes that are wanted and were not stored are written in the background.
+      VectorIndexConfig first =
+          header.config().quantization() == config.quantization()
+              ? config
+              : config.with(Quantization.NONE);
       VectorEncoding encoding =
-          switch (config.quantization()) {
+          switch (first.quantization()) {
             case NONE -> exact;
             case LVQ8 ->
                 Lvq8Encoding.open(
@@ -113,16 +121,18 @@ public final class VectorIndex implements AutoCloseable {
       opened.add(encoding);
       Graph graph = Graph.open(config.m(), index, count, header.upperRows(), header.entry());
       opened.add(graph);
-      Copies copies = Copies.open(graph, encoding, index, count, header.copies());
+      Copies copies = Copies.open(graph, exact, index, count, header.copies());
       opened.add(copies);
-      VectorIndex opening =
-          new VectorIndex(config, exact, encoding, graph, copies, count, Optional.of(index));
-      opened.add(opening.access);
+      var access = new GraphAccess(first, graph, exact, encoding, count, Optional.of(index));
+      opened.add(access);
+      var opening = new VectorIndex(exact, graph, copies, access, count, header.wasQuantized());
+      opening.storedConfig = header.config();
       opening.countLinked();
       if (graph.entry() == Graph.NO_NODE) {
         // The first nodes were linked between the choice of the entry and the cut of the states.
         graph.entry(graph.entryBelow(count));
       }
+      opening.changes.want(config);
       return opening;
     } catch (IOException | RuntimeException e) {
       for (AutoCloseable part : opened) {
@@ -157,52 +167,39 @@ public final class VectorIndex implements AutoCloseable {
     linkedBelow = first;
   }
 
-  /** The shape of the index. */
+  /** The shape of the index, with the layout and the quantization that were asked for last. */
   public VectorIndexConfig config() {
-    return config;
+    return changes.wanted();
+  }
+
+  /** The shape that searches use now. It follows {@link #config} through {@link #encodeNext}. */
+  public VectorIndexConfig configInUse() {
+    return changes.access().config();
+  }
+
+  /** {@link #change} of the layout alone. */
+  public void layout(Layout wanted) {
+    change(wanted, config().quantization());
   }
 
   /**
-   * Changes what is kept beside the graph. Codes of the vectors that exist are written by {@link
-   * #encodeNext}. Runs beside everything else; the memory of the layout before is freed once
-   * nothing uses it.
+   * Changes what is kept beside the graph and what it is searched with; the graph stays. Codes of
+   * the vectors that exist are written by {@link #encodeNext}. Runs beside everything else; memory
+   * that is no longer needed is freed once nothing uses it, that of exact values by the next {@link
+   * #checkpoint}.
    */
-  public void layout(Layout wanted) {
-    synchronized (appendLock) {
-      if (config.layout() == wanted) {
-        return;
-      }
-      GraphAccess before = access;
-      config = config.with(wanted);
-      access = new GraphAccess(config, graph, exact, encoding, size, Optional.empty());
-      // A scan may take long, and the caller has records to apply.
-      replaced.removeIf(closing -> !closing.isAlive());
-      replaced.add(Thread.ofVirtual().name("replaced-layout").start(before::close));
-    }
+  public void change(Layout layout, Quantization quantization) {
+    changes.want(config().with(layout).with(quantization));
   }
 
-  private static void awaitEnd(Thread closing) {
-    boolean interrupted = false;
-    while (closing.isAlive()) {
-      try {
-        closing.join();
-      } catch (InterruptedException e) {
-        interrupted = true;
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  /** Scratch space of the present layout. */
+  /** Scratch space of the present access. */
   private Scratch borrow() {
     while (true) {
-      GraphAccess present = access;
+      GraphAccess present = changes.access();
       try {
         return present.borrow();
       } catch (IllegalStateException e) {
-        if (present == access) {
+        if (present == changes.access()) {
           throw e;
         }
       }
@@ -223,26 +220,24 @@ public final class VectorIndex implements AutoCloseable {
     check(vector);
     synchronized (appendLock) {
       int ordinal = size;
-      if (ordinal >= config.maxVectors()) {
+      if (ordinal >= config().maxVectors()) {
         throw new IllegalStateException(
             "maxVectors: the index is full with %d vectors".formatted(ordinal));
       }
       exact.add(ordinal, vector);
-      if (encoding != exact) {
-        encoding.add(ordinal, vector);
-      }
+      changes.add(ordinal, vector);
       graph.add(ordinal);
       copies.add(ordinal);
-      access.ensure(ordinal + 1);
       size = ordinal + 1;
       return ordinal;
     }
   }
 
   private void check(float[] vector) {
-    if (vector.length != config.dimension()) {
+    int dimension = config().dimension();
+    if (vector.length != dimension) {
       throw new IllegalArgumentException(
-          "vector: %d numbers, not %d".formatted(vector.length, config.dimension()));
+          "vector: %d numbers, not %d".formatted(vector.length, dimension));
     }
     // One pass with SIMD is enough for all but very large numbers.
     if (Float.isFinite(Kernels.dot(vector, vector))) {
@@ -264,7 +259,7 @@ public final class VectorIndex implements AutoCloseable {
     boolean done = false;
     Scratch scratch = borrow();
     try {
-      int node = copies.nodeFor(ordinal);
+      int node = copies.nodeFor(ordinal, scratch.access.encoding());
       if (node == ordinal) {
         scratch.access.insert(scratch, ordinal, size);
         graph.linked(ordinal);
@@ -282,7 +277,7 @@ public final class VectorIndex implements AutoCloseable {
     }
     // Either this thread sees a new layout, or the encoding of that layout sees the node.
     VarHandle.fullFence();
-    if (scratch.access != access) {
+    if (scratch.access != changes.access()) {
       encode(ordinal);
     }
   }
@@ -313,18 +308,30 @@ public final class VectorIndex implements AutoCloseable {
   }
 
   /**
-   * Writes the codes that the next vector lacks, for {@link Layout#FAST}: after a start or a change
-   * of the layout. Until all have them, searches do without. Runs beside everything else.
+   * Writes codes that the next vectors lack after a start or a {@link #change}. Until all have them, searches do without. Runs beside everything else.
    *
    * @return false if none is left
    */
   public boolean encodeNext() {
+    if (changes.quantizeNext()) {
+      return true;
+    }
     Scratch scratch = borrow();
     try {
       return scratch.access.encodeNext(scratch, size);
     } finally {
       giveBack(scratch);
     }
+  }
+
+  /** Vectors that wait for {@link #encodeNext}. */
+  public int unencoded() {
+    return changes.unencoded();
+  }
+
+  /** Searches of the graph since the last call. */
+  public long takeSearchCount() {
+    return searches.sumThenReset();
   }
 
   /** {@link #append} and {@link #link}. */
@@ -395,12 +402,13 @@ public final class VectorIndex implements AutoCloseable {
     checkK(k);
     Scratch scratch = borrow();
     try {
+      searches.increment();
       int candidates = Math.max(k, ef);
       boolean refusing = filter != OrdinalFilter.ALL && copies.any();
       OrdinalFilter ofNodes = refusing ? node -> copies.accepts(filter, node) : filter;
       scratch.visited = 0;
       scratch.scorer.query(query);
-      long visitMax = SearchCost.visitMax(config.m(), candidates);
+      long visitMax = SearchCost.visitMax(config().m(), candidates);
       WalkLimit both =
           filter == OrdinalFilter.ALL
               ? WalkLimit.NONE
@@ -409,7 +417,10 @@ public final class VectorIndex implements AutoCloseable {
       if (!ended) {
         return new SearchResult(new int[0], new float[0], 0, scratch.visited);
       }
-      long[] hits = GraphHits.of(scratch, query, k, encoding.approximate(), copies, filter);
+      // Vectors that share a node because of their codes have scores of their own.
+      boolean rescore =
+          scratch.access.encoding().approximate() || (copies.any() && changes.wasQuantized());
+      long[] hits = GraphHits.of(scratch, query, k, rescore, copies, filter);
       return result(hits, scratch.visited);
     } finally {
       giveBack(scratch);
@@ -490,8 +501,12 @@ public final class VectorIndex implements AutoCloseable {
   /** Bytes outside the heap, mapped files included. */
   public long offHeapBytes() {
     long bytes = exact.offHeapBytes() + graph.offHeapBytes() + copies.offHeapBytes();
-    bytes += access.offHeapBytes();
-    return encoding == exact ? bytes : bytes + encoding.offHeapBytes();
+    return bytes + changes.offHeapBytes();
+  }
+
+  /** Bytes of exact values whose memory the next {@link #checkpoint} releases. */
+  public long releasableBytes() {
+    return exact.releasableBytes();
   }
 
   /**
@@ -508,33 +523,43 @@ public final class VectorIndex implements AutoCloseable {
     synchronized (checkpointLock) {
       int linkedBefore = linked.get();
       // Before the graph: a code is dropped only after its link, so no stored link lacks one.
-      List<StoredFile> files = new ArrayList<>(checkpointCodes(directory, generation, count));
+      StoredCodes codes = checkpointCodes(directory, generation, count);
+      List<StoredFile> files = new ArrayList<>(codes.files());
       int entry = graph.entryBelow(count);
       int upperRows = graph.upperRows(count);
-      Optional<IndexHeader.Mean> mean =
-          encoding instanceof Lvq8Encoding codes
-              ? codes.mean().map(IndexHeader.Mean::new)
-              : Optional.empty();
       files.addAll(graph.checkpoint(directory, generation, count, upperRows));
       // After the states of the graph: they say how its numbers are meant.
       CopiesKnown known = copies.known();
       files.addAll(copies.checkpoint(directory, generation, count));
       files.addAll(exact.checkpoint(directory, generation, count));
-      if (mean.isPresent()) {
-        files.addAll(encoding.checkpoint(directory, generation, count));
-      }
-      IndexHeader header = new IndexHeader(config, count, upperRows, entry, mean, known);
+      var header =
+          new IndexHeader(
+              codes.config(), count, upperRows, entry, codes.mean(), known, changes.wasQuantized());
       files.addAll(header.write(directory, generation));
       storedLinked = linkedBefore;
+      storedConfig = codes.config();
       return files;
     }
   }
 
-  private List<StoredFile> checkpointCodes(Path directory, long generation, int count)
+  /** What a checkpoint has of one access, which may be replaced while the rest is written. */
+  private record StoredCodes(
+      VectorIndexConfig config, Optional<IndexHeader.Mean> mean, List<StoredFile> files) {}
+
+  private StoredCodes checkpointCodes(Path directory, long generation, int count)
       throws IOException {
     Scratch scratch = borrow();
     try {
-      return scratch.access.checkpoint(directory, generation, count);
+      GraphAccess access = scratch.access;
+      List<StoredFile> files = new ArrayList<>(access.checkpoint(directory, generation, count));
+      Optional<IndexHeader.Mean> mean =
+          access.encoding() instanceof Lvq8Encoding codes
+              ? codes.mean().map(IndexHeader.Mean::new)
+              : Optional.empty();
+      if (mean.isPresent()) {
+        files.addAll(access.encoding().checkpoint(directory, generation, count));
+      }
+      return new StoredCodes(access.config(), mean, files);
     } finally {
       giveBack(scratch);
     }
@@ -545,7 +570,9 @@ public final class VectorIndex implements AutoCloseable {
     synchronized (checkpointLock) {
       Scratch scratch = borrow();
       try {
-        return Math.max(linked.get() - storedLinked, scratch.access.unstored(size));
+        return scratch.access.config().equals(storedConfig)
+            ? Math.max(linked.get() - storedLinked, scratch.access.unstored(size))
+            : size;
       } finally {
         giveBack(scratch);
       }
@@ -559,13 +586,13 @@ public final class VectorIndex implements AutoCloseable {
    */
   public void verifyAll() {
     exact.verifyAll();
-    if (encoding != exact) {
-      encoding.verifyAll();
-    }
     graph.verifyAll();
     copies.verifyAll();
     Scratch scratch = borrow();
     try {
+      if (scratch.access.encoding() != exact) {
+        scratch.access.encoding().verifyAll();
+      }
       scratch.access.verifyAll();
     } finally {
       giveBack(scratch);
@@ -574,14 +601,8 @@ public final class VectorIndex implements AutoCloseable {
 
   @Override
   public void close() {
-    synchronized (appendLock) {
-      replaced.forEach(VectorIndex::awaitEnd);
-      access.close();
-    }
+    changes.close();
     exact.close();
-    if (encoding != exact) {
-      encoding.close();
-    }
     copies.close();
     graph.close();
   }

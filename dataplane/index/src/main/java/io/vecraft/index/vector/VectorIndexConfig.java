@@ -1,5 +1,7 @@
 package io.vecraft.index.vector;
 
+import io.vecraft.index.memory.RowFormat;
+
 /**
  * The shape of a {@link VectorIndex}.
  *
@@ -25,6 +27,12 @@ public record VectorIndexConfig(
   private static final int EF_MAX = 10_000;
   private static final int VECTORS_MAX = 1 << 30;
 
+  /** What a vector takes besides its values, codes and links: its norm, state, key and the like. */
+  private static final int NODE_BYTES = 24;
+
+  /** Of exact values that are released, the first chunk and the last stay. */
+  private static final long KEPT_EXACT_BYTES = 2L * RowFormat.CHUNK_BYTES;
+
   /** The shape with the layout that needs least memory. */
   public VectorIndexConfig(
       int dimension,
@@ -42,6 +50,11 @@ public record VectorIndexConfig(
         dimension, metric, m, efConstruction, quantization, maxVectors, other);
   }
 
+  /** The same with another quantization. */
+  public VectorIndexConfig with(Quantization other) {
+    return new VectorIndexConfig(dimension, metric, m, efConstruction, other, maxVectors, layout);
+  }
+
   public VectorIndexConfig {
     check("dimension", dimension, 1, DIMENSION_MAX);
     check("m", m, M_MIN, M_MAX);
@@ -52,6 +65,23 @@ public record VectorIndexConfig(
   /** Bytes that the layout takes for each vector. */
   public long layoutBytes() {
     return layout == Layout.FAST && EdgeCodes.fit(this) ? EdgeCodes.bytes(this) : 0;
+  }
+
+  /** Whether exact values are left to files: a search reads only those of its last candidates. */
+  boolean releasesExactValues() {
+    return quantization != Quantization.NONE && layout == Layout.COMPACT;
+  }
+
+  /**
+   * The memory that an index of so many vectors needs, by formula. Mapped files count, except
+   * those of released exact values: searches would wait for the disk without them.
+   */
+  public long residentBytes(long vectors) {
+    long exact = vectors * Kernels.padded(dimension) * Float.BYTES;
+    long links = 2L * m * Integer.BYTES + (long) m * Integer.BYTES / (m - 1);
+    long codes = quantization == Quantization.NONE ? 0 : Lvq8Encoding.bytes(this);
+    return vectors * (NODE_BYTES + links + codes + layoutBytes())
+        + (releasesExactValues() ? Math.min(exact, KEPT_EXACT_BYTES) : exact);
   }
 
   private static void check(String name, int value, int min, int max) {

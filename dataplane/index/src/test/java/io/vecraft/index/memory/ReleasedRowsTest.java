@@ -25,8 +25,12 @@ class ReleasedRowsTest {
   @TempDir Path directory;
 
   private static RowStore filled() {
+    return filled(true);
+  }
+
+  private static RowStore filled(boolean release) {
     RowStore rows = RowStore.create(FORMAT);
-    rows.releaseWhenStored();
+    rows.releaseWhenStored(release);
     rows.ensure(ROWS);
     IntStream.range(0, ROWS).forEach(row -> rows.setInt(row, AT, row + 1));
     return rows;
@@ -88,6 +92,23 @@ class ReleasedRowsTest {
       assertWhole(rows);
     }
     assertMapped(List.of());
+  }
+
+  @Test
+  void chunksThatWereStoredEarlierAreReleasedByTheNextWrite() throws IOException {
+    try (RowStore rows = filled(false)) {
+      List<StoredFile> files = rows.write(directory, 1, ROWS, ChunkEditor.NONE);
+      assertMapped(List.of());
+      assertThat(rows.releasableBytes()).isZero();
+
+      rows.releaseWhenStored(true);
+      assertThat(rows.releasableBytes())
+          .isEqualTo(OS.LINUX.isCurrentOs() ? 2 * FORMAT.chunkBytes() : 0);
+      assertThat(rows.write(directory, 2, ROWS, ChunkEditor.NONE)).isEqualTo(files);
+      assertMapped(files.subList(1, 3));
+      assertThat(rows.releasableBytes()).isZero();
+      assertWhole(rows);
+    }
   }
 
   @Test

@@ -17,13 +17,13 @@ class InterruptedLinkTest {
         graph.add(ordinal);
         copies.add(ordinal);
       }
-      assertThat(copies.nodeFor(1)).isEqualTo(1);
+      assertThat(copies.nodeFor(1, vectors)).isEqualTo(1);
       graph.unlinked(1);
-      assertThat(copies.nodeFor(0)).isZero();
+      assertThat(copies.nodeFor(0, vectors)).isZero();
       graph.linked(0);
 
-      assertThat(copies.nodeFor(1)).isEqualTo(1);
-      assertThat(copies.nodeFor(2)).isZero();
+      assertThat(copies.nodeFor(1, vectors)).isEqualTo(1);
+      assertThat(copies.nodeFor(2, vectors)).isZero();
     }
   }
 }

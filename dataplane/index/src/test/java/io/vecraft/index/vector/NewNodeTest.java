@@ -33,13 +33,13 @@ class NewNodeTest {
                 Thread.yield();
               }
               waiting.set(round);
-              found[round] = copies.nodeFor(2 * round + 1);
+              found[round] = copies.nodeFor(2 * round + 1, vectors);
             }
           });
       for (int round = 0; round < ROUNDS; round++) {
         int node = 2 * round;
         graph.linking(node);
-        assertThat(copies.nodeFor(node)).isEqualTo(node);
+        assertThat(copies.nodeFor(node, vectors)).isEqualTo(node);
         next.set(round);
         while (waiting.get() < round) {
           Thread.yield();
