@@ -23,8 +23,8 @@ public final class LayoutSteps {
   private LayoutSteps() {}
 
   /**
-   * The choices for an index of so many vectors, the fastest first. Each needs less memory than
-   * the one before it.
+   * The choices for an index of so many vectors, the fastest first. Each needs less memory than the
+   * one before it.
    *
    * @param shape its layout and quantization are ignored
    */
@@ -57,8 +57,8 @@ public final class LayoutSteps {
   }
 
   /**
-   * Where among the steps an index is. One that is in none of them, because it has grown or was
-   * not chosen automatically, belongs to the first with its layout: that change is the cheapest.
+   * Where among the steps an index is. One that is in none of them, because it has grown or was not
+   * chosen automatically, belongs to the first with its layout: that change is the cheapest.
    */
   public static int position(List<VectorIndexConfig> steps, VectorIndexConfig present) {
     if (steps.contains(present)) {

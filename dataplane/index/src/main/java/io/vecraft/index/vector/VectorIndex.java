@@ -308,7 +308,8 @@ public final class VectorIndex implements AutoCloseable {
   }
 
   /**
-   * Writes codes that the next vectors lack after a start or a {@link #change}. Until all have them, searches do without. Runs beside everything else.
+   * Writes codes that the next vectors lack after a start or a {@link #change}. Until all have
+   * them, searches do without. Runs beside everything else.
    *
    * @return false if none is left
    */

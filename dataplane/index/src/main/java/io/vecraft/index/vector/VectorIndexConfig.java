@@ -73,8 +73,8 @@ public record VectorIndexConfig(
   }
 
   /**
-   * The memory that an index of so many vectors needs, by formula. Mapped files count, except
-   * those of released exact values: searches would wait for the disk without them.
+   * The memory that an index of so many vectors needs, by formula. Mapped files count, except those
+   * of released exact values: searches would wait for the disk without them.
    */
   public long residentBytes(long vectors) {
     long exact = vectors * Kernels.padded(dimension) * Float.BYTES;

@@ -115,6 +115,11 @@ final class Compactor implements AutoCloseable {
     }
   }
 
+  /** Whether the compaction of a shard is due and its copy does not fit into the memory. */
+  boolean waitsForMemory(ShardId shard) {
+    return memory.isPostponed(shard);
+  }
+
   /** Compacts every shard that is due; how many were. */
   int compactAll() {
     int count = 0;
@@ -161,6 +166,7 @@ final class Compactor implements AutoCloseable {
     Horizon horizon = new Horizon(Math.max(before, reached.versions()), reached.outcomes());
     if (!newGraph && (horizon.versions() == before || !isDue(state, horizon))) {
       requested.remove(replica.shard());
+      memory.forget(replica.shard());
       return false;
     }
     if (!memory.fits(replica.shard(), ShardCompaction.bytesOfCopy(state, horizon))) {

@@ -3,17 +3,17 @@ package io.vecraft.storage.node;
 import io.vecraft.storage.read.ResourceUse;
 import io.vecraft.storage.read.ResourceUse.Resource;
 import io.vecraft.storage.read.ShardId;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a compaction, which holds a shard twice for a while, from using up the memory of the
- * process. For one thread at a time.
+ * process. Thread-safe.
  */
 final class CopyBudget {
   private static final Logger LOG = LoggerFactory.getLogger(CopyBudget.class);
@@ -24,7 +24,7 @@ final class CopyBudget {
   private static final int MIB_BITS = 20;
 
   private final Supplier<List<ResourceUse>> resources;
-  private final Set<ShardId> postponed = new HashSet<>();
+  private final Set<ShardId> postponed = ConcurrentHashMap.newKeySet();
 
   CopyBudget(Supplier<List<ResourceUse>> resources) {
     this.resources = resources;
@@ -50,6 +50,16 @@ final class CopyBudget {
           memory.get().capacity() >> MIB_BITS);
     }
     return false;
+  }
+
+  /** Whether the last copy that was asked for did not fit. */
+  boolean isPostponed(ShardId shard) {
+    return postponed.contains(shard);
+  }
+
+  /** The shard needs no copy any longer. */
+  void forget(ShardId shard) {
+    postponed.remove(shard);
   }
 
   private static long limit(ResourceUse memory) {

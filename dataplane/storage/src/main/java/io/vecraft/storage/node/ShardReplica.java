@@ -490,7 +490,7 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
         new ShardStats(
             m.reads().count(Optional.empty(), frontier()),
             m.state().vectors().linked(),
-            m.state().vectors().unlinked(),
+            m.state().vectors().notIndexed(),
             frontier(),
             replay.appliedOffset(),
             m.state().offHeapBytes(),

@@ -33,6 +33,7 @@ import org.slf4j.LoggerFactory;
  *   <li>{@link ReplicaLoader}: creates replicas and connects them to their replays
  *   <li>{@link ReplicaRepair}: rebuilds damaged replicas
  *   <li>{@link ReplicaMoves}: opens and closes replicas as the map in SYSTEM says
+ *   <li>{@link AutomaticLayouts}: fits the layouts of replicas to the memory
  *   <li>{@link JournalRetention}: what the node still needs of the journal
  * </ul>
  *
@@ -60,6 +61,7 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
   private final BackgroundTasks repairs;
 
   private final Compactor compactor;
+  private final AutomaticLayouts layouts;
   private final ReplicaLoader loader;
   private final ReplicaRepair repair;
   private final ReplicaMoves moves;
@@ -91,6 +93,8 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
                 new BackgroundTasks.Task(Duration.ofSeconds(1), this::checkpointUrgent),
                 new BackgroundTasks.Task(config.scrubInterval(), this::scrub)));
     this.compactor = new Compactor(config, registry::all, this::checkpoint);
+    this.layouts =
+        new AutomaticLayouts(config, registry::all, compactor::waitsForMemory, linkers::announce);
     var opener = new ShardOpener(config, journal, journal.status());
     this.loader = new ReplicaLoader(config, opener, registry, replays, new ForLoader());
     this.repairs =
@@ -197,6 +201,7 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
     repairs.start();
     repairs.later(this::restoreLost);
     compactor.start();
+    layouts.start();
     moves.start();
     moves.announce(0);
   }
@@ -344,6 +349,15 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
     return List.copyOf(registry.all());
   }
 
+  /** The memory that the replicas need by formula, and what the node has for them. */
+  public MemoryBudget memoryBudget() {
+    return layouts.budget();
+  }
+
+  AutomaticLayouts layouts() {
+    return layouts;
+  }
+
   ReplicaRegistry registry() {
     return registry;
   }
@@ -425,7 +439,8 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
 
   private void checkpointUrgent() {
     for (ShardReplica replica : registry.all()) {
-      if (replica.files().behind(replica.state()) > config.checkpointBytes()) {
+      if (replica.files().behind(replica.state()) > config.checkpointBytes()
+          || layouts.needsCheckpoint(replica)) {
         checkpoint(replica);
       }
     }
@@ -454,6 +469,7 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
     registry.beginClosing();
     moves.close();
     compactor.close();
+    layouts.close();
     repairs.close();
     tasks.close();
     linkers.close();

@@ -7,7 +7,8 @@ import java.util.Optional;
  *
  * @param records live records at the frontier
  * @param vectorsIndexed vectors in the graph
- * @param vectorsNotIndexed vectors that are scanned exactly for now
+ * @param vectorsNotIndexed vectors that are scanned exactly for now, or that lack the codes of
+ *     their layout
  * @param frontier see {@link ShardReader#frontier()}
  * @param appliedOffset last offset applied of its DATA partition
  * @param offHeapBytes memory outside the Java heap

@@ -54,7 +54,9 @@ public final class ShardCompaction implements AutoCloseable {
     this.horizon = horizon.versions();
     this.outcomesHorizon = Math.max(horizon.outcomes(), from.compacted().outcomes());
     this.operationsBelow = from.reads().operationsApplied(this.horizon);
-    this.to = ShardState.create(from.id(), from.shape());
+    // The copy makes no choice of its own until it is finished: see followLayout.
+    this.to =
+        ShardState.create(from.id(), new ShardShape(from.vectors().config(), from.schema(), false));
   }
 
   /**
@@ -109,8 +111,11 @@ public final class ShardCompaction implements AutoCloseable {
     VersionTable rows = from.rows();
     int end = rows.size();
     for (; next < end; next++) {
-      if (next % ROWS_PER_LOOK == 0 && stop.getAsBoolean()) {
-        return false;
+      if (next % ROWS_PER_LOOK == 0) {
+        followLayout();
+        if (stop.getAsBoolean()) {
+          return false;
+        }
       }
       if (rows.begin(next) > horizon) {
         copyRow(next);
@@ -128,6 +133,7 @@ public final class ShardCompaction implements AutoCloseable {
   /** Puts what has been copied into the graph; ends early, and returns false, when told to stop. */
   public boolean link(BooleanSupplier stop) {
     while (to.vectors().linkNext()) {
+      followLayout();
       if (stop.getAsBoolean()) {
         return false;
       }
@@ -141,11 +147,17 @@ public final class ShardCompaction implements AutoCloseable {
    */
   public ShardState finish() {
     copy(() -> false);
+    followLayout();
     to.define(from.shape());
     to.copied(
         from.appliedStamp(), new Compacted(horizon, operationsBelow, keptBelow, outcomesHorizon));
     finished = true;
     return to;
+  }
+
+  /** A node that steps the shard down, perhaps because of this copy, needs the copy to shrink. */
+  private void followLayout() {
+    to.vectors().change(from.vectors().config());
   }
 
   private void copyRow(int row) {

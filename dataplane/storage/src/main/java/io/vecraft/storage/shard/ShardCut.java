@@ -103,7 +103,7 @@ public final class ShardCut {
       opened.add(ids);
       ShardVectors vectors =
           ShardVectors.open(
-              shape.vectors(),
+              shape,
               rows,
               directory,
               contents.of(ShardContents.VECTORS),

@@ -20,12 +20,10 @@ record ShardMemory(
   static ShardMemory create(ShardShape shape) {
     VersionTable rows = VersionTable.create();
     PayloadLog payloads = PayloadLog.create();
+    ShardVectors vectors = ShardVectors.create(shape.vectors(), rows);
+    vectors.define(shape);
     return new ShardMemory(
-        rows,
-        payloads,
-        IdTable.create(rows, payloads),
-        ShardVectors.create(shape.vectors(), rows),
-        metadata(shape.schema()));
+        rows, payloads, IdTable.create(rows, payloads), vectors, metadata(shape.schema()));
   }
 
   /** An index if there is something to index. */

@@ -13,8 +13,10 @@ import io.vecraft.storage.read.CollectionMetric;
  *
  * @param vectors shape of the vector index
  * @param schema declared metadata fields
+ * @param automatic whether the node chooses layout and quantization; those of {@code vectors} are
+ *     then only what an empty shard begins with
  */
-public record ShardShape(VectorIndexConfig vectors, MetadataSchema schema) {
+public record ShardShape(VectorIndexConfig vectors, MetadataSchema schema, boolean automatic) {
   private static final int M_DEFAULT = 16;
   private static final int EF_CONSTRUCTION_DEFAULT = 100;
   private static final int M_MIN = 2;
@@ -36,15 +38,18 @@ public record ShardShape(VectorIndexConfig vectors, MetadataSchema schema) {
         definition.getHnswEfConstruction() == 0
             ? EF_CONSTRUCTION_DEFAULT
             : definition.getHnswEfConstruction();
+    boolean automatic = definition.getLayout().equals("auto");
+    boolean quantized = !automatic && definition.getQuantization().equals("lvq8");
     return new ShardShape(
         new VectorIndexConfig(
             Math.clamp(definition.getDimension(), 1, DIMENSION_MAX),
             metric,
             m,
             Math.clamp(ef, m, EF_CONSTRUCTION_MAX),
-            definition.getQuantization().equals("lvq8") ? Quantization.LVQ8 : Quantization.NONE,
+            quantized ? Quantization.LVQ8 : Quantization.NONE,
             VECTORS_MAX,
             definition.getLayout().equals("fast") ? Layout.FAST : Layout.COMPACT),
-        MetadataSchema.of(definition.getSchemaMap()));
+        MetadataSchema.of(definition.getSchemaMap()),
+        automatic);
   }
 }

@@ -36,6 +36,9 @@ public final class ShardState implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ShardState.class);
   private static final int NONE = VersionTable.NONE;
 
+  /** What a version takes in the tables of versions and ids, at most. */
+  private static final int ROW_BYTES = 108;
+
   private final ShardId id;
   private final ShardMemory memory;
   private final VersionTable rows;
@@ -103,7 +106,7 @@ public final class ShardState implements AutoCloseable {
 
   /** Takes a changed definition into use. */
   public void define(ShardShape shape) {
-    vectors.layout(shape.vectors().layout());
+    vectors.define(shape);
     define(shape.schema());
   }
 
@@ -363,7 +366,7 @@ public final class ShardState implements AutoCloseable {
 
   /** What it is defined as now. */
   ShardShape shape() {
-    return new ShardShape(vectors.config(), schema);
+    return new ShardShape(vectors.config(), schema, vectors.isAutomatic());
   }
 
   /** What a checkpoint of this moment holds; called while no other thread applies. */
@@ -384,6 +387,12 @@ public final class ShardState implements AutoCloseable {
   public long bytesPerRow() {
     long vector = vectors.config().dimension() * (long) Float.BYTES;
     return vector + payloads.size() / Math.max(1, rows.size());
+  }
+
+  /** The memory that everything but the vector index needs, by formula; mapped files count. */
+  public long bytesWithoutVectors() {
+    long fields = metadata.map(MetadataIndex::offHeapBytes).orElse(0L);
+    return (long) rows.size() * ROW_BYTES + payloads.size() + fields;
   }
 
   /** Rows, one for each operation that has not been removed. */

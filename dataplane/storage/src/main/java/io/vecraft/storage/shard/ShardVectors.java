@@ -5,7 +5,7 @@ import io.vecraft.index.memory.ChunkEditor;
 import io.vecraft.index.memory.RowFormat;
 import io.vecraft.index.memory.RowStore;
 import io.vecraft.index.memory.StoredFile;
-import io.vecraft.index.vector.Layout;
+import io.vecraft.index.vector.LayoutSteps;
 import io.vecraft.index.vector.VectorIndex;
 import io.vecraft.index.vector.VectorIndexConfig;
 import java.io.IOException;
@@ -41,6 +41,9 @@ public final class ShardVectors implements AutoCloseable {
   private final AtomicInteger backlogNext = new AtomicInteger();
   private final AtomicInteger next;
   private final AtomicInteger linking = new AtomicInteger();
+
+  // Written under the lock of this object.
+  private volatile boolean automatic;
   private volatile VectorIndexConfig config;
   private volatile Optional<VectorIndex> index;
 
@@ -59,7 +62,7 @@ public final class ShardVectors implements AutoCloseable {
   }
 
   static ShardVectors open(
-      VectorIndexConfig config,
+      ShardShape shape,
       VersionTable rows,
       Path directory,
       List<StoredFile> indexFiles,
@@ -67,8 +70,13 @@ public final class ShardVectors implements AutoCloseable {
       int count)
       throws IOException {
     if (count == 0) {
-      return create(config, rows);
+      return create(shape.vectors(), rows);
     }
+    // An automatic one continues in the step of its checkpoint, so nothing is encoded again.
+    VectorIndexConfig config =
+        shape.automatic()
+            ? VectorIndex.asStored(shape.vectors(), directory, indexFiles)
+            : shape.vectors();
     RowStore newest = RowStore.open(NEWEST, directory, newestFiles, count);
     try {
       VectorIndex index = VectorIndex.open(config, directory, indexFiles);
@@ -79,25 +87,58 @@ public final class ShardVectors implements AutoCloseable {
     }
   }
 
-  /** The shape of the index. */
-  VectorIndexConfig config() {
+  /** The shape of the index, with the layout and quantization that it has or is changing to. */
+  public VectorIndexConfig config() {
     return config;
   }
 
-  /** The present layout, as definitions name it. */
+  /** The layout that searches use now, as definitions name it. */
   public String layoutName() {
-    return config.layout().name().toLowerCase(Locale.ROOT);
+    return configInUse().layout().name().toLowerCase(Locale.ROOT);
   }
 
-  /** The present quantization, as definitions name it. */
+  /** The quantization that searches use now, as definitions name it. */
   public String quantizationName() {
-    return config.quantization().name().toLowerCase(Locale.ROOT);
+    return configInUse().quantization().name().toLowerCase(Locale.ROOT);
   }
 
-  /** Changes what is kept beside the graph; called by the thread that stores. */
-  void layout(Layout layout) {
-    config = config.with(layout);
-    index.ifPresent(present -> present.layout(layout));
+  private VectorIndexConfig configInUse() {
+    return index.map(VectorIndex::configInUse).orElse(config);
+  }
+
+  /** Whether the node chooses layout and quantization. */
+  public boolean isAutomatic() {
+    return automatic;
+  }
+
+  /** Takes a definition into use. An automatic one leaves the index as it is until a step. */
+  synchronized void define(ShardShape shape) {
+    automatic = shape.automatic();
+    if (!automatic) {
+      change(shape.vectors());
+    }
+  }
+
+  /**
+   * Takes a step of the automatic choice; on any thread.
+   *
+   * @param from the {@link #config} that the step was planned with
+   * @return false, and nothing happens, if that or the definition has changed since
+   */
+  public synchronized boolean step(VectorIndexConfig from, VectorIndexConfig to) {
+    if (!automatic || !config.equals(from)) {
+      return false;
+    }
+    change(to);
+    return true;
+  }
+
+  /** Takes over the layout and the quantization of a shape. */
+  synchronized void change(VectorIndexConfig to) {
+    if (to.layout() != config.layout() || to.quantization() != config.quantization()) {
+      config = config.with(to.layout()).with(to.quantization());
+      index.ifPresent(present -> present.change(to.layout(), to.quantization()));
+    }
   }
 
   /** The index; empty while no record has had a vector. */
@@ -131,14 +172,24 @@ public final class ShardVectors implements AutoCloseable {
   /** Stores a vector of the collection and returns its ordinal. */
   int store(float[] vector) {
     if (index.isEmpty()) {
-      index = Optional.of(VectorIndex.create(config));
+      createIndex();
     }
     // First: a search asks for the row of a vector as soon as it is in the index.
     int ordinal = index.get().size();
     if (newest.capacity() <= ordinal) {
       newest.ensure(ordinal + (long) STEP);
     }
-    return index.get().append(vector);
+    index.get().append(vector);
+    if (ordinal + 1 == LayoutSteps.CODED_VECTORS_MIN && automatic) {
+      // Now, not at the node's next look: by then an import has linked thousands without codes.
+      VectorIndexConfig small = config;
+      step(small, LayoutSteps.of(small, ordinal + 1).getFirst());
+    }
+    return ordinal;
+  }
+
+  private synchronized void createIndex() {
+    index = Optional.of(VectorIndex.create(config));
   }
 
   /** Whether a vector is bit by bit what {@code bytes} say; no vector equals no bytes. */
@@ -197,15 +248,23 @@ public final class ShardVectors implements AutoCloseable {
     return Math.max(0, size() - linked());
   }
 
+  /** Vectors that wait for the graph, or for the codes of a start or a change of the layout. */
+  public int notIndexed() {
+    long unencoded = index.map(VectorIndex::unencoded).orElse(0);
+    return (int) Math.min(size(), unlinked() + unencoded);
+  }
+
   /**
-   * Puts the next waiting vector into the graph or, if none waits, writes codes that the graph was
-   * opened without; false if there is nothing to do.
+   * Puts the next waiting vector into the graph, and writes some of the codes that are missing
+   * after a start or a change of the layout; false if there is nothing to do.
    */
   public boolean linkNext() {
     Optional<VectorIndex> into = index;
     if (into.isEmpty()) {
       return false;
     }
+    // In turns with links, or searches would do without the codes as long as an import lasts.
+    boolean encoded = into.get().encodeNext();
     int ordinal;
     if (backlogNext.get() < backlog.length) {
       int at = backlogNext.getAndIncrement();
@@ -216,7 +275,7 @@ public final class ShardVectors implements AutoCloseable {
     } else {
       ordinal = next.get();
       if (ordinal >= into.get().size()) {
-        return into.get().encodeNext();
+        return encoded;
       }
       if (!next.compareAndSet(ordinal, ordinal + 1)) {
         return ordinal < into.get().size();

@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
@@ -27,6 +28,7 @@ import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Patch;
 import io.vecraft.proto.journal.Precondition;
 import io.vecraft.proto.journal.PullRequest;
+import io.vecraft.proto.journal.RaiseFeatureLevel;
 import io.vecraft.proto.journal.Upsert;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
@@ -86,6 +88,12 @@ final class TestJournal implements AutoCloseable {
       throw new AssertionError(result.getFailure().toString());
     }
     return result;
+  }
+
+  /** Allows all definitions that this program knows. */
+  void raiseFeatureLevel() {
+    var raise = RaiseFeatureLevel.newBuilder().setLevel(FeatureLevels.SUPPORTED);
+    append(Partitions.SYSTEM, List.of(Operation.newBuilder().setRaiseFeatureLevel(raise).build()));
   }
 
   CollectionState create(String name, int dimension, int shards, Map<String, String> schema) {

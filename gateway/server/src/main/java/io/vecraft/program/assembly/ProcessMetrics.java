@@ -27,7 +27,7 @@ public final class ProcessMetrics {
               "vecraft_storage_vectors_indexed", "Vectors in graphs", ShardStats::vectorsIndexed),
           new ShardSum(
               "vecraft_storage_vectors_not_indexed",
-              "Vectors that are scanned exactly until they are in the graph",
+              "Vectors that wait for the graph or for the codes of their layout",
               ShardStats::vectorsNotIndexed),
           new ShardSum(
               "vecraft_storage_off_heap_bytes",
@@ -61,6 +61,7 @@ public final class ProcessMetrics {
           () -> nodes.stream().collect(Collectors.toMap(StorageNode::name, sum::of)));
     }
     ResourceMetrics.register(metrics, resources);
+    LayoutMetrics.register(metrics, nodes);
   }
 
   /** Registers the limits of the parts behind the gateway, in addition to those of the gateway. */
@@ -110,6 +111,7 @@ public final class ProcessMetrics {
   public static void storageNode(Metrics metrics, StorageNode node) {
     SHARD_SUMS.forEach(sum -> metrics.gauge(sum.name(), sum.help(), () -> sum.of(node)));
     ResourceMetrics.register(metrics, node::resources);
+    LayoutMetrics.register(metrics, List.of(node));
     metrics.gauge(
         "vecraft_storage_replay_lag_seconds",
         "How far the frontier of the slowest replica is behind the newest stamp that it knows of",

@@ -1,0 +1,246 @@
+package io.vecraft.storage.node;
+
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.index.vector.LayoutSteps;
+import io.vecraft.index.vector.VectorIndex;
+import io.vecraft.index.vector.VectorIndexConfig;
+import io.vecraft.storage.read.ShardId;
+import io.vecraft.storage.shard.ShardState;
+import io.vecraft.storage.shard.ShardVectors;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies the {@link LayoutPlan} to the replicas of a node whose layout is {@code auto}. It has a
+ * dedicated thread, because a step down cannot wait for a checkpoint. Thread-safe.
+ */
+final class AutomaticLayouts implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(AutomaticLayouts.class);
+  private static final Duration INTERVAL = Duration.ofMillis(250);
+
+  /**
+   * How long a budget holds while no data arrives, and after a step down: until the measurements
+   * show the freed memory, it would count as that of another process.
+   */
+  private static final long BUDGET_NANOS = Duration.ofSeconds(2).toNanos();
+
+  /** After this time a search counts half. */
+  private static final double HALF_LIFE_NANOS = Duration.ofMinutes(10).toNanos();
+
+  /** Exact values that wait for a checkpoint may take one of so many parts of the budget. */
+  private static final int RELEASABLE_PARTS = 16;
+
+  private static final int MIB_BITS = 20;
+
+  private final StorageConfig config;
+  private final Supplier<Collection<ShardReplica>> replicas;
+  private final Predicate<ShardId> waitsForMemory;
+  private final Runnable onStep;
+  private final BackgroundTasks thread;
+
+  // Guarded by this.
+  private final StepPause pause = new StepPause();
+  private Map<ShardId, Double> searches = Map.of();
+  private MemoryBudget budget = new MemoryBudget(-1, 0);
+  private long lookedNanos;
+  private long measuredNanos;
+  private boolean settling;
+
+  private volatile boolean releaseDue;
+
+  /**
+   * Not started.
+   *
+   * @param waitsForMemory whether the compaction of a shard does
+   * @param onStep called after steps, which may leave codes to be written
+   */
+  AutomaticLayouts(
+      StorageConfig config,
+      Supplier<Collection<ShardReplica>> replicas,
+      Predicate<ShardId> waitsForMemory,
+      Runnable onStep) {
+    this.config = config;
+    this.replicas = replicas;
+    this.waitsForMemory = waitsForMemory;
+    this.onStep = onStep;
+    var task = new BackgroundTasks.Task(INTERVAL, () -> adjust(System.nanoTime()));
+    this.thread = new BackgroundTasks("layouts-" + config.name(), List.of(task));
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  /** A replica that has a choice, as it was at one look. */
+  private record Choice(
+      ShardReplica replica, VectorIndexConfig present, List<VectorIndexConfig> steps, int vectors) {
+    int position() {
+      return LayoutSteps.position(steps, present);
+    }
+
+    long bytes() {
+      return present.residentBytes(vectors);
+    }
+  }
+
+  /** What the replicas of the node are at one look. */
+  private final class Look {
+    final List<Choice> choices = new ArrayList<>();
+    long needed;
+    long releasable;
+    boolean encoding;
+
+    Look() {
+      replicas.get().forEach(this::add);
+    }
+
+    /** Reads counts only, which a state keeps when it is retired. */
+    private void add(ShardReplica replica) {
+      ShardState state = replica.state();
+      ShardVectors vectors = state.vectors();
+      // Before the size: a shard that outgrows its first layout changes them in the other order.
+      VectorIndexConfig present = vectors.config();
+      int size = vectors.size();
+      needed += state.bytesWithoutVectors() + present.residentBytes(size);
+      releasable += releasableBytes(replica);
+      encoding |= vectors.index().map(VectorIndex::unencoded).orElse(0) > 0;
+      if (vectors.isAutomatic()) {
+        List<VectorIndexConfig> steps = LayoutSteps.of(present, size);
+        if (!steps.equals(List.of(present))) {
+          choices.add(new Choice(replica, present, steps, size));
+        }
+      }
+    }
+  }
+
+  private static long releasableBytes(ShardReplica replica) {
+    return replica.state().vectors().index().map(VectorIndex::releasableBytes).orElse(0L);
+  }
+
+  /** The budget of this moment. */
+  MemoryBudget budget() {
+    return measure(new Look());
+  }
+
+  private MemoryBudget measure(Look look) {
+    long others =
+        config.peers().get().stream()
+            .filter(peer -> peer instanceof StorageNode && !peer.name().equals(config.name()))
+            .count();
+    return MemoryBudget.of(
+        config.resources().get(), look.needed, look.releasable, 1 + (int) others);
+  }
+
+  /** Whether a checkpoint of the replica would release memory that the node needs. */
+  boolean needsCheckpoint(ShardReplica replica) {
+    return releaseDue && releasableBytes(replica) > 0;
+  }
+
+  /** Takes the steps that are due. */
+  synchronized void adjust(long nowNanos) {
+    var look = new Look();
+    countSearches(look, nowNanos);
+    if (look.choices.isEmpty() && look.releasable == 0) {
+      releaseDue = false;
+      return;
+    }
+    boolean expired = budget.needed() < 0 || nowNanos - measuredNanos >= BUDGET_NANOS;
+    if (expired || (look.needed != budget.needed() && !settling)) {
+      budget = measure(look);
+      measuredNanos = nowNanos;
+      settling = false;
+    }
+    releaseDue = look.releasable > budget.available() / RELEASABLE_PARTS;
+
+    // Codes that are still to be written are not measured yet, so the budget seems larger.
+    boolean mayStepUp = pause.allowsStepUp(nowNanos) && !look.encoding;
+    int[] steps =
+        LayoutPlan.of(
+            look.choices.stream().map(choice -> planned(choice, mayStepUp)).toList(),
+            look.needed - look.choices.stream().mapToLong(Choice::bytes).sum(),
+            budget.available());
+    for (int i = 0; i < steps.length; i++) {
+      take(look.choices.get(i), steps[i], look.needed, nowNanos);
+    }
+  }
+
+  private void countSearches(Look look, long nowNanos) {
+    double kept = Math.pow(0.5, Math.abs(nowNanos - lookedNanos) / HALF_LIFE_NANOS);
+    Map<ShardId, Double> counted = new HashMap<>();
+    for (Choice choice : look.choices) {
+      ShardReplica replica = choice.replica();
+      long recent = replica.state().vectors().index().map(VectorIndex::takeSearchCount).orElse(0L);
+      counted.put(replica.shard(), kept * searches.getOrDefault(replica.shard(), 0.0) + recent);
+    }
+    searches = counted;
+    lookedNanos = nowNanos;
+  }
+
+  private LayoutPlan.Replica planned(Choice choice, boolean mayStepUp) {
+    ShardReplica replica = choice.replica();
+    int fastestAllowed = mayStepUp && !replica.isCompacting() ? 0 : choice.position();
+    if (waitsForMemory.test(replica.shard())) {
+      // The step frees memory, and makes the copy smaller as well.
+      fastestAllowed = choice.steps().size() - 1;
+    }
+    return new LayoutPlan.Replica(
+        choice.steps().stream().map(step -> step.residentBytes(choice.vectors())).toList(),
+        choice.position(),
+        fastestAllowed,
+        searches.getOrDefault(replica.shard(), 0.0));
+  }
+
+  private void take(Choice choice, int step, long needed, long nowNanos) {
+    VectorIndexConfig to = choice.steps().get(step);
+    if (to.equals(choice.present()) || !change(choice, to)) {
+      return;
+    }
+    if (step > choice.position()) {
+      pause.steppedDown(nowNanos);
+      measuredNanos = nowNanos;
+      settling = true;
+    } else if (step < choice.position()) {
+      pause.steppedUp(nowNanos);
+    }
+    LOG.info(
+        "shard {} of collection {} changes from {} ({} MiB) to {} ({} MiB); the replicas of {}"
+            + " needed {} of {} MiB",
+        choice.replica().shard().shard(),
+        choice.replica().shard().collectionId(),
+        name(choice.present()),
+        choice.bytes() >> MIB_BITS,
+        name(to),
+        to.residentBytes(choice.vectors()) >> MIB_BITS,
+        config.name(),
+        needed >> MIB_BITS,
+        budget.available() >> MIB_BITS);
+    onStep.run();
+  }
+
+  private static boolean change(Choice choice, VectorIndexConfig to) {
+    try {
+      return choice.replica().mounted().use(m -> m.state().vectors().step(choice.present(), to));
+    } catch (VecraftException e) {
+      // Retired meanwhile.
+      return false;
+    }
+  }
+
+  private static String name(VectorIndexConfig step) {
+    return (step.layout() + "/" + step.quantization()).toLowerCase(Locale.ROOT);
+  }
+
+  @Override
+  public void close() {
+    thread.close();
+  }
+}

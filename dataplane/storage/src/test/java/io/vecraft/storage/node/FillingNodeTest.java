@@ -1,0 +1,143 @@
+package io.vecraft.storage.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.storage.read.ResourceUse;
+import io.vecraft.storage.read.ResourceUse.Resource;
+import io.vecraft.storage.read.ShardReader;
+import io.vecraft.storage.read.ShardStats;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * More vectors arrive than fit into a node in the fastest layout, while searches run. The memory is
+ * what Linux reports; other systems report none, and the node follows its formula alone.
+ */
+class FillingNodeTest {
+  private static final int PER_REQUEST = 250;
+  private static final int BACKLOG_MAX = 2_000;
+  private static final int QUERIES = 20;
+  private static final Duration PATIENCE = Duration.ofMinutes(10);
+
+  @TempDir private Path directory;
+
+  private final long before = storeBytes();
+  private final AtomicLong peak = new AtomicLong();
+
+  @Test
+  void aSmallNodeTakesMoreThanFitsInTheFastestLayout() {
+    fill(definition(2_048).setHnswM(8).setHnswEfConstruction(32), 10_000, 160L << 20, 5);
+  }
+
+  @Test
+  @Tag("long")
+  void halfAMillionVectorsFitIntoOneGibibyte() {
+    fill(definition(384), 500_000, 1L << 30, 20);
+  }
+
+  private static CollectionDefinition.Builder definition(int dimension) {
+    return CollectionDefinition.newBuilder()
+        .setName("docs")
+        .setDimension(dimension)
+        .setMetric("cosine")
+        .setShards(1)
+        .setLayout("auto");
+  }
+
+  private void fill(CollectionDefinition.Builder definition, int count, long bytes, int samples) {
+    var failures = new ArrayList<Throwable>();
+    try (var journal = new TestJournal(directory.resolve("journal"));
+        var node =
+            StorageNode.open(
+                StorageConfig.of("n", directory.resolve("n"), journal.partitions, failures::add)
+                    .withResources(() -> List.of(memory(bytes))),
+                journal.api(),
+                journal.clock)) {
+      journal.raiseFeatureLevel();
+      CollectionState collection = journal.create(definition.build());
+      ShardReader reader = journal.readers(node, collection, journal.barrier()).getFirst();
+      var records = new GeneratedRecords(journal, definition.getDimension());
+      var writer =
+          CompletableFuture.runAsync(() -> {
+            for (int next = 0; next < count; next += PER_REQUEST) {
+              // The condition on which a gateway refuses a write.
+              assertThat(node.resources()).as("at %d", next).noneMatch(ResourceUse::exhausted);
+              records.write(collection, next, next + PER_REQUEST);
+              awaitLinked(reader, next - BACKLOG_MAX, new CompletableFuture<>());
+            }
+          });
+      List<String> layouts = new ArrayList<>();
+      for (int sample = 1; sample <= samples; sample++) {
+        awaitLinked(reader, (long) count * sample / samples, writer);
+        ShardStats stats = reader.stats();
+        layouts.add(stats.layout() + "/" + stats.quantization());
+        double recall = records.recall(reader, QUERIES);
+        System.out.printf(
+            "%d records, %s: recall %.3f, at most %d MiB%n",
+            stats.records(), layouts.getLast(), recall, peak.get() >> 20);
+        assertThat(recall).as("at %d", stats.records()).isGreaterThan(0.95);
+      }
+      writer.join();
+      assertThat(layouts).startsWith("fast/lvq8").endsWith("compact/lvq8");
+      assertThat(reader.stats().records()).isEqualTo(count);
+    }
+    assertThat(failures).isEmpty();
+  }
+
+  private static void awaitLinked(ShardReader reader, long vectors, CompletableFuture<?> writer) {
+    await()
+        .atMost(PATIENCE)
+        .pollInSameThread()
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(10))
+        .until(() -> {
+          // It throws what the writer has failed with.
+          writer.getNow(null);
+          return reader.stats().vectorsIndexed() >= vectors;
+        });
+  }
+
+  private ResourceUse memory(long capacity) {
+    long used = Math.max(0, storeBytes() - before);
+    peak.accumulateAndGet(used, Math::max);
+    return new ResourceUse(Resource.MEMORY, used, capacity / 100 * 90, capacity);
+  }
+
+  /**
+   * The anonymous memory of the stores in this process. Their mappings alone are both without a
+   * reservation of swap space and advised about huge pages.
+   */
+  private static long storeBytes() {
+    Path maps = Path.of("/proc/self/smaps");
+    long kibibytes = 0;
+    long anonymous = 0;
+    try {
+      for (String line : Files.exists(maps) ? Files.readAllLines(maps) : List.<String>of()) {
+        if (line.startsWith("Anonymous:")) {
+          anonymous =
+              Long.parseLong(line.substring("Anonymous:".length(), line.length() - 2).strip());
+        } else if (line.startsWith("VmFlags:")
+            && line.contains(" nr")
+            && (line.contains(" hg") || line.contains(" nh"))) {
+          kibibytes += anonymous;
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return kibibytes << 10;
+  }
+}
