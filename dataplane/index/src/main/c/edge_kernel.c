@@ -10,16 +10,13 @@
 #include <immintrin.h>
 #include <stdint.h>
 
+#include "edge_block.h"
+
 #define AVX2 __attribute__((target("avx2,fma")))
 #define AVX512 __attribute__((target("avx2,fma,avx512f")))
 
 enum {
-  SLOTS = 32,
   LINE = 64,
-  /* Offsets in a block. */
-  ADDS = 4 * SLOTS,
-  SCALES = 8 * SLOTS,
-  CODES = 12 * SLOTS,
   /* Bytes of codes whose entries sum to less than 2^8 in each half of a register, and to 2^15. */
   TURN = 128,
   PIECE = 8192,

@@ -34,7 +34,7 @@ import jdk.incubator.vector.VectorSpecies;
  * <p>A row is a head with the inverse of the node's squared length and whether it is complete, then
  * blocks of 32 slots: the neighbours as ordinals plus one (0 in free slots, at the end), two
  * numbers for each slot, then the codes, four dimensions at a time. A byte holds those four bits of
- * two neighbours. The native kernel reads blocks as well.
+ * two neighbours. The native kernel reads and writes blocks as well.
  */
 final class EdgeCodes implements AutoCloseable {
   /** Slots of a block. */
@@ -66,6 +66,7 @@ final class EdgeCodes implements AutoCloseable {
   private final int blocks;
   private final int blockBytes;
   private final int opened;
+  private final boolean isNative = NativeLibrary.isUsed();
 
   EdgeCodes(VectorIndexConfig config, FloatEncoding vectors) {
     this(config, vectors, RowStore.create(format(config)));
@@ -226,13 +227,24 @@ final class EdgeCodes implements AutoCloseable {
    * @param count of the links
    */
   void put(int node, int neighbour, float[] from, float[] to, int[] links, int count) {
-    int slots = slots();
     long row = row(node);
+    boolean written =
+        isNative
+            ? NativeEdgeWriter.put(this, row, neighbour, from, to, links, count)
+            : putInJava(row, neighbour, from, to, links, count);
+    if (written) {
+      rows.changed(node);
+    }
+  }
+
+  private boolean putInJava(
+      long row, int neighbour, float[] from, float[] to, int[] links, int count) {
+    int slots = slots();
     int free = 0;
     while (free < slots) {
       int present = neighbour(row, free);
       if (present == neighbour) {
-        return;
+        return false;
       }
       if (present < 0) {
         break;
@@ -246,11 +258,11 @@ final class EdgeCodes implements AutoCloseable {
       if (slot < 0
           || !contains(links, count, neighbour)
               && Math.abs(edge.scale) >= Math.abs(scale(row, slot))) {
-        return;
+        return false;
       }
     }
     write(row, slot, neighbour, edge, from, to);
-    rows.changed(node);
+    return true;
   }
 
   /** The slot of the farthest neighbour that is not linked, or -1. */

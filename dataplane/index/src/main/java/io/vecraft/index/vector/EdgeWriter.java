@@ -16,18 +16,22 @@ final class EdgeWriter {
     this.links = new int[graph.width(0)];
   }
 
+  /** Neighbours that a node can have codes of. */
+  int slots() {
+    return codes.slots();
+  }
+
   /**
    * Writes codes for a node that is linked, and codes of it for its neighbours.
    *
    * @param near its links, then others, nearest first
-   * @param count of them that are used
    */
-  void join(int ordinal, int[] near, int count) {
+  void join(int ordinal, int[] near) {
     codes.rotated(ordinal, own);
-    for (int i = 0; i < count; i++) {
-      codes.rotated(near[i], other);
-      put(ordinal, near[i], own, other);
-      put(near[i], ordinal, other, own);
+    for (int neighbour : near) {
+      codes.rotated(neighbour, other);
+      put(ordinal, neighbour, own, other);
+      put(neighbour, ordinal, other, own);
     }
     codes.complete(ordinal, own);
   }

@@ -1,6 +1,7 @@
 package io.vecraft.index.vector;
 
 import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * Walks and grows a {@link Graph} as described by Malkov and Yashunin, "Efficient and robust
@@ -9,12 +10,6 @@ import java.util.Arrays;
 final class GraphWalk {
   /** Marks candidates that were selected together before: they need not be compared again. */
   private static final long TOGETHER = Scores.EXPANDED;
-
-  /**
-   * A neighbour that is not a link gets a code unless its score with one that has a code is below
-   * this share of that with the node: a milder form of the rule of {@link #select}.
-   */
-  private static final float APART = 0.77f;
 
   private final Graph graph;
   private final LevelWalk levels;
@@ -58,7 +53,7 @@ final class GraphWalk {
       if (present != Graph.NO_NODE) {
         connect(scratch, ordinal, size, present);
       } else {
-        scratch.edgeWriter.ifPresent(writer -> writer.join(ordinal, scratch.near, 0));
+        scratch.edgeWriter.ifPresent(writer -> writer.join(ordinal, new int[0]));
       }
       if (present == Graph.NO_NODE || graph.level(ordinal) > graph.level(present)) {
         graph.entry(ordinal);
@@ -76,18 +71,23 @@ final class GraphWalk {
     scratch.scorer.queryStored(ordinal);
     int nearest = descent.start(scratch, size, entry, level, efConstruction);
     CandidatePool pool = scratch.pool;
+    Selection selection = scratch.selection;
     Neighbours[] chosen = new Neighbours[Math.min(top, level) + 1];
     for (int l = chosen.length - 1; l >= 0; l--) {
       candidates(scratch, l, ordinal, nearest, size);
       if (pool.size() > 0) {
         nearest = pool.ordinal(pool.get(0));
       }
-      chosen[l] = choose(scratch, ordinal);
+      begin(scratch, ordinal, l == 0 && scratch.edgeWriter.isPresent());
+      selection.selectLinks(m);
+      chosen[l] = new Neighbours(selection.ordinals(), selection.scores());
     }
+    // Before the links, whose changes use the selection too.
+    Optional<int[]> near = scratch.edgeWriter.map(writer -> filled(selection, writer));
     for (int l = 0; l < chosen.length; l++) {
       link(scratch, l, ordinal, chosen[l]);
     }
-    writeCodes(scratch, ordinal, chosen[0].ordinals());
+    near.ifPresent(neighbours -> scratch.edgeWriter.orElseThrow().join(ordinal, neighbours));
   }
 
   /** Collects in the pool what a node may be linked to on a level. */
@@ -106,55 +106,41 @@ final class GraphWalk {
     }
   }
 
-  private static void writeCodes(Scratch scratch, int ordinal, int[] links) {
-    scratch.edgeWriter.ifPresent(
-        writer -> writer.join(ordinal, scratch.near, near(scratch, ordinal, links, scratch.near)));
-  }
-
-  /** A node's links, then the nearest of the pool in other directions; returns how many. */
-  private static int near(Scratch scratch, int ordinal, int[] links, int[] into) {
+  /** Begins a selection among the pool. */
+  private static void begin(Scratch scratch, int ordinal, boolean filled) {
     CandidatePool pool = scratch.pool;
-    int count = Math.min(links.length, into.length);
-    System.arraycopy(links, 0, into, 0, count);
-    for (int i = 0; i < pool.size() && count < into.length; i++) {
+    scratch.selection.begin(pool.size(), filled);
+    for (int i = 0; i < pool.size(); i++) {
       int other = pool.ordinal(pool.get(i));
-      boolean linked = other == ordinal;
-      for (int link : links) {
-        linked |= link == other;
-      }
-      float score = Scores.score(pool.get(i));
-      float limit = score - (1 - APART) * Math.abs(score);
-      if (!linked && isApart(scratch, other, limit, into, count)) {
-        into[count++] = other;
+      if (other != ordinal) {
+        scratch.selection.add(other, Scores.score(pool.get(i)), false);
       }
     }
-    return count;
   }
 
-  /** Writes the codes of a node that is linked already. */
+  /** The neighbours that get codes: the links, then the nearest in other directions. */
+  private static int[] filled(Selection selection, EdgeWriter writer) {
+    selection.fill(writer.slots());
+    return selection.ordinals();
+  }
+
+  /** Writes the codes of a node that is linked already, in a layout that has codes. */
   void encode(Scratch scratch, int ordinal, int size) {
+    EdgeWriter writer = scratch.edgeWriter.orElseThrow();
     scratch.scorer.queryStored(ordinal);
-    scratch.pool.reset(scratch.near.length, 2 * scratch.near.length, salt(ordinal));
+    scratch.pool.reset(writer.slots(), 2 * writer.slots(), salt(ordinal));
     scratch.newWalk(size);
     levels.from(scratch, ordinal, 0, OrdinalFilter.ALL, WalkLimit.NONE);
+    begin(scratch, ordinal, true);
     int count = graph.links(0, ordinal, scratch.links);
-    writeCodes(scratch, ordinal, Arrays.copyOf(scratch.links, count));
+    for (int i = 0; i < count; i++) {
+      scratch.selection.keep(scratch.links[i]);
+    }
+    writer.join(ordinal, filled(scratch.selection, writer));
   }
 
   /** What a node is to be linked to on a level. */
   private record Neighbours(int[] ordinals, float[] scores) {}
-
-  private Neighbours choose(Scratch scratch, int ordinal) {
-    CandidatePool pool = scratch.pool;
-    long[] candidates = pool.arrivals(pool.size());
-    int count = pool.size();
-    for (int i = 0; i < count; i++) {
-      candidates[i] = pool.get(i) & ~TOGETHER;
-    }
-    int selected = select(scratch, candidates, count, m, salt(ordinal));
-    return new Neighbours(
-        Arrays.copyOf(scratch.selected, selected), Arrays.copyOf(scratch.selectedScores, selected));
-  }
 
   private void link(Scratch scratch, int level, int ordinal, Neighbours neighbours) {
     int[] ordinals = neighbours.ordinals();
@@ -193,60 +179,20 @@ final class GraphWalk {
       }
       candidates[count] = Scores.pack(score, link ^ salt, 0);
       Arrays.sort(candidates, 0, count + 1);
-      int selected = select(scratch, candidates, count + 1, graph.width(level), salt);
-      graph.links(level, node, scratch.selected, selected);
-    }
-  }
-
-  /**
-   * Selects neighbours in many directions: of the sorted candidates each that is nearer to the node
-   * than to all selected before it (algorithm 4 of the paper).
-   */
-  private int select(Scratch scratch, long[] candidates, int count, int max, int salt) {
-    int[] selected = scratch.selected;
-    int[] alone = scratch.alone;
-    int size = 0;
-    int aloneSize = 0;
-    for (int i = 0; i < count && size < max; i++) {
-      int candidate = Scores.ordinal(candidates[i]) ^ salt;
-      float score = Scores.score(candidates[i]);
-      boolean together = (candidates[i] & TOGETHER) != 0;
-      boolean apart =
-          together
-              ? isApart(scratch, candidate, score, alone, aloneSize)
-              : isApart(scratch, candidate, score, selected, size);
-      if (apart) {
-        selected[size] = candidate;
-        scratch.selectedScores[size++] = score;
-        if (!together) {
-          alone[aloneSize++] = candidate;
-        }
+      Selection selection = scratch.selection;
+      selection.begin(count + 1, false);
+      for (int i = 0; i <= count; i++) {
+        long entry = candidates[i];
+        selection.add(Scores.ordinal(entry) ^ salt, Scores.score(entry), (entry & TOGETHER) != 0);
       }
+      selection.selectLinks(graph.width(level));
+      int[] selected = selection.ordinals();
+      graph.links(level, node, selected, selected.length);
     }
-    return size;
   }
 
   /** Bits that are different for every node. */
   private static int salt(int node) {
     return ((node + 1) * 0x9E3779B9) >>> 2;
-  }
-
-  private static boolean isApart(
-      Scratch scratch, int candidate, float score, int[] selected, int size) {
-    float[] scores = scratch.scores;
-    if (size == 0) {
-      return true;
-    }
-    scratch.between.queryStored(candidate);
-    for (int from = 0; from < size; from += 4) {
-      int to = Math.min(size, from + 4);
-      scratch.between.score(selected, from, to, scores);
-      for (int i = from; i < to; i++) {
-        if (scores[i] < score) {
-          return false;
-        }
-      }
-    }
-    return true;
   }
 }

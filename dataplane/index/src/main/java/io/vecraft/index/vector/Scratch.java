@@ -21,20 +21,12 @@ final class Scratch {
   final CandidatePool pool = new CandidatePool();
   final int[] links;
   final float[] scores;
-  final int[] selected;
-
-  /** Of the selected those that no earlier selection has compared with others. */
-  final int[] alone;
-
-  final float[] selectedScores;
+  final Selection selection;
 
   /** For searches with codes of neighbours, if the index has them. */
   final Optional<EdgeWalk> edges;
 
   final Optional<EdgeWriter> edgeWriter;
-
-  /** Neighbours that a node gets codes of. */
-  final int[] near;
 
   /** Vectors compared. */
   long visited;
@@ -61,13 +53,10 @@ final class Scratch {
     this.exact = exact.scorer();
     this.edges = codes.map(c -> new EdgeWalk(graph, c, this));
     this.edgeWriter = codes.map(c -> new EdgeWriter(graph, c));
-    this.near = new int[codes.map(EdgeCodes::slots).orElse(0)];
-    int width = Math.max(graph.width(0), near.length);
+    int width = Math.max(graph.width(0), codes.map(EdgeCodes::slots).orElse(0));
     this.links = new int[width + 1];
     this.scores = new float[width + 1];
-    this.selected = new int[width + 1];
-    this.alone = new int[width + 1];
-    this.selectedScores = new float[width + 1];
+    this.selection = new Selection(between, width);
   }
 
   /** Forgets what was seen. */

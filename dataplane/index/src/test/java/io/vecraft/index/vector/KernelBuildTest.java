@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compiles the native kernel: as the build does, and with sanitizers. */
 class KernelBuildTest {
@@ -40,22 +42,23 @@ class KernelBuildTest {
     assertThat(outcome.output()).contains("no C compiler");
   }
 
-  @Test
+  @ParameterizedTest
+  @CsvSource({"random_sizes, 5000", "random_edges, 200"})
   @Tag("long")
-  void theKernelStaysWithinItsMemory() throws Exception {
+  void theKernelStaysWithinItsMemory(String source, int rounds) throws Exception {
     if (!TestKernels.canBuildAndRun()) {
       return;
     }
     // At a random address the program may collide with the sanitizer's own memory.
     String compile =
         "${CC:-cc} -O1 -g -fno-pie -no-pie -fsanitize=address,undefined -fno-sanitize-recover=all"
-            + " -o \"$1/sanitized\" src/test/c/random_sizes.c";
+            + " -o \"$1/sanitized\" src/test/c/%s.c".formatted(source);
     Outcome compiled = run(compile);
     assertThat(compiled.code()).as(compiled.output()).isZero();
 
     String program =
         "ASAN_OPTIONS=detect_leaks=0 \"$1/sanitized\" " + Long.getLong("vecraft.seed", 1);
-    assertThat(run(program + " 0")).isEqualTo(new Outcome(0, "5000 rounds\n"));
+    assertThat(run(program + " 0")).isEqualTo(new Outcome(0, rounds + " rounds\n"));
     assertThat(run(program + " 32").output()).contains("AddressSanitizer");
   }
 }
