@@ -78,6 +78,8 @@ final class BatchWriter {
   /** Where the pending items belong: groups by partition, or by shard. */
   private record Routed(CollectionState collection, Map<Integer, Group> groups) {}
 
+  private record Sent(Group group, CompletableFuture<AppendBatchResponse> answer) {}
+
   /** A group that is in the log. */
   private record Written(Group group, long stamp) {}
 
@@ -179,14 +181,16 @@ final class BatchWriter {
   /** Appends the groups; returns the positions that have to be routed again. */
   private List<Integer> send(
       Request request, Routed routed, List<Written> written, ResultList results) {
-    Map<Group, CompletableFuture<AppendBatchResponse>> sent = new LinkedHashMap<>();
+    // Not a map by group: its hash would read every vector.
+    List<Sent> sent = new ArrayList<>();
     for (Group group : routed.groups().values()) {
       Append append = append(request, routed.collection(), group);
-      sent.put(group, appender.send(group.partition(), append));
+      sent.add(new Sent(group, appender.send(group.partition(), append)));
     }
     var moved = new ArrayList<Integer>();
-    sent.forEach((group, answer) -> {
-      switch (Appender.await(answer, request.context().deadline())) {
+    for (Sent one : sent) {
+      Group group = one.group();
+      switch (Appender.await(one.answer(), request.context().deadline())) {
         case Outcome.Journaled j -> written.add(new Written(group, j.stamp()));
         case Outcome.Failed(VecraftException error) -> {
           if (error.code() == ErrorCode.MOVED) {
@@ -196,7 +200,7 @@ final class BatchWriter {
           }
         }
       }
-    });
+    }
     return moved.stream().sorted().toList();
   }
 

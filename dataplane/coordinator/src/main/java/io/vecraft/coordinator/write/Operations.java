@@ -59,10 +59,15 @@ final class Operations {
   }
 
   private static ByteString vector(float[] vector) {
+    return ByteString.copyFrom(littleEndian(vector));
+  }
+
+  /** A vector as the journal has it. */
+  static byte[] littleEndian(float[] vector) {
     ByteBuffer bytes =
         ByteBuffer.allocate(vector.length * Float.BYTES).order(ByteOrder.LITTLE_ENDIAN);
     bytes.asFloatBuffer().put(vector);
-    return ByteString.copyFrom(bytes);
+    return bytes.array();
   }
 
   /** The kind in answers, lower case. */

@@ -59,9 +59,7 @@ final class RequestDigest {
         text(u.id());
         if (u.text().isEmpty()) {
           hasher.putByte((byte) 0).putInt(u.vector().length);
-          for (float x : u.vector()) {
-            hasher.putInt(Float.floatToRawIntBits(x));
-          }
+          hasher.putBytes(Operations.littleEndian(u.vector()));
         } else {
           hasher.putByte((byte) 1);
           text(u.text());

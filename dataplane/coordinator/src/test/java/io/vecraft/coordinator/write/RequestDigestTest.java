@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.vecraft.common.Deadline;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -37,6 +38,15 @@ class RequestDigestTest {
             RequestDigest.ofTexts("a", "b", "c"));
     digests.addAll(all);
     assertThat(digests).hasSameSizeAs(all);
+  }
+
+  /** The journal keeps digests, and a retry may reach a later release. */
+  @Test
+  void theDigestOfAVectorStaysWhatItWas() {
+    ByteString digest =
+        RequestDigest.ofItems("upsert", "c", List.of(item("a", 1.5f, "{}", Condition.NONE)));
+    assertThat(HexFormat.of().formatHex(digest.toByteArray()))
+        .isEqualTo("4d949529da33aa21f7fee2dbf33cac2d89f14129cd49b96bddcb0d37707c8da4");
   }
 
   @Test
