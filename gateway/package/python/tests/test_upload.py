@@ -17,7 +17,7 @@ import polars as pl
 import pyarrow as pa
 import pytest
 import scipy.sparse
-from vecraft_client import VecraftClient, _upload, upload
+from vecraft_client import VecraftClient, _bare, _upload, _values, _writes, upload
 
 import vecraft
 
@@ -88,6 +88,22 @@ def test_values_are_what_the_manual_says(docs: vecraft.Collection) -> None:
 def test_arrays_have_row_numbers_as_ids(ids: Any, docs: vecraft.Collection) -> None:
     assert docs.upload(VECTORS.astype("f2"), ids=ids).written == N
     assert np.array_equal(np.array(docs.get(7).vector, "f2"), VECTORS[7].astype("f2"))
+
+
+@pytest.mark.parametrize("id", [7, np.int64(7), 'a"\\\n', "größe"])
+@pytest.mark.parametrize("dtype", ["f2", "f4", ">f8", "i1"])
+def test_a_row_of_a_matrix_is_sent_as_any_record_is(id: Any, dtype: str) -> None:
+    row = {"id": id, "vector": (VECTORS * 10).astype(dtype)[:4, 1]}
+    for write in (_values.packed_json, _values.vector_json):
+        general = _writes.upsert_json(_writes.record_of(row, ""), "", "docs", write)
+        assert _bare.bare_record(row, write) == (str(id), general)
+
+
+def test_a_wrong_row_of_a_matrix_is_named(docs: vecraft.Collection) -> None:
+    matrix = VECTORS[:5].copy()
+    matrix[3, 2] = np.nan
+    with pytest.raises(vecraft.VecraftError, match=r"row 3 .*nan is not a finite"):
+        docs.upload(matrix)
 
 
 def test_of_rows_with_one_id_the_last_stays(docs: vecraft.Collection) -> None:

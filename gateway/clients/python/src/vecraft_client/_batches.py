@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator
 from typing import Any
 
 from . import _values
+from ._bare import bare_record
 from ._rows import records_of
 from ._writes import Records, is_packed, record_of, refuses_packed, unpacked, upsert_json
 from .errors import InvalidValueError, VecraftError
@@ -128,12 +129,15 @@ class RecordParts:
         seen: dict[str, int] = {}
         for index, given in enumerate(self._records):
             at = f"vectors[{index}]."
-            record = record_of(given, at)
-            encoded = upsert_json(record, at, self._collection, self._write)
-            first = seen.setdefault(_values.record_id(record.id), index)
+            if bare := bare_record(given, self._write):
+                id, encoded = given["id"], bare[1]
+            else:
+                record = record_of(given, at)
+                id, encoded = record.id, upsert_json(record, at, self._collection, self._write)
+            first = seen.setdefault(_values.record_id(id), index)
             if first != index:
                 raise InvalidValueError(
-                    f"id {record.id!r} is also that of vectors[{first}]",
+                    f"id {id!r} is also that of vectors[{first}]",
                     code="duplicate_id",
                     field=f"{at}id",
                 )

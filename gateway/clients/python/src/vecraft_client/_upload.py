@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from . import _calls, _show, _values, _writes
+from ._bare import bare_record
 from ._checkpoint import Checkpoint
 from ._fields import Fields
 from ._progress import Progress
@@ -233,6 +234,8 @@ class _Upload:
             yield batch
 
     def _encoded(self, number: int, given: Any) -> _Row | None:
+        if bare := bare_record(given, self._write, number):
+            return _Row(number, *bare)
         if isinstance(given, Mapping):
             given = self._fields.named(given)
             if "id" not in given:

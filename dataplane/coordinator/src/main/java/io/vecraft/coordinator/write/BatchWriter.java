@@ -14,7 +14,6 @@ import io.vecraft.proto.journal.Operation;
 import io.vecraft.storage.read.OperationOutcome.Kind;
 import io.vecraft.storage.read.ShardId;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
