@@ -6,6 +6,7 @@
 """
 
 from ._async import AsyncSession, AsyncVecraftClient
+from ._many import SearchManyResponse
 from ._sync import Session, VecraftClient
 from ._upload import RejectedRow, UploadResult, upload
 from .errors import (
@@ -75,6 +76,7 @@ __all__ = [
     "ResponseWarning",
     "RetryPolicy",
     "SearchInfo",
+    "SearchManyResponse",
     "SearchResponse",
     "SearchResult",
     "Session",

@@ -7,7 +7,7 @@ import dataclasses
 import os
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from types import TracebackType
-from typing import Any, TypeVar
+from typing import Any, TypeVar, overload
 
 import httpx
 
@@ -15,9 +15,11 @@ from . import _batches, _call, _calls, _values, _writes, models
 from ._connections import Connections
 from ._call import Call
 from ._endpoint import address, endpoint_of, no_connection
+from ._many import SearchMany, SearchManyResponse
 from ._proxy import proxy_for
+from ._queries import Queries, is_several
 from ._tokens import LastWrite, TokenHolder, stamp_of
-from ._types import Filter, Json, Moment, RecordId, Vector
+from ._types import Filter, Json, Matrix, Moment, RecordId, Vector
 from ._warn import warn
 from ._wire import Locator, Response, Target
 from ._writes import Records
@@ -40,7 +42,8 @@ class Operations:
 
     # --- search ---
 
-    @lists(SearchOptions)
+    # The type of an array does not say how many rows it has; search_many is typed for those.
+    @overload
     def vector_search(
         self,
         vector: Vector | None = None,
@@ -49,16 +52,74 @@ class Operations:
         k: int = 10,
         collection: str | None = None,
         **options: Unpack[SearchOptions],
-    ) -> models.SearchResponse:
+    ) -> models.SearchResponse: ...
+
+    @overload
+    def vector_search(
+        self,
+        vector: Sequence[Vector] | None = None,
+        *,
+        text: Sequence[str] | None = None,
+        k: int = 10,
+        collection: str | None = None,
+        **options: Unpack[SearchOptions],
+    ) -> SearchManyResponse: ...
+
+    @lists(SearchOptions)
+    def vector_search(
+        self,
+        vector: Vector | Sequence[Vector] | None = None,
+        *,
+        text: str | Sequence[str] | None = None,
+        k: int = 10,
+        collection: str | None = None,
+        **options: Unpack[SearchOptions],
+    ) -> models.SearchResponse | SearchManyResponse:
         """Finds the ``k`` records nearest to a vector, or to a text in a collection of texts.
 
         ``include`` names what hits carry: ``metadata`` (the default) and ``vector``.
+
+        With several vectors, or a list of texts, it is ``search_many``. A matrix of one row is one
+        vector.
         """
+        if text is None and is_several(vector):
+            return self._many(SearchMany(Queries(vector), k, collection, options))
+        if vector is None and not isinstance(text, str) and isinstance(text, Iterable):
+            return self._many(SearchMany(Queries(text, texts=True), k, collection, options))
         return self._run(
             _calls.vector_search(
-                vector=vector, text=text, k=k, collection=collection, options=options
+                vector=vector,  # type: ignore[arg-type]
+                text=text,  # type: ignore[arg-type]
+                k=k,
+                collection=collection,
+                options=options,
             )
         )
+
+    @lists(SearchOptions)
+    def search_many(
+        self,
+        queries: Matrix | Iterable[str],
+        *,
+        collection: str,
+        k: int = 10,
+        **options: Unpack[SearchOptions],
+    ) -> SearchManyResponse:
+        """Finds the ``k`` nearest records to each row of a matrix or a table, or to each vector or
+        text of a list.
+
+        All queries see the same state of the collection, also where they need several requests.
+        """
+        return self._many(SearchMany(Queries(queries), k, collection, options))
+
+    def _many(self, search: SearchMany) -> SearchManyResponse:
+        while (call := search.next_call()) is not None:
+            try:
+                search.add(self._run(call))
+            except VecraftError as error:
+                if not search.recovers(error):
+                    raise
+        return search.result()
 
     # --- records ---
 

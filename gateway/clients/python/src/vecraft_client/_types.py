@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import Any, Protocol, runtime_checkable
 from uuid import UUID
@@ -25,6 +25,8 @@ class SupportsToDict(Protocol):
 
 #: A vector: a sequence of numbers, or an array of NumPy and the like; also one row of a table.
 Vector = Sequence[float] | SupportsToList
+#: Several vectors: an array, a table, or any iterable of them.
+Matrix = Iterable[Vector] | SupportsToList | SupportsToDict
 #: A moment: a version, an RFC 3339 text, or a time with a zone.
 Moment = int | str | datetime
 #: A filter: an object with operators, or an SQL-like text.

@@ -18,7 +18,7 @@ from vecraft_client import (
     __version__,
 )
 
-from ._answers import Hits, Records, Scroll
+from ._answers import HitLists, Hits, Records, Scroll
 from ._collection import Collection
 from ._database import Database, connect
 from ._folder import ServerStartError
@@ -26,6 +26,7 @@ from ._folder import ServerStartError
 __all__ = [
     "Collection",
     "Database",
+    "HitLists",
     "Hits",
     "Record",
     "Records",

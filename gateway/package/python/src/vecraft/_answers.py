@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Iterator
 from itertools import islice
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from vecraft_client import Record, SearchResponse, SearchResult
+from vecraft_client import Record, SearchManyResponse, SearchResponse, SearchResult
 
 from . import _frames
 
@@ -45,11 +45,10 @@ class _Rows(list[T]):
     def _dimension(self) -> int | None:
         return next((len(item.vector) for item in self if item.vector is not None), None)
 
-    def _columns(self) -> dict[str, list[Any]]:
-        own = self._fields
-        if self._dimension():
-            own += ("vector",)
-        columns = {name: [getattr(item, name) for item in self] for name in own}
+    def _columns(self, **first: list[Any]) -> dict[str, list[Any]]:
+        names = (*self._fields, "vector") if self._dimension() else self._fields
+        columns = first | {name: [getattr(item, name) for item in self] for name in names}
+        own = tuple(columns)
         fields = dict.fromkeys(field for item in self for field in item.metadata)
         for field in fields:
             name = field
@@ -84,6 +83,47 @@ class Hits(_Rows[SearchResult]):
 
     def __repr__(self) -> str:
         return repr(self.response) if self.response else super().__repr__()
+
+
+class HitLists(list[Hits]):
+    """The hits of each query: a list of lists, and one table on request.
+
+    The column ``query`` of the table has the position of a hit's query, from 0.
+    """
+
+    #: How fresh the answer is, how it was found, and warnings.
+    response: SearchManyResponse | None = None
+
+    @classmethod
+    def of(cls, response: SearchManyResponse) -> HitLists:
+        """The results of a response."""
+        lists = cls(map(Hits, response))
+        lists.response = response
+        return lists
+
+    def to_pandas(self) -> pandas.DataFrame:
+        """All hits as a DataFrame."""
+        return _frames.to_pandas(self._flat()[0])
+
+    def to_arrow(self) -> pyarrow.Table:
+        """All hits as an Arrow table. A column with values of several types has them as JSON."""
+        return _frames.to_arrow(*self._flat())
+
+    def to_polars(self) -> polars.DataFrame:
+        """All hits as a DataFrame of Polars. Values of several types in a column are JSON."""
+        return _frames.to_polars(*self._flat())
+
+    def _flat(self, limit: int | None = None) -> tuple[dict[str, list[Any]], int | None]:
+        """The columns of the first hits, and the dimension of their vectors."""
+        found = list(islice(((row, hit) for row, hits in enumerate(self) for hit in hits), limit))
+        flat = Hits(hit for _, hit in found)
+        return flat._columns(query=[row for row, _ in found]), flat._dimension()
+
+    def __repr__(self) -> str:
+        return super().__repr__() if self.response is None else repr(self.response)
+
+    def _repr_html_(self) -> str:
+        return _table(self._flat(_ROWS_SHOWN)[0], max(0, sum(map(len, self)) - _ROWS_SHOWN))
 
 
 class Scroll(Iterable[Record]):

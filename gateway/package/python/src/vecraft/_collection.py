@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, overload
 
 from vecraft_client import (
@@ -16,9 +16,10 @@ from vecraft_client import (
     models,
     upload,
 )
+from vecraft_client._queries import is_several, is_texts
 from vecraft_client.options import SearchOptions, Unpack, lists
 
-from ._answers import Hits, Records, Scroll
+from ._answers import HitLists, Hits, Records, Scroll
 
 
 class Collection:
@@ -103,11 +104,29 @@ class Collection:
 
     # --- reads ---
 
-    @lists(SearchOptions)
-    def search(
+    # The type of an array does not say how many rows it has; search_many is typed for those.
+    @overload
+    def search(  # type: ignore[overload-overlap]
         self, query: models.Vector | str, k: int = 10, **options: Unpack[SearchOptions]
-    ) -> Hits:
-        """The ``k`` records nearest to a vector, or to a text in a collection with an embedding."""
+    ) -> Hits: ...
+
+    @overload
+    def search(
+        self,
+        query: Sequence[models.Vector] | Sequence[str],
+        k: int = 10,
+        **options: Unpack[SearchOptions],
+    ) -> HitLists: ...
+
+    @lists(SearchOptions)
+    def search(self, query: Any, k: int = 10, **options: Unpack[SearchOptions]) -> Hits | HitLists:
+        """The ``k`` records nearest to a vector, or to a text in a collection with an embedding.
+
+        For a matrix, a table, or a list of vectors or of texts it returns the hits of each, as
+        ``search_many`` does. A matrix of one row is one vector.
+        """
+        if is_several(query) or is_texts(query, self.dimension):
+            return self.search_many(query, k, **options)
         return Hits.of(
             self._client.vector_search(
                 vector=None if isinstance(query, str) else query,
@@ -117,6 +136,14 @@ class Collection:
                 **options,
             )
         )
+
+    @lists(SearchOptions)
+    def search_many(self, queries: Any, k: int = 10, **options: Unpack[SearchOptions]) -> HitLists:
+        """The hits of each row of a matrix or a table, or of each vector or text of a list.
+
+        All queries see the same state of the collection, and the server uses all its cores.
+        """
+        return HitLists.of(self._client.search_many(queries, k=k, collection=self.name, **options))
 
     # One text is an iterable of texts, too.
     @overload

@@ -74,6 +74,10 @@ public final class AsyncOperations {
 
   /** See {@link Operations#search}. */
   public CompletableFuture<SearchResponse> search(String collection, Search search) {
+    if (search.isBatch()) {
+      return CompletableFuture.failedFuture(
+          Failure.invalid("search", "the search has a list of queries: call searchMany"));
+    }
     if (search.like().isPresent()) {
       return get(collection, search.like().get(), search.consistency())
           .thenCompose(record -> search(collection, search.vector(record.vector())));
@@ -83,6 +87,25 @@ public final class AsyncOperations {
             post(collection, "/search", search.body(), search.consistency()),
             search.consistency(),
             SearchResponse::of));
+  }
+
+  /** See {@link Operations#searchMany}. */
+  public CompletableFuture<SearchManyResponse> searchMany(String collection, Search search) {
+    if (!search.isBatch()) {
+      return CompletableFuture.failedFuture(
+          Failure.invalid("search", "Search.nearestToEach or Search.texts is needed"));
+    }
+    CompletableFuture<SearchManyResponse> sent =
+        send(() ->
+            Call.read(
+                post(collection, "/search/batch", search.body(), search.consistency()),
+                search.consistency(),
+                SearchManyResponse::of));
+    CompletableFuture<SearchManyResponse> explained =
+        sent.exceptionallyCompose(e -> CompletableFuture.failedFuture(BatchSearch.explained(e)));
+    // Cancelling a dependent future would not end the request.
+    var unused = explained.whenComplete((response, failure) -> sent.cancel(true));
+    return explained;
   }
 
   /** See {@link Operations#get(String, String)}. */

@@ -68,6 +68,15 @@ public abstract class Operations {
   }
 
   /**
+   * Finds the nearest records to each query of {@link Search#nearestToEach} or {@link
+   * Search#texts}, in one request and in one state of the collection. By default a server takes
+   * 10,000 queries, and 100,000 for their number times {@code k}.
+   */
+  public SearchManyResponse searchMany(String collection, Search search) {
+    return await(async.searchMany(collection, search));
+  }
+
+  /**
    * Reads a record.
    *
    * @throws NotFoundException if it does not exist

@@ -43,6 +43,21 @@ public final class Search {
     return of(Map.of("text", text));
   }
 
+  /** The nearest records to each of these vectors, for {@link Operations#searchMany}. */
+  public static Search nearestToEach(List<float[]> vectors) {
+    return of(Map.of("vectors", vectors.stream().map(BatchSearch::packed).toList()));
+  }
+
+  /** The nearest records to each row, for {@link Operations#searchMany}. */
+  public static Search nearestToEach(float[][] matrix) {
+    return nearestToEach(List.of(matrix));
+  }
+
+  /** The nearest records to each of these texts, for {@link Operations#searchMany}. */
+  public static Search texts(List<String> texts) {
+    return of(Map.of("texts", List.copyOf(texts)));
+  }
+
   /** The records nearest to a record of the same collection, which is the first result itself. */
   public static Search like(String id) {
     return new Search(Optional.of(id), Map.of(), Consistency.DEFAULT);
@@ -105,6 +120,11 @@ public final class Search {
 
   private Search with(String name, Object value) {
     return new Search(like, Fields.with(body, name, value), consistency);
+  }
+
+  /** Whether it has a list of queries. */
+  boolean isBatch() {
+    return body.containsKey("vectors") || body.containsKey("texts");
   }
 
   /** The record whose vector is searched for, if it is not given. */

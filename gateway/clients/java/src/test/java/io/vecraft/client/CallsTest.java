@@ -30,6 +30,21 @@ class CallsTest {
   private static final Upsert ONE = Upsert.of("a", 1f, 2f).with("n", 1);
 
   @Test
+  void aBatchOfSearchesExplainsAnOldServerAndAWrongMethod() {
+    try (MockServer server = new MockServer(failed(404, "not_found"));
+        VecraftClient client = server.client()) {
+      Search batch = Search.nearestToEach(new float[][] {{1, 2}});
+      assertThatThrownBy(() -> client.searchMany("c", batch))
+          .isInstanceOf(NotFoundException.class)
+          .hasMessageContaining("upgrade it, or call search for each query");
+      assertThat(server.last().json().toString()).isEqualTo("{\"vectors\":[\"AACAPwAAAEA=\"]}");
+      assertThatThrownBy(() -> client.search("c", batch)).hasMessageContaining("call searchMany");
+      assertThatThrownBy(() -> client.searchMany("c", Search.nearest(1f, 2f)))
+          .hasMessageContaining("nearestToEach");
+    }
+  }
+
+  @Test
   void aWriteIsRepeatedWithTheSameRequestIdAndBody() {
     try (MockServer server =
             new MockServer(

@@ -1,0 +1,62 @@
+package io.vecraft.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+
+/**
+ * The result of a search for several queries.
+ *
+ * @param hits those of each query, in the order of the queries; the nearest first
+ * @param consistency how fresh they are; all queries have read the same state
+ * @param isExact whether every query was compared with all vectors
+ * @param took the time in the server
+ * @param warnings why the result is probably not what was meant
+ * @param sessionToken continues this read in another session
+ */
+public record SearchManyResponse(
+    List<List<SearchHit>> hits,
+    ConsistencyInfo consistency,
+    boolean isExact,
+    Duration took,
+    List<ResponseWarning> warnings,
+    String sessionToken)
+    implements Iterable<List<SearchHit>> {
+  static SearchManyResponse of(Answer answer) {
+    JsonNode info = answer.body().path("search_info");
+    return new SearchManyResponse(
+        answer.list("results", SearchManyResponse::ofColumns),
+        ConsistencyInfo.of(answer.body().path("consistency_info")),
+        info.path("exact").asBoolean(),
+        Duration.ofNanos(info.path("took_us").asLong() * 1_000),
+        ResponseWarning.of(answer.body()),
+        answer.token().orElse(""));
+  }
+
+  private static List<SearchHit> ofColumns(JsonNode row) {
+    JsonNode ids = row.required("ids");
+    List<SearchHit> hits = new ArrayList<>(ids.size());
+    for (int i = 0; i < ids.size(); i++) {
+      StoredRecord record =
+          new StoredRecord(
+              ids.path(i).asText(),
+              row.path("versions").path(i).asLong(),
+              Json.map(row.path("metadata").path(i)),
+              Json.vector(row.path("vectors").path(i)));
+      hits.add(
+          new SearchHit(
+              record,
+              row.path("scores").path(i).asDouble(),
+              row.path("distances").path(i).asDouble()));
+    }
+    return Collections.unmodifiableList(hits);
+  }
+
+  @Override
+  public Iterator<List<SearchHit>> iterator() {
+    return hits.iterator();
+  }
+}
