@@ -72,7 +72,7 @@ public final class Replicas {
   public Optional<ShardReader> pick(ShardId shard, long enough) {
     List<ShardReader> all = of(shard);
     if (all.size() <= 1) {
-      return all.stream().findFirst();
+      return all.isEmpty() ? Optional.empty() : Optional.of(all.getFirst());
     }
     List<ShardReader> reached = all.stream().filter(r -> r.frontier() >= enough).toList();
     List<ShardReader> candidates = preferCurrent(reached.isEmpty() ? all : reached);

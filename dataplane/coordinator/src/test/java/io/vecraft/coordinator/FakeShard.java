@@ -46,6 +46,7 @@ public final class FakeShard implements ShardReader {
   public final AtomicInteger pins = new AtomicInteger();
   public volatile long frontier;
   public volatile long safePoint;
+  public volatile int unlinked;
   public volatile long currentFrom;
   public volatile boolean paused;
 
@@ -89,6 +90,11 @@ public final class FakeShard implements ShardReader {
   @Override
   public ShardId shard() {
     return id;
+  }
+
+  @Override
+  public int unlinkedVectors() {
+    return unlinked;
   }
 
   @Override

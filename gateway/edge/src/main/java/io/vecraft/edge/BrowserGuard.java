@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps pages of other sites away from a server that requires no API key. A browser on the same
@@ -46,22 +47,32 @@ final class BrowserGuard implements DecoratingHttpServiceFunction {
   @Override
   public HttpResponse serve(HttpService next, ServiceRequestContext context, HttpRequest request)
       throws Exception {
-    RequestHeaders headers = request.headers();
+    String refused = refused(request.headers());
+    return refused == null ? next.serve(context, request) : refuse(request.headers(), refused);
+  }
+
+  /** Whether a request with these headers is served. */
+  boolean allows(RequestHeaders headers) {
+    return refused(headers) == null;
+  }
+
+  /** The kind of requests that this one is refused with; null if it is served. */
+  private @Nullable String refused(RequestHeaders headers) {
     String authority = headers.authority();
     if (authority != null && !authority.equals(lastAuthority)) {
       String host = hostOf("http://" + authority);
       if (!isAllowed(host)) {
-        return refuse(headers, "for the host name " + host);
+        return "for the host name " + host;
       }
       lastAuthority = authority;
     }
     for (String origin : headers.getAll(HttpHeaderNames.ORIGIN)) {
       String site = hostOf(origin);
       if (!isAllowed(site)) {
-        return refuse(headers, "from web pages of " + site);
+        return "from web pages of " + site;
       }
     }
-    return next.serve(context, request);
+    return null;
   }
 
   private HttpResponse refuse(RequestHeaders headers, String which) {

@@ -32,6 +32,7 @@ import io.vecraft.edge.limits.InFlight;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.limits.Limits;
 import io.vecraft.edge.limits.RateLimiter;
+import io.vecraft.edge.rest.DirectPath;
 import io.vecraft.edge.rest.RestErrors;
 import io.vecraft.edge.rest.RestInterface;
 import io.vecraft.edge.rest.RestService;
@@ -56,7 +57,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The edge: REST and gRPC on one port. Searches that wait for nothing run on the threads that serve
- * the connections; all else runs on virtual threads.
+ * the connections, most of them on the {@link DirectPath}; all else runs on virtual threads.
  */
 public final class GatewayServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GatewayServer.class);
@@ -120,13 +121,24 @@ public final class GatewayServer implements AutoCloseable {
     ServerBuilder builder = Server.builder();
     listen(builder, config);
     Limits limits = config.limits();
+    var guard = new BrowserGuard(config.allowedHosts(), errors);
+    // A request that a decorator would refuse, delay or add to has to meet it.
+    var direct =
+        new DirectPath(
+            rest,
+            parts.metrics(),
+            headers ->
+                !closing.get()
+                    && (config.requireKeys() || guard.allows(headers))
+                    && !newKeys.waits(headers));
     builder
+        .childChannelPipelineCustomizer(direct::install)
         // With more threads than cores, a connection waits until the others have used up their
         // time.
         .workerGroup(Runtime.getRuntime().availableProcessors())
         .maxRequestLength(limits.get(Limit.BODY_BYTES))
         .maxNumConnections(limits.getInt(Limit.CONNECTIONS))
-        .idleTimeoutMillis(limits.get(Limit.IDLE_CONNECTION_MS))
+        .idleTimeoutMillis(direct.idleTimeoutMs())
         .http1MaxHeaderSize(HEADER_BYTES)
         .http1MaxInitialLineLength(LINE_BYTES)
         .http2MaxHeaderListSize(HEADER_BYTES)
@@ -153,7 +165,7 @@ public final class GatewayServer implements AutoCloseable {
         .service(GrpcInterface.build(services, blocking, closing::get), errors::grpcOnly)
         .serviceUnder("/", rest);
     if (!config.requireKeys()) {
-      builder.decorator(new BrowserGuard(config.allowedHosts(), errors));
+      builder.decorator(guard);
     }
     Server server = builder.build();
     open(server, config);

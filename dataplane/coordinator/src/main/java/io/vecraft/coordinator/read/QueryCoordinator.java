@@ -1,5 +1,6 @@
 package io.vecraft.coordinator.read;
 
+import java.util.function.Supplier;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
@@ -47,13 +48,18 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
     this.descriptions = new CollectionDescriber(cluster, planner);
   }
 
-  @Override
+  /** Whether a read with these options needs no barrier just now, however long it may take. */
   public boolean answersAtOnce(String collection, ReadOptions options) {
     try {
       return planner.atOnce(collection, options, ShardChoice.ALL, System.nanoTime()).isPresent();
     } catch (VecraftException e) {
       return true;
     }
+  }
+
+  @Override
+  public Optional<Supplier<SearchAnswer>> searchAtOnce(SearchRequestSpec request) {
+    return searches.atOnce(request);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.vecraft.coordinator.read;
 
+import java.util.function.Supplier;
+import java.util.Optional;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.VecraftException;
 import java.util.List;
@@ -7,21 +9,24 @@ import java.util.List;
 /**
  * Reads of collections, each as of one stamp over all shards, at the consistency that it asks for.
  *
- * <p>Calls run on the caller's thread and may block up to the deadline, unless {@link
- * #answersAtOnce} says otherwise. Safe for concurrent use. Errors are {@link VecraftException}s:
+ * <p>Calls run on the caller's thread and may block up to the deadline, except for {@link
+ * #searchAtOnce}. Safe for concurrent use. Errors are {@link VecraftException}s:
  * {@code collection_not_found}, {@code snapshot_expired}, {@code stamp_in_future}, {@code
  * staleness_exceeded}, {@code deadline_exceeded}, {@code not_ready}, {@code unavailable}, and those
  * of the request's fields.
  */
 public interface QueryProcessor {
 
-  /** Whether a read with these options needs no waiting just now, so that it may run anywhere. */
-  boolean answersAtOnce(String collection, ReadOptions options);
+  /**
+   * The search, planned but not run, if it waits for nothing and compares few vectors. Then it may
+   * run on any thread, and should run soon. Its errors are thrown when it is run.
+   */
+  Optional<Supplier<SearchAnswer>> searchAtOnce(SearchRequestSpec request);
 
   /** A search of the collection {@code default} before it exists has no hits. */
   SearchAnswer search(SearchRequestSpec request);
 
-  /** Several searches at one stamp. Blocks, whatever {@link #answersAtOnce} says. */
+  /** Several searches at one stamp. */
   SearchManyAnswer searchMany(SearchManySpec request);
 
   GetAnswer get(GetRequestSpec request);

@@ -1,5 +1,7 @@
 package io.vecraft.coordinator.read;
 
+import io.vecraft.journal.catalog.Catalog;
+import java.util.concurrent.atomic.AtomicLong;
 import com.google.common.primitives.Longs;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
@@ -35,6 +37,9 @@ final class ReadPlanner {
   private static final int ROUTE_ATTEMPTS = 5;
 
   private final ClusterAccess cluster;
+
+  /** The largest stamp of a barrier whose catalog this process has taken. */
+  private final AtomicLong barrierStamp = new AtomicLong(-1);
 
   ReadPlanner(ClusterAccess cluster) {
     this.cluster = cluster;
@@ -94,6 +99,32 @@ final class ReadPlanner {
     return Optional.of(
         new ReadPlan(
             collection, targets, shards.size(), asOf, staleness(asOf, age), false, warnings));
+  }
+
+  /** The plan of a read of all shards, also a strong one, if it needs no waiting. */
+  Optional<ReadPlan> withoutWaiting(String name, ReadOptions options, long now) {
+    options.deadline().check("planning the read");
+    return options.level() == ConsistencyLevel.STRONG && options.asOf().isEmpty()
+        ? atLastBarrier(name, options, now)
+        : atOnce(name, options, ShardChoice.ALL, now);
+  }
+
+  /**
+   * The plan of a strong read at the last barrier, while that is as good as a new one: on a single
+   * node every acknowledged write has moved this process's clock, so if the clock still shows the
+   * barrier's stamp, nothing acknowledged is above it.
+   */
+  private Optional<ReadPlan> atLastBarrier(String name, ReadOptions options, long now) {
+    long stamp = barrierStamp.get();
+    if (cluster.startStamp() == 0 || stamp != cluster.clock().latest()) {
+      return Optional.empty();
+    }
+    Optional<CollectionState> collection = cluster.catalogs().current().collection(name);
+    if (collection.isEmpty() || floor(collection.get(), options) > stamp) {
+      return Optional.empty();
+    }
+    return atOnce(name, ReadOptions.asOf(stamp, options.deadline()), ShardChoice.ALL, now)
+        .map(p -> new ReadPlan(p.collection(), p.targets(), p.shardsTotal(), stamp, 0, true, List.of()));
   }
 
   /** The smallest frontier of the targets. */
@@ -201,7 +232,9 @@ final class ReadPlanner {
               .sync(
                   new Barriers.Wanted(partitions, options.asOf().isPresent(), ahead::begin),
                   options.deadline());
-      CollectionState collection = cluster.catalogAt(barrier).requireCollection(name);
+      Catalog catalog = cluster.catalogAt(barrier);
+      barrierStamp.accumulateAndGet(barrier.stamp(), Math::max);
+      CollectionState collection = catalog.requireCollection(name);
       partitions = partitions(collection, wanted);
       if (barrier.closed().containsAll(partitions)) {
         return new Routed(collection, barrier);
@@ -369,11 +402,13 @@ final class ReadPlanner {
 
   private static List<ShardId> shards(CollectionState collection, ShardChoice wanted) {
     Predicate<Integer> accepted = wanted.of(collection);
-    return collection.getPlacementsList().stream()
-        .map(ShardPlacement::getShard)
-        .filter(accepted)
-        .map(shard -> new ShardId(collection.getId(), shard))
-        .toList();
+    var shards = new ArrayList<ShardId>(collection.getPlacementsCount());
+    for (ShardPlacement placement : collection.getPlacementsList()) {
+      if (accepted.test(placement.getShard())) {
+        shards.add(new ShardId(collection.getId(), placement.getShard()));
+      }
+    }
+    return shards;
   }
 
   private static Set<Integer> partitions(CollectionState collection, ShardChoice wanted) {

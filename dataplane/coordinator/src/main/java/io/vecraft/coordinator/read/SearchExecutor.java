@@ -1,5 +1,7 @@
 package io.vecraft.coordinator.read;
 
+import java.util.TreeSet;
+import com.google.common.primitives.Longs;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.CheckedFilter;
@@ -19,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
 
 /**
  * Searches: from the result cache if no shard has changed, else on every shard of the plan, whose
@@ -33,6 +35,15 @@ final class SearchExecutor {
   private static final Comparator<ScoredHit> NEAREST_FIRST =
       Comparator.comparingDouble(ScoredHit::distance);
 
+  /** A search that compares more vectors is no work for a thread that serves connections. */
+  private static final int COMPARISONS_AT_ONCE = 20_000;
+
+  /** About what a walk of the graph compares for each candidate that it keeps. */
+  private static final int COMPARISONS_PER_CANDIDATE = 20;
+
+  /** What a search without an {@code ef} counts as. */
+  private static final int DEFAULT_CANDIDATES = 100;
+
   private final ClusterAccess cluster;
   private final ReadPlanner planner;
   private final ShardFanOut reads;
@@ -45,11 +56,46 @@ final class SearchExecutor {
     this.cache = cache;
   }
 
-  SearchAnswer search(SearchRequestSpec request) {
+  /** As {@link QueryProcessor#searchAtOnce}. */
+  Optional<Supplier<SearchAnswer>> atOnce(SearchRequestSpec request) {
     long started = System.nanoTime();
+    Optional<ReadPlan> plan;
+    try {
+      plan = planner.withoutWaiting(request.collection(), request.options(), started);
+      if (plan.isEmpty() || !isShort(plan.get(), request.search().options())) {
+        return Optional.empty();
+      }
+    } catch (VecraftException e) {
+      // The ordinary way reports it, or finds another replica.
+      return Optional.empty();
+    }
+    return Optional.of(() -> search(request, plan, started));
+  }
+
+  private static boolean isShort(ReadPlan plan, SearchOptions options) {
+    long candidates =
+        Math.max(options.getK(), options.getEf() > 0 ? options.getEf() : DEFAULT_CANDIDATES);
+    long comparisons = 0;
+    for (ReadPlan.Target target : plan.targets()) {
+      if (target.reader().isRemote()) {
+        return false;
+      }
+      comparisons += candidates * COMPARISONS_PER_CANDIDATE + target.reader().unlinkedVectors();
+    }
+    return comparisons <= COMPARISONS_AT_ONCE;
+  }
+
+  SearchAnswer search(SearchRequestSpec request) {
+    return search(request, Optional.empty(), System.nanoTime());
+  }
+
+  private SearchAnswer search(SearchRequestSpec request, Optional<ReadPlan> planned, long started) {
     ReadPlan plan;
     try {
-      plan = planner.plan(request.collection(), request.options(), ShardChoice.ALL);
+      plan =
+          planned.isPresent()
+              ? planned.get()
+              : planner.plan(request.collection(), request.options(), ShardChoice.ALL);
     } catch (VecraftException e) {
       if (e.code() == ErrorCode.COLLECTION_NOT_FOUND
           && request.collection().equals(QueryCoordinator.DEFAULT_COLLECTION)) {
@@ -134,8 +180,8 @@ final class SearchExecutor {
     ShardFanOut.Parts<SearchHits> parts = parts(search, plan, request.options());
     ResultCache.Result result = merge(search.options(), metric, parts.parts());
     if (cache.enabled() && parts.parts().size() == plan.shardsTotal()) {
-      long[] applied = parts.applied().stream().mapToLong(Long::longValue).toArray();
-      cache.put(key(request, plan, applied), result);
+      // What a shard had applied at the plan's stamp is the same before and after the search.
+      cache.put(key.orElseGet(() -> key(request, plan, Longs.toArray(parts.applied()))), result);
     }
     return answer(
         result,
@@ -205,15 +251,20 @@ final class SearchExecutor {
     if (shards.size() > 1) {
       hits.sort(NEAREST_FIRST);
     }
-    List<ScoredHit> nearest =
-        hits.stream().limit(options.getK()).map(hit -> inRange(metric, hit)).toList();
-    String strategy =
-        shards.stream()
-            .map(SearchHits::strategy)
-            .distinct()
-            .sorted()
-            .collect(Collectors.joining("+"));
-    return new ResultCache.Result(nearest, exact, strategy, visited);
+    var nearest = new ScoredHit[Math.min(options.getK(), hits.size())];
+    for (int i = 0; i < nearest.length; i++) {
+      nearest[i] = inRange(metric, hits.get(i));
+    }
+    return new ResultCache.Result(List.of(nearest), exact, strategy(shards), visited);
+  }
+
+  private static String strategy(List<SearchHits> shards) {
+    if (shards.size() == 1) {
+      return shards.getFirst().strategy();
+    }
+    var strategies = new TreeSet<String>();
+    shards.forEach(shard -> strategies.add(shard.strategy()));
+    return String.join("+", strategies);
   }
 
   /**

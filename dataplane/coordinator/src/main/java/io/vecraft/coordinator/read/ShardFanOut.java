@@ -44,7 +44,11 @@ final class ShardFanOut {
   record Parts<T>(List<T> parts, List<Long> applied) {
     /** Operations applied to these shards. */
     long indexVersion() {
-      return applied.stream().mapToLong(Long::longValue).sum();
+      long sum = 0;
+      for (long operations : applied) {
+        sum += operations;
+      }
+      return sum;
     }
   }
 

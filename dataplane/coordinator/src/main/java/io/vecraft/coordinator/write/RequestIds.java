@@ -5,6 +5,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Request ids for requests that came without one: UUIDs of version 7, so that the ids made from
@@ -30,6 +31,15 @@ public final class RequestIds {
     ByteBuffer bits = ByteBuffer.allocate(2 * Long.BYTES);
     random.nextBytes(bits.array());
     return uuid7(clock.millis(), bits.getLong(), bits.getLong()).toString();
+  }
+
+  /**
+   * A new id for a request that changes nothing. It appears only in logs and spans, so it may be
+   * predictable, which saves the microseconds of a secure source.
+   */
+  public static String ofRead() {
+    Random random = ThreadLocalRandom.current();
+    return uuid7(System.currentTimeMillis(), random.nextLong(), random.nextLong()).toString();
   }
 
   static UUID uuid7(long millis, long high, long low) {

@@ -212,7 +212,8 @@ class RemoteQueryTest {
 
   @Test
   void describesOverTheWire() {
-    assertThat(query.answersAtOnce("docs", strong())).isFalse();
+    var search = new SearchRequestSpec("docs", TestSearch.near(0, 1).build(), strong());
+    assertThat(query.searchAtOnce(search)).isEmpty();
     ChecksumAnswer sums = query.checksums(new ChecksumRequestSpec("docs", strong()));
     assertThat(sums.shards()).hasSize(3);
     HistoryAnswer history =

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads while a replica has yet to replay what was acknowledged before its start. */
 class StartingReplicasTest {
@@ -44,11 +45,39 @@ class StartingReplicasTest {
   void aSingleNodeWaitsAtEveryLevel(ConsistencyLevel level) throws Exception {
     cluster.startStamp = written;
     try (var wired = Wiring.ONE_PROCESS.wire(cluster, QueryConfig.defaults())) {
-      assertThat(wired.query.answersAtOnce("docs", at(level))).isFalse();
+      assertThat(wired.query.searchAtOnce(search(level, 0))).isEmpty();
       CountAnswer answer = count(wired.query, at(level));
       assertThat(answer.count()).isEqualTo(2);
       assertThat(answer.warnings()).isEmpty();
-      assertThat(wired.query.answersAtOnce("docs", at(ConsistencyLevel.EVENTUAL))).isTrue();
+      assertThat(wired.query.searchAtOnce(search(ConsistencyLevel.EVENTUAL, 0))).isPresent();
+    }
+  }
+
+  private static SearchRequestSpec search(ConsistencyLevel level, int ef) {
+    return new SearchRequestSpec("docs", TestSearch.near(0, 1).ef(ef).build(), at(level));
+  }
+
+  @Test
+  void aLongSearchIsNotRunAtOnce() throws Exception {
+    try (var wired = Wiring.ONE_PROCESS.wire(cluster, QueryConfig.defaults())) {
+      assertThat(wired.query.searchAtOnce(search(ConsistencyLevel.EVENTUAL, 1_000))).isPresent();
+      assertThat(wired.query.searchAtOnce(search(ConsistencyLevel.EVENTUAL, 1_001))).isEmpty();
+      starting.shard(0).unlinked = 20_000;
+      assertThat(wired.query.searchAtOnce(search(ConsistencyLevel.EVENTUAL, 0))).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void onlyASingleNodeReusesABarrierAndOnlyUntilTheNextWrite(boolean single) throws Exception {
+    cluster.startStamp = single ? written : 0;
+    try (var wired = Wiring.ONE_PROCESS.wire(cluster, QueryConfig.defaults())) {
+      SearchRequestSpec strong = search(ConsistencyLevel.STRONG, 0);
+      ConsistencyInfo first = wired.query.search(strong).consistency();
+      assertThat(wired.query.searchAtOnce(strong).map(run -> run.get().consistency().asOf()))
+          .isEqualTo(single ? Optional.of(first.asOf()) : Optional.empty());
+      cluster.write("docs", "later", 1, 1);
+      assertThat(wired.query.searchAtOnce(strong)).isEmpty();
     }
   }
 

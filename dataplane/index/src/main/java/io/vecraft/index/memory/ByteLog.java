@@ -78,7 +78,9 @@ public final class ByteLog implements AutoCloseable {
 
   /** The entry at {@code position}. */
   public byte[] read(long position) {
-    return read(position, 0, length(position));
+    byte[] entry = new byte[length(position)];
+    copyOut(position + LENGTH_BYTES, entry);
+    return entry;
   }
 
   /** {@code length} bytes of the entry at {@code position}, from its byte {@code from}. */

@@ -408,6 +408,11 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
   }
 
   @Override
+  public int unlinkedVectors() {
+    return mounted.use(m -> m.state().vectors().unlinked());
+  }
+
+  @Override
   public SearchHits search(SearchSpec search, long asOf, Deadline deadline) {
     return read(asOf, m -> new ShardSearch(m.state(), m.reads(), search, asOf, deadline).run());
   }

@@ -80,6 +80,11 @@ public interface ShardReader {
     return false;
   }
 
+  /** Vectors that every search scans because they wait for the graph; 0 in another process. */
+  default int unlinkedVectors() {
+    return 0;
+  }
+
   SearchHits search(SearchSpec search, long asOf, Deadline deadline);
 
   /** The records among {@code ids} that exist at S, in the order of {@code ids}. */

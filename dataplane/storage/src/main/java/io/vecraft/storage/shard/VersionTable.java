@@ -174,6 +174,10 @@ final class VersionTable implements AutoCloseable {
   int firstAbove(long stamp) {
     int low = 0;
     int high = size;
+    if (high == 0 || begin(high - 1) <= stamp) {
+      // Most reads are of the present.
+      return high;
+    }
     while (low < high) {
       int middle = (low + high) >>> 1;
       if (begin(middle) > stamp) {

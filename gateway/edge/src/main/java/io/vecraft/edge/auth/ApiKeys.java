@@ -40,9 +40,9 @@ public final class ApiKeys {
   private final Supplier<Optional<String>> adminKey;
   private final boolean required;
   private volatile Ring ring;
-  private volatile Optional<Hashed> hashedAdminKey = Optional.empty();
+  private volatile Optional<AdminKey> knownAdminKey = Optional.empty();
 
-  private record Hashed(String key, byte[] hash, Principal principal) {}
+  private record AdminKey(String key, byte[] bytes, Principal principal) {}
 
   /** The keys of one catalog. */
   private record Ring(Catalog catalog, Map<String, Entry> byId) {}
@@ -91,30 +91,31 @@ public final class ApiKeys {
     if (key.length() > MOST_CHARS) {
       return Optional.empty();
     }
-    byte[] hash = hash(key);
-    Optional<Principal> admin =
-        currentAdminKey().filter(k -> MessageDigest.isEqual(hash, k.hash)).map(Hashed::principal);
-    if (admin.isPresent()) {
-      return admin;
+    // The first key is known as text, so it needs no hash; the time depends on the caller's alone.
+    Optional<AdminKey> admin = currentAdminKey();
+    if (admin.isPresent()
+        && MessageDigest.isEqual(key.getBytes(StandardCharsets.UTF_8), admin.get().bytes)) {
+      return Optional.of(admin.get().principal);
     }
+    byte[] hash = hash(key);
     return id(key)
         .map(id -> current().byId.get(id))
         .filter(entry -> MessageDigest.isEqual(hash, entry.hash))
         .map(Entry::principal);
   }
 
-  private Optional<Hashed> currentAdminKey() {
+  private Optional<AdminKey> currentAdminKey() {
     Optional<String> now = adminKey.get();
     if (now.isEmpty()) {
       return Optional.empty();
     }
-    Optional<Hashed> known = hashedAdminKey.filter(h -> h.key.equals(now.get()));
-    if (known.isEmpty()) {
-      byte[] hash = hash(now.get());
-      String credential = HexFormat.of().formatHex(hash, 0, CREDENTIAL_BYTES);
-      known =
-          Optional.of(new Hashed(now.get(), hash, new Principal(ADMIN, Grants.ALL, credential)));
-      hashedAdminKey = known;
+    String key = now.get();
+    Optional<AdminKey> known = knownAdminKey;
+    if (known.isEmpty() || !known.get().key.equals(key)) {
+      String credential = HexFormat.of().formatHex(hash(key), 0, CREDENTIAL_BYTES);
+      var principal = new Principal(ADMIN, Grants.ALL, credential);
+      known = Optional.of(new AdminKey(key, key.getBytes(StandardCharsets.UTF_8), principal));
+      knownAdminKey = known;
     }
     return known;
   }
@@ -131,9 +132,10 @@ public final class ApiKeys {
    * may be so new that the catalog here does not have it yet.
    */
   public boolean isUnknown(String key) {
-    return key.length() <= MOST_CHARS
-        && id(key).filter(id -> ID.matcher(id).matches()).isPresent()
-        && !current().byId.containsKey(id(key).orElseThrow());
+    Optional<String> id = key.length() <= MOST_CHARS ? id(key) : Optional.empty();
+    return id.isPresent()
+        && !current().byId.containsKey(id.get())
+        && ID.matcher(id.get()).matches();
   }
 
   /**

@@ -135,6 +135,11 @@ public final class CallFactory {
     return new Call(requestId, given, permit, traceId(headers), stamp, owner(headers), deadline);
   }
 
+  /** Takes back a call that will be made again, so that it counts once against its key's rate. */
+  public void withdraw(Call call) {
+    rates.giveBack(call.principal().name());
+  }
+
   private Principal authenticate(RequestHeaders headers, InetAddress client) {
     Optional<String> key = key(headers);
     try {

@@ -26,6 +26,7 @@ import io.vecraft.edge.metrics.Metrics;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
@@ -141,8 +142,10 @@ public final class MeasuredReads implements QueryProcessor {
   }
 
   @Override
-  public boolean answersAtOnce(String collection, ReadOptions options) {
-    return query.answersAtOnce(collection, options);
+  public Optional<Supplier<SearchAnswer>> searchAtOnce(SearchRequestSpec request) {
+    return query
+        .searchAtOnce(request)
+        .map(search -> () -> read(request.options(), search, SearchAnswer::consistency));
   }
 
   @Override

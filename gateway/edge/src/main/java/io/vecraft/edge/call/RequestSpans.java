@@ -34,14 +34,19 @@ public final class RequestSpans {
 
   private final Tracing tracing;
   private final Tracer tracer;
+  private final boolean wanted;
 
   public RequestSpans(Tracing tracing) {
     this.tracing = tracing;
     this.tracer = tracing.telemetry().getTracer("io.vecraft.gateway");
+    this.wanted = !tracing.equals(Tracing.none());
   }
 
   /** The context of a request that has begun; work for it runs in this context. */
   public Context begin(RequestHeaders headers) {
+    if (!wanted) {
+      return Context.root();
+    }
     Context caller =
         tracing
             .telemetry()

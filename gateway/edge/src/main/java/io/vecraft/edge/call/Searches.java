@@ -1,5 +1,7 @@
 package io.vecraft.edge.call;
 
+import java.util.function.Supplier;
+import java.util.Optional;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.read.QueryProcessor;
@@ -12,9 +14,6 @@ import java.util.List;
 
 /** Searches, for REST and gRPC alike. Safe for concurrent use. */
 public final class Searches {
-  /** A search that compares more than this is no work for the thread that serves a connection. */
-  private static final int CANDIDATES_AT_ONCE = 1_000;
-
   private final QueryProcessor query;
   private final TextEmbedder texts;
 
@@ -34,6 +33,7 @@ public final class Searches {
     private final SearchParams params;
     private final SearchOptions options;
     private final ReadOptions read;
+    private Optional<Supplier<SearchAnswer>> planned = Optional.empty();
 
     private Prepared(Call call, SearchParams params) {
       this.call = call;
@@ -44,17 +44,22 @@ public final class Searches {
 
     /** Whether it is short and waits for nothing, so that it may run on any thread. */
     public boolean atOnce() {
-      return params.text.isEmpty()
-          && params.filter.isEmpty()
-          && isShort(options)
-          && query.answersAtOnce(params.collection, read);
+      if (params.vector.isPresent() && params.filter.isEmpty() && isShort(options)) {
+        // The plan is kept: a second one might have to wait.
+        planned = query.searchAtOnce(request(params.vector.get()));
+      }
+      return planned.isPresent();
     }
 
     public SearchAnswer run() {
-      float[] vector = params.vector.orElseGet(this::embedded);
-      return query.search(
-          new SearchRequestSpec(
-              params.collection, new SearchSpec(vector, params.filter, options), read));
+      return planned.isPresent()
+          ? planned.get().get()
+          : query.search(request(params.vector.orElseGet(this::embedded)));
+    }
+
+    private SearchRequestSpec request(float[] vector) {
+      return new SearchRequestSpec(
+          params.collection, new SearchSpec(vector, params.filter, options), read);
     }
 
     private float[] embedded() {
@@ -75,8 +80,7 @@ public final class Searches {
   /** An option counts as long work unless it is named here, so a new one blocks no connection. */
   private static boolean isShort(SearchOptions options) {
     var others = options.toBuilder().clearK().clearEf().clearInclude().clearScoreThreshold();
-    return Math.max(options.getK(), options.getEf()) <= CANDIDATES_AT_ONCE
-        && others.build().equals(SearchOptions.getDefaultInstance());
+    return others.build().equals(SearchOptions.getDefaultInstance());
   }
 
   /** Checks what concerns more than one field, and whether the caller may. */

@@ -1,5 +1,6 @@
 package io.vecraft.edge.call;
 
+import org.jspecify.annotations.Nullable;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.client.SessionToken;
 import java.util.List;
@@ -9,6 +10,12 @@ public final class SessionTokens {
   private final String clusterId;
   private final long incarnation;
   private final List<String> ancestors;
+
+  // Between two writes, all requests bring the same token and all answers get the same one.
+  private volatile @Nullable Token decoded;
+  private volatile @Nullable Token encoded;
+
+  private record Token(String text, long stamp) {}
 
   /**
    * Tokens of a cluster.
@@ -23,7 +30,12 @@ public final class SessionTokens {
 
   /** The token of a session that has seen everything up to the stamp. */
   public String encode(long stamp) {
-    return SessionToken.of(clusterId, incarnation, stamp).text();
+    Token last = encoded;
+    if (last == null || last.stamp != stamp) {
+      last = new Token(SessionToken.of(clusterId, incarnation, stamp).text(), stamp);
+      encoded = last;
+    }
+    return last.text;
   }
 
   /**
@@ -33,8 +45,14 @@ public final class SessionTokens {
    *     before a restore
    */
   public long decode(String token, String field) {
+    Token last = decoded;
+    if (last != null && last.text.equals(token)) {
+      return last.stamp;
+    }
     try {
-      return SessionToken.parse(token, clusterId, incarnation, ancestors).stamp();
+      long stamp = SessionToken.parse(token, clusterId, incarnation, ancestors).stamp();
+      decoded = new Token(token, stamp);
+      return stamp;
     } catch (VecraftException e) {
       throw new VecraftException(e.code(), e.reason(), field);
     }

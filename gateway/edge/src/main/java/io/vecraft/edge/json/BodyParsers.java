@@ -1,5 +1,7 @@
 package io.vecraft.edge.json;
 
+import java.util.Base64;
+import java.nio.ByteBuffer;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonParser;
@@ -46,6 +48,31 @@ final class BodyParsers extends JsonFactory {
         _inputPtr = reader.end();
       }
       return values;
+    }
+
+    /**
+     * Decodes the text that has just begun, several times as fast as {@link #getBinaryValue}.
+     *
+     * @return empty, and nothing is consumed, unless it is padded base64 without escapes or spaces
+     */
+    Optional<ByteBuffer> base64() {
+      byte[] body = _inputBuffer;
+      int end = _inputPtr;
+      while (end < body.length && body[end] != '"') {
+        end++;
+      }
+      int length = end - _inputPtr;
+      if (!_tokenIncomplete || end == body.length || length % 4 != 0) {
+        return Optional.empty();
+      }
+      try {
+        ByteBuffer bytes = Base64.getDecoder().decode(ByteBuffer.wrap(body, _inputPtr, length));
+        _inputPtr = end + 1;
+        _tokenIncomplete = false;
+        return Optional.of(bytes);
+      } catch (IllegalArgumentException e) {
+        return Optional.empty();
+      }
     }
   }
 }

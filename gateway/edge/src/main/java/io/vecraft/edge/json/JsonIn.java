@@ -297,24 +297,29 @@ public final class JsonIn implements AutoCloseable {
    */
   public float[] packedFloats(int max, BiFunction<Integer, String, VecraftException> tooMany) {
     expect(JsonToken.VALUE_STRING, "a string");
-    byte[] bytes;
-    try {
-      bytes = parser.getBinaryValue();
-    } catch (JsonEOFException e) {
-      throw malformed(e);
-    } catch (IOException e) {
-      throw notPacked();
-    }
-    int n = bytes.length / Float.BYTES;
-    if (n * Float.BYTES != bytes.length) {
+    Optional<ByteBuffer> ordinary =
+        parser instanceof BodyParsers.Utf8 utf8 ? utf8.base64() : Optional.empty();
+    ByteBuffer bytes = ordinary.isPresent() ? ordinary.get() : anyBase64();
+    int n = bytes.remaining() / Float.BYTES;
+    if (n * Float.BYTES != bytes.remaining()) {
       throw notPacked();
     }
     if (n > max) {
       throw tooMany.apply(n, path());
     }
     float[] values = new float[n];
-    ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().get(values);
+    bytes.order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().get(values);
     return values;
+  }
+
+  private ByteBuffer anyBase64() {
+    try {
+      return ByteBuffer.wrap(parser.getBinaryValue());
+    } catch (JsonEOFException e) {
+      throw malformed(e);
+    } catch (IOException e) {
+      throw notPacked();
+    }
   }
 
   private VecraftException notPacked() {

@@ -43,6 +43,14 @@ public final class RateLimiter {
     }
   }
 
+  /** Undoes the taking of one request. */
+  public void giveBack(String principal) {
+    Bucket bucket = buckets.getIfPresent(principal);
+    if (bucket != null) {
+      bucket.addTokens(1);
+    }
+  }
+
   /** Counts a call with a wrong key; {@code rate_limited} when there were too many. */
   public void takeWrongKey(InetAddress client) {
     Bucket bucket = wrongKeys.get(client, c -> bucket(wrongKeysPerMinute, Duration.ofMinutes(1)));

@@ -7,17 +7,29 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.AsciiString;
 import io.vecraft.edge.json.JsonOut;
-import java.util.function.Supplier;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 
 /** What a handler answers, before the headers that all answers have. For one thread. */
 final class Answer {
-  private final ResponseHeadersBuilder headers;
+  private static final int HEAD_CHARS = 384;
+
+  private final int status;
+  private final MediaType type;
   private final HttpData body;
+  private final List<Header> headers = new ArrayList<>();
+
+  private record Header(AsciiString name, String value) {}
 
   private Answer(int status, MediaType type, HttpData body) {
-    this.headers = ResponseHeaders.builder(HttpStatus.valueOf(status)).contentType(type);
+    this.status = status;
+    this.type = type;
     this.body = body;
   }
 
@@ -29,30 +41,57 @@ final class Answer {
     return new Answer(status, type, body);
   }
 
+  /**
+   * Adds a header that the answer does not have yet.
+   *
+   * @param value printable ASCII; never unchecked text of a client
+   */
   Answer header(AsciiString name, String value) {
-    headers.set(name, value);
+    assert !has(name) : name + " is set twice";
+    headers.add(new Header(name, value));
     return this;
   }
 
-  /** Adds a header unless the answer has it. */
-  Answer headerIfAbsent(AsciiString name, Supplier<String> value) {
-    if (!headers.contains(name)) {
-      headers.set(name, value.get());
+  boolean has(AsciiString name) {
+    for (int i = 0; i < headers.size(); i++) {
+      if (headers.get(i).name.equals(name)) {
+        return true;
+      }
     }
-    return this;
+    return false;
   }
 
   int status() {
-    return headers.status().code();
+    return status;
   }
 
   AggregatedHttpResponse whole() {
-    headers.contentLength(body.length());
-    return AggregatedHttpResponse.of(headers.build(), body);
+    return AggregatedHttpResponse.of(responseHeaders(), body);
   }
 
   HttpResponse response() {
-    headers.contentLength(body.length());
-    return HttpResponse.of(headers.build(), body);
+    return HttpResponse.of(responseHeaders(), body);
+  }
+
+  private ResponseHeaders responseHeaders() {
+    ResponseHeadersBuilder all = ResponseHeaders.builder(HttpStatus.valueOf(status));
+    all.contentType(type);
+    headers.forEach(header -> all.set(header.name, header.value));
+    return all.contentLength(body.length()).build();
+  }
+
+  /** The same response as HTTP/1.1 sends it. */
+  ByteBuf http1(ByteBufAllocator allocator, String date) {
+    var text = new StringBuilder(HEAD_CHARS).append("HTTP/1.1 ").append(status).append(' ');
+    text.append(HttpResponseStatus.valueOf(status).reasonPhrase());
+    text.append("\r\ncontent-type: ").append(type.toString());
+    for (int i = 0; i < headers.size(); i++) {
+      Header header = headers.get(i);
+      text.append("\r\n").append(header.name.toString()).append(": ").append(header.value);
+    }
+    text.append("\r\ncontent-length: ").append(body.length());
+    text.append("\r\ndate: ").append(date).append("\r\n\r\n");
+    byte[] head = text.toString().getBytes(StandardCharsets.ISO_8859_1);
+    return allocator.ioBuffer(head.length + body.length()).writeBytes(head).writeBytes(body.array());
   }
 }

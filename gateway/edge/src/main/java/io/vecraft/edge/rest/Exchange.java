@@ -2,7 +2,6 @@ package io.vecraft.edge.rest;
 
 import com.linecorp.armeria.common.QueryParams;
 import com.linecorp.armeria.common.RequestHeaders;
-import com.linecorp.armeria.server.ServiceRequestContext;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.edge.call.Call;
@@ -16,14 +15,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * One request of the REST interface, as its handler sees it.
  *
- * @param context of the server
  * @param call who calls, and until when
  * @param headers of the request
  * @param parameters the variable segments of the path
  * @param query parameters, each known to the route and there once
  */
 record Exchange(
-    ServiceRequestContext context,
     Call call,
     RequestHeaders headers,
     List<String> parameters,

@@ -45,7 +45,7 @@ public final class RestErrors implements ServerErrorHandler {
     if (isGrpc(context.request().headers())) {
       return null;
     }
-    RestRequest request = context.attr(RestRequest.KEY);
+    RestCall request = context.attr(RestRequest.KEY);
     if (cause instanceof RequestTimeoutException && request != null) {
       return request.overdue().response();
     }
@@ -100,7 +100,7 @@ public final class RestErrors implements ServerErrorHandler {
     return type != null && type.startsWith("application/grpc");
   }
 
-  private String id(@Nullable RestRequest request) {
+  private String id(@Nullable RestCall request) {
     return request == null
         ? calls.newRequestId()
         : request.requestId().orElseGet(calls::newRequestId);

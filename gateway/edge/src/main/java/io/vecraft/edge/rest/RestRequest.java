@@ -1,47 +1,28 @@
 package io.vecraft.edge.rest;
 
 import com.linecorp.armeria.common.AggregatedHttpRequest;
-import com.linecorp.armeria.common.ContentTooLargeException;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
-import com.linecorp.armeria.common.HttpStatus;
-import com.linecorp.armeria.common.MediaType;
-import com.linecorp.armeria.common.RequestHeaders;
-import com.linecorp.armeria.common.ResponseCompleteException;
 import com.linecorp.armeria.common.ResponseHeaders;
-import com.linecorp.armeria.common.util.Exceptions;
 import com.linecorp.armeria.common.util.TimeoutMode;
-import com.linecorp.armeria.server.HttpStatusException;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.netty.util.AttributeKey;
-import io.opentelemetry.context.Context;
 import io.opentelemetry.context.Scope;
-import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.edge.call.Call;
-import io.vecraft.edge.call.CallFactory;
-import io.vecraft.edge.call.Faults;
 import io.vecraft.edge.call.HeaderNames;
-import io.vecraft.edge.limits.Limit;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request of the REST interface from its headers to its answer. It is counted until it is
- * answered, by its handler or by {@link #overdue}, whichever is first; the bytes of its body until
- * its handler has ended, since they are in memory as long.
+ * One request of the REST interface on the general path: finds its route, reads its body and runs
+ * its handler on the right thread. Its rules are those of {@link RestCall}.
  */
 final class RestRequest {
   /** Where the server's error handler finds the request. */
-  static final AttributeKey<RestRequest> KEY = AttributeKey.valueOf(RestRequest.class, "request");
+  static final AttributeKey<RestCall> KEY = AttributeKey.valueOf(RestRequest.class, "request");
 
   /** How long after its deadline a request that does not answer is answered for. */
   private static final long GRACE_MS = 1_000;
@@ -57,32 +38,19 @@ final class RestRequest {
   private final RestService.Tools tools;
   private final ServiceRequestContext context;
   private final HttpRequest request;
-  private final RequestHeaders headers;
-  private final long start = System.nanoTime();
-  private final Context trace;
-  private final AtomicLong heldBytes = new AtomicLong();
-  private final AtomicBoolean entered = new AtomicBoolean();
-  private final AtomicBoolean answered = new AtomicBoolean();
-  private String requestId = "";
-  private String routeName = "none";
-  private String principal = "";
-  private boolean write;
-  private Optional<Call> session = Optional.empty();
-  private volatile boolean handlerBegan;
+  private final RestCall call;
 
   RestRequest(RestService.Tools tools, ServiceRequestContext context, HttpRequest request) {
     this.tools = tools;
     this.context = context;
     this.request = request;
-    this.headers = request.headers();
-    this.trace = tools.traffic().began(headers);
+    this.call = new RestCall(tools, request.headers());
   }
 
   HttpResponse serve(Router router) {
-    context.setAttr(KEY, this);
-    try (Scope _ = trace.makeCurrent()) {
-      Optional<String> given = tools.calls().requestId(headers);
-      requestId = given.orElseGet(tools.calls()::newRequestId);
+    context.setAttr(KEY, call);
+    try (Scope _ = call.traced()) {
+      call.identify();
       return begin(router);
     } catch (Throwable e) {
       return failed(e);
@@ -96,43 +64,20 @@ final class RestRequest {
       match = router.match(context.method(), path);
     } catch (VecraftException e) {
       if (e.code() == ErrorCode.METHOD_NOT_ALLOWED) {
-        return respond(
-            ErrorBody.answer(e, requestId).header(HttpHeaderNames.ALLOW, router.allowed(path)),
-            e.code());
+        return call.failed(e).header(HttpHeaderNames.ALLOW, router.allowed(path)).response();
       }
       throw e;
     }
     Route route = match.route();
-    if (!route.endpoint().isPublic()) {
-      // Health and metrics are needed most when there are too many requests.
-      tools.traffic().inFlight().requests().enter(1);
-      entered.set(true);
-    }
-    routeName = route.method() + " " + route.template();
-    write = route.writes();
-    long timeoutMs = tools.calls().timeoutMs(headers);
-    if (route.handler() instanceof Route.Handler.Streaming) {
-      context.clearRequestTimeout();
-    } else {
-      context.setRequestTimeoutMillis(TimeoutMode.SET_FROM_NOW, timeoutMs + GRACE_MS);
-    }
-    Deadline deadline = Deadline.afterMillis(timeoutMs);
-    Call call =
-        tools.calls().call(route.endpoint(), headers, requestId, deadline, context.clientAddress());
-    principal = call.principal().name();
-    if (!route.endpoint().isPublic()) {
-      session = Optional.of(call);
-    }
-    Exchange exchange =
-        new Exchange(
-            context, call, headers, match.parameters(), Exchange.query(route, context.query()));
+    Exchange exchange = call.admit(match, context.query(), context.clientAddress());
     if (route.handler() instanceof Route.Handler.Streaming streaming) {
+      context.clearRequestTimeout();
       return stream(streaming, exchange);
     }
+    context.setRequestTimeoutMillis(TimeoutMode.SET_FROM_NOW, call.timeoutMs() + GRACE_MS);
     if (!route.hasBody()) {
       return run(route, exchange, NO_BODY);
     }
-    checkMediaType();
     return HttpResponse.of(body().handle((body, e) -> withBody(route, exchange, body, e)));
   }
 
@@ -144,7 +89,7 @@ final class RestRequest {
     if (failure != null || body == null) {
       return failed(failure == null ? new IllegalStateException("no body") : failure);
     }
-    try (Scope _ = trace.makeCurrent()) {
+    try (Scope _ = call.traced()) {
       return run(route, exchange, body.content().array());
     } catch (Throwable e) {
       return failed(e);
@@ -153,52 +98,11 @@ final class RestRequest {
 
   /** The whole body; its bytes are counted as long as the request runs. */
   private CompletableFuture<AggregatedHttpRequest> body() {
-    long length = headers.contentLength();
-    if (length > tools.limits().get(Limit.BODY_BYTES)) {
-      throw tools.bodyTooLarge();
-    }
-    if (length >= 0) {
-      hold(length);
-      return request.aggregate();
-    }
-    return request.peekData(data -> hold(data.length())).aggregate();
-  }
-
-  private void hold(long bytes) {
-    tools.traffic().inFlight().bytes().enter(bytes);
-    heldBytes.addAndGet(bytes);
-  }
-
-  private void checkMediaType() {
-    String encoding = CallFactory.value(headers, HttpHeaderNames.CONTENT_ENCODING);
-    if (encoding != null && !encoding.equalsIgnoreCase("identity")) {
-      throw new VecraftException(
-          ErrorCode.UNSUPPORTED_MEDIA_TYPE,
-          "a body without encoding is needed",
-          "Content-Encoding");
-    }
-    if (CallFactory.value(headers, HttpHeaderNames.CONTENT_TYPE) == null) {
-      return;
-    }
-    MediaType type = headers.contentType();
-    boolean json =
-        type != null
-            && type.type().equals("application")
-            && type.subtype().equals("json")
-            && utf8(type);
-    if (!json) {
-      throw new VecraftException(
-          ErrorCode.UNSUPPORTED_MEDIA_TYPE, "application/json in UTF-8 is needed", "Content-Type");
-    }
-  }
-
-  private static boolean utf8(MediaType type) {
-    try {
-      Charset charset = type.charset(StandardCharsets.UTF_8);
-      return charset.equals(StandardCharsets.UTF_8) || charset.equals(StandardCharsets.US_ASCII);
-    } catch (IllegalArgumentException e) {
-      return false;
-    }
+    long length = request.headers().contentLength();
+    call.admitBody(length);
+    return length >= 0
+        ? request.aggregate()
+        : request.peekData(data -> call.hold(data.length())).aggregate();
   }
 
   private HttpResponse run(Route route, Exchange exchange, byte[] body) {
@@ -226,7 +130,7 @@ final class RestRequest {
     tools
         .blocking()
         .execute(() -> {
-          handlerBegan = true;
+          call.handlerBegins();
           try {
             response.complete(handled(handler.get()));
           } catch (Throwable e) {
@@ -249,7 +153,7 @@ final class RestRequest {
               stream.abort();
               throw e;
             }
-            stream.whenComplete().whenComplete((ok, e) -> end(e == null ? 200 : CLIENT_GONE));
+            stream.whenComplete().whenComplete((ok, e) -> call.end(e == null ? 200 : CLIENT_GONE));
             response.complete(stream.mapHeaders(this::inSession));
           } catch (Throwable e) {
             response.complete(failed(e));
@@ -259,101 +163,16 @@ final class RestRequest {
   }
 
   private ResponseHeaders inSession(ResponseHeaders answer) {
-    return session
-        .map(call ->
-            answer.toBuilder()
-                .set(HeaderNames.SESSION_TOKEN, tools.calls().sessionToken(call))
-                .build())
+    return call.sessionToken()
+        .map(token -> answer.toBuilder().set(HeaderNames.SESSION_TOKEN, token).build())
         .orElse(answer);
   }
 
-  /** Sends the answer of a handler, unless the handler has not checked the caller's grants. */
   private HttpResponse handled(Answer answer) {
-    session.ifPresent(call -> call.permit().requireChecked());
-    return respond(answer);
-  }
-
-  private HttpResponse respond(Answer answer) {
-    answer.header(HeaderNames.REQUEST_ID, requestId);
-    if (answer.status() < HttpStatus.BAD_REQUEST.code()) {
-      // A read of what no stamp belongs to leaves the session where it is.
-      session.ifPresent(call ->
-          answer.headerIfAbsent(HeaderNames.SESSION_TOKEN, () -> tools.calls().sessionToken(call)));
-    }
-    end(answer.status());
-    return answer.response();
-  }
-
-  private HttpResponse respond(Answer answer, ErrorCode code) {
-    tools.traffic().error(code.code());
-    return respond(answer);
+    return call.handled(answer).response();
   }
 
   private HttpResponse failed(Throwable thrown) {
-    if (requestId.isEmpty()) {
-      // The error of a bad request id has an id of its own.
-      requestId = tools.calls().newRequestId();
-    }
-    VecraftException e = told(thrown);
-    Answer answer = ErrorBody.answer(e, requestId);
-    if (e.sessionStamp() > 0) {
-      answer.header(HeaderNames.SESSION_TOKEN, tools.calls().sessionToken(e.sessionStamp()));
-    }
-    return respond(answer, e.code());
-  }
-
-  private VecraftException told(Throwable thrown) {
-    for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
-      if (cause instanceof ContentTooLargeException) {
-        return tools.bodyTooLarge();
-      }
-      if (cause instanceof HttpStatusException e && e.httpStatus().isClientError()) {
-        return new VecraftException(ErrorCode.INVALID_ARGUMENT, "the body is not valid HTTP");
-      }
-      if (Exceptions.isStreamCancelling(cause) || cause instanceof ResponseCompleteException) {
-        // Nobody is there to be told any more, and nothing has begun.
-        return new VecraftException(ErrorCode.UNAVAILABLE, "the request was broken off");
-      }
-    }
-    return Faults.of(thrown, write && handlerBegan, requestId);
-  }
-
-  /** The answer of a request that ran out of time without an answer of its own. */
-  Answer overdue() {
-    ErrorCode code =
-        write && handlerBegan ? ErrorCode.OUTCOME_UNKNOWN : ErrorCode.DEADLINE_EXCEEDED;
-    tools.traffic().error(code.code());
-    answered(code.httpStatus());
-    return ErrorBody.answer(
-            new VecraftException(
-                code,
-                code == ErrorCode.OUTCOME_UNKNOWN
-                    ? "no answer in time; retry with the same request id to learn the outcome"
-                    : "no answer in time"),
-            requestId)
-        .header(HeaderNames.REQUEST_ID, requestId);
-  }
-
-  /** The id of the request, for errors that are answered elsewhere. */
-  Optional<String> requestId() {
-    return requestId.isEmpty() ? Optional.empty() : Optional.of(requestId);
-  }
-
-  private void end(int status) {
-    tools.traffic().inFlight().bytes().leave(heldBytes.getAndSet(0));
-    answered(status);
-  }
-
-  /** Counts the request as ended, once. */
-  private void answered(int status) {
-    if (answered.getAndSet(true)) {
-      return;
-    }
-    if (entered.getAndSet(false)) {
-      tools.traffic().inFlight().requests().leave(1);
-    }
-    tools
-        .traffic()
-        .ended(trace, "http", routeName, status, requestId, principal, System.nanoTime() - start);
+    return call.failed(thrown).response();
   }
 }

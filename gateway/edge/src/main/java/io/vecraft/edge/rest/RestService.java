@@ -87,6 +87,14 @@ public final class RestService implements HttpService {
             .build());
   }
 
+  Router router() {
+    return router;
+  }
+
+  Tools tools() {
+    return tools;
+  }
+
   VecraftException bodyTooLarge() {
     return tools.bodyTooLarge();
   }

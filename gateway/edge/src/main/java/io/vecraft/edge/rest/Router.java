@@ -38,9 +38,14 @@ final class Router {
   /**
    * A route that was found.
    *
+   * @param name of the route in metrics, spans and logs
    * @param parameters the segments that stand for the template's names, in order, decoded
    */
-  record Match(Route route, List<String> parameters) {}
+  record Match(Route route, String name, List<String> parameters) {
+    Match(Route route, List<String> parameters) {
+      this(route, route.method() + " " + route.template(), parameters);
+    }
+  }
 
   Router(List<Route> routes) {
     this.routes = List.copyOf(routes);

@@ -73,11 +73,14 @@ class JsonInTest {
   void readsNumbersThatArePackedIntoAText() {
     // 1.0, -2.5
     assertThat(packed("\"AACAPwAAIMA=\"")).containsExactly(1f, -2.5f);
+    assertThat(packed("\"AACA\\nPwAAIMA=\"")).as("lines").containsExactly(1f, -2.5f);
+    assertThat(packed("\"AAB\\/Pw==\"")).as("escapes").containsExactly(255f / 256);
   }
 
   @ParameterizedTest
   @CsvSource({
     "AAAA, invalid_vector",
+    "AACAPw=!, invalid_vector",
     "AACAPwAAIMA, invalid_vector",
     "'[1,2]', invalid_vector",
     "AACAPwAAIMAAACDA, limit_exceeded",

@@ -90,7 +90,7 @@ final class RawHttp {
     }
   }
 
-  private static Response read(InputStream in, boolean head) throws IOException {
+  static Response read(InputStream in, boolean head) throws IOException {
     String[] first = line(in).split(" ", 3);
     int status = Integer.parseInt(first[1]);
     Map<String, List<String>> headers = new TreeMap<>();

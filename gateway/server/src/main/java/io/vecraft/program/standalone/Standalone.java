@@ -101,7 +101,8 @@ public final class Standalone implements AutoCloseable {
             .orElseGet(() -> LiveJournal.open(config, opened));
     JournalApi journal = served.journal();
     SamplingClock clock = served.clock();
-    long startStamp = clock.latest();
+    // The clock of a new database shows 0, which would stand for a cluster of processes.
+    long startStamp = Math.max(1, clock.latest());
     var resources =
         new ProcessResources(
             (int) config.limit(EngineLimit.MEMORY_PERCENT), config.dataDirectory());

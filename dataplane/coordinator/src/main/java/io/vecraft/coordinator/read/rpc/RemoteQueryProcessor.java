@@ -1,5 +1,6 @@
 package io.vecraft.coordinator.read.rpc;
 
+import java.util.function.Supplier;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.grpc.CallOptions;
@@ -92,8 +93,8 @@ public final class RemoteQueryProcessor implements QueryProcessor, AutoCloseable
 
   /** Never: every read is a call of another process. */
   @Override
-  public boolean answersAtOnce(String collection, ReadOptions options) {
-    return false;
+  public Optional<Supplier<SearchAnswer>> searchAtOnce(SearchRequestSpec request) {
+    return Optional.empty();
   }
 
   @Override

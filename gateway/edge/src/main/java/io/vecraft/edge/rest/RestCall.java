@@ -1,0 +1,290 @@
+package io.vecraft.edge.rest;
+
+import com.linecorp.armeria.common.ContentTooLargeException;
+import com.linecorp.armeria.common.HttpHeaderNames;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.MediaType;
+import com.linecorp.armeria.common.RequestHeaders;
+import com.linecorp.armeria.common.ResponseCompleteException;
+import com.linecorp.armeria.common.util.Exceptions;
+import com.linecorp.armeria.server.HttpStatusException;
+import io.opentelemetry.context.Context;
+import io.opentelemetry.context.Scope;
+import io.vecraft.common.Deadline;
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.write.RequestIds;
+import io.vecraft.edge.call.Call;
+import io.vecraft.edge.call.CallFactory;
+import io.vecraft.edge.call.Faults;
+import io.vecraft.edge.call.HeaderNames;
+import io.vecraft.edge.limits.Limit;
+import java.net.InetAddress;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules of one request of the REST interface, whichever way it came: its id, key, limits and
+ * deadline, the headers of its answer, and its metrics, span and log line.
+ *
+ * <p>It is counted until it is answered, by its handler or by {@link #overdue}, whichever is first;
+ * the bytes of its body until its handler has ended, since they are in memory as long.
+ */
+final class RestCall {
+  private static final String JSON = "application/json";
+
+  private final RestService.Tools tools;
+  private final RequestHeaders headers;
+  private final long start = System.nanoTime();
+  private final Context trace;
+  private final AtomicLong heldBytes = new AtomicLong();
+  private final AtomicBoolean answered = new AtomicBoolean();
+
+  private String requestId = "";
+  private String routeName = "none";
+  private String principal = "";
+  private long timeoutMs;
+  private boolean write;
+  private boolean entered;
+  private @Nullable Call session;
+  private volatile boolean handlerBegan;
+
+  RestCall(RestService.Tools tools, RequestHeaders headers) {
+    this.tools = tools;
+    this.headers = headers;
+    this.trace = tools.traffic().began(headers);
+  }
+
+  /** Makes the request's span the current one of this thread. */
+  Scope traced() {
+    return trace.makeCurrent();
+  }
+
+  /** Takes the id that the request came with, if any. */
+  void identify() {
+    requestId = tools.calls().requestId(headers).orElse("");
+  }
+
+  /** Lets the request in, or throws: it is within the limits, and its headers are valid. */
+  Exchange admit(Router.Match match, @Nullable String query, InetAddress client) {
+    Route route = match.route();
+    if (requestId.isEmpty()) {
+      requestId = route.writes() ? tools.calls().newRequestId() : RequestIds.ofRead();
+    }
+    if (!route.endpoint().isPublic()) {
+      // Health and metrics are needed most when there are too many requests.
+      tools.traffic().inFlight().requests().enter(1);
+      entered = true;
+    }
+    routeName = match.name();
+    write = route.writes();
+    timeoutMs = tools.calls().timeoutMs(headers);
+    Deadline deadline = Deadline.afterMillis(timeoutMs);
+    Call call = tools.calls().call(route.endpoint(), headers, requestId, deadline, client);
+    principal = call.principal().name();
+    if (!route.endpoint().isPublic()) {
+      session = call;
+    }
+    return new Exchange(call, headers, match.parameters(), Exchange.query(route, query));
+  }
+
+  /** The time that an admitted request has. */
+  long timeoutMs() {
+    return timeoutMs;
+  }
+
+  /**
+   * Answers a request whose body is complete, on this thread.
+   *
+   * @return empty if that would take long or have to wait; then the request has left no trace, and
+   *     is to be served from its beginning
+   */
+  Optional<Answer> atOnce(
+      Router.Match match, Route.Handler.Staged handler, InetAddress client, byte[] body) {
+    try (Scope _ = traced()) {
+      try {
+        identify();
+        Exchange exchange = admit(match, null, client);
+        admitBody(body.length);
+        Route.Prepared prepared = handler.prepare(exchange, body);
+        if (prepared.atOnce()) {
+          return Optional.of(handled(prepared.run()));
+        }
+        withdraw(exchange.call());
+        return Optional.empty();
+      } catch (Throwable e) {
+        return Optional.of(failed(e));
+      }
+    }
+  }
+
+  /** Undoes the admission. The span is never ended, so it is not exported. */
+  private void withdraw(Call call) {
+    tools.calls().withdraw(call);
+    releaseBody();
+    leave();
+  }
+
+  /**
+   * Lets the body in, or throws.
+   *
+   * @param length negative if it is not known; then each part has to be {@link #hold held}
+   */
+  void admitBody(long length) {
+    checkMediaType();
+    if (length > tools.limits().get(Limit.BODY_BYTES)) {
+      throw tools.bodyTooLarge();
+    }
+    if (length >= 0) {
+      hold(length);
+    }
+  }
+
+  /** Counts bytes of the body as long as the request runs. */
+  void hold(long bytes) {
+    tools.traffic().inFlight().bytes().enter(bytes);
+    heldBytes.addAndGet(bytes);
+  }
+
+  private void checkMediaType() {
+    String encoding = CallFactory.value(headers, HttpHeaderNames.CONTENT_ENCODING);
+    if (encoding != null && !encoding.equalsIgnoreCase("identity")) {
+      throw new VecraftException(
+          ErrorCode.UNSUPPORTED_MEDIA_TYPE,
+          "a body without encoding is needed",
+          "Content-Encoding");
+    }
+    String text = CallFactory.value(headers, HttpHeaderNames.CONTENT_TYPE);
+    if (text == null || text.equals(JSON)) {
+      return;
+    }
+    MediaType type = headers.contentType();
+    boolean json =
+        type != null
+            && type.type().equals("application")
+            && type.subtype().equals("json")
+            && utf8(type);
+    if (!json) {
+      throw new VecraftException(
+          ErrorCode.UNSUPPORTED_MEDIA_TYPE, "application/json in UTF-8 is needed", "Content-Type");
+    }
+  }
+
+  private static boolean utf8(MediaType type) {
+    try {
+      Charset charset = type.charset(StandardCharsets.UTF_8);
+      return charset.equals(StandardCharsets.UTF_8) || charset.equals(StandardCharsets.US_ASCII);
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
+  }
+
+  /** From now on a failure of a write leaves its outcome unknown. */
+  void handlerBegins() {
+    handlerBegan = true;
+  }
+
+  /** The token of the session as it came; empty for a public route. */
+  Optional<String> sessionToken() {
+    return Optional.ofNullable(session).map(tools.calls()::sessionToken);
+  }
+
+  /** Completes the answer of a handler, unless the handler has not checked the caller's grants. */
+  Answer handled(Answer answer) {
+    Call call = session;
+    if (call != null) {
+      call.permit().requireChecked();
+      if (answer.status() < HttpStatus.BAD_REQUEST.code()
+          && !answer.has(HeaderNames.SESSION_TOKEN)) {
+        // A read of what no stamp belongs to leaves the session where it is.
+        answer.header(HeaderNames.SESSION_TOKEN, tools.calls().sessionToken(call));
+      }
+    }
+    end(answer.status());
+    return answer.header(HeaderNames.REQUEST_ID, requestId);
+  }
+
+  /** The answer of a request that has failed. */
+  Answer failed(Throwable thrown) {
+    if (requestId.isEmpty()) {
+      // The error of a bad request id has an id of its own.
+      requestId = tools.calls().newRequestId();
+    }
+    VecraftException e = told(thrown);
+    Answer answer = ErrorBody.answer(e, requestId);
+    if (e.sessionStamp() > 0) {
+      answer.header(HeaderNames.SESSION_TOKEN, tools.calls().sessionToken(e.sessionStamp()));
+    }
+    tools.traffic().error(e.code().code());
+    end(answer.status());
+    return answer.header(HeaderNames.REQUEST_ID, requestId);
+  }
+
+  private VecraftException told(Throwable thrown) {
+    for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
+      if (cause instanceof ContentTooLargeException) {
+        return tools.bodyTooLarge();
+      }
+      if (cause instanceof HttpStatusException e && e.httpStatus().isClientError()) {
+        return new VecraftException(ErrorCode.INVALID_ARGUMENT, "the body is not valid HTTP");
+      }
+      if (Exceptions.isStreamCancelling(cause) || cause instanceof ResponseCompleteException) {
+        // Nobody is there to be told any more, and nothing has begun.
+        return new VecraftException(ErrorCode.UNAVAILABLE, "the request was broken off");
+      }
+    }
+    return Faults.of(thrown, write && handlerBegan, requestId);
+  }
+
+  /** The answer of a request that ran out of time without an answer of its own. */
+  Answer overdue() {
+    ErrorCode code =
+        write && handlerBegan ? ErrorCode.OUTCOME_UNKNOWN : ErrorCode.DEADLINE_EXCEEDED;
+    tools.traffic().error(code.code());
+    answered(code.httpStatus());
+    return ErrorBody.answer(
+            new VecraftException(
+                code,
+                code == ErrorCode.OUTCOME_UNKNOWN
+                    ? "no answer in time; retry with the same request id to learn the outcome"
+                    : "no answer in time"),
+            requestId)
+        .header(HeaderNames.REQUEST_ID, requestId);
+  }
+
+  /** The id of the request, for errors that are answered elsewhere. */
+  Optional<String> requestId() {
+    return requestId.isEmpty() ? Optional.empty() : Optional.of(requestId);
+  }
+
+  /** The handler has ended, and the request is answered with that status. */
+  void end(int status) {
+    releaseBody();
+    answered(status);
+  }
+
+  private void releaseBody() {
+    tools.traffic().inFlight().bytes().leave(heldBytes.getAndSet(0));
+  }
+
+  private void leave() {
+    if (entered) {
+      tools.traffic().inFlight().requests().leave(1);
+    }
+  }
+
+  /** Counts the request as ended, once. */
+  private void answered(int status) {
+    if (answered.getAndSet(true)) {
+      return;
+    }
+    leave();
+    tools
+        .traffic()
+        .ended(trace, "http", routeName, status, requestId, principal, System.nanoTime() - start);
+  }
+}
