@@ -43,6 +43,7 @@ public final class Bench {
           run(part, plan, new Environment(work, scratch, servers), report);
         }
       }
+      ServerOverhead.add(report);
     } finally {
       WorkDirectory.delete(scratch);
     }

@@ -14,7 +14,8 @@ import java.util.Set;
  * @param parts which of the measurements
  * @param dimensions of the generated data sets, 2 to 65,536 each
  * @param vectors of each data set; without it as many as are usual for the dimension
- * @param layout of the indexes that are searched and ingested into; the comparison has both
+ * @param layout of the indexes that are searched in addition to a default collection; the
+ *     comparison has both
  * @param comparison data sets of the comparison with other libraries
  * @param seed of everything that is generated
  * @param size how thorough

@@ -13,7 +13,7 @@ import java.util.function.ToDoubleFunction;
  * dedicated process, in turns, so that a machine whose speed changes does so for all.
  */
 final class ComparisonPart {
-  private static final String HNSWLIB = Library.HNSWLIB.engines().getFirst();
+  static final String HNSWLIB = Library.HNSWLIB.engines().getFirst();
 
   private interface Measurement {
     JsonNode of(Path set) throws IOException;

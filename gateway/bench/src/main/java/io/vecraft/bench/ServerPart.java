@@ -21,6 +21,9 @@ final class ServerPart {
   private static final int BATCH = 500;
   private static final int WRITERS = 4;
 
+  /** In the column of codes: a collection that was created without settings of its index. */
+  private static final String DEFAULT = "default";
+
   private final BenchPlan plan;
   private final Path work;
   private final ReportOutput screen;
@@ -67,27 +70,28 @@ final class ServerPart {
   }
 
   private void measure(DataSet set) throws IOException {
-    List<IndexVariant> variants = IndexVariant.of(plan.layout());
-    boolean all = plan.has(BenchPlan.Part.PROTOCOL) && !plan.size().quick();
-    for (IndexVariant variant : all ? variants : variants.subList(0, 1)) {
-      measure(set, variant);
+    measure(set, DEFAULT, defaultDefinition(set));
+    if (plan.has(BenchPlan.Part.PROTOCOL) && !plan.size().quick()) {
+      for (IndexVariant variant : IndexVariant.of(plan.layout())) {
+        measure(set, variant.codes(), definition(set, variant));
+      }
     }
   }
 
-  private void measure(DataSet set, IndexVariant variant) throws IOException {
-    screen.working("server: %s, codes %s".formatted(set.name(), variant.codes()));
-    Path directory = work.resolve("server-" + set.name() + "-" + variant.codes());
+  private void measure(DataSet set, String codes, String definition) throws IOException {
+    screen.working("server: %s, codes %s".formatted(set.name(), codes));
+    Path directory = work.resolve("server-" + set.name() + "-" + codes);
     Files.createDirectories(directory);
     String collection = "/v1/collections/bench";
     try (MeasuredServer server =
             MeasuredServer.start(directory.resolve("data"), false, MeasuredServer.WITHOUT_CACHE);
         SetupCalls calls = new SetupCalls(server.port())) {
-      calls.put(collection, definition(set, variant));
+      calls.put(collection, definition);
       Ingest ingest = ingest(server, calls, collection, set);
       ingested
           .row()
           .put("set", set.name())
-          .put("codes", variant.codes())
+          .put("codes", codes)
           .put("vectors", set.base().length)
           .put("searchable s", ingest.searchableSeconds)
           .put("searchable/s", set.base().length / ingest.searchableSeconds)
@@ -95,7 +99,7 @@ final class ServerPart {
           .put("server cpu s", ingest.cpuSeconds)
           .put("rss MiB", server.residentMib());
       if (plan.has(BenchPlan.Part.PROTOCOL)) {
-        mixed.measure(server, set, variant.codes());
+        mixed.measure(server, set, codes);
       }
     }
     if (plan.has(BenchPlan.Part.PROTOCOL)) {
@@ -104,12 +108,17 @@ final class ServerPart {
               MeasuredServer.start(
                   directory.resolve("one-core"), true, MeasuredServer.WITHOUT_CACHE);
           SetupCalls calls = new SetupCalls(server.port())) {
-        calls.put(collection, definition(set, variant));
+        calls.put(collection, definition);
         ingest(server, calls, collection, set);
-        protocol.measure(server, set, variant.codes());
+        protocol.measure(server, set, codes);
       }
     }
     WorkDirectory.delete(directory);
+  }
+
+  private static String defaultDefinition(DataSet set) {
+    return "{\"dimension\":%d,\"metric\":\"%s\"}"
+        .formatted(set.dimension(), set.metric().name().toLowerCase(Locale.ROOT));
   }
 
   /** One shard: so that one graph is measured, as in the library. */

@@ -1,17 +1,17 @@
 package io.vecraft.coordinator.read;
 
-import java.util.function.Supplier;
-import java.util.Optional;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.VecraftException;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Reads of collections, each as of one stamp over all shards, at the consistency that it asks for.
  *
  * <p>Calls run on the caller's thread and may block up to the deadline, except for {@link
- * #searchAtOnce}. Safe for concurrent use. Errors are {@link VecraftException}s:
- * {@code collection_not_found}, {@code snapshot_expired}, {@code stamp_in_future}, {@code
+ * #searchAtOnce}. Safe for concurrent use. Errors are {@link VecraftException}s: {@code
+ * collection_not_found}, {@code snapshot_expired}, {@code stamp_in_future}, {@code
  * staleness_exceeded}, {@code deadline_exceeded}, {@code not_ready}, {@code unavailable}, and those
  * of the request's fields.
  */

@@ -1,7 +1,5 @@
 package io.vecraft.coordinator.read;
 
-import io.vecraft.journal.catalog.Catalog;
-import java.util.concurrent.atomic.AtomicLong;
 import com.google.common.primitives.Longs;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
@@ -9,6 +7,7 @@ import io.vecraft.coordinator.Barriers;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.read.ReadPlan.Target;
+import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.ShardPlacement;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -124,7 +124,8 @@ final class ReadPlanner {
       return Optional.empty();
     }
     return atOnce(name, ReadOptions.asOf(stamp, options.deadline()), ShardChoice.ALL, now)
-        .map(p -> new ReadPlan(p.collection(), p.targets(), p.shardsTotal(), stamp, 0, true, List.of()));
+        .map(p ->
+            new ReadPlan(p.collection(), p.targets(), p.shardsTotal(), stamp, 0, true, List.of()));
   }
 
   /** The smallest frontier of the targets. */

@@ -1,7 +1,5 @@
 package io.vecraft.edge.call;
 
-import java.util.function.Supplier;
-import java.util.Optional;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.read.QueryProcessor;
@@ -11,6 +9,8 @@ import io.vecraft.coordinator.read.SearchRequestSpec;
 import io.vecraft.proto.storage.SearchOptions;
 import io.vecraft.storage.read.SearchSpec;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Searches, for REST and gRPC alike. Safe for concurrent use. */
 public final class Searches {

@@ -1,9 +1,9 @@
 package io.vecraft.edge.call;
 
-import org.jspecify.annotations.Nullable;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.client.SessionToken;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Session tokens of this cluster in this incarnation. Safe for concurrent use. */
 public final class SessionTokens {

@@ -1,7 +1,5 @@
 package io.vecraft.edge.json;
 
-import java.util.Base64;
-import java.nio.ByteBuffer;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonParser;
@@ -9,6 +7,8 @@ import com.fasterxml.jackson.core.io.IOContext;
 import com.fasterxml.jackson.core.json.UTF8StreamJsonParser;
 import com.fasterxml.jackson.core.sym.ByteQuadsCanonicalizer;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Base64;
 import java.util.Optional;
 
 /** Creates Jackson's parsers; those of UTF-8 can pass an array to a {@link FloatArrayReader}. */

@@ -92,6 +92,9 @@ final class Answer {
     text.append("\r\ncontent-length: ").append(body.length());
     text.append("\r\ndate: ").append(date).append("\r\n\r\n");
     byte[] head = text.toString().getBytes(StandardCharsets.ISO_8859_1);
-    return allocator.ioBuffer(head.length + body.length()).writeBytes(head).writeBytes(body.array());
+    return allocator
+        .ioBuffer(head.length + body.length())
+        .writeBytes(head)
+        .writeBytes(body.array());
   }
 }

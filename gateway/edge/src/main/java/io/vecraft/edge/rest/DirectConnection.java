@@ -122,7 +122,8 @@ final class DirectConnection extends ChannelInboundHandlerAdapter {
   /** Decides about the request at the beginning of the bytes; false if all of them are taken. */
   private boolean next(ChannelHandlerContext context, ByteBuf bytes, boolean more) {
     int first = Math.min(bytes.readableBytes(), HEAD_BYTES_MAX);
-    int headBytes = head.read(bytes.toString(bytes.readerIndex(), first, StandardCharsets.ISO_8859_1));
+    int headBytes =
+        head.read(bytes.toString(bytes.readerIndex(), first, StandardCharsets.ISO_8859_1));
     if (headBytes < 0) {
       if (more && first < HEAD_BYTES_MAX) {
         held = bytes.retain();

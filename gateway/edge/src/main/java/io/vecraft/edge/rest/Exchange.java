@@ -20,11 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param parameters the variable segments of the path
  * @param query parameters, each known to the route and there once
  */
-record Exchange(
-    Call call,
-    RequestHeaders headers,
-    List<String> parameters,
-    QueryParams query) {
+record Exchange(Call call, RequestHeaders headers, List<String> parameters, QueryParams query) {
 
   /** The query of a request, refused when it has what the route does not know. */
   static QueryParams query(Route route, @Nullable String text) {

@@ -1,6 +1,5 @@
 package io.vecraft.coordinator.read.rpc;
 
-import java.util.function.Supplier;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.grpc.CallOptions;
@@ -22,7 +21,6 @@ import io.vecraft.coordinator.read.GetRequestSpec;
 import io.vecraft.coordinator.read.HistoryAnswer;
 import io.vecraft.coordinator.read.HistoryRequestSpec;
 import io.vecraft.coordinator.read.QueryProcessor;
-import io.vecraft.coordinator.read.ReadOptions;
 import io.vecraft.coordinator.read.ScrollAnswer;
 import io.vecraft.coordinator.read.ScrollRequestSpec;
 import io.vecraft.coordinator.read.SearchAnswer;

@@ -99,7 +99,8 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--layout",
       paramLabel = "LAYOUT",
       description =
-          "Of the indexes of search, ingest, protocol and filters: compact (default) or fast.")
+          "Of the indexes of search and filters, and of those that protocol measures in addition"
+              + " to the default one: compact (default) or fast.")
   Layout layout = Layout.COMPACT;
 
   @Option(
