@@ -46,6 +46,7 @@ class OldData:
         """Fails with what is missing or different."""
         stopped = self._start("stopped", MINUTE_MS)
         _compare("after a stop", stopped, load(self._kept / "stopped.jsonl.xz"))
+        _fail("creations that are repeated", _created_again(stopped))
         stopped.stop()
 
         archived = []
@@ -106,6 +107,18 @@ def _compare(what: str, server: Server, before: Iterable[Answered]) -> None:
     # Descriptions of collections do not wait for a replay; strong reads do, which are POST.
     in_order = sorted(before, key=lambda answered: answered["method"] == "GET")
     _fail(what, [difference for answered in in_order for difference in ask_again(server, answered)] + server.errors())
+
+
+def _created_again(server: Server) -> list[str]:
+    """What a script changes that creates its collections at each start: neither their layout nor the feature level."""
+    wrong = []
+    for collection in server.done("GET", "/v1/collections")["collections"]:
+        name = collection["name"]
+        again = server.done("PUT", f"/v1/collections/{name}", {"dimension": collection["dimension"]})
+        if again["auto_layout"] or again["index"] != collection["index"]:
+            wrong.append(f"{name} has another index now")
+    partitions = server.done("GET", "/v1/journal")["partitions"]
+    return wrong + [f"partition {p['id']} was raised" for p in partitions if p["feature_level"] != 1]
 
 
 def _hidden_by_copies(server: Server) -> list[str]:

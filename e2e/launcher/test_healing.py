@@ -14,6 +14,7 @@ import pytest
 
 from program import Program, Server, until
 
+#: As the first collection, it has its one shard in partition 4.
 DOCS = "/v1/collections/docs"
 ARCHIVE = ["--archive", "A", "--archive-interval-s", "1"]
 CUTTING = [
@@ -55,7 +56,7 @@ def test_a_lost_object_is_uploaded_again(program: Program, tmp_path: Path) -> No
         upsert(server, n)
         server.call("POST", "/v1/snapshots", {"name": f"s{n}"})
     for position in (0, -1):
-        sorted(tmp_path.glob("A/c/*/*/log/00[34]/0*"))[position].unlink()
+        sorted(tmp_path.glob("A/c/*/*/log/004/0*"))[position].unlink()
         server.call("POST", "/v1/snapshots", {"name": f"nightly{position}"})
     server.stop()
     assert not list(tmp_path.glob("A/c/*/*/bases/*")), "the journal had the records"
@@ -63,14 +64,14 @@ def test_a_lost_object_is_uploaded_again(program: Program, tmp_path: Path) -> No
     program.run("snapshot", "restore", "--from", "A", "--to", "empty", "--data", "empty")
 
     shutil.copytree(tmp_path / "A", tmp_path / "short")
-    max(tmp_path.glob("short/c/*/*/log/00[34]/0*")).unlink()
+    max(tmp_path.glob("short/c/*/*/log/004/0*")).unlink()
     lost = "the newest objects of the archive are lost"
     assert lost in program.run("snapshot", "restore", "--from", "short", "--data", "r").stderr
     assert lost in program.run("snapshot", "verify", "--from", "short", code=1).stdout
     assert lost in program.run("snapshot", "info", "--from", "short", code=None).stdout
     assert lost in program.run("snapshot", "list", "--from", "short", "--json").stdout
 
-    min(tmp_path.glob("A/c/*/*/log/00[34]/0*")).unlink()
+    min(tmp_path.glob("A/c/*/*/log/004/0*")).unlink()
     listed = snapshots(program.run("snapshot", "list", "--from", "A", "--json").stdout)
     assert listed["empty"] is None
     assert "cannot be restored: docs" in str(listed["s2"])
@@ -138,7 +139,7 @@ def test_a_database_whose_journal_was_cut_gets_a_full_backup(
     restored.stop()
 
     # The full backup is lost, and a file keeps the next one from being written.
-    (blocked,) = tmp_path.glob("A/c/*/*/condensed/00[34]")
+    (blocked,) = tmp_path.glob("A/c/*/*/condensed/004")
     shutil.rmtree(blocked)
     blocked.touch()
     refused = server.http.post("/v1/snapshots", json={"name": "never"})

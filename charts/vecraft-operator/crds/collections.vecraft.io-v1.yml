@@ -117,7 +117,6 @@ spec:
                 default:
                   m: 16
                   efConstruction: 100
-                  layout: "compact"
                 description: "The graph over the vectors."
                 properties:
                   efConstruction:
@@ -128,10 +127,12 @@ spec:
                     minimum: 4.0
                     type: "integer"
                   layout:
-                    default: "compact"
-                    description: "Layout of the graph: compact, or fast, which takes\
-                      \ more memory."
+                    description: "Layout of the graph: compact; fast, which takes\
+                      \ more memory; or auto, the fastest layout and encoding that\
+                      \ fit the memory. When absent, a new collection gets auto, or\
+                      \ compact with the encoding lvq8."
                     enum:
+                    - "auto"
                     - "compact"
                     - "fast"
                     type: "string"

@@ -102,7 +102,7 @@ class Database:
         embedding: str | Mapping[str, Any] | None = None,
         **options: Unpack[CollectionOptions],
     ) -> Collection:
-        """Creates a collection; one that exists with the same definition is returned.
+        """Creates a collection; one that exists is returned, unless it differs in what is given.
 
         Args:
             name: 1 to 63 of a-z 0-9 _ -.

@@ -6,13 +6,15 @@ import io.fabric8.generator.annotation.Default;
 import io.fabric8.generator.annotation.Max;
 import io.fabric8.generator.annotation.Min;
 import io.fabric8.generator.annotation.ValidationRule;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The graph over the vectors.
  *
  * @param m neighbours of a vector
  * @param efConstruction candidates examined at insertion
- * @param layout of the graph in memory
+ * @param layout of the graph in memory. It has no default, because the API server would give that
+ *     to the resources of existing collections too.
  */
 @ValidationRule(value = "self.m == oldSelf.m", message = "m cannot be changed", fieldPath = ".m")
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -27,18 +29,19 @@ public record IndexSpec(
         @Max(10000)
         @JsonPropertyDescription("Candidates examined when a vector is inserted into the graph.")
         int efConstruction,
-    @Default("compact")
-        @JsonPropertyDescription("Layout of the graph: compact, or fast, which takes more memory.")
-        Layout layout) {
+    @JsonPropertyDescription(
+            "Layout of the graph: compact; fast, which takes more memory; or auto, the fastest"
+                + " layout and encoding that fit the memory. When absent, a new collection gets auto,"
+                + " or compact with the encoding lvq8.")
+        @Nullable Layout layout) {
   private static final int NEIGHBOURS = 16;
   private static final int EFFORT = 100;
 
   /** Defaults that suit most collections. */
-  public static final IndexSpec DEFAULT = new IndexSpec(NEIGHBOURS, EFFORT, Layout.COMPACT);
+  public static final IndexSpec DEFAULT = new IndexSpec(NEIGHBOURS, EFFORT, null);
 
   public IndexSpec {
     m = m == 0 ? NEIGHBOURS : m;
     efConstruction = efConstruction == 0 ? EFFORT : efConstruction;
-    layout = layout == null ? Layout.COMPACT : layout;
   }
 }

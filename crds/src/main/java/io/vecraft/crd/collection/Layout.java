@@ -4,6 +4,8 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 
 /** What is stored beside each node of a graph. */
 public enum Layout {
+  @JsonProperty("auto")
+  AUTO("auto"),
   @JsonProperty("compact")
   COMPACT("compact"),
   @JsonProperty("fast")

@@ -86,7 +86,11 @@ class ClusterDiskUseTest {
   }
 
   private void churn(LocalCluster cluster, Rest rest, boolean archived) throws IOException {
-    String definition = "{\"dimension\":2,\"shards\":1,\"index\":{\"m\":%d,\"ef_construction\":4}}";
+    // The bound of the checkpoints is the formula of this layout.
+    String definition =
+        """
+        {"dimension":2,"shards":1,"index":{"m":%d,"ef_construction":4,"layout":"compact"}}\
+        """;
     send(rest, "PUT", COLLECTION, definition.formatted(LINKS));
     long recordBytes = 0;
     for (int day = 0; day <= DAYS; day++) {

@@ -111,6 +111,8 @@ final class CollectionDescriber {
         stats.vectorsIndexed(),
         stats.vectorsNotIndexed(),
         stats.offHeapBytes(),
-        reader.isCompacting());
+        reader.isCompacting(),
+        stats.layout(),
+        stats.quantization());
   }
 }

@@ -37,6 +37,8 @@ public record CollectionDescription(
    * @param vectorsNotIndexed vectors scanned exactly for now
    * @param offHeapBytes memory outside the Java heap
    * @param compacting whether it is being compacted
+   * @param layout that its index has now; empty from a process of an earlier release
+   * @param quantization that its index has now; empty from a process of an earlier release
    */
   public record ReplicaDescription(
       String node,
@@ -47,5 +49,7 @@ public record CollectionDescription(
       long vectorsIndexed,
       long vectorsNotIndexed,
       long offHeapBytes,
-      boolean compacting) {}
+      boolean compacting,
+      String layout,
+      String quantization) {}
 }

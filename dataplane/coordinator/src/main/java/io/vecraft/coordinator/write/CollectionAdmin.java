@@ -18,11 +18,20 @@ import java.util.Set;
 public interface CollectionAdmin {
 
   /**
-   * Makes a collection; unset fields of the definition get their defaults. The same definition
-   * again answers with what exists, for any owner if the definition names none; another definition
-   * fails with {@code collection_exists}.
+   * Makes a collection; unset fields of the definition get their defaults. Without a layout and a
+   * quantization the layout is {@code auto}, or {@code compact} while a process does not support
+   * that. If the collection exists, the answer is what exists, or {@code collection_exists} if it
+   * differs in a field that the request names.
+   *
+   * @param given the fields that the request names, including those that have their default as no
+   *     value
    */
-  Created create(WriteContext context, CollectionDefinition definition);
+  Created create(WriteContext context, CollectionDefinition definition, Set<FieldDescriptor> given);
+
+  /** Makes a collection, for a request that names only the fields that have a value. */
+  default Created create(WriteContext context, CollectionDefinition definition) {
+    return create(context, definition, Set.of());
+  }
 
   /**
    * Changes what may change.

@@ -52,13 +52,12 @@ final class CollectionRouter {
   private CollectionState makeDefault(
       WriteContext context, int dimension, List<? extends WriteItem> items) {
     CollectionDefinition definition =
-        DefinitionRules.complete(
-            CollectionDefinition.newBuilder()
-                .setName(QueryCoordinator.DEFAULT_COLLECTION)
-                .setDimension(dimension)
-                .build());
+        CollectionDefinition.newBuilder()
+            .setName(QueryCoordinator.DEFAULT_COLLECTION)
+            .setDimension(dimension)
+            .build();
     // A request that is refused must not leave a collection behind.
-    var validation = new WriteValidation(definition);
+    var validation = new WriteValidation(DefinitionRules.complete(definition));
     for (int i = 0; i < items.size(); i++) {
       var unused = validation.checked(items.get(i), "vectors[" + i + "]");
     }

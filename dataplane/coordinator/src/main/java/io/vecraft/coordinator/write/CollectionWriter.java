@@ -9,6 +9,8 @@ import io.vecraft.coordinator.write.CollectionAdmin.Alteration;
 import io.vecraft.coordinator.write.CollectionAdmin.Changed;
 import io.vecraft.coordinator.write.CollectionAdmin.Created;
 import io.vecraft.coordinator.write.CollectionAdmin.Dropped;
+import io.vecraft.journal.api.AutoLayout;
+import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.catalog.ShardHomes;
@@ -24,15 +26,18 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes changes of collections. Each has two steps: SYSTEM decides, then the collection's
- * partitions get records that open or fence its shards. Safe for concurrent use: it has no state.
+ * partitions get records that open or fence its shards. Safe for concurrent use.
  *
  * <p>Invariant: a crash between the steps loses nothing. The second step is repeated by the same
  * request, by a request with the same definition, and by a write that finds its shard closed.
  */
 final class CollectionWriter {
+  private static final Logger LOG = LoggerFactory.getLogger(CollectionWriter.class);
   private static final int ALTER_ATTEMPTS = 8;
   private static final int TRACE_LIMIT = 100;
 
@@ -40,30 +45,47 @@ final class CollectionWriter {
   private final SystemAppender system;
   private final ShardAnnouncer announcer;
   private final CapacityLimit capacity;
+  private final LevelRaiser levels;
 
-  CollectionWriter(ClusterAccess cluster, SystemAppender system) {
+  CollectionWriter(ClusterAccess cluster, SystemAppender system, NodeLevels nodes) {
     this.cluster = cluster;
     this.system = system;
     this.announcer = new ShardAnnouncer(new Appender(cluster.journal()));
     this.capacity = new CapacityLimit(cluster);
+    this.levels = new LevelRaiser(cluster, nodes);
   }
 
-  Created create(WriteContext context, CollectionDefinition definition) {
-    CollectionDefinition complete = DefinitionRules.complete(definition);
-    if (cluster.catalogs().current().collection(complete.getName()).isEmpty()) {
-      capacity.check(context, complete);
+  Created create(WriteContext context, Creation creation) {
+    CollectionDefinition complete = creation.complete();
+    Catalog catalog = cluster.catalogs().current();
+    if (catalog.featureLevel() < FeatureLevels.AUTO_LAYOUT) {
+      catalog = cluster.catalogs().refresh();
     }
+    // A repeated creation raises no level, so that the way back to an earlier release stays open.
+    boolean auto = catalog.featureLevel() >= FeatureLevels.AUTO_LAYOUT;
+    if (catalog.collection(complete.getName()).isEmpty()) {
+      capacity.check(context, complete);
+      requireLevel(context, complete);
+      auto = creation.leavesLayoutOpen() && raisesToAuto(context, complete.getName());
+    } else if (catalog.featureLevel() < FeatureLevels.minimum(complete)) {
+      return existing(context, creation);
+    }
+    CollectionDefinition stored =
+        auto && creation.leavesLayoutOpen()
+            ? complete.toBuilder().setLayout(AutoLayout.NAME).build()
+            : complete;
     Operation create =
         Operation.newBuilder()
-            .setCreateCollection(CreateCollection.newBuilder().setDefinition(complete))
+            .setCreateCollection(CreateCollection.newBuilder().setDefinition(stored))
             .build();
+    // The digest is that of the request: a retry may find another default.
     ByteString digest = DefinitionDigest.ofCreation(complete);
     Outcome outcome = system.append(context, create, digest);
     if (outcome instanceof Outcome.Failed(VecraftException error)) {
       if (error.code() != ErrorCode.COLLECTION_EXISTS) {
         throw error;
       }
-      return existing(context, complete);
+      return existing(context, creation);
     }
     Outcome.Journaled made = outcome.orThrow();
     CollectionState state =
@@ -79,14 +101,25 @@ final class CollectionWriter {
     return new Created(state, true, Math.max(made.stamp(), open(context, state)));
   }
 
-  private Created existing(WriteContext context, CollectionDefinition wanted) {
+  private boolean raisesToAuto(WriteContext context, String name) {
+    Optional<String> obstacle = levels.raise(context, FeatureLevels.AUTO_LAYOUT);
+    obstacle.ifPresent(why -> LOG.info("collection {} gets the layout compact: {}", name, why));
+    return obstacle.isEmpty();
+  }
+
+  private void requireLevel(WriteContext context, CollectionDefinition definition) {
+    if (AutoLayout.isChosen(definition)) {
+      levels.require(context, FeatureLevels.AUTO_LAYOUT, "the layout auto", "index.layout");
+    }
+  }
+
+  private Created existing(WriteContext context, Creation creation) {
+    CollectionDefinition wanted = creation.complete();
     Catalog catalog = cluster.catalogs().refresh();
     CollectionState state = catalog.requireCollection(wanted.getName());
     CollectionDefinition present = state.getDefinition();
-    if (wanted.getOwner().isEmpty()) {
-      // A client that only needs it to exist need not own it.
-      present = present.toBuilder().clearOwner().build();
-    } else if (!present.getOwner().equals(wanted.getOwner())) {
+    // A client that only needs it to exist need not own it.
+    if (!wanted.getOwner().isEmpty() && !present.getOwner().equals(wanted.getOwner())) {
       throw new VecraftException(
           ErrorCode.COLLECTION_EXISTS,
           "collection %s exists and is not owned by %s, but %s"
@@ -97,10 +130,12 @@ final class CollectionWriter {
           "name");
     }
     // What may be altered later is compared as it is now: the answer is about what exists.
-    if (!present.equals(wanted)) {
+    List<String> differences = creation.differences(present);
+    if (!differences.isEmpty()) {
       throw new VecraftException(
           ErrorCode.COLLECTION_EXISTS,
-          "collection " + wanted.getName() + " exists with another definition",
+          "collection %s exists with another definition: it differs in %s"
+              .formatted(wanted.getName(), String.join(", ", differences)),
           "name");
     }
     return new Created(state, false, Math.max(state.getSchemaStamp(), open(context, state)));
@@ -115,6 +150,7 @@ final class CollectionWriter {
       if (changed.equals(state.getDefinition())) {
         return opened(context, state, state.getSchemaStamp());
       }
+      requireLevel(context, changed);
       Operation alter =
           Operation.newBuilder()
               .setCollectionId(state.getId())

@@ -63,7 +63,7 @@ final class DefinitionDigest {
     }
     if (given.remove(LAYOUT_FIELD_NUMBER) != null) {
       String layout = values.getLayout();
-      arguments.add("layout " + (layout.isEmpty() ? DefinitionRules.LAYOUT_DEFAULT : layout));
+      arguments.add("layout " + (layout.isEmpty() ? DefinitionRules.COMPACT : layout));
     }
 
     Map<FieldDescriptor, Object> set = values.getAllFields();

@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.MetadataSchema;
+import io.vecraft.journal.api.AutoLayout;
 import io.vecraft.journal.catalog.ReplicaMap;
 import io.vecraft.proto.journal.CollectionDefinition;
 import java.util.Map;
@@ -21,12 +22,14 @@ final class DefinitionRules {
   static final long WINDOW_S_MAX = 10L * 365 * 24 * 3_600;
   static final int M_DEFAULT = 16;
   static final int EF_CONSTRUCTION_DEFAULT = 100;
-  static final String LAYOUT_DEFAULT = "compact";
+
+  /** The layout that is stored as no value. */
+  static final String COMPACT = "compact";
 
   private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9_-]{0,62}");
   private static final Set<String> METRICS = Set.of("cosine", "dot", "l2");
   private static final Set<String> QUANTIZATIONS = Set.of("none", "lvq8");
-  private static final Set<String> LAYOUTS = Set.of("", LAYOUT_DEFAULT, "fast");
+  private static final Set<String> LAYOUTS = Set.of("", COMPACT, "fast", AutoLayout.NAME);
 
   private DefinitionRules() {}
 
@@ -63,7 +66,7 @@ final class DefinitionRules {
     }
     oneOf("index.quantization", d.getQuantization(), QUANTIZATIONS);
     oneOf("index.layout", d.getLayout(), LAYOUTS);
-    if (d.getLayout().equals(LAYOUT_DEFAULT)) {
+    if (d.getLayout().equals(COMPACT)) {
       // Definitions with and without it are the same.
       d.clearLayout();
     }

@@ -1,10 +1,12 @@
 package io.vecraft.coordinator.write;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.proto.journal.ApiKey;
 import io.vecraft.proto.journal.CollectionDefinition;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The administration of collections, keys and the cluster as SYSTEM records: {@link
@@ -16,17 +18,18 @@ public final class JournalCollectionAdmin implements CollectionAdmin {
   private final KeyWriter keys;
   private final ClusterWriter cluster;
 
-  public JournalCollectionAdmin(ClusterAccess access, RequestIdGuard guard) {
+  public JournalCollectionAdmin(ClusterAccess access, RequestIdGuard guard, NodeLevels nodes) {
     var system = new SystemAppender(access, guard);
-    this.collections = new CollectionWriter(access, system);
+    this.collections = new CollectionWriter(access, system, nodes);
     this.names = new NameSwap(access, system, collections);
     this.keys = new KeyWriter(access, system);
     this.cluster = new ClusterWriter(access, system);
   }
 
   @Override
-  public Created create(WriteContext context, CollectionDefinition definition) {
-    return collections.create(context, definition);
+  public Created create(
+      WriteContext context, CollectionDefinition definition, Set<FieldDescriptor> given) {
+    return collections.create(context, Creation.of(definition, given));
   }
 
   @Override

@@ -51,6 +51,9 @@ final class RealCluster implements AutoCloseable {
   /** What every storage node says that its process uses. */
   volatile List<ResourceUse> resources = List.of();
 
+  /** The feature levels of the processes that the gateway knows. */
+  volatile NodeLevels levels = NodeLevels.ONE_PROCESS;
+
   private final FileClockBound bound;
   private final SqliteMetaStore meta;
 
@@ -109,7 +112,8 @@ final class RealCluster implements AutoCloseable {
             () -> nodes);
     query = new QueryCoordinator(QueryConfig.defaults(), access);
     var guard = RequestIdGuard.with(access.journal());
-    admin = new JournalCollectionAdmin(access, guard);
+    admin =
+        new JournalCollectionAdmin(access, guard, (level, catalog) -> levels.below(level, catalog));
     writes = new JournalWritePath(access, admin, guard, VERSIONS_MAX);
     lineage = new JournalLineage(access);
   }

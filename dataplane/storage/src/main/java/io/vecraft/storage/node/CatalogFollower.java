@@ -3,6 +3,7 @@ package io.vecraft.storage.node;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
@@ -103,6 +104,7 @@ final class CatalogFollower implements AutoCloseable {
                   .build());
       Catalog next = catalog;
       for (Record record : response.getRecordsList()) {
+        FeatureLevels.requireKnown(Partitions.SYSTEM, record);
         next = next.apply(record);
       }
       nextOffset = Math.max(nextOffset, response.getNextOffset());

@@ -2,6 +2,7 @@ package io.vecraft.storage.replay;
 
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.memory.DamagedBlockException;
+import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
@@ -139,6 +140,7 @@ public final class PartitionMerge {
       assert record.getStamp() > source.closed
           : "partition %d: record %d at %d came after the partition was closed at %d"
               .formatted(partition, record.getOffset(), record.getStamp(), source.closed);
+      requireKnown(partition, record);
       source.newestStamp = record.getStamp();
       source.nextOffset++;
       if (partition == Partitions.TRANSACTION) {
@@ -158,6 +160,16 @@ public final class PartitionMerge {
               + " are missing");
     }
     source.closed = Math.max(source.closed, response.getClosedStamp());
+  }
+
+  /** A replica that skipped an operation of a later release would differ from the others. */
+  private static void requireKnown(int partition, Record record) {
+    try {
+      FeatureLevels.requireKnown(partition, record);
+    } catch (VecraftException e) {
+      // The replay would take this exception for a passing failure of the journal.
+      throw new IllegalStateException(e.reason(), e);
+    }
   }
 
   /** Takes note that every record up to a stamp lies below the next offset wanted. */

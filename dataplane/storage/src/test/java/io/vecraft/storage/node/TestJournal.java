@@ -82,7 +82,13 @@ final class TestJournal implements AutoCloseable {
         .getResults(0);
   }
 
+  /** Raises the partition first if the operations need that, as a gateway does. */
   AppendResult append(int partition, List<Operation> operations) {
+    int level = operations.stream().mapToInt(FeatureLevels::minimum).max().orElse(0);
+    if (level > FeatureLevels.FIRST) {
+      var raise = RaiseFeatureLevel.newBuilder().setLevel(level);
+      tryAppend(partition, List.of(Operation.newBuilder().setRaiseFeatureLevel(raise).build()));
+    }
     AppendResult result = tryAppend(partition, operations);
     if (result.hasFailure()) {
       throw new AssertionError(result.getFailure().toString());

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.proto.journal.Operation;
+import io.vecraft.proto.journal.Upsert;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.OperationOutcome;
 import io.vecraft.storage.read.RecordView;
@@ -68,6 +71,29 @@ class PartitionMergeTest {
               () -> merge.offer(partition, logs.pull(partition, 1, 1, logs.newestStamp())))
           .isInstanceOf(AssertionError.class)
           .hasMessageContaining("after the partition was closed");
+    }
+  }
+
+  @Test
+  void anOperationOfALaterReleaseIsNotSkipped() {
+    Operation unknown = Operation.newBuilder().setCollectionId(1).build();
+    Operation expiring =
+        unknown.toBuilder().setUpsert(Upsert.newBuilder().setExpiresAtMs(1)).build();
+    int data = Partitions.FIRST_DATA;
+    for (int partition : List.of(Partitions.SYSTEM, Partitions.TRANSACTION, data)) {
+      for (Operation operation : List.of(unknown, expiring)) {
+        var logs = new ModelLogs(1, 1, 3);
+        logs.append(partition, List.of(operation));
+        try (LocalShards shards = new LocalShards(data)) {
+          var merge =
+              new PartitionMerge(
+                  data, PartitionMerge.Offsets.START, Catalog.empty(logs.partitions), 0, shards);
+          assertThatThrownBy(
+                  () -> merge.offer(partition, logs.pull(partition, 1, 1, logs.newestStamp())))
+              .isInstanceOf(IllegalStateException.class)
+              .hasMessageContaining("record 1 of partition %d has an operation of", partition);
+        }
+      }
     }
   }
 

@@ -113,7 +113,9 @@ final class CollectionCommand implements Runnable {
         names = "--index",
         paramLabel = "SETTING=VALUE",
         split = ",",
-        description = "Settings of the vector index: m, ef_construction, quantization, layout.")
+        description =
+            "Settings of the vector index: m, ef_construction, quantization, layout (auto, fast or"
+                + " compact).")
     Map<String, String> index = new LinkedHashMap<>();
 
     /** The names of these options, for a message. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.edge.body.CollectionBody;
 import io.vecraft.edge.body.Field;
+import io.vecraft.journal.api.AutoLayout;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.rest.RestClient;
 import java.io.IOException;
@@ -35,6 +36,10 @@ final class DefinitionFile {
       if (description.has(name) && !OF_THE_CLUSTER.contains(name)) {
         definition.set(name, description.get(name));
       }
+    }
+    if (description.path("auto_layout").asBoolean()) {
+      ObjectNode index = definition.withObjectProperty("index").deepCopy();
+      definition.set("index", index.put("layout", AutoLayout.NAME));
     }
     return definition;
   }

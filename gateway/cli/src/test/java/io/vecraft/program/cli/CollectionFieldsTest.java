@@ -136,9 +136,11 @@ class CollectionFieldsTest {
       change(way, name, sample);
       assertDescribed(way, name, sample);
       if (!sample.byDefault().isMissingNode()) {
+        ObjectNode byDefault = sample.with(sample.byDefault()).addTo(plain());
+        assertThat(send("PUT", name, byDefault, newName()).statusCode()).isEqualTo(409);
         change(way, name, sample.with(sample.byDefault()));
-        // A creation succeeds again only with the same definition.
-        assertThat(send("PUT", name, plain(), newName()).statusCode())
+        // A creation succeeds again only if the fields that it names are the same.
+        assertThat(send("PUT", name, byDefault, newName()).statusCode())
             .as("%s back to its default by %s", sample.path(), way)
             .isEqualTo(200);
       }
@@ -196,6 +198,37 @@ class CollectionFieldsTest {
       assertThat(copied.isMissingNode()).isTrue();
     } else {
       assertThat((Object) copied).isEqualTo(sample.value());
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void theLayoutAutoIsTheDefaultAndSurvivesExportAndImport(Way way) throws Exception {
+    var auto = new Sample("index.layout", JSON.valueToTree("auto"), JSON.valueToTree("auto"), true);
+    String name = newName();
+    create(way, name, new Sample("shards", JSON.valueToTree(1), JSON.valueToTree(1), false));
+    assertAuto(name, true);
+    change(way, name, auto.with(JSON.valueToTree("compact")));
+    assertAuto(name, false);
+    change(way, name, auto);
+    assertAuto(name, true);
+  }
+
+  /** Also checks a copy, and that the index is described as released clients know it. */
+  private static void assertAuto(String name, boolean expected) throws Exception {
+    String copy = newName();
+    String file = directory.resolve(copy + ".jsonl").toString();
+    run(List.of("export", name, file));
+    run(List.of("import", file, "--collection", copy));
+    for (String one : List.of(name, copy)) {
+      JsonNode described = describe(one);
+      assertThat(described.get("auto_layout").booleanValue()).isEqualTo(expected);
+      assertThat(described.get("index").toString())
+          .isEqualTo("{\"m\":16,\"ef_construction\":100,\"quantization\":\"none\"}");
+      CollectionDescription message =
+          grpc().getCollection(GetCollectionRequest.newBuilder().setName(one).build());
+      assertThat(message.getAutoLayout()).isEqualTo(expected);
+      assertThat(message.getIndex().getLayout()).isEmpty();
     }
   }
 

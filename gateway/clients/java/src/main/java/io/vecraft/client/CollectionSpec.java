@@ -77,7 +77,7 @@ public final class CollectionSpec {
 
   /**
    * A setting of the vector index: {@code m}, {@code ef_construction}, {@code quantization} or
-   * {@code layout}.
+   * {@code layout}. Without the last two a new collection gets the layout {@code auto}.
    */
   public CollectionSpec index(String setting, Object value) {
     return inner("index", setting, value);

@@ -331,9 +331,9 @@ public abstract class Operations {
   // --- collections, keys and the cluster ---
 
   /**
-   * Creates a collection, or returns the one that has the same definition.
+   * Creates a collection, or returns the one that exists; what the spec omits matches any value.
    *
-   * @throws ConflictException if one with another definition has the name
+   * @throws ConflictException if it exists and differs in a setting of the spec
    */
   public CollectionInfo createCollection(String name, CollectionSpec spec) {
     return await(async.createCollection(name, spec));

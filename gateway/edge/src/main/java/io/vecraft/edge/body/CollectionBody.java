@@ -10,6 +10,7 @@ import static io.vecraft.edge.body.Types.upTo;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.CollectionParams;
 import io.vecraft.edge.limits.Limit;
+import io.vecraft.journal.api.AutoLayout;
 import io.vecraft.journal.catalog.NodePool;
 
 /**
@@ -34,12 +35,14 @@ public final class CollectionBody {
               "quantization",
               choice("none", "lvq8").documentedDefault("none"),
               stored("index.quantization"),
-              "With lvq8, searches compare 8-bit codes first")
+              "With lvq8, searches compare 8-bit codes first; has no effect while the layout is auto")
           .field(
               "layout",
-              choice("compact", "fast").documentedDefault("compact"),
-              stored("index.layout"),
-              "With fast, searches take less time and the index more memory")
+              choice(AutoLayout.NAME, "fast", "compact").documentedDefault(AutoLayout.NAME),
+              CollectionParams::layout,
+              "With fast, searches take less time and the index more memory; auto takes the fastest"
+                  + " layout and quantization that fit the memory. A definition that names only a"
+                  + " quantization gets compact")
           .changeable();
 
   public static final Table<CollectionParams> TABLE =

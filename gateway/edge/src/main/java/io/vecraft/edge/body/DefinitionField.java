@@ -3,6 +3,7 @@ package io.vecraft.edge.body;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.CollectionParams;
+import io.vecraft.journal.api.AutoLayout;
 import io.vecraft.proto.journal.CollectionDefinition;
 import java.util.List;
 import java.util.Map;
@@ -99,6 +100,11 @@ public record DefinitionField(String group, Field<CollectionParams> row, FieldDe
 
   /** Its value in the description of a collection; empty where the description omits it. */
   public Optional<Object> described(CollectionDefinition definition) {
+    if (storedIn.getNumber() == CollectionDefinition.LAYOUT_FIELD_NUMBER
+        && AutoLayout.isChosen(definition)) {
+      // Released clients do not know this value; descriptions have auto_layout instead.
+      return Optional.empty();
+    }
     // Released clients expect the fields up to this one in every description.
     boolean always = storedIn.getNumber() <= CollectionDefinition.QUANTIZATION_FIELD_NUMBER;
     return always || definition.getAllFields().containsKey(storedIn)

@@ -46,7 +46,7 @@ public final class CollectionParams {
     given.add(field);
   }
 
-  /** Asks for the default of a field, which a change needs to know. */
+  /** Asks for the default of a field, which differs from omitting it. */
   public void setDefault(FieldDescriptor field) {
     given.add(field);
   }
@@ -62,6 +62,16 @@ public final class CollectionParams {
   /** Settings of the embedding provider, a JSON object. */
   public void embedding(String json) {
     set(field(CollectionDefinition.EMBEDDING_JSON_FIELD_NUMBER), json);
+  }
+
+  /** The layout of the index; its default has a value too, because no value means compact. */
+  public void layout(String name) {
+    set(field(CollectionDefinition.LAYOUT_FIELD_NUMBER), name);
+  }
+
+  /** The fields that the request names, also those that have their default. */
+  Set<FieldDescriptor> named() {
+    return Set.copyOf(given);
   }
 
   /** The pool that is named; empty where nothing is said. */
@@ -121,6 +131,6 @@ public final class CollectionParams {
     if (given.isEmpty()) {
       throw Checks.invalid(changeable + " is needed", "");
     }
-    return new Alteration(values.build(), Set.copyOf(given));
+    return new Alteration(values.build(), named());
   }
 }

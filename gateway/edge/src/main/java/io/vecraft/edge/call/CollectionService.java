@@ -67,7 +67,7 @@ public final class CollectionService {
     requirePool(known, name, params);
     CollectionDefinition definition =
         params.definition(name, embeddings).toBuilder().setOwner(call.owner().orElse("")).build();
-    CollectionAdmin.Created done = admin.create(call.writeContext(), definition);
+    CollectionAdmin.Created done = admin.create(call.writeContext(), definition, params.named());
     return new Changed(describe(call, done.state()), done.created(), done.stamp());
   }
 

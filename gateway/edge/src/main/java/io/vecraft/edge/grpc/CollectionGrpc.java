@@ -9,6 +9,7 @@ import io.vecraft.edge.body.MessageFields;
 import io.vecraft.edge.call.CollectionParams;
 import io.vecraft.edge.call.CollectionService;
 import io.vecraft.edge.call.Reads;
+import io.vecraft.journal.api.AutoLayout;
 import io.vecraft.proto.api.AlterCollectionRequest;
 import io.vecraft.proto.api.CollectionDescription;
 import io.vecraft.proto.api.CollectionResponse;
@@ -173,6 +174,7 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
             .setName(definition.getName())
             .setId(description.state().getId())
             .putAllSchema(definition.getSchemaMap())
+            .setAutoLayout(AutoLayout.isChosen(definition))
             .setOwner(definition.getOwner())
             .addAllWarnings(Convert.warnings(description.warnings(), ""))
             .setCreated(description.state().getCreatedStamp())
@@ -229,7 +231,9 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
                     .setIndexedVectors(replica.vectorsIndexed())
                     .setNotIndexedVectors(replica.vectorsNotIndexed())
                     .setOffHeapBytes(replica.offHeapBytes())
-                    .setCompacting(replica.compacting())));
+                    .setCompacting(replica.compacting())
+                    .setLayout(replica.layout())
+                    .setQuantization(replica.quantization())));
     return shard.build();
   }
 }

@@ -17,6 +17,7 @@ import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.CollectionService;
 import io.vecraft.edge.call.Reads;
 import io.vecraft.edge.json.JsonOut;
+import io.vecraft.journal.api.AutoLayout;
 import io.vecraft.journal.catalog.ShardHomes;
 import io.vecraft.proto.journal.ApiKey;
 import io.vecraft.proto.journal.CollectionDefinition;
@@ -190,6 +191,7 @@ final class CollectionRoutes {
     CollectionDefinition definition = description.state().getDefinition();
     out.text("name", definition.getName()).number("id", description.state().getId());
     DefinitionWriter.write(out, definition);
+    out.bool("auto_layout", AutoLayout.isChosen(definition));
     if (!definition.getOwner().isEmpty()) {
       out.text("owner", definition.getOwner());
     }
@@ -233,6 +235,9 @@ final class CollectionRoutes {
         .number("not_indexed_vectors", replica.vectorsNotIndexed())
         .number("off_heap_bytes", replica.offHeapBytes())
         .bool("compacting", replica.compacting());
+    if (!replica.layout().isEmpty()) {
+      out.text("layout", replica.layout()).text("quantization", replica.quantization());
+    }
   }
 
   private Answer createKey(Exchange x, byte[] body) {

@@ -95,7 +95,7 @@ class DiskUseTest {
    */
   private static long promisedOfShards() {
     int metadata = "{\"n\":12345,\"text\":\"\"}".length() + TEXT;
-    // The formula in docs/operations.md, Memory.
+    // The formula of the layout compact in docs/operations.md, Memory.
     int version = 108 + 14 + "r999".length() + metadata + 4 * DIMENSION + 8 * LINKS + 6 + 24;
     double versions = (RECORDS + WRITTEN_PER_STEP) / (1 - CLEANUP.compaction().share());
     return (long) (2 * versions * version);
@@ -164,7 +164,9 @@ class DiskUseTest {
         VecraftClient client = VecraftClient.connect("localhost:" + server.port())) {
       var http = new RawHttp(server.port());
       String definition =
-          "{\"dimension\":%d,\"shards\":2,\"index\":{\"m\":%d,\"ef_construction\":4}}";
+          """
+          {"dimension":%d,"shards":2,"index":{"m":%d,"ef_construction":4,"layout":"compact"}}\
+          """;
       assertThat(
               http.send("PUT", "/v1/collections/c", definition.formatted(DIMENSION, LINKS))
                   .status())

@@ -5,6 +5,7 @@ import static io.vecraft.program.api.ErrorAnswers.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
 import java.nio.file.Path;
@@ -121,6 +122,13 @@ class FastLayoutTest {
         String change = "{\"index\":{\"layout\":\"%s\"}}".formatted(layout);
         assertThat(json(http.send("PATCH", C, change)).at("/index/layout").asText("compact"))
             .isEqualTo(layout);
+        await()
+            .atMost(Duration.ofMinutes(1))
+            .untilAsserted(() -> {
+              JsonNode replica = json(http.send("GET", C, "")).at("/shard_states/0/replicas/0");
+              assertThat(replica.path("layout").asText()).isEqualTo(layout);
+              assertThat(replica.path("quantization").asText()).isEqualTo("none");
+            });
         assertThat(recall(http, false)).isGreaterThan(0.9);
       }
     }

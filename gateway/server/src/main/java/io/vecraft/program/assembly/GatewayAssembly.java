@@ -6,6 +6,7 @@ import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.write.JournalCollectionAdmin;
 import io.vecraft.coordinator.write.JournalLineage;
 import io.vecraft.coordinator.write.JournalWritePath;
+import io.vecraft.coordinator.write.NodeLevels;
 import io.vecraft.coordinator.write.RequestIdGuard;
 import io.vecraft.edge.GatewayConfig;
 import io.vecraft.edge.GatewayParts;
@@ -37,6 +38,7 @@ public record GatewayAssembly(
     Identity identity,
     QueryProcessor query,
     RequestIdGuard requestIds,
+    NodeLevels levels,
     ArchiveApi archive,
     Supplier<? extends List<? extends StorageNodeView>> nodes,
     List<Health.Check> readiness) {
@@ -90,7 +92,7 @@ public record GatewayAssembly(
       Limits limits,
       Metrics metrics,
       Tracing tracing) {
-    var collections = new JournalCollectionAdmin(cluster, requestIds);
+    var collections = new JournalCollectionAdmin(cluster, requestIds, levels);
     return new GatewayParts(
         reads,
         new JournalWritePath(

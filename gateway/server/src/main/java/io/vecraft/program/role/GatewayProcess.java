@@ -57,6 +57,7 @@ public final class GatewayProcess implements AutoCloseable {
                 record.getClusterId(), record.getIncarnation(), record.getAncestorsList()),
             node.add(new RemoteQueryProcessor(queries::now, QUERY_CALL)),
             RequestIdGuard.ofThisProcess(),
+            new RegisteredLevels(node.registry(), record),
             journal.archive(),
             storage::now,
             List.of(readable(queries)));

@@ -5,6 +5,7 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.common.rpc.HostAndPort;
 import io.vecraft.common.rpc.InternalServer;
 import io.vecraft.journal.api.ArchiveApi;
+import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.catalog.JournalLayout;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.journal.catalog.Partitions;
@@ -297,6 +298,7 @@ public final class JournalProcess implements AutoCloseable {
             .addAllAncestors(identity.ancestors().stream().map(UUID::toString).toList())
             .setClockEpoch(FIRST_EPOCH)
             .setRecreated(own.isPresent())
+            .setFeatureLevel(own.isPresent() ? 0 : FeatureLevels.SUPPORTED)
             .addAllJournal(settings.requireMembers().record());
     restore.ifPresent(data -> created.setRestored(data.chosen()));
     ClusterRecord wanted = created.build();

@@ -11,6 +11,7 @@ import io.vecraft.control.ControllerContext;
 import io.vecraft.edge.call.Cluster;
 import io.vecraft.edge.call.Health;
 import io.vecraft.edge.metrics.Metrics;
+import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.catalog.store.ClusterRegistry;
 import io.vecraft.journal.catalog.store.EtcdMetaStore;
 import io.vecraft.journal.catalog.store.MetaStore;
@@ -158,6 +159,7 @@ final class Node implements AutoCloseable {
                 .setAddress(address.toString())
                 .setZone(settings.zone())
                 .setVersion(Cluster.version())
+                .setFeatureLevel(FeatureLevels.SUPPORTED)
                 .setStartedMs(startedMillis)
                 .build(),
             LEASE,

@@ -5,6 +5,7 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.SamplingClock;
 import io.vecraft.coordinator.read.QueryCoordinator;
+import io.vecraft.coordinator.write.NodeLevels;
 import io.vecraft.coordinator.write.RequestIdGuard;
 import io.vecraft.edge.GatewayServer;
 import io.vecraft.edge.call.Health;
@@ -146,6 +147,7 @@ public final class Standalone implements AutoCloseable {
                 status.getClusterId(), status.getIncarnation(), served.ancestors()),
             query,
             RequestIdGuard.with(journal),
+            NodeLevels.ONE_PROCESS,
             served.archive(),
             () -> nodes,
             readiness(journal));

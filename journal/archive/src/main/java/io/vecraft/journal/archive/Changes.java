@@ -3,6 +3,7 @@ package io.vecraft.journal.archive;
 import static io.vecraft.journal.api.OperationEffect.isConditional;
 import static io.vecraft.journal.api.OperationEffect.writesRecord;
 
+import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.api.RequestParts;
 import io.vecraft.journal.archive.format.LogName;
@@ -209,6 +210,7 @@ public final class Changes {
     system.scan(
         0,
         record -> {
+          FeatureLevels.requireKnown(Partitions.SYSTEM, record);
           List<Event> events = collections.add(record);
           if (!events.isEmpty() && filter.id().isEmpty() && filter.accepts(record)) {
             accepted.put(record, events);
@@ -226,6 +228,7 @@ public final class Changes {
 
   private void add(int partition, List<Record> records) {
     for (Record record : records) {
+      FeatureLevels.requireKnown(partition, record);
       if (record.getOperationsCount() == 1 && record.getOperations(0).hasTransactionOutcome()) {
         TransactionOutcome outcome = record.getOperations(0).getTransactionOutcome();
         // The first one counts.

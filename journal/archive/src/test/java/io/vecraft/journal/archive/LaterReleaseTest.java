@@ -55,7 +55,7 @@ class LaterReleaseTest {
             write().setDelete(Delete.newBuilder().setId("r").setPrecondition(precondition))),
         arguments(Partitions.SYSTEM, "field 99 of ApiKey", Operation.newBuilder().setPutKey(key)),
         arguments(
-            DATA, "an operation of feature level 2", write().setUpsert(upsert().setExpiresAtMs(1))),
+            DATA, "an operation of feature level 3", write().setUpsert(upsert().setExpiresAtMs(1))),
         arguments(
             DATA,
             "an operation of feature level 9",
@@ -78,6 +78,19 @@ class LaterReleaseTest {
       assertThatThrownBy(retention::run).hasMessageStartingWith(problem);
       assertThat(retention.outcome().problem().orElse("")).startsWith(problem);
       assertThat(store.objects).containsExactlyInAnyOrderEntriesOf(before);
+    }
+  }
+
+  @Test
+  void aListOfChangesDoesNotOmitAnUnknownOperation() {
+    try (var journal = new RandomJournal(new Random(3))) {
+      write(journal, 5);
+      journal.append(DATA, List.of(write().setUnknownFields(FIELD_99).build()));
+      write(journal, 5);
+      assertThatThrownBy(() ->
+              Changes.find(
+                  RecoverablePoint.find(cluster()), ArchiveRetentionTest.ALL_CHANGES, _ -> {}))
+          .hasMessageContaining("of partition %d has an operation of an unknown kind", DATA);
     }
   }
 

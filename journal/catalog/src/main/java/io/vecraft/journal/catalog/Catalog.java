@@ -7,6 +7,7 @@ import static io.vecraft.common.error.ErrorCode.NOT_FOUND;
 import com.google.common.collect.ImmutableMap;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.proto.journal.ApiKey;
 import io.vecraft.proto.journal.ClusterState;
 import io.vecraft.proto.journal.CollectionDefinition;
@@ -142,6 +143,7 @@ public final class Catalog {
       case WANT_SHARD_IN -> wantShardIn(operation.getWantShardIn());
       case REHOME_SHARD -> rehomeShard(operation.getRehomeShard(), at);
       case SETTLE_SHARD -> settleShard(operation.getSettleShard());
+      case RAISE_FEATURE_LEVEL -> raise(operation.getRaiseFeatureLevel().getLevel());
       default -> this;
     };
   }
@@ -198,6 +200,10 @@ public final class Catalog {
     var next = new TreeMap<>(keys);
     next.remove(id);
     return new Catalog(made, stamp, nextId, byId, ImmutableMap.copyOf(next), cluster);
+  }
+
+  private Catalog raise(int level) {
+    return level > featureLevel() ? with(cluster.toBuilder().setFeatureLevel(level).build()) : this;
   }
 
   private Catalog at(long newStamp) {
@@ -294,6 +300,11 @@ public final class Catalog {
   /** Epoch of the control process that may change replicas; 0 before the first. */
   public long controlEpoch() {
     return cluster.getControlEpoch();
+  }
+
+  /** The feature level of SYSTEM. */
+  public int featureLevel() {
+    return FeatureLevels.reported(cluster.getFeatureLevel());
   }
 
   /** What the log says of the cluster itself: control, nodes that leave, the journal's nodes. */

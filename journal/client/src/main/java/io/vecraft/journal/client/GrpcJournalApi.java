@@ -6,6 +6,7 @@ import io.grpc.stub.ClientResponseObserver;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.common.rpc.InternalChannels;
+import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.proto.journal.AppendBatchRequest;
 import io.vecraft.proto.journal.AppendBatchResponse;
@@ -71,7 +72,8 @@ public final class GrpcJournalApi implements JournalApi {
 
   @Override
   public PullResponse pull(PullRequest request) {
-    return JournalCalls.call(() -> blocking().pull(request));
+    PullRequest sent = request.toBuilder().setFeatureLevel(FeatureLevels.SUPPORTED).build();
+    return JournalCalls.call(() -> blocking().pull(sent));
   }
 
   @Override

@@ -24,10 +24,12 @@ import io.vecraft.proto.journal.Append;
 import io.vecraft.proto.journal.AppendBatchRequest;
 import io.vecraft.proto.journal.AppendResult;
 import io.vecraft.proto.journal.GetOffsetRequest;
+import io.vecraft.proto.journal.JournalServiceGrpc;
 import io.vecraft.proto.journal.OpenShard;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.PullResponse;
+import io.vecraft.proto.journal.RaiseFeatureLevel;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.StatusResponse;
 import io.vecraft.proto.journal.TailRequest;
@@ -120,6 +122,25 @@ final class GrpcJournalApiTest {
                 .setUpsert(
                     Upsert.newBuilder().setId(id).setVector(ByteString.copyFrom(new byte[bytes]))))
         .build();
+  }
+
+  @Test
+  void aReaderThatReportsNoLevelIsRefusedAfterARaise() {
+    var released = JournalServiceGrpc.newBlockingStub(channel);
+    PullRequest pull = PullRequest.newBuilder().setPartition(DATA).build();
+    open();
+    assertThat(released.pull(pull).getRecordsCount()).isEqualTo(1);
+    append(
+        Append.newBuilder()
+            .addOperations(
+                Operation.newBuilder()
+                    .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(2)))
+            .build());
+    assertThatThrownBy(() -> JournalCalls.call(() -> released.pull(pull)))
+        .isInstanceOfSatisfying(
+            VecraftException.class, e -> assertThat(RetryPolicy.elsewhere(e.code())).isFalse())
+        .hasMessageContaining("is at feature level 2, and this process supports 1");
+    assertThat(api.pull(pull).getRecordsCount()).isEqualTo(2);
   }
 
   /** Without the free space and what follows from it: other processes change it at any time. */

@@ -4,9 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.crd.collection.CollectionSpec;
+import io.vecraft.crd.collection.Encoding;
 import io.vecraft.crd.collection.Layout;
 import io.vecraft.operator.engine.CaughtUp;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -45,9 +47,36 @@ final class CollectionPlan {
         Setting.of("pool", pool).omittedAt(CaughtUp.SHARED),
         Setting.of("index.m", spec.index().m()).fixed("index.m"),
         Setting.of("index.ef_construction", spec.index().efConstruction()),
+        quantization(spec),
+        Setting.of("index.layout", layout(spec).text()).omittedAt(Layout.COMPACT.text()));
+  }
+
+  private static Layout layout(CollectionSpec spec) {
+    return Objects.requireNonNullElse(spec.index().layout(), Layout.COMPACT);
+  }
+
+  /**
+   * A creation that names a quantization and no layout gets compact from the gateways of every
+   * release. One that names neither gets their default.
+   */
+  private static Setting quantization(CollectionSpec spec) {
+    Setting named =
         Setting.of("index.quantization", spec.vector().encoding().quantization())
-            .fixed("the encoding"),
-        Setting.of("index.layout", spec.index().layout().text()).omittedAt(Layout.COMPACT.text()));
+            .fixed("the encoding");
+    return spec.index().layout() == null ? named.omittedAt(Encoding.FLOAT32.quantization()) : named;
+  }
+
+  /**
+   * The description with the layout auto in its index, where gateways omit it. For a resource
+   * without a layout it stays omitted, so that both auto and compact are as desired.
+   */
+  private static JsonNode withLayout(CollectionSpec spec, JsonNode description) {
+    if (spec.index().layout() == null || !description.path("auto_layout").asBoolean()) {
+      return description;
+    }
+    ObjectNode copy = description.deepCopy();
+    copy.withObjectProperty("index").put("layout", Layout.AUTO.text());
+    return copy;
   }
 
   /**
@@ -61,7 +90,7 @@ final class CollectionPlan {
     if (present.isEmpty()) {
       return new Create(definition(spec, pool));
     }
-    JsonNode is = present.get();
+    JsonNode is = withLayout(spec, present.get());
     String owned = is.path("owner").asText("");
     if (!owned.equals(owner)) {
       return new Refuse(

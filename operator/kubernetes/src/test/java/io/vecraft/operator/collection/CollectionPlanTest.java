@@ -49,7 +49,7 @@ class CollectionPlanTest {
         .hasToString(
             """
             Create[definition={"dimension":3,"metric":"cosine","shards":1,"time_travel_window_s":3600,\
-            "index":{"m":16,"ef_construction":100,"quantization":"none"},"schema":{"year":"integer"}}]\
+            "index":{"m":16,"ef_construction":100},"schema":{"year":"integer"}}]\
             """);
   }
 
@@ -62,6 +62,29 @@ class CollectionPlanTest {
     String present = PRESENT.replace("\"none\"}", "\"none\",\"layout\":\"fast\"}");
     assertThat(plan(fast, present)).isEqualTo(new CollectionPlan.Nothing());
     assertThat(plan("", present).toString()).contains("{\"index\":{\"layout\":\"compact\"}}");
+  }
+
+  @Test
+  void onlyAResourceThatNamesALayoutChangesBetweenAutoAndCompact() throws Exception {
+    String auto = ", index: {layout: auto}";
+    String compact = ", index: {layout: compact}";
+    String automatic = PRESENT.replace("\"owner\"", "\"auto_layout\":true,\"owner\"");
+    assertThat(
+            List.of(
+                plan("", PRESENT),
+                plan("", automatic),
+                plan(compact, PRESENT),
+                plan(auto, automatic)))
+        .containsOnly(new CollectionPlan.Nothing());
+    assertThat(plan(auto, PRESENT)).hasToString("Alter[change={\"index\":{\"layout\":\"auto\"}}]");
+    assertThat(plan(compact, automatic))
+        .hasToString("Alter[change={\"index\":{\"layout\":\"compact\"}}]");
+    assertThat(CollectionPlan.of(spec(auto), OWNER, "shared", Optional.empty()).toString())
+        .contains("\"layout\":\"auto\"");
+    // Gateways of the first release refuse a layout.
+    assertThat(CollectionPlan.of(spec(compact), OWNER, "shared", Optional.empty()).toString())
+        .contains("\"quantization\":\"none\"")
+        .doesNotContain("layout");
   }
 
   @Test

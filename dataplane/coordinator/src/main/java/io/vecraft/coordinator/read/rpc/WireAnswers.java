@@ -243,7 +243,9 @@ final class WireAnswers {
                 .setVectorsIndexed(replica.vectorsIndexed())
                 .setVectorsNotIndexed(replica.vectorsNotIndexed())
                 .setOffHeapBytes(replica.offHeapBytes())
-                .setCompacting(replica.compacting()));
+                .setCompacting(replica.compacting())
+                .setLayout(replica.layout())
+                .setQuantization(replica.quantization()));
       }
       wire.addShards(s);
     }
@@ -280,6 +282,8 @@ final class WireAnswers {
         replica.getVectorsIndexed(),
         replica.getVectorsNotIndexed(),
         replica.getOffHeapBytes(),
-        replica.getCompacting());
+        replica.getCompacting(),
+        replica.getLayout(),
+        replica.getQuantization());
   }
 }

@@ -3,6 +3,7 @@ package io.vecraft.journal.catalog.store;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.catalog.store.MetaStore.Entry;
 import io.vecraft.journal.clock.MachineTime;
 import io.vecraft.proto.journal.ClusterRecord;
@@ -15,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +38,11 @@ public final class ClusterRegistry {
   static final String STARTED = "journal/started/";
   static final String CONTROL = "control/leader";
   private static final Logger LOG = LoggerFactory.getLogger(ClusterRegistry.class);
+
+  /** Follows the name of the leading controller; the first releases store the name alone. */
+  private static final String LEVEL = " at feature level ";
+
+  private static final Pattern NAME_AND_LEVEL = Pattern.compile("(.*)" + LEVEL + "([0-9]{1,9})");
 
   /** How often everything is listed although nothing seems to have changed. */
   private static final Duration LIST_EVERY = Duration.ofSeconds(30);
@@ -152,7 +160,25 @@ public final class ClusterRegistry {
    * @param timeToLive how long it takes until one that is gone can be followed
    */
   public LeaderElection electControl(String name, Duration timeToLive) {
-    return LeaderElection.start(store, CONTROL, name, timeToLive);
+    return LeaderElection.start(store, CONTROL, name + LEVEL + FeatureLevels.SUPPORTED, timeToLive);
+  }
+
+  /**
+   * The controller that leads, with its name and feature level only. One that runs in the operator
+   * has no registration.
+   */
+  public Optional<NodeRegistration> leadingControl() {
+    return store.get(CONTROL).map(ClusterRegistry::control);
+  }
+
+  private static NodeRegistration control(Entry leader) {
+    String value = new String(leader.value(), StandardCharsets.UTF_8);
+    var control = NodeRegistration.newBuilder().setRole("control").setName(value);
+    Matcher parts = NAME_AND_LEVEL.matcher(value);
+    if (parts.matches()) {
+      control.setName(parts.group(1)).setFeatureLevel(Integer.parseInt(parts.group(2)));
+    }
+    return control.build();
   }
 
   /**

@@ -39,7 +39,8 @@ import java.util.Optional;
  * <ol>
  *   <li>an operation of a kind that the partition does not accept, or of a feature level that is
  *       not in force, or a {@code min_stamp} above the clock: rejected
- *   <li>an outcome of a transaction that has one: the duplicate of the first
+ *   <li>an outcome of a transaction that has one: the duplicate of the first; a raise to a feature
+ *       level that is in force: the duplicate of the last record
  *   <li>a known request id: the duplicate of the first request, or {@code request_id_reused} for
  *       another body; {@code moved} when its shards were written in different records, as after a
  *       move from another partition: each has to be requested alone
@@ -142,10 +143,20 @@ public final class PartitionState {
    * @param proposedStamp positive; of a clock round that was sent after the append had begun
    */
   public Decision decide(Append append, long proposedStamp) {
+    return decide(append, proposedStamp, settings.supportedLevel());
+  }
+
+  /**
+   * The same, where the replicas may run different releases.
+   *
+   * @param raisable the highest feature level that the append may raise the partition to
+   */
+  public Decision decide(Append append, long proposedStamp, int raisable) {
     Keys requestKeys = keys.of(append);
     Optional<? extends Decision> refused =
-        refuseKind(append)
+        refuseKind(append, raisable)
             .or(() -> refuseFuture(append, proposedStamp))
+            .or(() -> raisedBefore(append))
             .or(() -> decidedTransaction(append).map(Decision.class::cast))
             .or(() -> remembered(requestKeys))
             .or(() -> fences.refuse(append.getOperationsList()))
@@ -288,13 +299,13 @@ public final class PartitionState {
     if (level > settings.supportedLevel()) {
       throw new VecraftException(
           ErrorCode.UNAVAILABLE,
-          "partition %d is at feature level %d, this program knows %d"
+          "partition %d is at feature level %d, this program knows %d: use a later version of Vecraft"
               .formatted(settings.partition(), level, settings.supportedLevel()));
     }
     featureLevel = Math.max(featureLevel, level);
   }
 
-  private Optional<Decision> refuseKind(Append append) {
+  private Optional<Decision> refuseKind(Append append, int raisable) {
     List<Operation> operations = append.getOperationsList();
     if (operations.isEmpty()) {
       return rejected(INVALID_ARGUMENT, "an append needs an operation", "operations");
@@ -316,7 +327,7 @@ public final class PartitionState {
         return rejected(INVALID_ARGUMENT, "no transaction has this stamp", field);
       }
       int needed = FeatureLevels.minimum(operation);
-      int allowed = operation.hasRaiseFeatureLevel() ? settings.supportedLevel() : featureLevel;
+      int allowed = operation.hasRaiseFeatureLevel() ? raisable : featureLevel;
       if (Integer.compareUnsigned(needed, allowed) > 0) {
         return rejected(
             INVALID_ARGUMENT,
@@ -373,6 +384,14 @@ public final class PartitionState {
             STAMP_IN_FUTURE,
             "min_stamp " + Long.toUnsignedString(append.getMinStamp()) + " is above the clock",
             "min_stamp")
+        : Optional.empty();
+  }
+
+  /** The first releases accept a raise to the first level as a record, so all replicas do. */
+  private Optional<Decision> raisedBefore(Append append) {
+    int level = append.getOperations(0).getRaiseFeatureLevel().getLevel();
+    return append.getOperationsCount() == 1 && level > FeatureLevels.FIRST && level <= featureLevel
+        ? Optional.of(new Duplicate(lastOffset, lastStamp, 0))
         : Optional.empty();
   }
 

@@ -1,17 +1,40 @@
 package io.vecraft.journal.log.raft;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.log.Proposal;
+import io.vecraft.proto.journal.Append;
 import io.vecraft.proto.journal.ConsensusEntry;
 import io.vecraft.proto.journal.ProposedBatch;
 import io.vecraft.proto.journal.ProposedClose;
+import io.vecraft.proto.journal.ProposedRaise;
 import java.nio.ByteBuffer;
 
 /** What an entry of the consensus log says. */
 public sealed interface Command {
 
-  /** Decide these appends. */
-  record Batch(Proposal proposal) implements Command {}
+  /**
+   * Decide these appends.
+   *
+   * @param raisable the highest feature level that they may raise the partition to. The leader sets
+   *     it, so that replicas of different releases decide the same.
+   */
+  record Batch(Proposal proposal, int raisable) implements Command {
+    /** As this program proposes it. */
+    public Batch(Proposal proposal) {
+      this(proposal, raisable(proposal));
+    }
+
+    private static int raisable(Proposal proposal) {
+      int level = FeatureLevels.FIRST;
+      for (Append append : proposal.appends()) {
+        if (append.getOperationsCount() == 1) {
+          level = Math.max(level, append.getOperations(0).getRaiseFeatureLevel().getLevel());
+        }
+      }
+      return Math.min(level, FeatureLevels.SUPPORTED);
+    }
+  }
 
   /**
    * Decide nothing at or below a stamp any more.
@@ -24,11 +47,15 @@ public sealed interface Command {
   default byte[] encode() {
     var entry = ConsensusEntry.newBuilder();
     switch (this) {
-      case Batch b ->
-          entry.setBatch(
-              ProposedBatch.newBuilder()
-                  .setStamp(b.proposal().stamp())
-                  .addAllAppends(b.proposal().appends()));
+      case Batch(Proposal proposal, int raisable) -> {
+        var batch =
+            ProposedBatch.newBuilder().setStamp(proposal.stamp()).addAllAppends(proposal.appends());
+        if (raisable == FeatureLevels.FIRST) {
+          entry.setBatch(batch);
+        } else {
+          entry.setRaise(ProposedRaise.newBuilder().setLevel(raisable).setBatch(batch));
+        }
+      }
       case Close c -> entry.setClose(ProposedClose.newBuilder().setStamp(c.stamp()));
     }
     return entry.build().toByteArray();
@@ -43,8 +70,8 @@ public sealed interface Command {
     try {
       ConsensusEntry entry = ConsensusEntry.parseFrom(bytes);
       return switch (entry.getKindCase()) {
-        case BATCH ->
-            new Batch(new Proposal(entry.getBatch().getStamp(), entry.getBatch().getAppendsList()));
+        case BATCH -> batch(entry.getBatch(), FeatureLevels.FIRST);
+        case RAISE -> batch(entry.getRaise().getBatch(), entry.getRaise().getLevel());
         case CLOSE -> new Close(entry.getClose().getStamp());
         case KIND_NOT_SET ->
             throw new IllegalArgumentException("an entry of a kind that is not known here");
@@ -52,5 +79,14 @@ public sealed interface Command {
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalArgumentException("an entry is not protobuf", e);
     }
+  }
+
+  private static Batch batch(ProposedBatch batch, int raisable) {
+    if (raisable > FeatureLevels.SUPPORTED) {
+      throw new IllegalArgumentException(
+          "an entry raises the feature level to %d, and this program supports %d: upgrade it"
+              .formatted(raisable, FeatureLevels.SUPPORTED));
+    }
+    return new Batch(new Proposal(batch.getStamp(), batch.getAppendsList()), raisable);
   }
 }

@@ -185,9 +185,9 @@ final class Replica {
         throw new IllegalStateException(name + " has failed before");
       }
       switch (command) {
-        case Command.Batch(Proposal proposal) -> {
+        case Command.Batch(Proposal proposal, int raisable) -> {
           for (Append append : proposal.appends()) {
-            decisions.add(state.decide(append, proposal.stamp()));
+            decisions.add(state.decide(append, proposal.stamp(), raisable));
           }
         }
         case Command.Close(long stamp) -> state.closeAtLeast(stamp);

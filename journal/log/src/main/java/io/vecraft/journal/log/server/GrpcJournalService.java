@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.api.JournalApi.TailListener;
 import io.vecraft.journal.api.WireErrors;
@@ -57,7 +58,8 @@ public final class GrpcJournalService extends JournalServiceGrpc.JournalServiceI
 
   @Override
   public void pull(PullRequest request, StreamObserver<PullResponse> observer) {
-    answer(observer, () -> journal.pull(request));
+    int level = FeatureLevels.reported(request.getFeatureLevel());
+    answer(observer, () -> journal.pull(request.toBuilder().setFeatureLevel(level).build()));
   }
 
   @Override

@@ -275,14 +275,18 @@ public final class JournalServer implements JournalApi, AutoCloseable {
     long bytes = request.getMaxBytes() == 0 ? config.limits().pullBytes() : request.getMaxBytes();
     Partition partition = partitions.get(request.getPartition());
     Predicate<Record> filter = RecordFilters.ofShards(request.getFilter());
-    return read(
-        partition,
-        () ->
-            partition.pull(
-                request.getFromOffset(),
-                Math.clamp(records, 1, PULL_RECORDS_MAX),
-                Math.clamp(bytes, 1, config.limits().pullBytes()),
-                filter));
+    PullResponse response =
+        read(
+            partition,
+            () ->
+                partition.pull(
+                    request.getFromOffset(),
+                    Math.clamp(records, 1, PULL_RECORDS_MAX),
+                    Math.clamp(bytes, 1, config.limits().pullBytes()),
+                    filter));
+    // This follows the read, because the level may be raised by one of these records.
+    partition.requireReadableAt(request.getFeatureLevel());
+    return response;
   }
 
   /** What is read while the partition leaves this node may fail by that alone. */

@@ -2,6 +2,7 @@ package io.vecraft.journal.log.server;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.log.CommittedLog;
 import io.vecraft.journal.log.PartitionLog;
@@ -56,6 +57,22 @@ record Partition(int number, PartitionLog log, AppendPipeline pipeline) {
       }
     }
     return answer.setNextOffset(next).setClosedStamp(closed).build();
+  }
+
+  /**
+   * Refuses a reader of an earlier release, which would skip or misread what it does not know.
+   *
+   * @param level the highest feature level that it supports; 0 for a reader in this process
+   */
+  void requireReadableAt(int level) {
+    // The partition's level is behind a lock, which readers of this release need not take.
+    if (level != 0 && level < FeatureLevels.SUPPORTED && level < log.featureLevel()) {
+      throw new VecraftException(
+          ErrorCode.CONFLICT,
+          ("partition %d of the journal is at feature level %d, and this process supports %d:"
+                  + " upgrade it to the version of the journal nodes")
+              .formatted(number, log.featureLevel(), level));
+    }
   }
 
   /** How far the partition goes, as a {@link #pull} that leaves out every record and reads none. */

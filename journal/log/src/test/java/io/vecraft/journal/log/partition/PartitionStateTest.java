@@ -415,11 +415,28 @@ final class PartitionStateTest {
         .isEqualTo(ErrorCode.INVALID_ARGUMENT);
     assertThat(rejected(state.decide(raise(3), T))).isEqualTo(ErrorCode.INVALID_ARGUMENT);
     accepted(state.decide(raise(2), T));
-    accepted(state.decide(Appends.of("e", expiring), T));
+    assertThat(rejected(state.decide(Appends.of("e", expiring), T)))
+        .isEqualTo(ErrorCode.INVALID_ARGUMENT);
     var older = new PartitionSettings(DATA, new Partitions(2), Duration.ofMinutes(1), 10, 1);
     assertThatThrownBy(() -> PartitionState.restore(older, state.snapshot(), List.of()))
         .isInstanceOf(VecraftException.class)
         .hasMessageContaining("feature level 2");
+  }
+
+  @Test
+  void theLayoutAutoNeedsARaiseThatTheLeaderSupports() {
+    PartitionState state = state(Partitions.SYSTEM);
+    Append.Builder create = Appends.create("x").toBuilder();
+    create
+        .getOperationsBuilder(0)
+        .getCreateCollectionBuilder()
+        .getDefinitionBuilder()
+        .setLayout("auto");
+    assertThat(rejected(state.decide(create.build(), T))).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+    assertThat(rejected(state.decide(raise(2), T, 1))).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+    accepted(state.decide(raise(2), T, 2));
+    accepted(state.decide(create.build(), T, 1));
+    assertThat(state.catalog().featureLevel()).isEqualTo(2);
   }
 
   private static Append raise(int level) {

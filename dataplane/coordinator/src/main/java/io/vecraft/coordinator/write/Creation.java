@@ -1,0 +1,69 @@
+package io.vecraft.coordinator.write;
+
+import static io.vecraft.proto.journal.CollectionDefinition.EMBEDDING_JSON_FIELD_NUMBER;
+import static io.vecraft.proto.journal.CollectionDefinition.HNSW_EF_CONSTRUCTION_FIELD_NUMBER;
+import static io.vecraft.proto.journal.CollectionDefinition.HNSW_M_FIELD_NUMBER;
+import static io.vecraft.proto.journal.CollectionDefinition.LAYOUT_FIELD_NUMBER;
+import static io.vecraft.proto.journal.CollectionDefinition.QUANTIZATION_FIELD_NUMBER;
+import static io.vecraft.proto.journal.CollectionDefinition.SCHEMA_FIELD_NUMBER;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.vecraft.journal.api.AutoLayout;
+import io.vecraft.proto.journal.CollectionDefinition;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The definition in a request to create a collection.
+ *
+ * @param complete checked and with its defaults, except for the automatic layout
+ * @param named the fields that the request has
+ */
+record Creation(CollectionDefinition complete, Set<FieldDescriptor> named) {
+
+  /** See {@link CollectionAdmin#create(WriteContext, CollectionDefinition, Set)}. */
+  static Creation of(CollectionDefinition definition, Set<FieldDescriptor> given) {
+    var named = new HashSet<>(given);
+    named.addAll(definition.getAllFields().keySet());
+    return new Creation(DefinitionRules.complete(definition), named);
+  }
+
+  /** Whether the request names neither a layout nor a quantization. */
+  boolean leavesLayoutOpen() {
+    return named.stream()
+        .map(FieldDescriptor::getNumber)
+        .noneMatch(number -> number == LAYOUT_FIELD_NUMBER || number == QUANTIZATION_FIELD_NUMBER);
+  }
+
+  /** The paths of the fields in which a collection is not as requested; what is omitted matches. */
+  List<String> differences(CollectionDefinition present) {
+    return named.stream()
+        .sorted()
+        .filter(field -> !matches(field, present))
+        .map(Creation::path)
+        .toList();
+  }
+
+  private boolean matches(FieldDescriptor field, CollectionDefinition present) {
+    return switch (field.getNumber()) {
+      case SCHEMA_FIELD_NUMBER ->
+          present.getSchemaMap().entrySet().containsAll(complete.getSchemaMap().entrySet());
+      // To released programs compact, which is stored as no value, is the default written out.
+      case LAYOUT_FIELD_NUMBER ->
+          present.getLayout().equals(complete.getLayout())
+              || (complete.getLayout().isEmpty() && AutoLayout.isChosen(present));
+      default -> present.getField(field).equals(complete.getField(field));
+    };
+  }
+
+  private static String path(FieldDescriptor field) {
+    return switch (field.getNumber()) {
+      case HNSW_M_FIELD_NUMBER -> "index.m";
+      case HNSW_EF_CONSTRUCTION_FIELD_NUMBER -> "index.ef_construction";
+      case QUANTIZATION_FIELD_NUMBER, LAYOUT_FIELD_NUMBER -> "index." + field.getName();
+      case EMBEDDING_JSON_FIELD_NUMBER -> "embedding";
+      default -> field.getName();
+    };
+  }
+}
