@@ -96,7 +96,7 @@ final class GraphAccess implements AutoCloseable {
       int uncoded = codes.isPresent() && codes.get().opened() < size ? size : 0;
       return new Edges(
           codes,
-          codes.map(c -> new StoredEdgeCodes(graph, c, checkpoint)),
+          codes.map(c -> new StoredEdgeCodes(graph, c, checkpoint, size)),
           uncoded,
           new AtomicInteger(),
           new AtomicInteger(uncoded));

@@ -9,13 +9,15 @@ import java.util.Optional;
 /**
  * The {@link EdgeCodes} in checkpoints. An insert changes rows in most of their files, and codes do
  * not become outdated. So checkpoints keep the same files until the graph has grown by an eighth;
- * the codes of later nodes are recreated after a start.
+ * the codes of later nodes are recreated after a start. Less is enough once the graph has stopped
+ * growing, or every start would recreate the same codes.
  *
  * <p>Invariant: the files have the first nodes, all of them linked, with a code for each link among
  * them and none for another node. Not thread-safe.
  */
 final class StoredEdgeCodes {
   private static final int GROWTH_PARTS = 8;
+  private static final int GROWTH_PARTS_AT_REST = 256;
 
   private final Graph graph;
   private final EdgeCodes codes;
@@ -25,17 +27,22 @@ final class StoredEdgeCodes {
   /** All vectors below are linked, and those that are nodes have their codes. */
   private int complete;
 
+  /** Vectors of the last checkpoint. */
+  private int lastCount;
+
   /**
    * Continues after a checkpoint.
    *
    * @param opened the checkpoint that the codes were opened from
+   * @param count vectors that exist
    */
-  StoredEdgeCodes(Graph graph, EdgeCodes codes, Optional<IndexFiles> opened) {
+  StoredEdgeCodes(Graph graph, EdgeCodes codes, Optional<IndexFiles> opened, int count) {
     this.graph = graph;
     this.codes = codes;
     this.files = opened.map(all -> new IndexFiles(all.directory(), all.of(codes.name())));
     this.stored = codes.opened();
     this.complete = stored;
+    this.lastCount = count;
   }
 
   /** Of the first {@code count} nodes those that a checkpoint would add to the files. */
@@ -46,7 +53,8 @@ final class StoredEdgeCodes {
       complete++;
     }
     int added = Math.min(complete, count) - stored;
-    return added > stored / GROWTH_PARTS ? added : 0;
+    int parts = count == lastCount && complete >= count ? GROWTH_PARTS_AT_REST : GROWTH_PARTS;
+    return added > stored / parts ? added : 0;
   }
 
   /** The existing files, if a checkpoint of {@code count} vectors in the directory can use them. */
@@ -62,6 +70,7 @@ final class StoredEdgeCodes {
   List<StoredFile> write(Path directory, long generation, int count) throws IOException {
     List<StoredFile> existing = existing(directory, count);
     int nodes = stored + due(count);
+    lastCount = count;
     if (nodes == stored) {
       return existing;
     }

@@ -99,6 +99,26 @@ class StoredEdgeCodesTest {
   }
 
   @Test
+  void codesThatAStartHasRecreatedAreStoredForTheNext() throws IOException {
+    List<StoredFile> files;
+    try (VectorIndex index = VectorIndex.create(CONFIG)) {
+      fill(index, 300);
+      checkpoint(index);
+      fill(index, 320);
+      files = checkpoint(index);
+    }
+    try (VectorIndex index = VectorIndex.open(CONFIG, directory, files)) {
+      assertThat(index.unencoded()).isPositive();
+      finish(index);
+      assertThat(index.unstoredNodes()).isEqualTo(20);
+      files = checkpoint(index);
+    }
+    try (VectorIndex index = VectorIndex.open(CONFIG, directory, files)) {
+      assertThat(index.unencoded()).isZero();
+    }
+  }
+
+  @Test
   void everyLinkHasACodeAfterACheckpointDuringWrites() throws IOException {
     var checkpoints = new ArrayList<List<StoredFile>>();
     try (VectorIndex index = VectorIndex.create(CONFIG)) {

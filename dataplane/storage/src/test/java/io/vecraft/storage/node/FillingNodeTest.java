@@ -3,12 +3,14 @@ package io.vecraft.storage.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.vecraft.index.vector.VectorIndex;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.storage.read.ResourceUse;
 import io.vecraft.storage.read.ResourceUse.Resource;
 import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.ShardStats;
+import io.vecraft.storage.shard.ShardVectors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -16,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class FillingNodeTest {
   private static final int PER_REQUEST = 250;
-  private static final int BACKLOG_MAX = 2_000;
+  private static final int BACKLOG_MAX = 1_000;
   private static final int QUERIES = 20;
   private static final Duration PATIENCE = Duration.ofMinutes(10);
 
@@ -36,10 +39,13 @@ class FillingNodeTest {
 
   private final long before = storeBytes();
   private final AtomicLong peak = new AtomicLong();
+  private long releasableMax = Long.MAX_VALUE;
 
   @Test
   void aSmallNodeTakesMoreThanFitsInTheFastestLayout() {
-    fill(definition(2_048).setHnswM(8).setHnswEfConstruction(32), 10_000, 160L << 20, 5);
+    // The disk is not scaled down with the node, so the writer leaves checkpoints their time.
+    releasableMax = 32L << 20;
+    fill(definition(2_048).setHnswM(8).setHnswEfConstruction(32), 16_000, 160L << 20, 8);
   }
 
   @Test
@@ -69,6 +75,7 @@ class FillingNodeTest {
       journal.raiseFeatureLevel();
       CollectionState collection = journal.create(definition.build());
       ShardReader reader = journal.readers(node, collection, journal.barrier()).getFirst();
+      ShardVectors vectors = ((ShardReplica) reader).state().vectors();
       var records = new GeneratedRecords(journal, definition.getDimension());
       var writer =
           CompletableFuture.runAsync(() -> {
@@ -76,12 +83,18 @@ class FillingNodeTest {
               // The condition on which a gateway refuses a write.
               assertThat(node.resources()).as("at %d", next).noneMatch(ResourceUse::exhausted);
               records.write(collection, next, next + PER_REQUEST);
-              awaitLinked(reader, next - BACKLOG_MAX, new CompletableFuture<>());
+              long linked = next - BACKLOG_MAX;
+              until(() -> vectors.linked() >= linked && releasable(vectors) <= releasableMax);
             }
           });
       List<String> layouts = new ArrayList<>();
       for (int sample = 1; sample <= samples; sample++) {
-        awaitLinked(reader, (long) count * sample / samples, writer);
+        long linked = (long) count * sample / samples;
+        until(() -> {
+          // It throws what the writer has failed with.
+          writer.getNow(null);
+          return vectors.linked() >= linked;
+        });
         ShardStats stats = reader.stats();
         layouts.add(stats.layout() + "/" + stats.quantization());
         double recall = records.recall(reader, QUERIES);
@@ -97,17 +110,17 @@ class FillingNodeTest {
     assertThat(failures).isEmpty();
   }
 
-  private static void awaitLinked(ShardReader reader, long vectors, CompletableFuture<?> writer) {
+  private static long releasable(ShardVectors vectors) {
+    return vectors.index().map(VectorIndex::releasableBytes).orElse(0L);
+  }
+
+  private static void until(Callable<Boolean> condition) {
     await()
         .atMost(PATIENCE)
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(10))
-        .until(() -> {
-          // It throws what the writer has failed with.
-          writer.getNow(null);
-          return reader.stats().vectorsIndexed() >= vectors;
-        });
+        .until(condition);
   }
 
   private ResourceUse memory(long capacity) {
