@@ -19,8 +19,10 @@ import java.util.function.BooleanSupplier;
  *
  * <p>Invariants: a copy has no links and is linked to by no node; its node is in the graph before
  * the copy counts as linked; a list is ascending. Two nodes may have equal vectors all the same
- * (see {@link FloatEncoding#key}): that costs a little of the quality of the graph only. Keys are
- * those of the exact values, so they stay when the quantization changes.
+ * (see {@link VectorEncoding#key}): that costs a little of the quality of the graph only.
+ *
+ * <p>A vector is looked up by the key of its exact values, whatever the quantization, and then by
+ * that of its codes if it has some: vectors with equal codes would fill each other's links too.
  *
  * <p>For every linked vector one number is kept and stored: the key of a node, or the node of a
  * copy. Lists and the table that finds nodes are made from them. Lists take memory once there are
@@ -116,7 +118,7 @@ final class Copies implements AutoCloseable {
    * @param encoding that the graph is walked with, and that decides what is equal
    */
   int nodeFor(int ordinal, VectorEncoding encoding) {
-    int key = exact.key(ordinal);
+    int key = key(ordinal, encoding);
     while (true) {
       int node;
       synchronized (this) {
@@ -133,7 +135,7 @@ final class Copies implements AutoCloseable {
           return ordinal;
         }
         int stored = nodes.getInt(ordinal, 0);
-        // What is no ordinal is a key too: earlier releases computed keys from the codes.
+        // What is no ordinal is a key too: one of another quantization.
         if (stored == key || stored < 0 || stored >= nodes.capacity()) {
           // It was becoming a node during the checkpoint, so others may link to it.
           return ordinal;
@@ -147,6 +149,17 @@ final class Copies implements AutoCloseable {
         return nodes.getInt(node, 0);
       }
       Thread.yield();
+    }
+  }
+
+  private int key(int ordinal, VectorEncoding encoding) {
+    int key = exact.key(ordinal);
+    if (encoding == exact) {
+      return key;
+    }
+    int ofCodes = encoding.key(ordinal);
+    synchronized (this) {
+      return table().find(key, ordinal, encoding) == NodeTable.NONE ? ofCodes : key;
     }
   }
 

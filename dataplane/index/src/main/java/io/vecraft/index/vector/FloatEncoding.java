@@ -144,11 +144,8 @@ final class FloatEncoding implements VectorEncoding {
     return new FloatScorer();
   }
 
-  /**
-   * A number, never 0, that two vectors have in common if they are the {@link #same}. Where that
-   * allows for rounding a few have another one.
-   */
-  int key(int ordinal) {
+  @Override
+  public int key(int ordinal) {
     long row = vectors.address(ordinal);
     return metric == Metric.COSINE
         ? Keys.ofDirection(row, dimension)

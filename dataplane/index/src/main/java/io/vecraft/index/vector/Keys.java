@@ -4,7 +4,7 @@ import io.vecraft.index.memory.AllMemory;
 
 /**
  * Hashes and comparisons of rows at addresses, to find equal vectors; see {@link
- * FloatEncoding#key}.
+ * VectorEncoding#key}.
  */
 final class Keys {
   private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
@@ -23,13 +23,13 @@ final class Keys {
 
   private Keys() {}
 
-  private static long mix(long hash, long value) {
+  static long mix(long hash, long value) {
     long mixed = (hash + value) * MULTIPLIER;
     return mixed ^ (mixed >>> 32);
   }
 
   /** The key of a hash. */
-  private static int key(long hash) {
+  static int key(long hash) {
     int key = (int) (hash * MULTIPLIER >>> 32);
     return key == 0 ? 1 : key;
   }
@@ -79,6 +79,15 @@ final class Keys {
 
   private static float number(long row, int i) {
     return AllMemory.getFloat(row, (long) i << 2);
+  }
+
+  /** A hash of codes, whose number is a multiple of eight. */
+  static long ofCodes(long row, int count) {
+    long hash = 0;
+    for (int i = 0; i < count; i += Long.BYTES) {
+      hash = mix(hash, AllMemory.getLong(row, i));
+    }
+    return hash;
   }
 
   static boolean sameCodes(long a, long b, int count) {

@@ -34,6 +34,15 @@ final class Lvq8Encoding implements VectorEncoding {
   /** Of vectors of length 1: what rounding makes of two that are multiples of each other. */
   private static final float TOLERANCE = 0x1p-20f;
 
+  /** Of a vector's range: offsets and scales that differ by less give tied scores. */
+  private static final float TOLERANCE_OF_RANGE = 0x1p-18f;
+
+  /** Offsets and ranges are rounded to multiples of its inverse in keys. */
+  private static final float ROUNDING = 1 << 12;
+
+  /** Bits at the end of a scale that keys leave out, where lengths are not 1. */
+  private static final int SCALE_BITS_IGNORED = 14;
+
   private final VectorIndexConfig config;
   private final FloatEncoding exact;
   private final RowStore codes;
@@ -154,12 +163,33 @@ final class Lvq8Encoding implements VectorEncoding {
   }
 
   @Override
+  public int key(int ordinal) {
+    if (mean.isEmpty()) {
+      return exact.key(ordinal);
+    }
+    float scale = codes.getFloat(ordinal, trailer);
+    float offset = codes.getFloat(ordinal, trailer + 4);
+    long key = Keys.ofCodes(codes.address(ordinal), paddedDimension);
+    // Of multiples, and of one text that was embedded twice, these two differ by rounding.
+    if (config.metric() == Metric.COSINE) {
+      key = Keys.mix(key, Math.round(scale * CODE_RANGE * ROUNDING));
+      return Keys.key(Keys.mix(key, Math.round(offset * ROUNDING)));
+    }
+    key = Keys.mix(key, Float.floatToIntBits(scale) >>> SCALE_BITS_IGNORED);
+    return Keys.key(
+        Keys.mix(key, scale > 0 ? Math.round(offset / scale) : Float.floatToIntBits(offset)));
+  }
+
+  @Override
   public boolean same(int a, int b) {
     boolean equal = exact.same(a, b);
     if (equal || mean.isEmpty()) {
       return equal;
     }
-    float tolerance = config.metric() == Metric.COSINE ? TOLERANCE : 0;
+    float tolerance =
+        config.metric() == Metric.COSINE
+            ? TOLERANCE
+            : TOLERANCE_OF_RANGE * CODE_RANGE * codes.getFloat(a, trailer);
     float scales = codes.getFloat(a, trailer) - codes.getFloat(b, trailer);
     float offsets = codes.getFloat(a, trailer + 4) - codes.getFloat(b, trailer + 4);
     return Math.abs(scales * CODE_MIN) <= tolerance

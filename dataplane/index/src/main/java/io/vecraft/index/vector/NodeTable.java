@@ -4,7 +4,7 @@ import io.vecraft.index.memory.RowFormat;
 import io.vecraft.index.memory.RowStore;
 
 /**
- * The nodes of a graph by the {@link FloatEncoding#key keys} of their vectors: open addressing
+ * The nodes of a graph by the {@link VectorEncoding#key keys} of their vectors: open addressing
  * outside the heap, with an ordinal plus one in each slot.
  *
  * <p>A node is kept in one of the first {@link #PROBES_MAX} slots of its key, or not at all: where

@@ -16,6 +16,12 @@ interface VectorEncoding extends AutoCloseable {
   /** A scorer of its own for one thread. */
   Scorer scorer();
 
+  /**
+   * A number, never 0, that two vectors have in common if they are the {@link #same}. Where that
+   * allows for rounding a few have another one.
+   */
+  int key(int ordinal);
+
   /** Whether two vectors are equally near to every query, but for rounding. */
   boolean same(int a, int b);
 

@@ -14,6 +14,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The quantization of an index changes, alone or with its layout, while the index is in use. */
 class QuantizationChangeTest {
@@ -221,6 +223,35 @@ class QuantizationChangeTest {
           VectorIndex.open(config.with(Quantization.NONE), directory, checkpoint(index))) {
         assertExactScores(opened, query, opened.search(query, DIMENSION, COUNT, alike));
       }
+    }
+  }
+
+  /** As of one text that was embedded in many batches: equal codes, but other last digits. */
+  @ParameterizedTest
+  @EnumSource(Metric.class)
+  void nearlyEqualVectorsHideNoOthers(Metric metric) {
+    float[][] all = TestVectors.gaussian(random, 2_000, DIMENSION);
+    for (int i = 1_101; i < all.length; i += 2) {
+      for (int j = 0; j < DIMENSION; j++) {
+        all[i][j] = all[0][j] + 2e-7f * all[i][j];
+      }
+    }
+    OrdinalFilter others = ordinal -> ordinal < 1_100 || ordinal % 2 == 0;
+    var config = new VectorIndexConfig(DIMENSION, metric, 12, 60, Quantization.LVQ8, 1 << 20);
+    try (VectorIndex index = VectorIndex.create(config)) {
+      Arrays.stream(all).forEach(index::add);
+      double recall = 0;
+      int queries = 50;
+      for (float[] query : TestVectors.gaussian(random, queries, DIMENSION)) {
+        for (int j = 0; j < DIMENSION; j++) {
+          query[j] += all[0][j];
+        }
+        recall +=
+            TestVectors.recall(
+                index.search(query, K, 100, others),
+                TestVectors.nearest(metric, all, query, K, others));
+      }
+      assertThat(recall / queries).isGreaterThan(0.95);
     }
   }
 

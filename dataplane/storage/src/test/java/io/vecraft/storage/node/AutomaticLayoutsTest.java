@@ -12,9 +12,12 @@ import io.vecraft.proto.journal.Operation;
 import io.vecraft.storage.checkpoint.ShardDirectory;
 import io.vecraft.storage.read.ResourceUse;
 import io.vecraft.storage.read.ResourceUse.Resource;
+import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.ShardStats;
 import io.vecraft.storage.shard.ShardVectors;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -95,6 +98,10 @@ class AutomaticLayoutsTest {
             journal.clock);
     nodes.add(node);
     return node;
+  }
+
+  private ShardDirectory filesOf(String node, ShardId shard) throws IOException {
+    return new ShardDirectory(Files.createDirectory(directory.resolve(node)), shard);
   }
 
   private void close(StorageNode node) {
@@ -190,8 +197,8 @@ class AutomaticLayoutsTest {
     large.checkpoint();
     small.checkpoint();
     var shard = journal.shard(c, "r0");
-    large.copyCheckpoint(shard, new ShardDirectory(directory.resolve("small-copy"), shard));
-    small.copyCheckpoint(shard, new ShardDirectory(directory.resolve("large-copy"), shard));
+    large.copyCheckpoint(shard, filesOf("small-copy", shard));
+    small.copyCheckpoint(shard, filesOf("large-copy", shard));
     StorageNode smallCopy = open("small-copy", TIGHT);
     StorageNode largeCopy = open("large-copy", AMPLE);
     assertThat(List.of(vectors(smallCopy, c), vectors(largeCopy, c)))
