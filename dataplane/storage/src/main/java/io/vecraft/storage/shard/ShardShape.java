@@ -5,6 +5,7 @@ import io.vecraft.index.vector.Layout;
 import io.vecraft.index.vector.Metric;
 import io.vecraft.index.vector.Quantization;
 import io.vecraft.index.vector.VectorIndexConfig;
+import io.vecraft.journal.api.AutoLayout;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.storage.read.CollectionMetric;
 
@@ -38,7 +39,7 @@ public record ShardShape(VectorIndexConfig vectors, MetadataSchema schema, boole
         definition.getHnswEfConstruction() == 0
             ? EF_CONSTRUCTION_DEFAULT
             : definition.getHnswEfConstruction();
-    boolean automatic = definition.getLayout().equals("auto");
+    boolean automatic = AutoLayout.isChosen(definition);
     boolean quantized = !automatic && definition.getQuantization().equals("lvq8");
     return new ShardShape(
         new VectorIndexConfig(

@@ -55,7 +55,6 @@ class AutomaticLayoutsTest {
   @BeforeEach
   void start() {
     journal = new TestJournal(directory.resolve("journal"));
-    journal.raiseFeatureLevel();
     records = new GeneratedRecords(journal, DIMENSION);
   }
 

@@ -72,7 +72,6 @@ class FillingNodeTest {
                     .withResources(() -> List.of(memory(bytes))),
                 journal.api(),
                 journal.clock)) {
-      journal.raiseFeatureLevel();
       CollectionState collection = journal.create(definition.build());
       ShardReader reader = journal.readers(node, collection, journal.barrier()).getFirst();
       ShardVectors vectors = ((ShardReplica) reader).state().vectors();

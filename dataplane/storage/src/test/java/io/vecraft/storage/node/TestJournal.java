@@ -96,12 +96,6 @@ final class TestJournal implements AutoCloseable {
     return result;
   }
 
-  /** Allows all definitions that this program knows. */
-  void raiseFeatureLevel() {
-    var raise = RaiseFeatureLevel.newBuilder().setLevel(FeatureLevels.SUPPORTED);
-    append(Partitions.SYSTEM, List.of(Operation.newBuilder().setRaiseFeatureLevel(raise).build()));
-  }
-
   CollectionState create(String name, int dimension, int shards, Map<String, String> schema) {
     return create(
         CollectionDefinition.newBuilder()
