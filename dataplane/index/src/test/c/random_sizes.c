@@ -7,6 +7,8 @@
 #include <stdlib.h>
 
 #include "../../main/c/edge_kernel.c"
+#include "../../main/c/query_table.c"
+#include "../../main/c/row_kernel.c"
 
 enum { ROUNDS = 5000, WIDTH_MAX = 512 };
 
@@ -54,6 +56,29 @@ static void one_round(int missing) {
   }
 }
 
+static void rows_and_tables(void) {
+  enum { COUNT_MAX = 11 };
+  int kind = rand() % 3, lanes = 8 << rand() % 2, length = 16 * (1 + rand() % 12);
+  int count = 1 + rand() % COUNT_MAX;
+  float *query = random_bytes(4 * length), *into = random_bytes(4 * count);
+  char *entries = random_bytes(4 * length), **rows = random_bytes(count * (int)sizeof *rows);
+  for (int i = 0; i < count; i++) {
+    rows[i] = random_bytes(kind == CODE_PRODUCT ? length : 4 * length);
+  }
+  vecraft_rows(kind, lanes, query, length, (const char *const *)rows, rand() % count, count, into);
+  into[0] = vecraft_row(kind, lanes, query, length, rows[0]);
+  into[0] += vecraft_dot(lanes, query, query, length) + vecraft_sum(lanes, query, length);
+  vecraft_copy(kind, rows[0], 2, query, length);
+  vecraft_entries(query, length, (float)vecraft_widest(query, length), entries);
+  for (int i = 0; i < count; i++) {
+    free(rows[i]);
+  }
+  free(rows);
+  free(entries);
+  free(into);
+  free(query);
+}
+
 int main(int count, char **arguments) {
   if (count != 3) {
     return 2;
@@ -61,6 +86,7 @@ int main(int count, char **arguments) {
   srand((unsigned)atoll(arguments[1]));
   for (int round = 0; round < ROUNDS; round++) {
     one_round(atoi(arguments[2]));
+    rows_and_tables();
   }
   printf("%d rounds\n", ROUNDS);
 }

@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -30,9 +32,14 @@ final class ComparisonPart {
 
   /**
    * @param buildThreadSeconds without the compiler and the collector of a JVM
+   * @param withoutEf the default search, of our own index
    */
   private record Run(
-      double buildCpuSeconds, double buildThreadSeconds, long bytes, List<Point> points) {
+      double buildCpuSeconds,
+      double buildThreadSeconds,
+      long bytes,
+      List<Point> points,
+      Optional<Point> withoutEf) {
     double perSecondAt(double recall) {
       return SearchWidths.perSecondAt(points, recall);
     }
@@ -59,8 +66,9 @@ final class ComparisonPart {
         report.part(
             "hnswlib",
             ("Compared with other libraries: one thread, CPU time of the process; x: times as good"
-                    + " as hnswlib (M %d, efConstruction %d)")
-                .formatted(IndexVariant.M, IndexVariant.EF_CONSTRUCTION));
+                    + " as hnswlib (M %d, efConstruction %d); %s")
+                .formatted(
+                    IndexVariant.M, IndexVariant.EF_CONSTRUCTION, IndexVariant.DEFAULT_NOTE));
   }
 
   /**
@@ -178,6 +186,10 @@ final class ComparisonPart {
           .put("x@" + recall, best / most(hnswlib, run -> run.perSecondAt(recall)));
       row.put("spread@" + recall, spread(own, run -> run.perSecondAt(recall)));
     }
+    own.stream()
+        .flatMap(run -> run.withoutEf.stream())
+        .max(Comparator.comparingDouble(Point::perSecond))
+        .ifPresent(best -> row.put("recall no ef", best.recall).put("qps no ef", best.perSecond));
   }
 
   private static double least(List<Run> runs, ToDoubleFunction<Run> figure) {
@@ -197,18 +209,22 @@ final class ComparisonPart {
   private static Run run(JsonNode result) {
     List<Point> points = new ArrayList<>();
     for (JsonNode point : result.path("points")) {
-      points.add(
-          new Point(
-              point.path("ef").asInt(),
-              point.path("recall").asDouble(),
-              point.path("perSecond").asDouble()));
+      points.add(point(point));
     }
     double build = result.path("buildCpuSeconds").asDouble();
     return new Run(
         build,
         result.path("buildThreadSeconds").asDouble(build),
         result.path("bytes").asLong(),
-        points);
+        points,
+        Optional.ofNullable(result.get("withoutEf")).map(ComparisonPart::point));
+  }
+
+  private static Point point(JsonNode point) {
+    return new Point(
+        point.path("ef").asInt(),
+        point.path("recall").asDouble(),
+        point.path("perSecond").asDouble());
   }
 
   private JsonNode library(String engine, Path set) throws IOException {

@@ -19,7 +19,7 @@ import org.HdrHistogram.Histogram;
 /** Builds the index of one data set with one thread and searches it, as a library. */
 final class IndexRun {
   /** Narrow and wide searches take different branches, and each new one is compiled again. */
-  private static final List<Integer> WARM_UP_EFS = List.of(DataSet.K, 40);
+  private static final List<Integer> WARM_UP_EFS = List.of(DataSet.K, 40, VectorIndex.EF_AUTO);
 
   /** A few passes of a fast engine are shorter than a disturbance. As in library_run.py. */
   private static final long POINT_NS_MIN = 500_000_000L;
@@ -60,9 +60,14 @@ final class IndexRun {
    * @param buildCpuSeconds CPU time of the process while it built, compiler and collector included
    * @param bytes of the vectors, codes and links as the index stores them, which is also what it
    *     holds of them in memory, but for unused rows
+   * @param withoutEf what a search with the default gave
    */
   record Result(
-      double buildCpuSeconds, double buildThreadSeconds, long bytes, List<Point> points) {}
+      double buildCpuSeconds,
+      double buildThreadSeconds,
+      long bytes,
+      List<Point> points,
+      Point withoutEf) {}
 
   /**
    * Builds and searches.
@@ -88,7 +93,8 @@ final class IndexRun {
           break;
         }
       }
-      return new Result(buildCpu, buildThread, storedBytes(index, scratch), points);
+      Point withoutEf = search(index, set, VectorIndex.EF_AUTO, passes);
+      return new Result(buildCpu, buildThread, storedBytes(index, scratch), points, withoutEf);
     }
   }
 

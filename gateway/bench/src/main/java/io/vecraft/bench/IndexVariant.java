@@ -16,6 +16,12 @@ enum IndexVariant {
   FLOAT32_FAST(Quantization.NONE, Layout.FAST),
   LVQ8_FAST(Quantization.LVQ8, Layout.FAST);
 
+  /** What a collection without settings has while its memory suffices. */
+  static final IndexVariant DEFAULT = LVQ8_FAST;
+
+  /** For the titles of tables. */
+  static final String DEFAULT_NOTE = "the default is " + DEFAULT.title() + " with no ef";
+
   static final int M = 16;
   static final int EF_CONSTRUCTION = 100;
 

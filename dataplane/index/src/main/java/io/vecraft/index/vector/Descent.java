@@ -40,6 +40,10 @@ final class Descent {
     this.metric = metric;
   }
 
+  Metric metric() {
+    return metric;
+  }
+
   /**
    * A node near the query of the scratch's scorer, from the levels above {@code level}. Overwrites
    * the pool.

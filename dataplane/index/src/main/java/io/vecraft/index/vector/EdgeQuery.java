@@ -17,7 +17,7 @@ final class EdgeQuery {
   /** The square of a query's length in squares of its distance from a node, at most. */
   private static final float SQUARES_MAX = 1000;
 
-  private final EdgeCodes codes;
+  final EdgeCodes codes;
   private final float[] rotated;
   private final QueryTable table;
   final EdgeKernel kernel;
@@ -33,6 +33,11 @@ final class EdgeQuery {
     this.rotated = new float[codes.length()];
     this.table = new QueryTable(codes.length());
     this.kernel = EdgeKernel.of(table, estimates);
+  }
+
+  /** The error of estimates is in proportion to this. */
+  double error() {
+    return 1 / Math.sqrt(codes.dimension());
   }
 
   /** Sets the query; false if its numbers are too large for estimates. */

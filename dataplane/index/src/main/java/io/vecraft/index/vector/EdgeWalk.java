@@ -9,7 +9,8 @@ import java.util.Arrays;
  *   <li>Nodes wait in a {@link Beam} in the order of their estimates.
  *   <li>A step compares one vector, that of the nearest, adds it to the results if the filter
  *       accepts it, and offers its neighbours to the beam.
- *   <li>The walk ends early when the nearest estimate is clearly beyond the k-th result.
+ *   <li>The walk ends early when the nearest estimate is beyond the k-th result by a margin that
+ *       grows with {@code ef}.
  *   <li>If the beam runs out and the filter has refused too much of it, it is widened, and the
  *       neighbours of all visited nodes are offered again.
  * </ol>
@@ -30,13 +31,12 @@ final class EdgeWalk {
   private static final double GROWTH_MIN = 1.15;
 
   /**
-   * What is clearly beyond a result, as a share of its {@link EdgeQuery#gap}: this for each
-   * candidate of the search, and a few errors of an estimate, which shrink with the root of the
-   * dimension.
+   * The margin, as a share of a result's {@link EdgeQuery#gap}: this for each candidate of the
+   * search, and a part of the error of an estimate, which shrinks with the root of the dimension.
    */
-  private static final double MARGIN_PER_CANDIDATE = 0.0015;
+  private static final double MARGIN_PER_CANDIDATE = 0.0016;
 
-  private static final double MARGIN_OF_ERRORS = 2;
+  private static final double MARGIN_OF_ERRORS = 0.5;
 
   private final Graph graph;
   private final EdgeCodes codes;
@@ -53,12 +53,15 @@ final class EdgeWalk {
   private int steps;
   private int accepted;
 
+  /** Estimates beyond it are of no use to the search; infinite until that has its results. */
+  private float reach;
+
   EdgeWalk(Graph graph, EdgeCodes codes, Scratch scratch) {
     this.graph = graph;
     this.codes = codes;
     this.scratch = scratch;
     this.query = new EdgeQuery(codes);
-    this.error = 1 / Math.sqrt(codes.dimension());
+    this.error = query.error();
   }
 
   /**
@@ -73,7 +76,7 @@ final class EdgeWalk {
     if (!query.set(vector) || !begin(start, width(ef))) {
       return false;
     }
-    clearResults(k, ef);
+    clearResults(k);
     float margin = (float) (MARGIN_OF_ERRORS * error + MARGIN_PER_CANDIDATE * ef);
     // Some steps beyond the first results lead out of a cluster that is not the nearest.
     int stepsMin = (k + ef) / 2;
@@ -82,7 +85,7 @@ final class EdgeWalk {
       double share = (accepted + 0.5) / (steps + 0.5);
       // As the pool does: where most is refused, the walk is long enough with fewer accepted.
       double wanted = Math.max(width(k), width(ef) * Math.min(1, 2 * share)) / share;
-      if (beam.peek() >= 0 || wanted < GROWTH_MIN * beam.width()) {
+      if (beam.peek() >= 0 || beam.bound() >= reach || wanted < GROWTH_MIN * beam.width()) {
         return isReliable(k);
       }
       if (wanted > Beam.WIDTH_MAX || limit.isReached(scratch.visited)) {
@@ -90,6 +93,18 @@ final class EdgeWalk {
       }
       widen((int) wanted);
     }
+  }
+
+  /** Runs a {@link ReachWalk}, with estimates if they suit the query. */
+  boolean nearestInReach(
+      float[] vector, int start, int size, int k, OrdinalFilter filter, WalkLimit limit) {
+    if (query.set(vector) && query.tellsApart(start, scratch.scorer.score(start))) {
+      boolean ended = scratch.reachWalk.nearest(query, start, size, k, filter, limit);
+      if (!ended || isReliable(k)) {
+        return ended;
+      }
+    }
+    return scratch.reachWalk.nearest(null, start, size, k, filter, limit);
   }
 
   /**
@@ -105,7 +120,7 @@ final class EdgeWalk {
     if (start == ordinal || !query.setStored(ordinal) || !begin(start, ef)) {
       return false;
     }
-    spread(OrdinalFilter.ALL, links, Integer.MAX_VALUE, 0);
+    spread(OrdinalFilter.ALL, links, Integer.MAX_VALUE, Float.POSITIVE_INFINITY);
     return isReliable(links);
   }
 
@@ -119,8 +134,8 @@ final class EdgeWalk {
   }
 
   /** Fills the pool again as the last successful search left it. */
-  void restoreResults(int k, int ef) {
-    clearResults(k, ef);
+  void restoreResults(int k) {
+    clearResults(k);
     for (int i = 0; i < steps; i++) {
       if ((visited[i] & Scores.ACCEPTED) != 0) {
         scratch.pool.addResult(Scores.score(visited[i]), Scores.ordinal(visited[i]));
@@ -128,8 +143,8 @@ final class EdgeWalk {
     }
   }
 
-  private void clearResults(int k, int ef) {
-    int kept = Math.min(ef, GraphHits.nodesFor(k));
+  private void clearResults(int k) {
+    int kept = GraphHits.nodesFor(k);
     scratch.pool.reset(kept, kept, 0);
   }
 
@@ -143,6 +158,7 @@ final class EdgeWalk {
     }
     steps = 0;
     accepted = 0;
+    reach = Float.POSITIVE_INFINITY;
     beam.reset(width);
     beam.offer(Float.MAX_VALUE, start);
     return true;
@@ -165,9 +181,7 @@ final class EdgeWalk {
     Scorer scorer = scratch.scorer;
     int expected = -1;
     for (int node = beam.peek(); node >= 0; node = beam.peek()) {
-      if (steps >= stepsMin
-          && pool.size() >= k
-          && beam.peekEstimate() > reach(pool.get(k - 1), margin)) {
+      if (steps >= stepsMin && beam.peekEstimate() > reach) {
         return;
       }
       long row = codes.row(node);
@@ -181,14 +195,17 @@ final class EdgeWalk {
       // While the node's memory arrives.
       boolean accepts = filter.accepts(node);
       float score = scorer.score(node);
-      offerNeighbours(node, row, score, expected);
       record(node, score, accepts);
+      if (pool.size() >= k && margin < Float.POSITIVE_INFINITY) {
+        reach = reach(pool.get(k - 1), margin);
+      }
+      offerNeighbours(node, row, score, expected);
     }
   }
 
   private float reach(long result, float margin) {
     float score = Scores.score(result);
-    return score + margin * query.gap(scratch.pool.ordinal(result), score);
+    return Scores.ordered(score + margin * query.gap(scratch.pool.ordinal(result), score));
   }
 
   private void record(int node, float score, boolean accepts) {
@@ -220,7 +237,7 @@ final class EdgeWalk {
     }
     long next = codes.row(expected);
     for (int block = 0; block < codes.blocks(); block++) {
-      int slots = query.estimate(row, next, block, score, beam.bound());
+      int slots = query.estimate(row, next, block, score, Math.min(reach, beam.bound()));
       scratch.scorer.prefetch(expected, query.kernel);
       query.kernel.offer(codes.block(row, block), slots, scratch.marks(), scratch.epoch(), beam);
     }

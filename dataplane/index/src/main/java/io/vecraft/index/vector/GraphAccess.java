@@ -142,6 +142,10 @@ final class GraphAccess implements AutoCloseable {
     }
   }
 
+  Metric metric() {
+    return descent.metric();
+  }
+
   /** Makes room for nodes below {@code size}. */
   void ensure(int size) {
     codes.ifPresent(c -> c.ensure(size));
@@ -178,12 +182,28 @@ final class GraphAccess implements AutoCloseable {
       int ef,
       OrdinalFilter filter,
       WalkLimit limit) {
-    boolean coded =
-        scratch.edges.isPresent() && withoutCodes.get() == 0 && graph.entry() != Graph.NO_NODE;
-    if (coded && nearestByCodes(scratch, query, size, k, ef, filter, limit)) {
+    if (isCoded(scratch) && nearestByCodes(scratch, query, size, k, ef, filter, limit)) {
       return true;
     }
     return !limit.isReached(scratch.visited) && walk.nearest(scratch, size, k, ef, filter, limit);
+  }
+
+  /** The same without a number of candidates, by a {@link ReachWalk}. */
+  boolean nearest(
+      Scratch scratch, float[] query, int size, int k, OrdinalFilter filter, WalkLimit limit) {
+    int entry = graph.entry();
+    if (entry == Graph.NO_NODE) {
+      scratch.pool.reset(k, k, 0);
+      return true;
+    }
+    int start = descent.start(scratch, size, entry, 0, k);
+    return isCoded(scratch)
+        ? scratch.edges.orElseThrow().nearestInReach(query, start, size, k, filter, limit)
+        : scratch.reachWalk.nearest(null, start, size, k, filter, limit);
+  }
+
+  private boolean isCoded(Scratch scratch) {
+    return scratch.edges.isPresent() && withoutCodes.get() == 0 && graph.entry() != Graph.NO_NODE;
   }
 
   /** False if it gave up, or a walk without codes has to do it. */
@@ -209,7 +229,7 @@ final class GraphAccess implements AutoCloseable {
     if (scratch.scorer.score(other) < scratch.scorer.score(reached)) {
       return edges.nearest(query, other, size, k, ef, filter, limit);
     }
-    edges.restoreResults(k, ef);
+    edges.restoreResults(k);
     return true;
   }
 

@@ -2,12 +2,18 @@ package io.vecraft.index.vector;
 
 /**
  * The hits of a search among the nodes that its walk has found: the vectors themselves, and their
- * copies where there are some. Where nodes are scored approximately, more than are wanted are
- * compared exactly.
+ * copies where there are some. Where nodes are scored approximately, all that the error of their
+ * scores could bring among the hits are compared exactly.
  */
 final class GraphHits {
-  /** Hits of the approximate walk that are compared exactly, beyond half more than are wanted. */
+  /** Nodes that are enough for usual errors, beyond half more than are wanted. */
   private static final int RESCORE_EXTRA = 8;
+
+  /** Nodes that are compared exactly at most, beyond twice as many as are wanted. */
+  private static final int RESCORE_EXTRA_MAX = 44;
+
+  /** By so many standard errors each of two scores is taken to be wrong. */
+  private static final float ERRORS = 2.5f;
 
   /** Vectors of one node that are compared exactly, if so many are not wanted anyway. */
   private static final int RESCORE_PER_NODE = 512;
@@ -19,15 +25,43 @@ final class GraphHits {
     return k + (k >> 1) + RESCORE_EXTRA;
   }
 
+  /** How many nodes of a walk are used for {@code k} hits at most. */
+  static int nodesMax(int k) {
+    return 2 * k + RESCORE_EXTRA_MAX;
+  }
+
   /** The nearest {@code k}, sorted; the filter is asked of nodes that have copies only. */
   static long[] of(
       Scratch scratch, float[] query, int k, boolean rescore, Copies copies, OrdinalFilter filter) {
-    int wanted = rescore ? nodesFor(k) : k;
+    int wanted = rescore ? inDoubt(scratch, k) : k;
     long[] hits =
         copies.any() && haveCopies(scratch.pool, wanted, copies)
-            ? withCopies(scratch, wanted, rescore, copies, filter)
+            ? withCopies(
+                scratch, rescore ? Math.max(wanted, nodesFor(k)) : k, rescore, copies, filter)
             : nodes(scratch.pool, wanted);
     return rescore ? rescored(scratch, query, k, hits) : hits;
+  }
+
+  /** How many of the accepted nodes may be among the nearest {@code k}; at least {@code k}. */
+  private static int inDoubt(Scratch scratch, int k) {
+    CandidatePool pool = scratch.pool;
+    int count = 0;
+    float last = 0;
+    float error = 0;
+    for (int i = 0; i < pool.size() && count < nodesMax(k); i++) {
+      long entry = pool.get(i);
+      if ((entry & Scores.ACCEPTED) != 0) {
+        float score = Scores.score(entry);
+        error = Math.max(error, scratch.scorer.error(Scores.ordinal(entry), score));
+        if (count < k) {
+          last = score;
+        } else if (score - last > 2 * ERRORS * error) {
+          break;
+        }
+        count++;
+      }
+    }
+    return Math.max(k, count);
   }
 
   /** Whether one of the nearest accepted nodes, or one as near as the last, has copies. */

@@ -80,10 +80,13 @@ final class GraphWalk {
       }
       begin(scratch, ordinal, l == 0 && scratch.edgeWriter.isPresent());
       selection.selectLinks(m);
-      chosen[l] = new Neighbours(selection.ordinals(), selection.scores());
+      if (l == 0) {
+        padFromPool(scratch, ordinal, m);
+      }
+      chosen[l] = selected(scratch);
     }
     // Before the links, whose changes use the selection too.
-    Optional<int[]> near = scratch.edgeWriter.map(writer -> filled(selection, writer));
+    Optional<int[]> near = scratch.edgeWriter.map(writer -> filled(scratch, ordinal, writer));
     for (int l = 0; l < chosen.length; l++) {
       link(scratch, l, ordinal, chosen[l]);
     }
@@ -119,9 +122,27 @@ final class GraphWalk {
   }
 
   /** The neighbours that get codes: the links, then the nearest in other directions. */
-  private static int[] filled(Selection selection, EdgeWriter writer) {
-    selection.fill(writer.slots());
-    return selection.ordinals();
+  private static int[] filled(Scratch scratch, int ordinal, EdgeWriter writer) {
+    scratch.selection.fill(writer.slots());
+    padFromPool(scratch, ordinal, writer.slots());
+    return scratch.selection.ordinals();
+  }
+
+  private static void padFromPool(Scratch scratch, int ordinal, int max) {
+    CandidatePool pool = scratch.pool;
+    Padding.pad(scratch, ordinal, place -> pool.ordinal(pool.get(place)), pool.size(), max);
+  }
+
+  /** The selection, with the scores of those that were padded. */
+  private static Neighbours selected(Scratch scratch) {
+    int[] ordinals = scratch.selection.ordinals();
+    float[] scores = scratch.selection.scores();
+    for (int i = 0; i < scores.length; i++) {
+      if (Float.isNaN(scores[i])) {
+        scores[i] = scratch.scorer.score(ordinals[i]);
+      }
+    }
+    return new Neighbours(ordinals, scores);
   }
 
   /** Writes the codes of a node that is linked already, in a layout that has codes. */
@@ -136,7 +157,7 @@ final class GraphWalk {
     for (int i = 0; i < count; i++) {
       scratch.selection.keep(scratch.links[i]);
     }
-    writer.join(ordinal, filled(scratch.selection, writer));
+    writer.join(ordinal, filled(scratch, ordinal, writer));
   }
 
   /** What a node is to be linked to on a level. */
@@ -186,6 +207,11 @@ final class GraphWalk {
         selection.add(Scores.ordinal(entry) ^ salt, Scores.score(entry), (entry & TOGETHER) != 0);
       }
       selection.selectLinks(graph.width(level));
+      if (level == 0) {
+        // Some room is left, or each further link would need a selection.
+        Padding.pad(
+            scratch, node, place -> Scores.ordinal(candidates[place]) ^ salt, count + 1, m + m / 2);
+      }
       int[] selected = selection.ordinals();
       graph.links(level, node, selected, selected.length);
     }

@@ -31,6 +31,9 @@ final class Lvq8Encoding implements VectorEncoding {
   private static final int CODE_RANGE = 255;
   private static final int TRAILER_BYTES = 16;
 
+  /** The standard deviation of rounding to a whole number. */
+  private static final float CODE_ERROR = (float) Math.sqrt(1.0 / 12);
+
   /** Of vectors of length 1: what rounding makes of two that are multiples of each other. */
   private static final float TOLERANCE = 0x1p-20f;
 
@@ -237,6 +240,9 @@ final class Lvq8Encoding implements VectorEncoding {
 
     private float sum;
 
+    /** Of the query, for DOT. */
+    private float length;
+
     @Override
     public void query(float[] vector) {
       Optional<float[]> subtracted = mean;
@@ -281,7 +287,7 @@ final class Lvq8Encoding implements VectorEncoding {
 
     @Override
     public float queryLength() {
-      return trained ? (float) Math.sqrt(Kernels.dot(query, query)) : before.queryLength();
+      return trained ? length : before.queryLength();
     }
 
     private void subtract(float[] centre) {
@@ -292,6 +298,7 @@ final class Lvq8Encoding implements VectorEncoding {
 
     private void prepare(float[] centre) {
       sum = Kernels.sum(query);
+      length = config.metric() == Metric.DOT ? (float) Math.sqrt(Kernels.dot(query, query)) : 0;
       constant =
           switch (config.metric()) {
             case L2 -> Kernels.dot(query, query);
@@ -336,6 +343,20 @@ final class Lvq8Encoding implements VectorEncoding {
           config.metric() == Metric.L2
               ? AllMemory.getFloat(row, at + 8) + constant - 2 * dot
               : constant - dot);
+    }
+
+    @Override
+    public float error(int ordinal, float score) {
+      if (!trained) {
+        return 0;
+      }
+      float ofNumber = AllMemory.getFloat(codes.address(ordinal), trailer) * CODE_ERROR;
+      return ofNumber
+          * switch (config.metric()) {
+            case COSINE -> 1;
+            case DOT -> length;
+            case L2 -> 2 * (float) Math.sqrt(Math.abs(score)) + ofNumber * config.dimension();
+          };
     }
 
     @Override

@@ -1,8 +1,15 @@
 package io.vecraft.index.vector;
 
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_FLOAT;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
 import io.vecraft.index.memory.AllMemory;
 import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
 
 /**
  * For each four numbers of a rotated query the sums of all sixteen subsets, as bytes: one
@@ -27,6 +34,7 @@ final class QueryTable {
   private static final long THIRD = 0x0101010100000000L;
 
   private final MemorySegment entries;
+  private final boolean isNative = NativeLibrary.isUsed();
   private float unit;
   private float offset;
 
@@ -37,6 +45,22 @@ final class QueryTable {
 
   /** Computes the entries; false if the numbers are too large or too small for that. */
   boolean set(float[] rotated) {
+    if (rotated.length * 4 != bytes()) {
+      throw new IllegalArgumentException("rotated: " + rotated.length + " numbers do not fit");
+    }
+    int widest = isNative ? Native.widest(rotated) : widest(rotated);
+    unit = Float.intBitsToFloat(widest) / (ENTRY_MAX - ROUNDING);
+    float inverse = unit > 0 ? 1 / unit : 0;
+    if (!Float.isFinite(unit) || !Float.isFinite(inverse)) {
+      return false;
+    }
+    int total = isNative ? Native.write(rotated, inverse, address()) : write(rotated, inverse);
+    offset = -0.5f * total * unit;
+    return Float.isFinite(offset);
+  }
+
+  /** The bits of the largest sum of four magnitudes. */
+  private static int widest(float[] rotated) {
     // The bits of positive numbers have their order, with infinity and NaN last.
     int widest = 0;
     for (int i = 0; i < rotated.length; i += 4) {
@@ -45,11 +69,11 @@ final class QueryTable {
               + (Math.abs(rotated[i + 2]) + Math.abs(rotated[i + 3]));
       widest = Math.max(widest, Float.floatToRawIntBits(range) & Integer.MAX_VALUE);
     }
-    unit = Float.intBitsToFloat(widest) / (ENTRY_MAX - ROUNDING);
-    float inverse = unit > 0 ? 1 / unit : 0;
-    if (!Float.isFinite(unit) || !Float.isFinite(inverse)) {
-      return false;
-    }
+    return widest;
+  }
+
+  /** Writes the entries, and returns the sum of their ranges. */
+  private int write(float[] rotated, float inverse) {
     long at = address();
     int total = 0;
     for (int i = 0; i < rotated.length; i += 4) {
@@ -65,8 +89,7 @@ final class QueryTable {
       AllMemory.setLong(at, 4L * i + Long.BYTES, eight + d * ALL);
       total += range;
     }
-    offset = -0.5f * total * unit;
-    return Float.isFinite(offset);
+    return total;
   }
 
   private static int rounded(float small) {
@@ -88,5 +111,32 @@ final class QueryTable {
 
   float offset() {
     return offset;
+  }
+
+  /** The same passes in {@code query_table.c}. */
+  private static final class Native {
+    private static final MethodHandle WIDEST =
+        NativeLibrary.link("vecraft_widest", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT));
+    private static final MethodHandle ENTRIES =
+        NativeLibrary.link(
+            "vecraft_entries",
+            FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT, JAVA_FLOAT, JAVA_LONG));
+
+    static int widest(float[] rotated) {
+      try {
+        return (int) WIDEST.invokeExact(MemorySegment.ofArray(rotated), rotated.length);
+      } catch (Throwable e) {
+        throw NativeKernels.failed(e);
+      }
+    }
+
+    static int write(float[] rotated, float inverse, long entries) {
+      try {
+        return (int)
+            ENTRIES.invokeExact(MemorySegment.ofArray(rotated), rotated.length, inverse, entries);
+      } catch (Throwable e) {
+        throw NativeKernels.failed(e);
+      }
+    }
   }
 }

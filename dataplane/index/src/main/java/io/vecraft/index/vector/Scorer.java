@@ -20,6 +20,11 @@ interface Scorer {
   /** The score of one ordinal, the same to the last bit. */
   float score(int ordinal);
 
+  /** The standard deviation of an ordinal's score from its exact one. */
+  default float error(int ordinal, float score) {
+    return 0;
+  }
+
   /** Starts to load what the score of an ordinal reads. */
   void prefetch(int ordinal, EdgeKernel kernel);
 

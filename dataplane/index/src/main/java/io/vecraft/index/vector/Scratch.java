@@ -18,6 +18,7 @@ final class Scratch {
   final Scorer between;
 
   final Scorer exact;
+  final ReachWalk reachWalk;
   final CandidatePool pool = new CandidatePool();
   final int[] links;
   final float[] scores;
@@ -48,6 +49,7 @@ final class Scratch {
       Optional<EdgeCodes> codes,
       GraphAccess access) {
     this.access = access;
+    this.reachWalk = new ReachWalk(graph, this, access.metric());
     this.scorer = encoding.scorer();
     this.between = encoding.scorer();
     this.exact = exact.scorer();

@@ -30,6 +30,9 @@ public final class VectorIndex implements AutoCloseable {
   /** Most hits of a search. */
   public static final int K_MAX = 10_000;
 
+  /** As the {@code ef} of a search: it walks as far as the query needs. */
+  public static final int EF_AUTO = 0;
+
   private static final int SCAN_BATCH = 64;
 
   private final FloatEncoding exact;
@@ -391,7 +394,7 @@ public final class VectorIndex implements AutoCloseable {
    * a walk that meets too few accepted vectors gives up with an empty result.
    *
    * @param k at most so many hits, 1 to 10,000
-   * @param ef candidates kept while searching; {@code k} if less
+   * @param ef candidates kept while searching; {@code k} if less; or {@link #EF_AUTO}
    */
   public SearchResult search(float[] query, int k, int ef, OrdinalFilter filter) {
     return search(query, k, ef, filter, WalkLimit.NONE);
@@ -414,7 +417,10 @@ public final class VectorIndex implements AutoCloseable {
           filter == OrdinalFilter.ALL
               ? WalkLimit.NONE
               : visited -> visited > visitMax || limit.isReached(visited);
-      boolean ended = scratch.access.nearest(scratch, query, size, k, candidates, ofNodes, both);
+      boolean ended =
+          ef == EF_AUTO
+              ? scratch.access.nearest(scratch, query, size, k, ofNodes, limit)
+              : scratch.access.nearest(scratch, query, size, k, candidates, ofNodes, both);
       if (!ended) {
         return new SearchResult(new int[0], new float[0], 0, scratch.visited);
       }

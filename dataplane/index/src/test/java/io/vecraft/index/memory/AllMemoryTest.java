@@ -118,6 +118,6 @@ class AllMemoryTest {
         }
       }
     }
-    assertThat(users).containsExactly("Kernels.java");
+    assertThat(users).containsExactly("JavaKernels.java");
   }
 }

@@ -65,11 +65,13 @@ class JavaKernelSearchTest {
     try (VectorIndex index = VectorIndex.open(config, directory, files)) {
       for (OrdinalFilter filter : FILTERS) {
         for (float[] query : queries) {
-          SearchResult result = index.search(query, K, 16, filter);
-          results.add(
-              Arrays.toString(result.ordinals())
-                  + Arrays.toString(result.distances())
-                  + result.visited());
+          for (int ef : new int[] {16, VectorIndex.EF_AUTO}) {
+            SearchResult result = index.search(query, K, ef, filter);
+            results.add(
+                Arrays.toString(result.ordinals())
+                    + Arrays.toString(result.distances())
+                    + result.visited());
+          }
         }
       }
     }

@@ -26,8 +26,8 @@ final class SearchPlanner {
 
   private static final int SAMPLES = 256;
 
-  /** How many times more candidates a search keeps whose query {@link #isAmongRefused}. */
-  static final int EF_FACTOR_AMONG_REFUSED = 4;
+  /** How many times longer the walk of a query is that {@link #isAmongRefused}. */
+  private static final int EF_FACTOR_AMONG_REFUSED = 4;
 
   /** Matches that a walk should have met before their lack counts: else chance explains it. */
   private static final int EXPECTED_MATCHES_MIN = 8;
@@ -59,7 +59,7 @@ final class SearchPlanner {
 
   /**
    * Whether a query lies among records that its filter refuses. The nearest matches are then far
-   * from it and from each other, and a search of the usual width misses many.
+   * from it and from each other, and a walk takes long to find them.
    *
    * @param share of all rows that match, 0 to 1
    * @param met the same of the rows that a walk of the graph has met
@@ -68,9 +68,13 @@ final class SearchPlanner {
     return met < share / 2;
   }
 
-  /** Whether a query that {@link #isAmongRefused} is best scanned, whatever its walk has met. */
-  static boolean scanAmongRefused(VectorIndex index, long possible, double share, int k, int ef) {
-    return scanMatching(index, possible, share / 2, k, EF_FACTOR_AMONG_REFUSED * ef);
+  /**
+   * Whether a query that {@link #isAmongRefused} is best scanned.
+   *
+   * @param met the share of matches among the rows that its walk meets
+   */
+  static boolean scanAmongRefused(VectorIndex index, long possible, double met, int k, int ef) {
+    return scanMatching(index, possible, met, k, EF_FACTOR_AMONG_REFUSED * ef);
   }
 
   /** As {@link #isAmongRefused}, of a walk in progress that has met so many rows. */

@@ -21,14 +21,16 @@ import org.roaringbitmap.PeekableIntIterator;
  * One search of a shard at a stamp. The planner estimates how many records match and takes the
  * graph or an exact scan of the matching ones; vectors that wait for the graph are scanned exactly
  * beside it; and where the graph finds fewer than k, the scan decides whether more exist. A search
- * without an {@code ef} is planned again, wider, if its query lies among refused records.
+ * without an {@code ef} is planned again if its query lies among refused records.
  *
  * <p>Used once, by one thread.
  */
 public final class ShardSearch {
   private static final int NONE = VersionTable.NONE;
   private static final int CHECKS_PER_LOOK_AT_THE_CLOCK = 256;
-  private static final int EF_DEFAULT = 64;
+
+  /** A search without an {@code ef} is planned as one with so many candidates. */
+  private static final int EF_PLANNED = 64;
 
   private final ShardState state;
   private final ShardReads reads;
@@ -70,7 +72,7 @@ public final class ShardSearch {
     if (options.getExact() || SearchPlanner.scanAll(size, effort())) {
       return scan(index, IntIterator.range(0, size), visible, "scan", 0);
     }
-    SearchResult result = throughGraph(index, visible, effort(), WalkLimit.NONE);
+    SearchResult result = throughGraph(index, visible, WalkLimit.NONE);
     if (result.size() < Math.min(options.getK(), records)) {
       return scan(index, IntIterator.range(0, size), visible, "scan", result.visited());
     }
@@ -93,22 +95,17 @@ public final class ShardSearch {
     long visitMax = SearchPlanner.visitMax(possible);
     boolean scanAmongRefused =
         options.getEf() == 0
-            && SearchPlanner.scanAmongRefused(index, possible, share, options.getK(), effort());
+            && SearchPlanner.scanAmongRefused(index, possible, share / 2, options.getK(), effort());
     WalkLimit limit =
         compared -> compared > visitMax || scanAmongRefused && matches.isClearlyBelow(share);
-    SearchResult result = throughGraph(index, matches, effort(), limit);
+    SearchResult result = throughGraph(index, matches, limit);
     long visited = result.visited();
-    if (result.size() == options.getK()
-        && options.getEf() == 0
-        && SearchPlanner.isAmongRefused(share, matches.share())) {
-      int wider = SearchPlanner.EF_FACTOR_AMONG_REFUSED * effort();
-      if (SearchPlanner.scanMatching(index, possible, matches.share(), options.getK(), wider)) {
-        return scanMatching(index, narrowing, end, visited);
-      }
-      result = throughGraph(index, matches, wider, limit);
-      visited += result.visited();
-    }
-    if (result.size() < options.getK()) {
+    boolean scanAfterAll =
+        options.getEf() == 0
+            && SearchPlanner.isAmongRefused(share, matches.share())
+            && SearchPlanner.scanAmongRefused(
+                index, possible, matches.share(), options.getK(), effort());
+    if (scanAfterAll || result.size() < options.getK()) {
       return scanMatching(index, narrowing, end, visited);
     }
     return hits(result, false, "graph_filtered", visited);
@@ -133,8 +130,8 @@ public final class ShardSearch {
   }
 
   /** The graph, and exactly the vectors that were not in it when the search began. */
-  private SearchResult throughGraph(
-      VectorIndex index, OrdinalFilter filter, int ef, WalkLimit limit) {
+  private SearchResult throughGraph(VectorIndex index, OrdinalFilter filter, WalkLimit limit) {
+    int ef = options.getEf() > 0 ? options.getEf() : VectorIndex.EF_AUTO;
     int[] unlinked = index.unlinked();
     SearchResult graph = index.search(spec.vector(), options.getK(), ef, filter, limit);
     // A walk that gave up has no hits; those of the tail alone must not pass for its result.
@@ -190,7 +187,7 @@ public final class ShardSearch {
   }
 
   private int effort() {
-    return Math.max(options.getK(), options.getEf() > 0 ? options.getEf() : EF_DEFAULT);
+    return Math.max(options.getK(), options.getEf() > 0 ? options.getEf() : EF_PLANNED);
   }
 
   /** Looks at the clock once in a while; always true. */

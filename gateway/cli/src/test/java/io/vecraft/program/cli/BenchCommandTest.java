@@ -54,6 +54,10 @@ class BenchCommandTest {
     }
     assertThat(report.path("ingest").findValuesAsText("vectors")).containsExactly("1500");
     assertThat(report.path("search").findValuesAsText("codes")).contains("none", "lvq8");
+    assertThat(report.path("search").get(0).path("layout").asText()).isEqualTo("fast");
+    assertThat(report.path("search").findValues("recall no ef"))
+        .isNotEmpty()
+        .allMatch(recall -> recall.asDouble() >= 0.995);
     assertThat(report.path("protocol").findValuesAsText("protocol"))
         .containsExactly("REST", "gRPC");
     for (JsonNode row : report.path("protocol")) {
@@ -125,6 +129,7 @@ class BenchCommandTest {
       assertThat(row.path("build cpu s").asDouble()).as("%s", row).isPositive();
       if (row.path("engine").asText().startsWith("vecraft")) {
         assertThat(row.path("qps@0.95").asDouble()).as("%s", row).isPositive();
+        assertThat(row.path("recall no ef").asDouble()).as("%s", row).isGreaterThan(0.99);
         assertThat(row.path("bytes/vector").asLong()).as("%s", row).isPositive();
       }
     }

@@ -1,0 +1,97 @@
+/*
+ * Distances of a query to rows, for x86-64 with AVX2 and FMA. Unlike the Vector API they are fast
+ * before the JVM has compiled anything, and they prefetch.
+ *
+ * JavaKernels computes the same bits. The order of its additions depends on the lanes of the JVM's
+ * vectors, so the functions take those, 8 or 16, as an argument. Lengths are multiples of them.
+ */
+#include "rows.h"
+
+enum { GROUP = 4 };
+
+/* Prefetches the next rows while it compares GROUP of them, whose additions overlap. */
+ROW_INLINE void group(enum row_kind kind, int lanes, const float *query, int length,
+                      const char *const rows[2 * GROUP], float totals[GROUP]) {
+  __m256 sums[GROUP][2];
+  for (int r = 0; r < GROUP; r++) {
+    sums[r][0] = sums[r][1] = _mm256_setzero_ps();
+  }
+  for (int j = 0; j < length; j += 16) {
+    for (int r = 0; r < GROUP; r++) {
+      if (kind != CODE_PRODUCT || j % 64 == 0) {
+        _mm_prefetch(rows[GROUP + r] + (kind == CODE_PRODUCT ? j : 4 * j), _MM_HINT_T0);
+      }
+      sums[r][0] = row_add(kind, sums[r][0], query, rows[r], j);
+      sums[r][lanes / 16] = row_add(kind, sums[r][lanes / 16], query, rows[r], j + 8);
+    }
+  }
+  for (int r = 0; r < GROUP; r++) {
+    totals[r] = row_total(lanes, sums[r][0], sums[r][1]);
+  }
+}
+
+ROW_INLINE void groups(enum row_kind kind, int lanes, const float *query, int length,
+                       const char *const *rows, int count, float *into) {
+  if (kind == CODE_PRODUCT) {
+    /* Such rows are short, and the numbers that decode them follow. */
+    for (int i = 0; i < count; i++) {
+      _mm_prefetch(rows[i], _MM_HINT_T0);
+      _mm_prefetch(rows[i] + length, _MM_HINT_T0);
+    }
+  }
+  for (int i = 0; i < count; i += GROUP) {
+    if (i == count - 1) {
+      into[i] = row_one(kind, lanes, query, length, rows[i]);
+      return;
+    }
+    const char *some[2 * GROUP];
+    for (int r = 0; r < 2 * GROUP; r++) {
+      some[r] = rows[i + r < count ? i + r : count - 1];
+    }
+    float totals[GROUP];
+    group(kind, lanes, query, length, some, totals);
+    for (int r = 0; r < GROUP; r++) {
+      into[i + r < count ? i + r : count - 1] = totals[r];
+    }
+  }
+}
+
+/* Each kind and number of lanes gets a loop in which both are constants. */
+#define BY_LANES(function, kind, ...) \
+  (lanes == 8 ? function(kind, 8, __VA_ARGS__) : function(kind, 16, __VA_ARGS__))
+#define BY_KIND(function, ...)                                                 \
+  (kind == CODE_PRODUCT ? BY_LANES(function, CODE_PRODUCT, __VA_ARGS__)        \
+   : kind == PRODUCT    ? BY_LANES(function, PRODUCT, __VA_ARGS__)             \
+                        : BY_LANES(function, SQUARED_DISTANCE, __VA_ARGS__))
+
+/* Compares rows[from] to rows[to - 1]; length is a multiple of 16. */
+ROW_AVX2 void vecraft_rows(int kind, int lanes, const float *query, int length,
+                           const char *const *rows, int from, int to, float *into) {
+  BY_KIND(groups, query, length, rows + from, to - from, into + from);
+}
+
+ROW_AVX2 float vecraft_row(int kind, int lanes, const float *query, int length, const char *row) {
+  return BY_KIND(row_one, query, length, row);
+}
+
+ROW_AVX2 float vecraft_dot(int lanes, const float *a, const float *b, int length) {
+  return BY_LANES(row_one, PRODUCT, a, length, (const char *)b);
+}
+
+/* Copies the numbers or codes of a row, each times factor. */
+ROW_AVX2 void vecraft_copy(int kind, const char *row, float factor, float *into, int length) {
+  for (int j = 0; j < length; j += 8) {
+    _mm256_storeu_ps(into + j, _mm256_mul_ps(row_load(kind, row, j), _mm256_set1_ps(factor)));
+  }
+}
+
+ROW_AVX2 float vecraft_sum(int lanes, const float *numbers, int length) {
+  __m256 lower = _mm256_setzero_ps(), upper = lower;
+  for (int j = 0; j < length; j += lanes) {
+    lower = _mm256_add_ps(lower, _mm256_loadu_ps(numbers + j));
+    if (lanes == 16) {
+      upper = _mm256_add_ps(upper, _mm256_loadu_ps(numbers + j + 8));
+    }
+  }
+  return row_total(lanes, lower, upper);
+}
