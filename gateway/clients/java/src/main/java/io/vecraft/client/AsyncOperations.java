@@ -33,15 +33,32 @@ public final class AsyncOperations {
   private final Optional<SessionTokens> session;
   private final RecordParts.Limits limits;
 
+  /** A thread that will wait for the futures, and so may as well send the requests. */
+  private final @Nullable Thread waiting;
+
   AsyncOperations(
       Connection connection, Optional<SessionTokens> session, RecordParts.Limits limits) {
+    this(connection, session, limits, null);
+  }
+
+  private AsyncOperations(
+      Connection connection,
+      Optional<SessionTokens> session,
+      RecordParts.Limits limits,
+      @Nullable Thread waiting) {
     this.connection = connection;
     this.session = session;
     this.limits = limits;
+    this.waiting = waiting;
+  }
+
+  /** The same calls, which block this thread where that is faster. */
+  AsyncOperations blocking() {
+    return new AsyncOperations(connection, session, limits, Thread.currentThread());
   }
 
   private <T> CompletableFuture<T> send(Supplier<Call<T>> call) {
-    return later(() -> connection.send(call.get(), session));
+    return later(() -> connection.send(call.get(), session, Thread.currentThread().equals(waiting)));
   }
 
   /** The work, or what it throws as a failed future. */

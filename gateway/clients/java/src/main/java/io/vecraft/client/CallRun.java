@@ -108,7 +108,9 @@ final class CallRun<T> {
         limit.cancel(false);
         try {
           if (response != null) {
-            answered(response, request);
+            answered(
+                new RestResponse(response.statusCode(), response.body(), response.headers()),
+                request);
           } else {
             failed(isLate.get() ? late() : cause(failure));
           }
@@ -121,6 +123,30 @@ final class CallRun<T> {
       }
     } catch (RuntimeException e) {
       result.completeExceptionally(e);
+    }
+  }
+
+  /** Sends the request and waits for its response; further attempts go the other way. */
+  void attemptOn(DirectConnections direct) {
+    CompletableFuture<Boolean> sent = new CompletableFuture<>();
+    exchange = sent;
+    if (result.isDone()) {
+      return;
+    }
+    Future<?> limit = connection.later(connection.settings().timeout(), () -> sent.cancel(true));
+    try {
+      HttpRequest request = request();
+      answered(direct.exchange(request, call.request().body(), sent), request);
+    } catch (IOException e) {
+      if (Thread.currentThread().isInterrupted()) {
+        result.completeExceptionally(Operations.interrupted());
+      } else {
+        failed(sent.isCancelled() ? late() : e);
+      }
+    } catch (RuntimeException | Error e) {
+      result.completeExceptionally(e);
+    } finally {
+      limit.cancel(false);
     }
   }
 
@@ -175,8 +201,7 @@ final class CallRun<T> {
     return request.build();
   }
 
-  private void answered(HttpResponse<byte[]> http, HttpRequest request) {
-    RestResponse response = new RestResponse(http.statusCode(), http.body(), http.headers());
+  private void answered(RestResponse response, HttpRequest request) {
     Duration atLeast = retryAfter(response);
     if (response.status() < 400) {
       Answer answer = answer(response);

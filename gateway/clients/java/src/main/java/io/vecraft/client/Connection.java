@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>When {@link #close} returns, every call has ended and no thread of the client runs any more.
  */
 final class Connection implements AutoCloseable {
-  private static final Duration CONNECT_LIMIT = Duration.ofSeconds(5);
+  static final Duration CONNECT_LIMIT = Duration.ofSeconds(5);
   private static final Duration END_LIMIT = Duration.ofSeconds(5);
   private static final int WARNINGS_MAX = 1_000;
   private static final AtomicInteger NUMBER = new AtomicInteger();
@@ -43,6 +43,9 @@ final class Connection implements AutoCloseable {
   private final Set<CallRun<?>> running = ConcurrentHashMap.newKeySet();
   private final Set<String> warned = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean isClosed = new AtomicBoolean();
+
+  /** Empty if the caller has given an HTTP client, through which every request then goes. */
+  private final Optional<DirectConnections> direct;
 
   /** Whether attempts ask the server for more time than it takes by itself. */
   private volatile boolean asksForTime = true;
@@ -87,7 +90,12 @@ final class Connection implements AutoCloseable {
             0, Integer.MAX_VALUE, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
     timer = new ScheduledThreadPoolExecutor(1, factory);
     timer.setRemoveOnCancelPolicy(true);
-    http = settings.shared().orElseGet(() -> newHttpClient(settings, threads));
+    HttpClient client = settings.shared().orElseGet(() -> newHttpClient(settings, threads));
+    http = client;
+    direct =
+        settings.shared().isPresent()
+            ? Optional.empty()
+            : Optional.of(new DirectConnections(settings.endpoint(), client.sslContext(), threads));
   }
 
   private static HttpClient newHttpClient(Settings settings, Executor threads) {
@@ -127,12 +135,19 @@ final class Connection implements AutoCloseable {
     asksForTime = false;
   }
 
-  <T> CompletableFuture<T> send(Call<T> call, Optional<SessionTokens> session) {
+  /**
+   * Starts a call.
+   *
+   * @param mayBlock whether this thread may make the first attempt itself
+   */
+  <T> CompletableFuture<T> send(Call<T> call, Optional<SessionTokens> session, boolean mayBlock) {
     CallRun<T> run = new CallRun<>(this, call, session);
     running.add(run);
     run.result().whenComplete((result, failure) -> running.remove(run));
     if (isClosed.get()) {
       run.fail(closed());
+    } else if (mayBlock && direct.isPresent() && direct.get().takes(call.request())) {
+      run.attemptOn(direct.get());
     } else {
       run.attempt();
     }
@@ -216,6 +231,7 @@ final class Connection implements AutoCloseable {
     http = null;
     timer.shutdownNow();
     running.forEach(run -> run.fail(closed()));
+    direct.ifPresent(DirectConnections::close);
     boolean waits = !(Thread.currentThread() instanceof ClientThread);
     if (settings.shared().isEmpty()) {
       shutDown(client, waits);

@@ -53,7 +53,7 @@ record Endpoint(URI uri) {
   }
 
   /** The proxy that the JVM's settings choose, in the way of the JDK's HTTP client. */
-  private Optional<String> proxy() {
+  Optional<String> proxy() {
     return Optional.ofNullable(ProxySelector.getDefault())
         .filter(selector -> !isLocal())
         .flatMap(selector -> selector.select(uri).stream().findFirst())

@@ -40,23 +40,24 @@ final class InOrder<P, R> {
 
   private void next() {
     try {
-      if (all.isDone()) {
-        return;
-      }
-      if (!parts.hasNext()) {
-        all.complete(results);
-        return;
-      }
-      CompletableFuture<R> running = call.apply(parts.next());
-      current = running;
-      running.whenComplete((result, failure) -> {
-        if (failure == null) {
-          results.add(result);
-          next();
-        } else {
-          all.completeExceptionally(failure);
+      while (!all.isDone() && parts.hasNext()) {
+        CompletableFuture<R> running = call.apply(parts.next());
+        current = running;
+        if (!running.isDone() || running.isCompletedExceptionally()) {
+          running.whenComplete((result, failure) -> {
+            if (failure == null) {
+              results.add(result);
+              next();
+            } else {
+              all.completeExceptionally(failure);
+            }
+          });
+          return;
         }
-      });
+        // A call that blocks has ended already; a callback for each part would fill the stack.
+        results.add(running.join());
+      }
+      all.complete(results);
     } catch (RuntimeException | Error e) {
       all.completeExceptionally(e);
     }

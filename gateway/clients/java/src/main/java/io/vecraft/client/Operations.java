@@ -64,7 +64,7 @@ public abstract class Operations {
 
   /** Finds the nearest records to a vector, a text or another record. */
   public SearchResponse search(String collection, Search search) {
-    return await(async.search(collection, search));
+    return await(async.blocking().search(collection, search));
   }
 
   /**
@@ -82,7 +82,7 @@ public abstract class Operations {
    * @throws NotFoundException if it does not exist
    */
   public StoredRecord get(String collection, String id) {
-    return await(async.get(collection, id));
+    return await(async.blocking().get(collection, id));
   }
 
   /**
@@ -91,18 +91,18 @@ public abstract class Operations {
    * @throws NotFoundException if it does not exist
    */
   public StoredRecord get(String collection, String id, Consistency consistency) {
-    return await(async.get(collection, id, consistency));
+    return await(async.blocking().get(collection, id, consistency));
   }
 
   /** Reads those of the records that exist, all of one instant. */
   public List<StoredRecord> getMany(String collection, Collection<String> ids) {
-    return await(async.getMany(collection, ids));
+    return await(async.blocking().getMany(collection, ids));
   }
 
   /** Reads those of the records that exist, all of one instant. */
   public List<StoredRecord> getMany(
       String collection, Collection<String> ids, Consistency consistency) {
-    return await(async.getMany(collection, ids, consistency));
+    return await(async.blocking().getMany(collection, ids, consistency));
   }
 
   /** Reads every record of one instant exactly once, whatever is written meanwhile. */
@@ -175,7 +175,7 @@ public abstract class Operations {
    * @throws ConflictException if the precondition of the record does not hold
    */
   public WriteResult insert(String collection, Upsert record) {
-    return await(async.insert(collection, record));
+    return await(async.blocking().insert(collection, record));
   }
 
   /**
@@ -184,7 +184,7 @@ public abstract class Operations {
    * @throws ConflictException if the precondition of the record does not hold
    */
   public WriteResult insert(String collection, Upsert record, WriteOptions options) {
-    return await(async.insert(collection, record, options));
+    return await(async.blocking().insert(collection, record, options));
   }
 
   /** Writes records; see {@link #upsert(String, Iterable, WriteOptions)}. */
@@ -194,7 +194,7 @@ public abstract class Operations {
 
   /** Writes records; see {@link #upsert(String, Iterable, WriteOptions)}. */
   public BatchResult upsert(String collection, Iterable<? extends Upsert> records) {
-    return await(async.upsert(collection, records));
+    return await(async.blocking().upsert(collection, records));
   }
 
   /**
@@ -206,7 +206,7 @@ public abstract class Operations {
    */
   public BatchResult upsert(
       String collection, Iterable<? extends Upsert> records, WriteOptions options) {
-    return await(async.upsert(collection, records, options));
+    return await(async.blocking().upsert(collection, records, options));
   }
 
   /** Writes any number of records; see {@link #upload(String, Stream, UploadOptions)}. */
