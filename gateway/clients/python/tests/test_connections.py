@@ -38,6 +38,7 @@ from vecraft_client import (
     _async_connections,
     _batches,
     _connections,
+    _endpoint,
     _wire,
 )
 
@@ -466,6 +467,21 @@ def test_a_server_that_takes_no_bytes_gets_numbers(
         assert [item.id for item in written.results] == [record["id"] for record in records]
     sent = [request.header("X-Request-Id") for request in server.requests]
     assert sent == ["r", "r", "r-2", "r-3", "r-4"] * 2
+
+
+def test_a_search_of_a_local_server_imports_nothing_slow(server: SocketServer) -> None:
+    program = """
+import sys, vecraft_client
+vecraft_client.VecraftClient(sys.argv[1]).vector_search([1])
+print({"asyncio", "httpx", "ssl", "urllib.request"} & sys.modules.keys())
+"""
+    shown = subprocess.check_output([sys.executable, "-c", program, server.endpoint], text=True)
+    assert shown == "set()\n"
+
+
+@pytest.mark.parametrize("address", ["http://127.0.0.1:8750", "http://localhost:54321"])
+def test_a_local_address_is_read_as_httpx_reads_it(address: str) -> None:
+    assert _endpoint.endpoint_of(address) == _endpoint.Endpoint.of(httpx.URL(address))
 
 
 def test_numbers_of_metadata_keep_their_digits(server: SocketServer) -> None:

@@ -11,7 +11,6 @@ import threading
 from collections.abc import Iterator
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
-import httpx
 import pytest
 
 from vecraft_client import (
@@ -21,6 +20,7 @@ from vecraft_client import (
     VecraftClient,
     VecraftError,
 )
+from vecraft_client._endpoint import endpoint_of
 from vecraft_client._proxy import proxy_for
 
 ONCE = RetryPolicy(attempts=1)
@@ -132,4 +132,4 @@ def test_no_proxy_names_domains_addresses_and_ranges(
 ) -> None:
     monkeypatch.setenv("HTTP_PROXY", "http://127.0.0.1:1")
     monkeypatch.setenv("NO_PROXY", entries)
-    assert (proxy_for(httpx.URL(f"http://{server}:8750")) is None) == direct
+    assert (proxy_for(endpoint_of(f"http://{server}:8750")) is None) == direct

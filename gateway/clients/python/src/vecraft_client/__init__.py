@@ -5,7 +5,8 @@
 >>> client.vector_search(vector=[0.1, 0.2], k=10, consistency_level=ConsistencyLevel.STRONG)
 """
 
-from ._async import AsyncSession, AsyncVecraftClient
+from typing import TYPE_CHECKING, Any
+
 from ._many import SearchManyResponse
 from ._sync import Session, VecraftClient
 from ._upload import RejectedRow, UploadResult, upload
@@ -48,6 +49,22 @@ from .models import (
     WriteResult,
 )
 from .retries import RetryPolicy
+
+if TYPE_CHECKING:
+    from ._async import AsyncSession, AsyncVecraftClient
+else:
+
+    def __getattr__(name: str) -> Any:
+        # Programs without tasks are spared the time of importing asyncio.
+        if name not in ("AsyncSession", "AsyncVecraftClient"):
+            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        from . import _async
+
+        return getattr(_async, name)
+
+    def __dir__() -> list[str]:
+        return sorted({*globals(), *__all__})
+
 
 __all__ = [
     "ApiKey",

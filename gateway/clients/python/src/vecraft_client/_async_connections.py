@@ -8,8 +8,7 @@ from collections import deque
 from collections.abc import Mapping
 from typing import Any, cast
 
-import httpx
-
+from ._lazy import httpx
 from ._wire import IDLE_SECONDS, Reader, Response, Target, input_check
 
 #: Further calls wait, so that thousands of tasks do not use up the files of the process.
@@ -93,7 +92,7 @@ class AsyncConnections:
         """The client for a task of Trio."""
         if self._without_asyncio is None:
             self._without_asyncio = httpx.AsyncClient(
-                base_url=self._target.url,
+                base_url=self._target.url.url,
                 headers=self._target.headers,
                 timeout=self._timeout_seconds,
                 transport=httpx.AsyncHTTPTransport(verify=self._target.tls or False),
@@ -164,7 +163,8 @@ class _Connection(asyncio.Protocol):
     async def exchange(self, request: bytes, timeout_seconds: float | None) -> Response:
         if self._transport.is_closing():
             raise httpx.RemoteProtocolError("the server closed the connection without a response")
-        response = self._response = self._loop.create_future()
+        response: asyncio.Future[Response] = self._loop.create_future()
+        self._response = response
         self._transport.write(request)
         self._active_at = self._loop.time()
         self._unsent = self._transport.get_write_buffer_size()

@@ -8,10 +8,10 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Generic, TypeVar
 
-import httpx
 import msgspec
 
 from . import _values
+from ._lazy import httpx
 from ._types import Json
 from ._wire import Response
 from .errors import VecraftError, error_for

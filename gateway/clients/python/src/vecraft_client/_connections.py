@@ -8,8 +8,7 @@ import time
 from collections import deque
 from collections.abc import Mapping
 
-import httpx
-
+from ._lazy import httpx
 from ._wire import IDLE_SECONDS, Reader, Response, Target, input_check
 
 #: Read or written at a time.

@@ -5,12 +5,10 @@ from __future__ import annotations
 import contextlib
 import ipaddress
 import os
-import urllib.request
 from dataclasses import dataclass
 
-import httpx
-
-from ._endpoint import address, is_local
+from ._endpoint import Endpoint, is_local
+from ._lazy import httpx
 from .errors import VecraftError
 
 
@@ -23,22 +21,27 @@ class Proxy:
 
     def __str__(self) -> str:
         try:
-            return f"the proxy {address(httpx.URL(self.url))} of {self.source}"
+            return f"the proxy {Endpoint.of(httpx.URL(self.url)).shown} of {self.source}"
         except httpx.InvalidURL:
             return f"the proxy of {self.source}"
 
-    def advice(self, server: httpx.URL) -> str:
+    def advice(self, server: Endpoint) -> str:
         return f"Check {self.source}, or add {server.host} to NO_PROXY"
 
-    def unusable(self, server: httpx.URL, cause: Exception) -> VecraftError:
+    def unusable(self, server: Endpoint, cause: Exception) -> VecraftError:
         """The error of a proxy that httpx does not take; its own message may hold a password."""
         why = "needs pip install 'httpx[socks]'" if isinstance(cause, ImportError) else "is invalid"
         return VecraftError(f"{self} {why}. {self.advice(server)}", code="invalid_proxy")
 
 
-def proxy_for(server: httpx.URL) -> Proxy | None:
+def proxy_for(server: Endpoint) -> Proxy | None:
     """None for a server on this machine, which no proxy can reach, and for one in NO_PROXY."""
-    proxies = {} if is_local(server) else urllib.request.getproxies()
+    if is_local(server):
+        return None
+    # Programs with a local server are spared the time of this import.
+    from urllib.request import getproxies
+
+    proxies = getproxies()
     scheme = next((name for name in (server.scheme, "all") if proxies.get(name)), None)
     if scheme is None or any(_names(e.strip(), server) for e in proxies.get("no", "").split(",")):
         return None
@@ -50,7 +53,7 @@ def proxy_for(server: httpx.URL) -> Proxy | None:
     )
 
 
-def _names(entry: str, server: httpx.URL) -> bool:
+def _names(entry: str, server: Endpoint) -> bool:
     """Whether an entry of NO_PROXY means the server: a domain, an address or a range of them."""
     with contextlib.suppress(ValueError):
         return ipaddress.ip_address(server.host) in ipaddress.ip_network(entry, strict=False)
@@ -63,6 +66,6 @@ def _names(entry: str, server: httpx.URL) -> bool:
         and scheme in ("", "all", server.scheme)
         and any(
             host == domain or host.endswith(f".{domain}")
-            for host in (server.host, server.netloc.decode())
+            for host in (server.host, server.authority(server.port))
         )
     )

@@ -9,12 +9,11 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from types import TracebackType
 from typing import Any, TypeVar, overload
 
-import httpx
-
 from . import _batches, _call, _calls, _values, _writes, models
 from ._connections import Connections
 from ._call import Call
-from ._endpoint import address, endpoint_of, no_connection
+from ._endpoint import endpoint_of, no_connection
+from ._lazy import httpx
 from ._many import SearchMany, SearchManyResponse
 from ._proxy import proxy_for
 from ._queries import Queries, is_several
@@ -368,7 +367,7 @@ class Operations:
         embedding: Mapping[str, Any] | None = None,
         **options: Unpack[CollectionOptions],
     ) -> models.Collection:
-        """Creates a collection; one that exists with the same definition is returned."""
+        """Creates a collection; one that exists is returned, if it matches what is given."""
         return self._run(
             _calls.create_collection(
                 name,
@@ -515,7 +514,7 @@ class VecraftClient(Operations):
         """Direct ones, unless the way to the server needs httpx."""
         transport = self._transport
         if isinstance(transport, Locator) or (
-            transport is None and self._proxy is None and Target.takes(self._url)
+            transport is None and self._proxy is None and not self._url.needs_httpx
         ):
             target = Target(self._url, self._headers, self._verify, transport)
             return Connections(target, self._timeout_seconds)
@@ -525,7 +524,7 @@ class VecraftClient(Operations):
             except (ImportError, ValueError, httpx.InvalidURL) as e:
                 raise self._proxy.unusable(self._url, e) from None
         return httpx.Client(
-            base_url=self._url,
+            base_url=self._url.url,
             headers=self._headers,
             timeout=self._timeout_seconds,
             # With a transport, httpx chooses no proxy by itself.
@@ -540,7 +539,7 @@ class VecraftClient(Operations):
         self._connect()
 
     def __repr__(self) -> str:
-        return f"{type(self).__name__}({address(self._url)!r})"
+        return f"{type(self).__name__}({self._url.shown!r})"
 
     def create_session(self, token: str | None = None) -> Session:
         """A session, whose reads see what it wrote and never go back.
@@ -654,7 +653,7 @@ class VecraftClient(Operations):
             # Its long chain of causes says nothing more.
             cause = str(e) or "timed out"
             message = (
-                f"no connection to {address(url)} through {self._proxy}: {cause.rstrip('.')}."
+                f"no connection to {url.shown} through {self._proxy}: {cause.rstrip('.')}."
                 f" {self._proxy.advice(url)}"
                 if self._proxy
                 else no_connection(url, cause)
@@ -662,7 +661,7 @@ class VecraftClient(Operations):
             return ConnectionFailedError(message, code="unreachable", request_id=request_id)
         except (httpx.ReadTimeout, httpx.WriteTimeout) as e:
             error = ResponseTimeoutError(
-                f"{address(url)} did not answer within {self._timeout_seconds} s (timeout_seconds)",
+                f"{url.shown} did not answer within {self._timeout_seconds} s (timeout_seconds)",
                 code="timeout",
                 request_id=request_id,
             )
@@ -670,7 +669,7 @@ class VecraftClient(Operations):
             return error
         except httpx.RequestError as e:
             error = ConnectionFailedError(
-                f"no answer from {address(url)}: {type(e).__name__}: {e}",
+                f"no answer from {url.shown}: {type(e).__name__}: {e}",
                 code="unreachable",
                 request_id=request_id,
             )

@@ -7,7 +7,6 @@ still exceptions of httpx, so that the client handles both ways to a server alik
 from __future__ import annotations
 
 import select
-import ssl
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
@@ -17,7 +16,9 @@ from typing import Any
 from urllib.parse import urlencode
 
 import httptools
-import httpx
+
+from ._endpoint import Endpoint
+from ._lazy import httpx
 
 #: A connection is not used after a longer pause: a firewall may have dropped it without notice.
 IDLE_SECONDS = 5.0
@@ -39,24 +40,18 @@ class Target:
     """A server, and what all requests to it have in common."""
 
     def __init__(
-        self, url: httpx.URL, headers: Mapping[str, str], verify: Any, locator: Locator | None
+        self, url: Endpoint, headers: Mapping[str, str], verify: Any, locator: Locator | None
     ) -> None:
         self.url = url
         self.headers = headers
-        self.host = url.raw_host.decode()
-        self.tls: ssl.SSLContext | None = None
+        self.host = url.ascii_host
+        self.tls = None
         if url.scheme == "https":
             self.tls = httpx.create_ssl_context(verify=verify)
             self.tls.set_alpn_protocols(["http/1.1"])
         self._locator = locator
         self._default_port = 443 if self.tls else 80
         self._port = url.port or self._default_port
-        self._prefix = url.raw_path.decode().rstrip("/")
-
-    @staticmethod
-    def takes(url: httpx.URL) -> bool:
-        """Whether the address is free of what only httpx applies: a user, a password, a query."""
-        return not url.userinfo and not url.query
 
     def port(self) -> int:
         return self._port if self._locator is None else self._locator.port()
@@ -67,9 +62,8 @@ class Target:
 
     def head(self, port: int) -> str:
         """What follows the path in each request of a connection."""
-        host = f"[{self.host}]" if ":" in self.host else self.host
         headers = {
-            "Host": host if port == self._default_port else f"{host}:{port}",
+            "Host": self.url.authority(None if port == self._default_port else port),
             "User-Agent": "vecraft-python",
             "Accept-Encoding": "gzip, deflate",
             **self.headers,
@@ -86,7 +80,7 @@ class Target:
         params: Mapping[str, str],
     ) -> bytes:
         """A request. Its path is quoted already, and its headers are checked."""
-        text = f"{method} {self._prefix}{path}{'?' + urlencode(params) if params else ''}{head}"
+        text = f"{method} {self.url.path}{path}{'?' + urlencode(params) if params else ''}{head}"
         for name, value in headers.items():
             text += f"{name}: {value}\r\n"
         if content is None and method in ("GET", "DELETE"):

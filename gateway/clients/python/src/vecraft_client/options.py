@@ -71,7 +71,10 @@ class CollectionChanges(TypedDict, total=False):
     time_travel_window_s: Annotated[int | None, whole]
     """How far reads of the past go back."""
     index: Annotated[Mapping[str, Any] | None, metadata_of]
-    """Settings of the vector index, such as ``{"layout": "fast"}``."""
+    """Settings of the vector index, such as ``{"layout": "fast"}``.
+
+    Without a layout and a quantization, a new collection gets the layout ``auto``.
+    """
 
 
 class CollectionOptions(CollectionChanges, total=False):

@@ -99,6 +99,8 @@ class Folder:
 
     def __init__(self, path: Path) -> None:
         self.path = path
+        #: As text: it is looked up before each request, and a Path would double the time of that.
+        self._lock_path = str(path / "endpoint.lock")
         self._mutex = threading.Lock()
         self._locks: _LockFile | None = None
         #: Of endpoint.lock, while the folder is in use.
@@ -147,7 +149,7 @@ class Folder:
         """Whether the folder was deleted, moved or replaced while it was in use. That is final."""
         if not self._gone and (identity := self._identity) is not None:
             try:
-                if not os.path.samestat(identity, os.stat(self.path / "endpoint.lock")):
+                if not os.path.samestat(identity, os.stat(self._lock_path)):
                     self._gone = True
             except (FileNotFoundError, NotADirectoryError):
                 self._gone = True

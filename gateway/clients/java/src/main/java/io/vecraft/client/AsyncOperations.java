@@ -58,7 +58,8 @@ public final class AsyncOperations {
   }
 
   private <T> CompletableFuture<T> send(Supplier<Call<T>> call) {
-    return later(() -> connection.send(call.get(), session, Thread.currentThread().equals(waiting)));
+    return later(
+        () -> connection.send(call.get(), session, Thread.currentThread().equals(waiting)));
   }
 
   /** The work, or what it throws as a failed future. */

@@ -182,7 +182,12 @@ class DirectConnectionsTest {
       reads(client, "a");
       server.requests.get(0).connection().shutdownOutput();
       reads(client, "b");
-      server.requests.get(1).connection().getOutputStream().write((OK + SIZED).getBytes(ISO_8859_1));
+      server
+          .requests
+          .get(1)
+          .connection()
+          .getOutputStream()
+          .write((OK + SIZED).getBytes(ISO_8859_1));
       reads(client, "c");
       assertThat(server.connections()).isEqualTo(3);
     }
@@ -296,7 +301,10 @@ class DirectConnectionsTest {
       for (VecraftClient.Builder distrusting :
           List.of(
               server.builder().endpoint(endpoint),
-              server.builder().endpoint(endpoint.replace("127.0.0.1", "localhost")).sslContext(tls))) {
+              server
+                  .builder()
+                  .endpoint(endpoint.replace("127.0.0.1", "localhost"))
+                  .sslContext(tls))) {
         try (VecraftClient client = distrusting.build()) {
           assertThatThrownBy(() -> client.get("c", "a"))
               .isInstanceOf(ConnectionFailedException.class)
