@@ -63,7 +63,7 @@ def test_a_matrix_above_the_limit_of_hits_is_divided(books: vecraft.Collection) 
 def test_the_hits_are_shown_and_become_a_table(books: vecraft.Collection) -> None:
     found = books.search_many(QUERIES, k=2)
     frame = found.to_pandas()
-    assert list(frame.columns) == ["query", "id", "score", "year", "metadata.query"]
+    assert list(frame.columns) == ["query", "id", "score", "metadata.query", "year"]
     assert frame["query"].tolist() == [row for row in range(12) for _ in range(2)]
     assert frame["id"].tolist() == [hit.id for hits in found for hit in hits]
     assert found.to_arrow().to_pydict() == found.to_polars().to_dict(as_series=False)

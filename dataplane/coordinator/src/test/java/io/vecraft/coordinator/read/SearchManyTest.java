@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -45,6 +46,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Batches of searches. Record {@code r<i>} has the vector (i, 0), in one of two shards. */
 class SearchManyTest {
   private static final int RECORDS = 20;
+
+  /** On two cores the common pool has one thread. */
+  private static final Executor THREAD = task -> Thread.ofPlatform().start(task);
 
   private final FakeCluster cluster = new FakeCluster();
   private final Deque<AutoCloseable> open = new ArrayDeque<>();
@@ -113,7 +117,7 @@ class SearchManyTest {
     var gate = new CountDownLatch(1);
     replicas().forEach(replica -> replica.gate = gate);
     var request = new SearchManySpec("docs", rows(RECORDS), strong());
-    var answer = CompletableFuture.supplyAsync(() -> query.searchMany(request));
+    var answer = CompletableFuture.supplyAsync(() -> query.searchMany(request), THREAD);
     await()
         .pollInterval(Duration.ofMillis(2))
         .atMost(Duration.ofMinutes(1))
@@ -197,18 +201,23 @@ class SearchManyTest {
     var begun = new AtomicInteger();
     var smallEnded = new AtomicBoolean();
     var large =
-        CompletableFuture.runAsync(() ->
-            RowTurns.run(
-                1_000_000,
-                false,
-                row -> {
-                  if (!smallEnded.get()) {
-                    begun.incrementAndGet();
-                    LockSupport.parkNanos(1_000_000);
-                  }
-                }));
-    await().pollInterval(Duration.ofMillis(2)).until(() -> begun.get() > 100);
-    var small = CompletableFuture.runAsync(() -> RowTurns.run(3, false, row -> {}));
+        CompletableFuture.runAsync(
+            () ->
+                RowTurns.run(
+                    1_000_000,
+                    false,
+                    row -> {
+                      if (!smallEnded.get()) {
+                        begun.incrementAndGet();
+                        LockSupport.parkNanos(1_000_000);
+                      }
+                    }),
+            THREAD);
+    await()
+        .pollInterval(Duration.ofMillis(2))
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> begun.get() > 100);
+    var small = CompletableFuture.runAsync(() -> RowTurns.run(3, false, row -> {}), THREAD);
     try {
       assertThat(small).succeedsWithin(Duration.ofMinutes(1));
       assertThat(large).isNotDone();
