@@ -1,5 +1,6 @@
 package io.vecraft.program.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpServer;
@@ -15,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -85,6 +87,10 @@ final class TrainCommand implements Callable<Integer> {
         for (int i = 0; i < RESTART_SEARCHES; i++) {
           api.post(FULL + "/search", search(RESTART_DIMENSION).put("k", 10));
         }
+        ObjectNode batch = RestClient.object();
+        JsonNode query = search(RESTART_DIMENSION).required("vector");
+        batch.putArray("vectors").addAll(Collections.nCopies(RESTART_SEARCHES, query));
+        api.post(FULL + "/search/batch", batch);
         // Its searches are those of the Python client, with a key.
         server.awaitWarm();
       }
@@ -103,9 +109,10 @@ final class TrainCommand implements Callable<Integer> {
 
   /** A collection that is searched through its graph. */
   private static void fill(RestClient api) {
-    api.send(
-        RestClient.Call.of("PUT", FULL)
-            .body(RestClient.object().put("dimension", RESTART_DIMENSION)));
+    ObjectNode definition = RestClient.object().put("dimension", RESTART_DIMENSION);
+    // What the default becomes for embeddings, which would take longer to index.
+    definition.putObject("index").put("layout", "fast").put("quantization", "lvq8");
+    api.send(RestClient.Call.of("PUT", FULL).body(definition));
     Random random = new Random(1);
     for (int from = 0; from < RESTART_VECTORS; from += 500) {
       ObjectNode body = RestClient.object();

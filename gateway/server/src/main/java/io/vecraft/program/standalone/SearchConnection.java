@@ -10,7 +10,9 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Base64;
-import java.util.HexFormat;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -24,15 +26,15 @@ final class SearchConnection implements AutoCloseable {
 
   private final Socket socket = new Socket(Proxy.NO_PROXY);
   private final byte[] buffer = new byte[16 << 10];
-  private final String start;
+  private final String headers;
   private String token = "";
   private int sent;
 
   SearchConnection(int port, String key) throws IOException {
-    start =
-        ("POST /v1/vectors/search HTTP/1.1\r\nHost: 127.0.0.1:%d\r\nUser-Agent: vecraft\r\n"
-                + "Accept-Encoding: gzip, deflate\r\nAuthorization: Bearer %s\r\n")
-            .formatted(port, key);
+    headers =
+        "Host: 127.0.0.1:%d\r\nUser-Agent: vecraft\r\nAccept-Encoding: gzip, deflate\r\n"
+                .formatted(port)
+            + ("Authorization: Bearer " + key + "\r\n");
     try {
       socket.setTcpNoDelay(true);
       socket.setSoTimeout(TIMEOUT_MS);
@@ -45,16 +47,31 @@ final class SearchConnection implements AutoCloseable {
 
   /** Returns whether the search was answered with 200. */
   boolean search(String collection, float[] vector) throws IOException {
+    return post(
+        "/v1/vectors/search",
+        "{\"vector\":" + json(vector) + ",\"k\":10,\"collection\":\"" + collection + "\"}");
+  }
+
+  /** The same for several queries in one request. */
+  boolean searchMany(String collection, List<float[]> vectors) throws IOException {
+    var body = new StringJoiner(",", "{\"vectors\":[", "],\"k\":10}");
+    vectors.forEach(vector -> body.add(json(vector)));
+    return post("/v1/collections/" + collection + "/search/batch", body.toString());
+  }
+
+  private static String json(float[] vector) {
     ByteBuffer floats = ByteBuffer.allocate(Float.BYTES * vector.length);
     floats.order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().put(vector);
-    String numbers = Base64.getEncoder().encodeToString(floats.array());
-    String body = "{\"vector\":\"" + numbers + "\",\"k\":10,\"collection\":\"" + collection + "\"}";
-    String id = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
+    return '"' + Base64.getEncoder().encodeToString(floats.array()) + '"';
+  }
+
+  private boolean post(String path, String body) throws IOException {
+    var id = new UUID(sent, ThreadLocalRandom.current().nextLong());
     // A client sends a token only after it has written.
     String session = ++sent % 2 == 0 || token.isEmpty() ? "" : "\r\nX-Session-Token: " + token;
     String request =
-        start
-            + ("X-Request-Id: " + id + id + session)
+        ("POST " + path + " HTTP/1.1\r\n" + headers)
+            + ("X-Request-Id: " + id + session)
             + ("\r\nContent-Type: application/json\r\nContent-Length: " + body.length())
             + ("\r\n\r\n" + body);
     socket.getOutputStream().write(request.getBytes(ISO_8859_1));

@@ -33,6 +33,9 @@ final class Warming implements AutoCloseable {
   /** Searches between two looks at the collections. */
   private static final int BURST = 20;
 
+  /** One of so many bursts is a single request with all its queries. */
+  private static final int BURSTS_PER_BATCH = 10;
+
   /** A round that clients keep from its work ends then: their requests have warmed the server. */
   private static final Duration ROUND_MAX = Duration.ofMinutes(1);
 
@@ -58,6 +61,7 @@ final class Warming implements AutoCloseable {
   private final CountDownLatch firstRound = new CountDownLatch(1);
   private final Thread thread = Thread.ofPlatform().name("warming").daemon().unstarted(this::run);
   private volatile int searches;
+  private int bursts;
 
   /**
    * @param budget how long the searches of a round may take together
@@ -153,6 +157,9 @@ final class Warming implements AutoCloseable {
     BooleanSupplier wanted = () -> target.linking() || !busy.getAsBoolean();
     if (!wanted.getAsBoolean() || !gateway.aim(target.collection(), target.dimension())) {
       return 0;
+    }
+    if (++bursts % BURSTS_PER_BATCH == 0) {
+      return gateway.searchMany(BURST) ? BURST : 0;
     }
     int answered = 0;
     while (answered < BURST && wanted.getAsBoolean() && gateway.search()) {

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.Stream;
 
 /**
  * A second gateway over the storage nodes of a server, and its only client. It shares the code of
@@ -90,6 +91,16 @@ final class WarmingGateway implements AutoCloseable {
 
   /** Sends one search where {@link #aim} has chosen; returns whether it succeeded. */
   boolean search() throws IOException {
+    return connection.search(collection, nextQuery());
+  }
+
+  /** The same for several searches in one request. */
+  boolean searchMany(int queries) throws IOException {
+    return connection.searchMany(
+        collection, Stream.generate(this::nextQuery).limit(queries).toList());
+  }
+
+  private float[] nextQuery() {
     // The shares do not add up to 1, so that queries differ even if both vectors are the same.
     float first = 0.4f + 0.2f * random.nextFloat();
     float second = 0.4f + 0.2f * random.nextFloat();
@@ -97,7 +108,7 @@ final class WarmingGateway implements AutoCloseable {
     for (int i = 0; i < vector.length; i++) {
       vector[i] = first * from[i] + second * to[i];
     }
-    return connection.search(collection, vector);
+    return vector;
   }
 
   @Override

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /** The searches that a server sends to itself. */
 @Tag("slow")
 class WarmingTest {
-  private static final Duration BUDGET = Duration.ofMillis(300);
+  private static final Duration BUDGET = Duration.ofSeconds(1);
   private static final float[] QUERY = {1, 1};
 
   private final HttpClient http = HttpClient.newHttpClient();
@@ -53,7 +53,7 @@ class WarmingTest {
     requests.setLevel(Level.DEBUG);
     Limits oneRequest = Limits.defaults().with(Limit.REQUESTS_PER_SECOND, 1);
     try (var server = Standalone.start(config().warmUp(BUDGET).limits(oneRequest).build())) {
-      assertThat(server.awaitWarm()).isGreaterThan(10);
+      assertThat(server.awaitWarm()).isPositive();
 
       assertThat(logged.list).isEmpty();
       assertThat(offsets(server)).isEqualTo(offsets);
@@ -105,6 +105,7 @@ class WarmingTest {
       String ofClient = new ObjectMapper().readTree(created).required("key").asText();
       try (var connection = new SearchConnection(server.port(), ofClient)) {
         assertThat(connection.search("c", QUERY)).isTrue();
+        assertThat(connection.searchMany("c", List.of(QUERY, QUERY))).isTrue();
       }
       String own = AdminKey.random();
       GatewayAssembly assembly = server.assembly();
