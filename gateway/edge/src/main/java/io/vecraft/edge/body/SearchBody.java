@@ -55,7 +55,7 @@ public final class SearchBody {
               upTo(Limit.EF),
               (p, v) -> p.options().setEf(v),
               "Candidates that the search keeps: more find more of the nearest and take longer."
-                  + " Vectors of very different lengths need more with metric l2.")
+                  + " Without it the search goes as far as the query needs.")
           .field(
               "include",
               INCLUDE.documentedDefault(List.of("metadata")),
