@@ -59,9 +59,9 @@ final class RestCall {
     this.trace = tools.traffic().began(headers);
   }
 
-  /** Makes the request's span the current one of this thread. */
-  Scope traced() {
-    return trace.makeCurrent();
+  /** The context with the request's span. */
+  Context trace() {
+    return trace;
   }
 
   /** Takes the id that the request came with, if any. */
@@ -105,7 +105,7 @@ final class RestCall {
    */
   Optional<Answer> atOnce(
       Router.Match match, Route.Handler.Staged handler, InetAddress client, byte[] body) {
-    try (Scope _ = traced()) {
+    try (Scope _ = trace.makeCurrent()) {
       try {
         identify();
         Exchange exchange = admit(match, null, client);

@@ -49,7 +49,7 @@ final class RestRequest {
 
   HttpResponse serve(Router router) {
     context.setAttr(KEY, call);
-    try (Scope _ = call.traced()) {
+    try (Scope _ = call.trace().makeCurrent()) {
       call.identify();
       return begin(router);
     } catch (Throwable e) {
@@ -89,7 +89,7 @@ final class RestRequest {
     if (failure != null || body == null) {
       return failed(failure == null ? new IllegalStateException("no body") : failure);
     }
-    try (Scope _ = call.traced()) {
+    try (Scope _ = call.trace().makeCurrent()) {
       return run(route, exchange, body.content().array());
     } catch (Throwable e) {
       return failed(e);
