@@ -73,7 +73,10 @@ class PlannedFieldsTest {
   }
 
   private static ObjectNode described(ObjectNode spec) {
-    return ((CollectionPlan.Create) plan(spec, Optional.empty())).definition().put("owner", OWNER);
+    ObjectNode created = ((CollectionPlan.Create) plan(spec, Optional.empty())).definition();
+    // Gateways describe the quantization also where a creation has not named it.
+    created.withObjectProperty("index").putIfAbsent("quantization", created.textNode("none"));
+    return created.put("owner", OWNER);
   }
 
   private static String inResource(String path) {
