@@ -68,7 +68,7 @@ class LaterReleaseTest {
   void nothingIsWrittenOrDeleted(int partition, String unknown, Operation.Builder operation) {
     try (var journal = new RandomJournal(new Random(3))) {
       write(journal, 50);
-      journal.append(partition, List.of(operation.build()));
+      journal.appendUnknown(partition, operation.build());
       int offset = journal.logs.get(partition).size();
       write(journal, 250);
       Map<String, byte[]> before = Map.copyOf(store.objects);
@@ -85,7 +85,7 @@ class LaterReleaseTest {
   void aListOfChangesDoesNotOmitAnUnknownOperation() {
     try (var journal = new RandomJournal(new Random(3))) {
       write(journal, 5);
-      journal.append(DATA, List.of(write().setUnknownFields(FIELD_99).build()));
+      journal.appendUnknown(DATA, write().setUnknownFields(FIELD_99).build());
       write(journal, 5);
       assertThatThrownBy(() ->
               Changes.find(
@@ -98,7 +98,7 @@ class LaterReleaseTest {
   void anOperationInTheWindowDoesNotKeepTheLogBeforeIt() {
     try (var journal = new RandomJournal(new Random(3))) {
       write(journal, 300);
-      journal.append(DATA, List.of(write().setUnknownFields(FIELD_99).build()));
+      journal.appendUnknown(DATA, write().setUnknownFields(FIELD_99).build());
       write(journal, 0);
 
       retention(journal).run();

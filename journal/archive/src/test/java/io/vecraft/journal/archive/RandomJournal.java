@@ -66,6 +66,15 @@ final class RandomJournal implements AutoCloseable {
   }
 
   void append(int partition, List<Operation> operations) {
+    append(partition, operations, operations);
+  }
+
+  /** Appends what a later release wrote. The state here leaves it out, because replay refuses it. */
+  void appendUnknown(int partition, Operation operation) {
+    append(partition, List.of(operation), List.of());
+  }
+
+  private void append(int partition, List<Operation> operations, List<Operation> replayed) {
     millis += random.nextInt(4) == 0 ? 0 : random.nextInt(PAUSE_MINUTES_MAX * 60_000);
     long last = stamps.isEmpty() ? 0 : stamps.getLast();
     long stamp = Stamp.above(Math.max(last, Stamp.of(millis, 0, 0)), partition);
@@ -81,13 +90,14 @@ final class RandomJournal implements AutoCloseable {
             .build();
     log.add(record);
     stamps.add(stamp);
+    Record known = record.toBuilder().clearOperations().addAllOperations(replayed).build();
     if (partition == Partitions.SYSTEM) {
-      catalog = catalog.apply(record);
+      catalog = catalog.apply(known);
     }
     for (int p : PARTITIONS.all()) {
       var response =
           PullResponse.newBuilder().setNextOffset(logs.get(p).size() + 1).setClosedStamp(stamp);
-      state.offer(p, p == partition ? response.addRecords(record).build() : response.build());
+      state.offer(p, p == partition ? response.addRecords(known).build() : response.build());
     }
     state.advance().ifPresent(this::append);
   }
