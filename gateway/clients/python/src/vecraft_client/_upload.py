@@ -293,11 +293,12 @@ class _Upload:
         at = _RECORD.fullmatch(error.field or "")
         if at is None or int(at[1]) >= len(rows):
             raise error
-        if at[2] == "vector" and error.code == "invalid_argument" and _is_packed(rows[0]):
+        packed = _writes.is_packed(rows[0].json)
+        if at[2] == "vector" and error.code == "invalid_argument" and packed:
             # Servers of earlier releases take arrays of numbers alone.
             self._write = _values.vector_json
             for row in rows:
-                row.json = _unpacked(row.json)
+                row.json = _writes.unpacked(row.json)
             return
         row = rows[int(at[1])]
         error.field = at[2] or None
@@ -348,19 +349,6 @@ class _Upload:
 def _set_message(error: VecraftError, message: str) -> None:
     error.message = message
     error.args = (message,)
-
-
-def _is_packed(row: _Row) -> bool:
-    return row.json.startswith(_writes.VECTOR_PREFIX + b'"')
-
-
-def _unpacked(record: bytes) -> bytes:
-    begin = len(_writes.VECTOR_PREFIX)
-    if not record.startswith(b'"', begin):
-        return record
-    end = record.index(b'"', begin + 1)
-    numbers = _values.unpacked_json(record[begin + 1 : end])
-    return _writes.VECTOR_PREFIX + numbers + record[end + 1 :]
 
 
 class _SeenIds:
