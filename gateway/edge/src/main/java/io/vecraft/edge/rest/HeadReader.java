@@ -122,6 +122,8 @@ final class HeadReader {
               : Kind.UNUSUAL;
       case "connection" -> value.equalsIgnoreCase("keep-alive") ? Kind.OTHER : Kind.UNUSUAL;
       case "transfer-encoding", "upgrade", "expect" -> Kind.UNUSUAL;
+      // Netty gives a GET with the keys of an early WebSocket draft a body of 8 bytes.
+      case "sec-websocket-key1" -> Kind.UNUSUAL;
       default -> Kind.OTHER;
     };
   }

@@ -47,6 +47,7 @@ class HeadReaderTest {
         "Transfer-Encoding: chunked",
         "Upgrade: h2c",
         "Expect: 100-continue",
+        "Sec-WebSocket-Key1: 1",
         "Connection: close",
         "Content-Length: 12",
         "Host: other",
