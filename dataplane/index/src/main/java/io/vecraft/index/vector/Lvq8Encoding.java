@@ -10,6 +10,7 @@ import io.vecraft.index.memory.StoredFile;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,6 +27,9 @@ final class Lvq8Encoding implements VectorEncoding {
 
   /** Vectors that the mean is taken of. */
   static final int TRAINING = 1024;
+
+  /** A vector so many times larger than the median is left out of the mean. */
+  private static final double OUTLIER = 256;
 
   private static final int CODE_MIN = -128;
   private static final int CODE_RANGE = 255;
@@ -107,8 +111,21 @@ final class Lvq8Encoding implements VectorEncoding {
   private void train(int count) {
     float[] vector = new float[config.dimension()];
     double[] sum = new double[config.dimension()];
+    double[] sizes = new double[count];
     for (int ordinal = 0; ordinal < count; ordinal++) {
       exact.read(ordinal, vector);
+      sizes[ordinal] = size(vector);
+    }
+    Arrays.sort(sizes);
+    double sizeMax = OUTLIER * sizes[count / 2];
+    int used = 0;
+    for (int ordinal = 0; ordinal < count; ordinal++) {
+      exact.read(ordinal, vector);
+      if (size(vector) > sizeMax) {
+        // It would move the mean so far that the codes of all others are alike.
+        continue;
+      }
+      used++;
       double factor = factor(vector);
       for (int i = 0; i < sum.length; i++) {
         sum[i] += vector[i] * factor;
@@ -116,13 +133,22 @@ final class Lvq8Encoding implements VectorEncoding {
     }
     float[] fixed = new float[config.dimension()];
     for (int i = 0; i < fixed.length; i++) {
-      fixed[i] = (float) (sum[i] / count);
+      fixed[i] = (float) (sum[i] / used);
     }
     for (int ordinal = 0; ordinal < count; ordinal++) {
       exact.read(ordinal, vector);
       encode(ordinal, vector, fixed);
     }
     mean = Optional.of(fixed);
+  }
+
+  /** The largest magnitude in a vector as the metric compares it. */
+  private double size(float[] vector) {
+    double largest = 0;
+    for (float number : vector) {
+      largest = Math.max(largest, Math.abs(number));
+    }
+    return largest * factor(vector);
   }
 
   private float factor(float[] vector) {
