@@ -32,11 +32,11 @@ final class EdgeWalk {
 
   /**
    * The margin, as a share of a result's {@link EdgeQuery#gap}: this for each candidate of the
-   * search, and a part of the error of an estimate, which shrinks with the root of the dimension.
+   * search, and a few errors of an estimate, which shrink with the root of the dimension.
    */
-  private static final double MARGIN_PER_CANDIDATE = 0.0016;
+  private static final double MARGIN_PER_CANDIDATE = 0.0015;
 
-  private static final double MARGIN_OF_ERRORS = 0.5;
+  private static final double MARGIN_OF_ERRORS = 2;
 
   private final Graph graph;
   private final EdgeCodes codes;

@@ -8,8 +8,8 @@ import java.util.function.IntUnaryOperator;
  * them all. The node would have few neighbours, and a search would hardly find it.
  */
 final class Padding {
-  /** Lengths differ if one is so many times another. */
-  private static final float UNEVEN = 1.25f;
+  /** Lengths differ if one is so many times another. With less, padding displaces the links between clusters. */
+  private static final float UNEVEN = 2;
 
   /** Candidates whose lengths are looked at. */
   private static final int SAMPLES = 4;
