@@ -275,6 +275,19 @@ class DirectPathTest {
   }
 
   @Test
+  void aSearchThatNamesAForeignHostIsRefused() {
+    try (Standalone open = Standalone.start(config("host").build())) {
+      var client = new RawHttp(open.port());
+      client.send("PUT", SEARCH.replace("/search", ""), "{\"dimension\":2}");
+      byte[] own = RawHttp.request("POST", SEARCH, "{\"vector\":[1,0]}");
+      assertThat(client.send(own).status()).isEqualTo(200);
+      String text = new String(own, StandardCharsets.ISO_8859_1);
+      Response foreign = client.send(RawHttp.latin(text.replace("localhost", "site.example")));
+      assertThat(foreign.status()).as(foreign.text()).isEqualTo(403);
+    }
+  }
+
+  @Test
   void aConnectionWithTlsTakesTheDirectPathAndIsNotIdleMeanwhile() throws Exception {
     TlsKeyPair pair = TlsKeyPair.ofSelfSigned("localhost");
     var tls =
