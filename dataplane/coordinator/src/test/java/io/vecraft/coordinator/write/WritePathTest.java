@@ -551,7 +551,9 @@ class WritePathTest {
     assertThat(cluster.lineage.operation("3", o -> true).operations().getFirst().stamp())
         .isEqualTo(third.stamp());
     assertCode(ErrorCode.REQUEST_NOT_FOUND, () -> cluster.lineage.operation("nope", o -> true));
-    assertThat(cluster.lineage.records(Partitions.SYSTEM, 1, 10).getRecordsCount()).isEqualTo(1);
+    assertThat(cluster.lineage.records(Partitions.SYSTEM, 1, 10).getRecordsList())
+        .extracting(record -> record.getOperations(0).getKindCase().name())
+        .containsExactly("RAISE_FEATURE_LEVEL", "CREATE_COLLECTION");
     assertCode(ErrorCode.NOT_FOUND, () -> cluster.lineage.records(99, 1, 10));
   }
 

@@ -112,9 +112,12 @@ class WarmingTest {
       try (GatewayServer gateway = assembly.startPrivate(assembly.query(), own);
           var connection = new SearchConnection(gateway.port(), ofClient)) {
         assertThat(connection.search("c", QUERY)).isFalse();
-        try (var second = new SearchConnection(gateway.port(), own)) {
-          assertThatIOException().isThrownBy(() -> second.search("c", QUERY));
-        }
+        // The reset may arrive before the connection is established, or after.
+        assertThatIOException().isThrownBy(() -> {
+          try (var second = new SearchConnection(gateway.port(), own)) {
+            second.search("c", QUERY);
+          }
+        });
       }
     }
   }
