@@ -60,7 +60,7 @@ public final class MeasuredReads implements QueryProcessor {
     syncs =
         metrics.counter(
             "vecraft_gateway_syncs_total",
-            "Reads for which the journal was asked first, by outcome: done, failed",
+            "Reads confirmed by a barrier of the journal, new or still valid, by outcome: done, failed",
             "outcome");
     stale =
         metrics.counter(
