@@ -8,7 +8,10 @@ import java.util.function.IntUnaryOperator;
  * them all. The node would have few neighbours, and a search would hardly find it.
  */
 final class Padding {
-  /** Lengths differ if one is so many times another. With less, padding displaces the links between clusters. */
+  /**
+   * Lengths differ if one is so many times another. With less, padding displaces the links between
+   * clusters.
+   */
   private static final float UNEVEN = 2;
 
   /** Candidates whose lengths are looked at. */

@@ -113,11 +113,12 @@ class WarmingTest {
           var connection = new SearchConnection(gateway.port(), ofClient)) {
         assertThat(connection.search("c", QUERY)).isFalse();
         // The reset may arrive before the connection is established, or after.
-        assertThatIOException().isThrownBy(() -> {
-          try (var second = new SearchConnection(gateway.port(), own)) {
-            second.search("c", QUERY);
-          }
-        });
+        assertThatIOException()
+            .isThrownBy(() -> {
+              try (var second = new SearchConnection(gateway.port(), own)) {
+                second.search("c", QUERY);
+              }
+            });
       }
     }
   }

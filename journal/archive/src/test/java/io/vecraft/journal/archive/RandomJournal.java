@@ -69,7 +69,9 @@ final class RandomJournal implements AutoCloseable {
     append(partition, operations, operations);
   }
 
-  /** Appends what a later release wrote. The state here leaves it out, because replay refuses it. */
+  /**
+   * Appends what a later release wrote. The state here leaves it out, because replay refuses it.
+   */
   void appendUnknown(int partition, Operation operation) {
     append(partition, List.of(operation), List.of());
   }
