@@ -1,4 +1,4 @@
-"""Writes the figures of report.json into docs/benchmarks.md and the README.
+"""Writes the figures of report.json and notebook.json into docs/benchmarks.md and the README.
 
 The pages mark each place with `<!-- figures: NAME -->` and `<!-- end -->`.
 """
@@ -20,10 +20,6 @@ PLACE = re.compile(r"(<!-- figures: (\w+) -->\n).*?(<!-- end -->)", re.DOTALL)
 
 Row = dict[str, Any]
 Report = dict[str, Any]
-
-DEFAULT = "vecraft float32"
-TUNED = "vecraft lvq8 fast"
-HEADLINE_SET = "embeddings384-cosine"
 
 
 def number(value: float) -> str:
@@ -56,37 +52,51 @@ def machine(report: Report) -> str:
 
 
 def summary(report: Report) -> str:
-    rest = where(report["protocol"], codes="none", protocol="REST", connections=4)[-1]
-    ingest = where(report["ingest"], codes="none")[0]
-    compared = where(report["hnswlib"], set=HEADLINE_SET)
-    default = where(compared, engine=DEFAULT)[0]
-    ours = [row for row in compared if row["engine"].startswith("vecraft")]
-    tuned = where(compared, engine=TUNED)[0]
-    peer = max((row for row in compared if row not in ours), key=lambda row: row["x@0.99"])
-    generated = f"{ingest['vectors']:,} generated vectors of 384 dimensions"
+    ratios = {row["figure"]: row for row in report["notebook_ratios"]}
+    data = report["notebook_set"]
+
+    def line(figure: str, what: str, unit: str) -> list[str | float]:
+        row = ratios[figure]
+        recall = row["peer's recall"]
+        return [
+            what,
+            f"{number(row['vecraft'])} {unit} (recall {row['recall']:.3f})",
+            f"{number(row['peer'])} {unit} (recall {recall:.3f}), {row['best peer']}",
+        ]
+
+    subject = f"{data['vectors']:,} sentence embeddings of {data['dimension']} dimensions"
     return table(
-        ["what", "result"],
+        [f"from Python, default settings, {subject}", "Vecraft", "the best of four embedded peers"],
         [
-            [
-                f"search through REST, server on one core, {generated}",
-                f"{number(rest['qps'])} queries/s at recall {rest['recall']:.3f}",
-            ],
-            [
-                "import of these vectors through REST",
-                f"searchable after {number(ingest['searchable s'])} s, "
-                f"indexed after {number(ingest['in graph s'])} s",
-            ],
-            [
-                f"the index alone, {default['vectors']:,} sentence embeddings, recall 0.99",
-                f"{default['x@0.99']:.1f} times hnswlib's rate with default settings",
-            ],
-            [
-                "the same with 8-bit codes and the layout `fast`",
-                f"{tuned['x@0.99']:.1f} times; the fastest other library, "
-                f"{peer['engine'].split()[0]}, reaches {peer['x@0.99']:.1f}",
-            ],
+            line("P50 ms", "one query, P50", "ms"),
+            line("one call queries/s", f"{data['queries']:,} queries in one call", "queries/s"),
+            line("indexed s", "import, until all is indexed", "s"),
+            line("first answer s", "first answer in a new process", "s"),
         ],
     )
+
+
+def notebook(report: Report) -> str:
+    """Has a column for each database, because there are more figures than databases."""
+    rows = report["notebook"]
+    names = {
+        "indexed s": "indexed after, s",
+        "first P50 ms": "first 100 queries, P50 ms",
+        "P50 ms": "queries 2,000 to 3,000, P50 ms",
+        "P99 ms": "the same, P99 ms",
+        "recall": "recall of these 3,000",
+        "one call queries/s": "1,000 in one call, queries/s",
+        "one call recall": "their recall",
+        "first answer s": "new process: first answer, s",
+        "reopened P50 ms": "its first 100 queries, P50 ms",
+        "reopened recall": "their recall",
+    }
+
+    def cells(name: str) -> list[str | float]:
+        return [f"{row[name]:.4f}" if name.endswith("recall") else row[name] for row in rows]
+
+    header = ["", *(f"{row['package']} {row['version']}" for row in rows)]
+    return table(header, ([title, *cells(name)] for name, title in names.items()))
 
 
 def libraries(report: Report) -> str:
@@ -151,6 +161,7 @@ def part(name: str, *names: str) -> Callable[[Report], str]:
 FIGURES: dict[str, Callable[[Report], str]] = {
     "machine": machine,
     "summary": summary,
+    "notebook": notebook,
     "libraries": libraries,
     "largest_set": largest_set,
     "server": server,
@@ -165,13 +176,18 @@ FIGURES: dict[str, Callable[[Report], str]] = {
 }
 
 
+def read(name: str) -> Report:
+    report: Report = json.loads((HERE / name).read_text(encoding="utf-8"))
+    if report["quick"]:
+        sys.exit(f"{name} is of a run with --quick, whose figures mean nothing")
+    return report
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--check", action="store_true", help="fails if a page has other figures")
     check = parser.parse_args().check
-    report = json.loads((HERE / "report.json").read_text(encoding="utf-8"))
-    if report["quick"]:
-        sys.exit("report.json is of a run with --quick, whose figures mean nothing")
+    report = read("notebook.json") | read("report.json")
     for page in PAGES:
         old = page.read_text(encoding="utf-8")
         new = PLACE.sub(lambda place: place[1] + FIGURES[place[2]](report) + place[3], old)
