@@ -77,7 +77,9 @@ def files(program: Path, packed: Path) -> Iterator[tuple[Path, str]]:
         name = file.relative_to(program).as_posix()
         if file.suffix == ".jsa":
             copy = packed / name.replace("/", "-")
-            copy.write_bytes(lzma.compress(file.read_bytes()))
+            # An archive consists of words of eight bytes; saying so saves another 2%.
+            words = {"id": lzma.FILTER_LZMA2, "lc": 1, "lp": 3, "pb": 3}
+            copy.write_bytes(lzma.compress(file.read_bytes(), filters=[words]))
             yield copy, f"{name}.xz"
             # An installer removes only the files that it has installed.
             empty = copy.with_suffix(".empty")
