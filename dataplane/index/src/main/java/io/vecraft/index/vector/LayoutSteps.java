@@ -17,7 +17,7 @@ public final class LayoutSteps {
   /** Shorter vectors are compared as fast as their 8-bit codes. */
   private static final int LVQ8_DIMENSION_MIN = 192;
 
-  /** Codes of shorter vectors save little, and tell near ones apart badly. */
+  /** Codes of shorter vectors save little, and distinguish near ones badly. */
   private static final int LVQ8_DIMENSION_MIN_TO_SAVE = 16;
 
   private LayoutSteps() {}

@@ -233,7 +233,7 @@ final class RestCall {
         return new VecraftException(ErrorCode.INVALID_ARGUMENT, "the body is not valid HTTP");
       }
       if (Exceptions.isStreamCancelling(cause) || cause instanceof ResponseCompleteException) {
-        // Nobody is there to be told any more, and nothing has begun.
+        // The client has disconnected, and nothing has begun.
         return new VecraftException(ErrorCode.UNAVAILABLE, "the request was broken off");
       }
     }

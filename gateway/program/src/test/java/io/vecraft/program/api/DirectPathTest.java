@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Holds the direct path of searches against the general one: clients cannot tell them apart. */
+/** Compares the direct path of searches with the general one: clients see no difference. */
 class DirectPathTest {
   private static final String SEARCH = "/v1/collections/docs/search";
   private static final String QUERY = "{\"vector\":[1,0]}";
