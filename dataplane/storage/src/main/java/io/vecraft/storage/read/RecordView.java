@@ -1,5 +1,8 @@
 package io.vecraft.storage.read;
 
+import io.vecraft.proto.journal.NamedVector;
+import java.util.List;
+
 /**
  * A record at one stamp.
  *
@@ -7,5 +10,12 @@ package io.vecraft.storage.read;
  * @param version stamp of the write that made this version
  * @param metadata JSON object in UTF-8; empty when not included
  * @param vector empty when not included or the record has none
+ * @param vectors the named vectors in the order of their names; empty when not included
  */
-public record RecordView(String id, long version, byte[] metadata, float[] vector) {}
+public record RecordView(
+    String id, long version, byte[] metadata, float[] vector, List<NamedVector> vectors) {
+  /** A record without named vectors. */
+  public RecordView(String id, long version, byte[] metadata, float[] vector) {
+    this(id, version, metadata, vector, List.of());
+  }
+}
