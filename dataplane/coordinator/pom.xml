@@ -23,7 +23,10 @@
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
           <ignoreProjectDependencies>true</ignoreProjectDependencies>
-          <importPaths><importPath>${project.basedir}/../storage/src/main/protobuf</importPath></importPaths>
+          <importPaths>
+            <importPath>${project.basedir}/../storage/src/main/protobuf</importPath>
+            <importPath>${project.basedir}/../../journal/common/src/main/protobuf</importPath>
+          </importPaths>
         </configuration>
       </plugin>
     </plugins>

@@ -27,8 +27,10 @@
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
-        <!-- Imports only what is here. -->
-        <configuration><ignoreProjectDependencies>true</ignoreProjectDependencies></configuration>
+        <configuration>
+          <ignoreProjectDependencies>true</ignoreProjectDependencies>
+          <importPaths><importPath>${project.basedir}/../../journal/common/src/main/protobuf</importPath></importPaths>
+        </configuration>
       </plugin>
     </plugins>
   </build>
