@@ -97,7 +97,7 @@ final class ResultCache {
           HIT_BYTES
               + 2L * hit.record().id().length()
               + hit.record().metadata().length
-              + 4L * hit.record().vector().length;
+              + hit.record().vectorBytes();
     }
     return (int) Math.min(Integer.MAX_VALUE, bytes);
   }

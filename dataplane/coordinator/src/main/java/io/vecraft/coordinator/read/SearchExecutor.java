@@ -242,7 +242,7 @@ final class SearchExecutor {
       exact &= shard.exact();
       visited += shard.visited();
       for (SearchHits.Hit hit : shard.hits()) {
-        float score = score(metric, hit.distance());
+        float score = CollectionMetric.score(metric, hit.distance());
         if (score >= threshold) {
           hits.add(new ScoredHit(hit.record(), score, hit.distance()));
         }
@@ -272,18 +272,10 @@ final class SearchExecutor {
    * Only for the answer: the order is that of the distances as computed.
    */
   static ScoredHit inRange(Metric metric, ScoredHit hit) {
-    float distance = metric == Metric.COSINE ? Math.clamp(hit.distance(), 0f, 2f) : hit.distance();
+    float distance = CollectionMetric.inRange(metric, hit.distance());
     return distance == hit.distance()
         ? hit
-        : new ScoredHit(hit.record(), score(metric, distance), distance);
-  }
-
-  static float score(Metric metric, float distance) {
-    return switch (metric) {
-      case COSINE -> 1 - distance;
-      case DOT -> -distance;
-      case L2 -> 1 / (1 + distance);
-    };
+        : new ScoredHit(hit.record(), CollectionMetric.score(metric, distance), distance);
   }
 
   private static long micros(long startedNanos) {

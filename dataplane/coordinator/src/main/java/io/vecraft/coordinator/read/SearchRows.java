@@ -104,7 +104,7 @@ final class SearchRows {
     for (ScoredHit hit : hits) {
       RecordView record = hit.record();
       size += HIT_BYTES + record.id().length() + record.metadata().length;
-      size += (long) NUMBER_BYTES * record.vector().length;
+      size += NUMBER_BYTES * record.vectorBytes() / Float.BYTES;
     }
     return size;
   }

@@ -34,7 +34,7 @@ final class CollectionRouter {
         .orElseGet(() -> cluster.catalogs().refresh().requireCollection(name));
   }
 
-  /** As {@link #find}, but the default collection is made for its first record. */
+  /** As {@link #find}, but the default collection is made for its first vector. */
   CollectionState findOrMake(WriteContext context, String name, List<? extends WriteItem> items) {
     try {
       return find(name);
@@ -42,8 +42,10 @@ final class CollectionRouter {
       boolean makes =
           e.code() == ErrorCode.COLLECTION_NOT_FOUND
               && name.equals(QueryCoordinator.DEFAULT_COLLECTION);
-      if (makes && items.getFirst() instanceof WriteItem.Upsert first) {
-        return makeDefault(context, first.vector().length, items);
+      for (int i = 0; makes && i < items.size(); i++) {
+        if (items.get(i) instanceof WriteItem.Upsert upsert && upsert.vector().length > 0) {
+          return makeDefault(context, upsert.vector().length, items);
+        }
       }
       throw e;
     }

@@ -51,15 +51,7 @@ public final class JournalWritePath implements WritePath {
     var named = new ArrayList<WriteItem.Upsert>(items.size());
     for (int i = 0; i < items.size(); i++) {
       WriteItem.Upsert item = items.get(i);
-      named.add(
-          item.id().isEmpty()
-              ? new WriteItem.Upsert(
-                  RecordIds.make(context, i),
-                  item.vector(),
-                  item.metadata(),
-                  item.text(),
-                  item.condition())
-              : item);
+      named.add(item.id().isEmpty() ? item.withId(RecordIds.make(context, i)) : item);
     }
     return named;
   }

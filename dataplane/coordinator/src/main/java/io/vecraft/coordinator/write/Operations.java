@@ -32,6 +32,7 @@ final class Operations {
             Upsert.newBuilder()
                 .setId(u.id())
                 .setVector(vector(u.vector()))
+                .addAllNamedVectors(u.vectors())
                 .setMetadata(ByteString.copyFrom(u.metadata()))
                 .setText(u.text());
         if (u.condition().conditional()) {
@@ -41,6 +42,7 @@ final class Operations {
       }
       case WriteItem.Patch p -> {
         var patch = Patch.newBuilder().setId(p.id()).setMetadata(ByteString.copyFrom(p.metadata()));
+        patch.addAllVectors(p.vectors());
         if (p.condition().conditional()) {
           patch.setPrecondition(p.condition().toProto());
         }

@@ -3,6 +3,8 @@ package io.vecraft.coordinator.write;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
+import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.storage.read.NamedVectors;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -55,6 +57,7 @@ final class RequestDigest {
     }
     switch (item) {
       case WriteItem.Upsert u -> {
+        vectors(u.vectors());
         hasher.putByte((byte) 1);
         text(u.id());
         if (u.text().isEmpty()) {
@@ -67,6 +70,7 @@ final class RequestDigest {
         bytes(u.metadata());
       }
       case WriteItem.Patch p -> {
+        vectors(p.vectors());
         hasher.putByte((byte) 2);
         text(p.id());
         bytes(p.metadata());
@@ -81,6 +85,24 @@ final class RequestDigest {
       case Condition.None() -> hasher.putByte((byte) 0);
       case Condition.IfAbsent() -> hasher.putByte((byte) 1);
       case Condition.IfVersion(long version) -> hasher.putByte((byte) 2).putLong(version);
+    }
+  }
+
+  /** Adds nothing to an item without named vectors, whose digest earlier releases have stored. */
+  private void vectors(List<NamedVector> vectors) {
+    if (vectors.isEmpty()) {
+      return;
+    }
+    hasher.putByte((byte) 4).putInt(vectors.size());
+    for (NamedVector vector : NamedVectors.sorted(vectors)) {
+      text(vector.getName());
+      bytes(vector.getDense().toByteArray());
+      hasher.putBoolean(vector.hasSparse()).putInt(vector.getSparse().getIndicesCount());
+      vector.getSparse().getIndicesList().forEach(hasher::putInt);
+      hasher.putInt(vector.getSparse().getValuesCount());
+      vector.getSparse().getValuesList().forEach(hasher::putFloat);
+      hasher.putInt(vector.getMultiCount());
+      vector.getMultiList().forEach(row -> bytes(row.toByteArray()));
     }
   }
 

@@ -133,9 +133,7 @@ final class TransactionWriter {
         if (!(item instanceof WriteItem.Upsert u)) {
           throw new VecraftException(ErrorCode.INVALID_ARGUMENT, "id is required", field);
         }
-        item =
-            new WriteItem.Upsert(
-                RecordIds.make(context, i), u.vector(), u.metadata(), u.text(), u.condition());
+        item = u.withId(RecordIds.make(context, i));
       }
       WriteValidation.checkId(item.id(), field);
       if (!seen.add(List.of(operation.collection(), item.id()))) {

@@ -1,5 +1,8 @@
 package io.vecraft.coordinator.write;
 
+import io.vecraft.proto.journal.NamedVector;
+import java.util.List;
+
 /** One item of a write. */
 public sealed interface WriteItem {
   /** Id of the record; empty where one is to be made. */
@@ -9,26 +12,50 @@ public sealed interface WriteItem {
   Condition condition();
 
   /**
-   * Replaces vector and metadata.
+   * Replaces all vectors and the metadata.
    *
    * @param id 1 to 512 bytes of UTF-8; empty: one is made from the request id
-   * @param vector of the collection's dimension
+   * @param vector of the collection's dimension; empty if the record has no default vector
    * @param metadata a JSON object in UTF-8; empty means {@code {}}
    * @param text what the vector was made of, or empty; it stands for the vector when a retry is
    *     compared with the first request
    * @param condition none, if absent, or if version
+   * @param vectors the named ones; one without a value is left out
    */
-  record Upsert(String id, float[] vector, byte[] metadata, String text, Condition condition)
-      implements WriteItem {}
+  record Upsert(
+      String id,
+      float[] vector,
+      byte[] metadata,
+      String text,
+      Condition condition,
+      List<NamedVector> vectors)
+      implements WriteItem {
+    /** A record without named vectors. */
+    public Upsert(String id, float[] vector, byte[] metadata, String text, Condition condition) {
+      this(id, vector, metadata, text, condition, List.of());
+    }
+
+    Upsert withId(String made) {
+      return new Upsert(made, vector, metadata, text, condition, vectors);
+    }
+  }
 
   /**
    * Merges keys into the metadata of a record that exists; null removes a key.
    *
    * @param id of the record
-   * @param metadata a JSON object in UTF-8
+   * @param metadata a JSON object in UTF-8; empty means {@code {}}
    * @param condition none or if version
+   * @param vectors replace those of the same names, where {@code ""} is the default vector; one
+   *     without a value removes it
    */
-  record Patch(String id, byte[] metadata, Condition condition) implements WriteItem {}
+  record Patch(String id, byte[] metadata, Condition condition, List<NamedVector> vectors)
+      implements WriteItem {
+    /** A patch of the metadata alone. */
+    public Patch(String id, byte[] metadata, Condition condition) {
+      this(id, metadata, condition, List.of());
+    }
+  }
 
   /**
    * A patch as it was prepared for one version of its record: a retry of the request is compared by

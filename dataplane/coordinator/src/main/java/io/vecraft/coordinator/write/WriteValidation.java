@@ -8,7 +8,11 @@ import io.vecraft.index.metadata.MetadataException;
 import io.vecraft.index.metadata.MetadataJson;
 import io.vecraft.index.metadata.SchemaValidator;
 import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.storage.read.NamedVectors;
+import io.vecraft.storage.read.VectorKind;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -62,33 +66,75 @@ final class WriteValidation {
   }
 
   /**
-   * The item as it is journaled: metadata in its one form.
+   * The item as it is journaled: metadata and named vectors in their one form.
    *
    * @param field path of the item
    */
   WriteItem checked(WriteItem item, String field) {
     return switch (item) {
       case WriteItem.Upsert u -> {
-        VectorChecks.check(u.vector(), definition, field + ".vector");
+        if (u.vector().length > 0) {
+          VectorChecks.check(u.vector(), definition, field + ".vector");
+        }
+        List<NamedVector> vectors = ofRecord(u.vectors(), field);
         byte[] metadata = RecordText.kept(metadata(u.metadata(), field), u.text(), schema);
-        yield new WriteItem.Upsert(u.id(), u.vector(), metadata, u.text(), u.condition());
+        yield new WriteItem.Upsert(u.id(), u.vector(), metadata, u.text(), u.condition(), vectors);
       }
       case WriteItem.Patch p ->
-          new WriteItem.Patch(p.id(), metadata(p.metadata(), field), p.condition());
+          new WriteItem.Patch(
+              p.id(), metadata(p.metadata(), field), p.condition(), vectors(p.vectors(), field));
       case WriteItem.Pinned p -> {
         byte[] changes = metadata(p.asked().metadata(), field);
+        List<NamedVector> vectors = vectors(p.asked().vectors(), field);
         yield switch (p.written()) {
           case WriteItem.Upsert u -> {
             VectorChecks.check(u.vector(), definition, field + ".metadata.text");
             // What the record had before is not checked again, as with every patch.
-            yield p;
+            List<NamedVector> all = NamedVectors.patched(u.vectors(), vectors);
+            yield new WriteItem.Pinned(
+                p.asked(),
+                new WriteItem.Upsert(
+                    u.id(), u.vector(), u.metadata(), u.text(), u.condition(), all));
           }
           default ->
-              new WriteItem.Pinned(p.asked(), new WriteItem.Patch(p.id(), changes, p.condition()));
+              new WriteItem.Pinned(
+                  p.asked(), new WriteItem.Patch(p.id(), changes, p.condition(), vectors));
         };
       }
       case WriteItem.Delete d -> d;
     };
+  }
+
+  private List<NamedVector> ofRecord(List<NamedVector> given, String field) {
+    if (given.isEmpty()) {
+      return given;
+    }
+    if (NamedVectors.find(given, NamedVectors.DEFAULT).isPresent()) {
+      throw new VecraftException(
+          ErrorCode.INVALID_ARGUMENT,
+          "a name is empty; the default vector belongs in the field vector",
+          field + ".vectors");
+    }
+    return NamedVectors.patched(List.of(), vectors(given, field));
+  }
+
+  private List<NamedVector> vectors(List<NamedVector> given, String field) {
+    var checked = new ArrayList<NamedVector>(given.size());
+    for (NamedVector vector : NamedVectors.sorted(given)) {
+      String name = vector.getName();
+      String path = field + (name.isEmpty() ? ".vector" : ".vectors." + name);
+      if (!checked.isEmpty() && checked.getLast().getName().equals(name)) {
+        throw new VecraftException(
+            ErrorCode.INVALID_ARGUMENT, "the vector appears more than once in the record", path);
+      }
+      if (VectorKind.of(vector).isPresent()) {
+        checked.add(VectorChecks.checked(vector, definition, path));
+      } else {
+        var unused = VectorChecks.definition(name, definition, path);
+        checked.add(vector);
+      }
+    }
+    return checked;
   }
 
   private byte[] metadata(byte[] json, String field) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vecraft.coordinator.read.SearchAnswer.ScoredHit;
 import io.vecraft.index.vector.Metric;
+import io.vecraft.storage.read.CollectionMetric;
 import io.vecraft.storage.read.RecordView;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,7 +21,7 @@ class SearchDistanceTest {
   void aDistanceIsInTheRangeOfItsMetric(
       Metric metric, float computed, float distance, float score) {
     var record = new RecordView("a", 1, new byte[0], new float[] {1});
-    var hit = new ScoredHit(record, SearchExecutor.score(metric, computed), computed);
+    var hit = new ScoredHit(record, CollectionMetric.score(metric, computed), computed);
     assertThat(SearchExecutor.inRange(metric, hit))
         .isEqualTo(new ScoredHit(record, score, distance));
   }

@@ -49,7 +49,7 @@ final class AutomaticLayouts implements AutoCloseable {
 
   // Guarded by this.
   private final StepPause pause = new StepPause();
-  private Map<ShardId, Double> searches = Map.of();
+  private Map<Graph, Double> searches = Map.of();
   private MemoryBudget budget = new MemoryBudget(-1, 0);
   private long lookedNanos;
   private long measuredNanos;
@@ -80,9 +80,17 @@ final class AutomaticLayouts implements AutoCloseable {
     thread.start();
   }
 
-  /** A replica that has a choice, as it was at one look. */
+  /** One of a shard's graphs, by its position; a compaction keeps that. */
+  private record Graph(ShardId shard, int position) {}
+
+  /** A graph of a replica that has a choice, as it was at one look. */
   private record Choice(
-      ShardReplica replica, VectorIndexConfig present, List<VectorIndexConfig> steps, int vectors) {
+      ShardReplica replica,
+      Graph graph,
+      ShardVectors store,
+      VectorIndexConfig present,
+      List<VectorIndexConfig> steps,
+      int vectors) {
     int position() {
       return LayoutSteps.position(steps, present);
     }
@@ -106,24 +114,33 @@ final class AutomaticLayouts implements AutoCloseable {
     /** Reads counts only, which a state keeps when it is retired. */
     private void add(ShardReplica replica) {
       ShardState state = replica.state();
-      ShardVectors vectors = state.vectors();
+      needed += state.bytesWithoutVectors();
+      releasable += releasableBytes(replica);
+      List<ShardVectors> graphs = state.graphs();
+      for (int i = 0; i < graphs.size(); i++) {
+        add(replica, new Graph(replica.shard(), i), graphs.get(i));
+      }
+    }
+
+    private void add(ShardReplica replica, Graph graph, ShardVectors vectors) {
       // Before the size: a shard that outgrows its first layout changes them in the other order.
       VectorIndexConfig present = vectors.config();
       int size = vectors.size();
-      needed += state.bytesWithoutVectors() + present.residentBytes(size);
-      releasable += releasableBytes(replica);
+      needed += present.residentBytes(size);
       encoding |= vectors.index().map(VectorIndex::unencoded).orElse(0) > 0;
       if (vectors.isAutomatic()) {
         List<VectorIndexConfig> steps = LayoutSteps.of(present, size);
         if (!steps.equals(List.of(present))) {
-          choices.add(new Choice(replica, present, steps, size));
+          choices.add(new Choice(replica, graph, vectors, present, steps, size));
         }
       }
     }
   }
 
   private static long releasableBytes(ShardReplica replica) {
-    return replica.state().vectors().index().map(VectorIndex::releasableBytes).orElse(0L);
+    return replica.state().graphs().stream()
+        .mapToLong(graph -> graph.index().map(VectorIndex::releasableBytes).orElse(0L))
+        .sum();
   }
 
   /** The budget of this moment. */
@@ -175,11 +192,10 @@ final class AutomaticLayouts implements AutoCloseable {
 
   private void countSearches(Look look, long nowNanos) {
     double kept = Math.pow(0.5, Math.abs(nowNanos - lookedNanos) / HALF_LIFE_NANOS);
-    Map<ShardId, Double> counted = new HashMap<>();
+    Map<Graph, Double> counted = new HashMap<>();
     for (Choice choice : look.choices) {
-      ShardReplica replica = choice.replica();
-      long recent = replica.state().vectors().index().map(VectorIndex::takeSearchCount).orElse(0L);
-      counted.put(replica.shard(), kept * searches.getOrDefault(replica.shard(), 0.0) + recent);
+      long recent = choice.store().index().map(VectorIndex::takeSearchCount).orElse(0L);
+      counted.put(choice.graph(), kept * searches.getOrDefault(choice.graph(), 0.0) + recent);
     }
     searches = counted;
     lookedNanos = nowNanos;
@@ -196,7 +212,7 @@ final class AutomaticLayouts implements AutoCloseable {
         choice.steps().stream().map(step -> step.residentBytes(choice.vectors())).toList(),
         choice.position(),
         fastestAllowed,
-        searches.getOrDefault(replica.shard(), 0.0));
+        searches.getOrDefault(choice.graph(), 0.0));
   }
 
   private void take(Choice choice, int step, long needed, long nowNanos) {
@@ -228,7 +244,12 @@ final class AutomaticLayouts implements AutoCloseable {
 
   private static boolean change(Choice choice, VectorIndexConfig to) {
     try {
-      return choice.replica().mounted().use(m -> m.state().vectors().step(choice.present(), to));
+      return choice
+          .replica()
+          .mounted()
+          .use(m ->
+              m.state().graphs().contains(choice.store())
+                  && choice.store().step(choice.present(), to));
     } catch (VecraftException e) {
       // Retired meanwhile.
       return false;

@@ -86,7 +86,7 @@ final class CheckpointFiles {
             && current.get().partition() == now.partition()
             && current.get().offsets().equals(now.offsets())
             && current.get().contents().indexed() == state.indexed()
-            && !hasGraphToStore(state.vectors())
+            && state.graphs().stream().noneMatch(CheckpointFiles::hasGraphToStore)
             // Else the removed versions would stay on the disk until the next write.
             && previous.stream()
                 .allMatch(before -> before.contents().compacted().equals(now.cut().compacted()));

@@ -64,11 +64,12 @@ final class Linkers implements AutoCloseable {
       return replica
           .mounted()
           .use(m -> {
-            ShardVectors vectors = m.state().vectors();
             boolean worked = false;
-            for (int i = 0; i < VECTORS_PER_TURN && vectors.linkNext(); i++) {
-              worked = true;
-              giveWay(vectors.unlinked());
+            for (ShardVectors vectors : m.state().graphs()) {
+              for (int i = 0; i < VECTORS_PER_TURN && vectors.linkNext(); i++) {
+                worked = true;
+                giveWay(vectors.unlinked());
+              }
             }
             return worked;
           });

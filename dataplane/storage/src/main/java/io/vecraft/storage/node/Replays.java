@@ -274,7 +274,7 @@ final class Replays implements AutoCloseable {
     }
 
     private int unlinked(ShardReplica replica) {
-      return replica.mounted().state().vectors().unlinked();
+      return replica.mounted().state().unlinkedVectors();
     }
 
     @Override

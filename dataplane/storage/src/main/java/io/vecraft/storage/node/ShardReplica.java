@@ -24,6 +24,7 @@ import io.vecraft.storage.shard.Horizon;
 import io.vecraft.storage.shard.ShardSearch;
 import io.vecraft.storage.shard.ShardShape;
 import io.vecraft.storage.shard.ShardState;
+import io.vecraft.storage.shard.ShardVectors;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -409,7 +410,7 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
 
   @Override
   public int unlinkedVectors() {
-    return mounted.use(m -> m.state().vectors().unlinked());
+    return mounted.use(m -> m.state().unlinkedVectors());
   }
 
   @Override
@@ -491,17 +492,21 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
 
   @Override
   public ShardStats stats() {
-    return mounted.use(m ->
-        new ShardStats(
-            m.reads().count(Optional.empty(), frontier()),
-            m.state().vectors().linked(),
-            m.state().vectors().notIndexed(),
-            frontier(),
-            replay.appliedOffset(),
-            m.state().offHeapBytes(),
-            damage(),
-            m.state().vectors().layoutName(),
-            m.state().vectors().quantizationName()));
+    return mounted.use(m -> {
+      List<ShardVectors> graphs = m.state().graphs();
+      ShardVectors first =
+          graphs.stream().filter(graph -> graph.size() > 0).findFirst().orElse(graphs.getFirst());
+      return new ShardStats(
+          m.reads().count(Optional.empty(), frontier()),
+          graphs.stream().mapToLong(ShardVectors::linked).sum(),
+          graphs.stream().mapToLong(ShardVectors::notIndexed).sum(),
+          frontier(),
+          replay.appliedOffset(),
+          m.state().offHeapBytes(),
+          damage(),
+          first.layoutName(),
+          first.quantizationName());
+    });
   }
 
   private <T> T read(long asOf, Function<MountedShard, T> read) {

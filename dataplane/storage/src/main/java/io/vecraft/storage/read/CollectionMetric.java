@@ -2,6 +2,7 @@ package io.vecraft.storage.read;
 
 import io.vecraft.index.vector.Metric;
 import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.journal.VectorDefinition;
 import java.util.Optional;
 
 /** The metric of a collection, which the journal stores as text. */
@@ -17,13 +18,39 @@ public final class CollectionMetric {
                 "metric " + collection.getMetric() + " of collection " + collection.getName()));
   }
 
+  /** The metric of a named vector; one that only a later release knows is refused. */
+  public static Metric of(VectorDefinition vector) {
+    return ifKnown(vector.getMetric())
+        .orElseThrow(() ->
+            OlderProcess.doesNotKnow("a process of the cluster", "metric " + vector.getMetric()));
+  }
+
   /** The metric, unless only a later release knows it. */
   public static Optional<Metric> ifKnown(CollectionDefinition collection) {
-    return switch (collection.getMetric()) {
+    return ifKnown(collection.getMetric());
+  }
+
+  /** The metric of that name, unless only a later release knows it. */
+  public static Optional<Metric> ifKnown(String name) {
+    return switch (name) {
       case "cosine", "" -> Optional.of(Metric.COSINE);
       case "dot" -> Optional.of(Metric.DOT);
       case "l2" -> Optional.of(Metric.L2);
       default -> Optional.empty();
     };
+  }
+
+  /** The score that searches report for a distance: larger is nearer. */
+  public static float score(Metric metric, float distance) {
+    return switch (metric) {
+      case COSINE -> 1 - distance;
+      case DOT -> -distance;
+      case L2 -> 1 / (1 + distance);
+    };
+  }
+
+  /** A distance in the range of its metric, which rounding may leave by a little. */
+  public static float inRange(Metric metric, float distance) {
+    return metric == Metric.COSINE ? Math.clamp(distance, 0f, 2f) : distance;
   }
 }

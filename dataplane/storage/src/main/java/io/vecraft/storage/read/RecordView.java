@@ -18,4 +18,13 @@ public record RecordView(
   public RecordView(String id, long version, byte[] metadata, float[] vector) {
     this(id, version, metadata, vector, List.of());
   }
+
+  /** About the bytes of all its vectors. */
+  public long vectorBytes() {
+    long bytes = (long) vector.length * Float.BYTES;
+    for (NamedVector named : vectors) {
+      bytes += named.getSerializedSize();
+    }
+    return bytes;
+  }
 }

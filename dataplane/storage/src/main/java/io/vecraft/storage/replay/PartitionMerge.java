@@ -306,6 +306,9 @@ public final class PartitionMerge {
 
   private void unlessDamaged(ShardState shard, Runnable apply) {
     try {
+      catalog
+          .collection(shard.id().collectionId())
+          .ifPresent(collection -> shard.defineVectors(collection.getDefinition()));
       apply.run();
     } catch (DamagedBlockException e) {
       target.damaged(shard, e);

@@ -43,6 +43,7 @@ public final class WireReads {
         .setVersion(record.version())
         .setMetadata(WireBytes.of(record.metadata()))
         .setVector(WireBytes.of(record.vector()))
+        .addAllVectors(record.vectors())
         .build();
   }
 
@@ -51,7 +52,8 @@ public final class WireReads {
         record.getId(),
         record.getVersion(),
         WireBytes.bytes(record.getMetadata()),
-        WireBytes.floats(record.getVector()));
+        WireBytes.floats(record.getVector()),
+        record.getVectorsList());
   }
 
   /** The records in their order. */

@@ -35,6 +35,12 @@ public record Part(
     files = List.copyOf(files);
   }
 
+  /** The first version of a part that cannot be rebuilt. */
+  static Part required(
+      String kind, String vector, Map<String, Long> numbers, List<StoredFile> files) {
+    return new Part(kind, vector, 1, false, numbers, files);
+  }
+
   /** A size that was stored with the part. */
   long number(String name) {
     Long value = numbers.get(name);

@@ -12,7 +12,7 @@ public enum RowKind {
   CREATED(1, true, "upsert", OperationOutcome.Kind.CREATED),
   /** An upsert over a record. */
   REPLACED(2, true, "upsert", OperationOutcome.Kind.UPDATED),
-  /** A change of metadata alone. */
+  /** A change of parts of a record. */
   PATCHED(3, true, "patch", OperationOutcome.Kind.UPDATED),
   /** A tombstone. */
   DELETED(4, true, "delete", OperationOutcome.Kind.DELETED),

@@ -39,6 +39,11 @@ final class SearchPlanner {
     return vectors * SCAN_COST <= ef * COMPARED_PER_CANDIDATE;
   }
 
+  /** Whether matches are found faster among the vectors than among the rows that may match. */
+  static boolean areFewVectors(int vectors, long possible) {
+    return 2L * vectors < possible;
+  }
+
   /**
    * Whether to compare the matching vectors only.
    *

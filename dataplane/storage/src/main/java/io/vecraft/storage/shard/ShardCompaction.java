@@ -55,8 +55,7 @@ public final class ShardCompaction implements AutoCloseable {
     this.outcomesHorizon = Math.max(horizon.outcomes(), from.compacted().outcomes());
     this.operationsBelow = from.reads().operationsApplied(this.horizon);
     // The copy makes no choice of its own until it is finished: see followLayout.
-    this.to =
-        ShardState.create(from.id(), new ShardShape(from.vectors().config(), from.schema(), false));
+    this.to = ShardState.create(from.id(), from.shape().fixed());
   }
 
   /**
@@ -90,10 +89,18 @@ public final class ShardCompaction implements AutoCloseable {
     VersionTable rows = state.rows();
     int end = rows.firstAbove(horizon.versions());
     long kept = rows.size() - end + (end == 0 ? 0 : rows.live(end - 1));
-    VectorIndexConfig vectors = state.vectors().config();
+    long values = state.payloads().size() + state.named().bytes();
+    long bytes = kept * (values / Math.max(1, rows.size()) + ROW_BYTES);
+    for (ShardVectors graph : state.graphs()) {
+      bytes += Math.min(graph.size(), kept) * bytesPerVector(graph.config());
+    }
+    return bytes;
+  }
+
+  private static long bytesPerVector(VectorIndexConfig vectors) {
     long links = 2L * vectors.m() * Integer.BYTES;
     long codes = vectors.quantization() == Quantization.NONE ? 0 : vectors.dimension();
-    return kept * (state.bytesPerRow() + links + codes + vectors.layoutBytes() + ROW_BYTES);
+    return (long) vectors.dimension() * Float.BYTES + links + codes + vectors.layoutBytes();
   }
 
   /** The state that is being filled. */
@@ -110,6 +117,8 @@ public final class ShardCompaction implements AutoCloseable {
   public boolean copy(BooleanSupplier stop) {
     VersionTable rows = from.rows();
     int end = rows.size();
+    // After the size: the vectors of these rows are defined by now.
+    followLayout();
     for (; next < end; next++) {
       if (next % ROWS_PER_LOOK == 0) {
         followLayout();
@@ -130,12 +139,16 @@ public final class ShardCompaction implements AutoCloseable {
     return true;
   }
 
-  /** Puts what has been copied into the graph; ends early, and returns false, when told to stop. */
+  /**
+   * Puts what has been copied into the graphs; ends early, and returns false, when told to stop.
+   */
   public boolean link(BooleanSupplier stop) {
-    while (to.vectors().linkNext()) {
-      followLayout();
-      if (stop.getAsBoolean()) {
-        return false;
+    for (ShardVectors graph : to.graphs()) {
+      while (graph.linkNext()) {
+        followLayout();
+        if (stop.getAsBoolean()) {
+          return false;
+        }
       }
     }
     return true;
@@ -158,6 +171,7 @@ public final class ShardCompaction implements AutoCloseable {
   /** A node that steps the shard down, perhaps because of this copy, needs the copy to shrink. */
   private void followLayout() {
     to.vectors().change(from.vectors().config());
+    to.named().follow(from.named(), to.shape());
   }
 
   private void copyRow(int row) {
@@ -173,6 +187,7 @@ public final class ShardCompaction implements AutoCloseable {
     // Rows of a record are copied in their order: its newest here is the one before this, if kept.
     int before = to.ids().find(version.id());
     int ordinal = ordinal(row, before);
+    to.named().assign(before, from.named().read(row), /* keepOthers= */ false);
     int copied =
         rows.begin(row) > horizon
             ? to.rows().append(rows.begin(row), payload, before, ordinal, operation, kind)
@@ -183,6 +198,7 @@ public final class ShardCompaction implements AutoCloseable {
     if (ordinal != NONE) {
       to.vectors().point(ordinal, copied);
     }
+    to.named().index(copied, before);
     if (before != NONE) {
       to.rows().setEnd(before, rows.begin(row));
     }

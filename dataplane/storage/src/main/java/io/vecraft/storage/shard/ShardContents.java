@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * What is in the files of a shard. Parts that this program does not know are kept in the list, so
@@ -25,15 +26,22 @@ public record ShardContents(Compacted compacted, List<Part> parts) {
   static final String NEWEST = "newest";
   static final String VECTORS = "vectors";
   static final String METADATA = "metadata";
+  static final String SLOTS = "slots";
+  static final String VALUES = "values";
+  static final String POSTINGS = "postings";
+  static final String ENDED = "ended";
 
-  private static final String COUNT = "count";
-  private static final String BYTES = "bytes";
-  private static final String SLOTS = "slots";
+  static final String COUNT = "count";
+  static final String BYTES = "bytes";
   private static final String USED = "used";
 
   /** The newest version of each kind that this program reads; it writes these. */
   private static final Map<String, Integer> VERSIONS =
       Map.of(ROWS, 1, ENDS, 1, PAYLOAD, 1, IDS, 1, NEWEST, 1, VECTORS, 1, METADATA, 1);
+
+  /** The same for the parts of a named vector. */
+  private static final Map<String, Integer> NAMED_VERSIONS =
+      Map.of(SLOTS, 1, NEWEST, 1, VECTORS, 1, VALUES, 1, POSTINGS, 1, ENDED, 1);
 
   public ShardContents {
     parts = List.copyOf(parts);
@@ -87,23 +95,39 @@ public record ShardContents(Compacted compacted, List<Part> parts) {
         files.getOrDefault(kind, List.of()));
   }
 
+  /** The same with further parts. */
+  ShardContents with(List<Part> more) {
+    return new ShardContents(compacted, Stream.concat(parts.stream(), more.stream()).toList());
+  }
+
   /** The first part without which the shard cannot be opened and that this program cannot read. */
   public Optional<Part> unreadable() {
     return parts.stream().filter(part -> !part.optional() && !isKnown(part)).findFirst();
   }
 
   private static boolean isKnown(Part part) {
-    return part.vector().isEmpty() && part.version() <= VERSIONS.getOrDefault(part.kind(), 0);
+    Map<String, Integer> versions = part.vector().isEmpty() ? VERSIONS : NAMED_VERSIONS;
+    return part.version() <= versions.getOrDefault(part.kind(), 0);
   }
 
   private Optional<Part> find(String kind) {
-    return parts.stream().filter(part -> part.kind().equals(kind) && isKnown(part)).findFirst();
+    return find(kind, "");
+  }
+
+  private Optional<Part> find(String kind, String vector) {
+    return parts.stream()
+        .filter(part -> part.kind().equals(kind) && part.vector().equals(vector) && isKnown(part))
+        .findFirst();
+  }
+
+  /** A part that must be present. */
+  Part require(String kind, String vector) {
+    return find(kind, vector)
+        .orElseThrow(() -> new IllegalArgumentException("there is no part " + kind));
   }
 
   private long number(String kind, String name) {
-    return find(kind)
-        .orElseThrow(() -> new IllegalArgumentException("there is no part " + kind))
-        .number(name);
+    return require(kind, "").number(name);
   }
 
   /** The files of a part; none if it is missing. */

@@ -22,6 +22,7 @@ public final class ShardCut {
   private final int rows;
   private final long payloadBytes;
   private final int vectors;
+  private final NamedValues.Cut named;
   private final IdTable.Cut ids;
   private final Optional<MetadataIndex.Cut> metadata;
   private final long appliedStamp;
@@ -32,6 +33,7 @@ public final class ShardCut {
     this.rows = state.rows().size();
     this.payloadBytes = state.payloads().size();
     this.vectors = state.vectors().size();
+    this.named = state.named().cut();
     this.ids = state.ids().cut();
     this.metadata = state.metadata().map(MetadataIndex::cut);
     this.appliedStamp = state.appliedStamp();
@@ -67,7 +69,8 @@ public final class ShardCut {
     if (metadata.isPresent()) {
       files.put(ShardContents.METADATA, metadata.get().write(directory, generation));
     }
-    return ShardContents.of(compacted, rows, payloadBytes, ids.count(), ids.used(), vectors, files);
+    return ShardContents.of(compacted, rows, payloadBytes, ids.count(), ids.used(), vectors, files)
+        .with(named.write(directory, generation));
   }
 
   /**
@@ -105,19 +108,22 @@ public final class ShardCut {
           ShardVectors.open(
               shape,
               rows,
+              rows,
               directory,
               contents.of(ShardContents.VECTORS),
               contents.of(ShardContents.NEWEST),
               contents.vectors());
       opened.add(vectors);
+      VectorColumns named = VectorColumns.open(shape, rows, directory, contents, opened);
       MetadataSchema schema = contents.indexed() ? shape.schema() : MetadataSchema.EMPTY;
       Optional<MetadataIndex> metadata = Optional.empty();
       if (contents.indexed()) {
         metadata =
             Optional.of(MetadataIndex.open(directory, contents.of(ShardContents.METADATA), schema));
       }
-      ShardMemory memory = new ShardMemory(rows, payloads, ids, vectors, metadata);
-      ShardState state = new ShardState(id, memory, schema, stamp, contents.compacted());
+      ShardMemory memory = new ShardMemory(rows, payloads, ids, vectors, named, metadata);
+      ShardState state =
+          new ShardState(id, memory, shape.with(schema), stamp, contents.compacted());
       state.define(shape);
       return state;
     } catch (IOException | RuntimeException e) {

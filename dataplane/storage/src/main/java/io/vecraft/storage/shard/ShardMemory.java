@@ -14,16 +14,19 @@ record ShardMemory(
     PayloadLog payloads,
     IdTable ids,
     ShardVectors vectors,
+    VectorColumns named,
     Optional<MetadataIndex> metadata)
     implements AutoCloseable {
 
   static ShardMemory create(ShardShape shape) {
     VersionTable rows = VersionTable.create();
     PayloadLog payloads = PayloadLog.create();
-    ShardVectors vectors = ShardVectors.create(shape.vectors(), rows);
+    ShardVectors vectors = ShardVectors.create(shape.vectors(), rows, rows);
     vectors.define(shape);
+    var named = new VectorColumns(rows);
+    named.define(shape);
     return new ShardMemory(
-        rows, payloads, IdTable.create(rows, payloads), vectors, metadata(shape.schema()));
+        rows, payloads, IdTable.create(rows, payloads), vectors, named, metadata(shape.schema()));
   }
 
   /** An index if there is something to index. */
@@ -36,11 +39,13 @@ record ShardMemory(
         + payloads.offHeapBytes()
         + ids.offHeapBytes()
         + vectors.offHeapBytes()
+        + named.offHeapBytes()
         + metadata.map(MetadataIndex::offHeapBytes).orElse(0L);
   }
 
   @Override
   public void close() {
+    named.close();
     vectors.close();
     ids.close();
     payloads.close();

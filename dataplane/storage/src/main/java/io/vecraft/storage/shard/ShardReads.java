@@ -6,6 +6,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.journal.clock.Stamp;
+import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.OperationOutcome;
 import io.vecraft.storage.read.RecordView;
@@ -98,11 +99,7 @@ public final class ShardReads {
       }
       RecordView record = view(row, page.include());
       found.add(record);
-      bytes +=
-          VIEW_BYTES
-              + record.id().length()
-              + record.metadata().length
-              + (long) record.vector().length * Float.BYTES;
+      bytes += VIEW_BYTES + record.id().length() + record.metadata().length + record.vectorBytes();
     }
     return found;
   }
@@ -218,7 +215,7 @@ public final class ShardReads {
 
   /**
    * Checksum of the set of records: the sum over the records of a hash of id, version, metadata and
-   * vector, so that it does not depend on any order. Reads everything.
+   * vectors, so that it does not depend on any order. Reads everything.
    */
   public long checksum(long stamp) {
     long sum = 0;
@@ -241,6 +238,9 @@ public final class ShardReads {
           hasher.putInt(Float.floatToRawIntBits(number));
         }
       }
+      for (NamedVector named : state.named().read(row)) {
+        hasher.putInt(named.getSerializedSize()).putBytes(named.toByteArray());
+      }
       sum += hasher.hash().asLong();
     }
     return sum;
@@ -253,10 +253,11 @@ public final class ShardReads {
         version.text(),
         rows.begin(row),
         include.metadata() ? version.metadata() : NO_BYTES,
-        vector ? vectors.read(rows.ordinal(row)) : NO_VECTOR);
+        vector ? vectors.read(rows.ordinal(row)) : NO_VECTOR,
+        include.vector() ? state.named().read(row) : List.of());
   }
 
-  private int visibleRow(byte[] id, long stamp) {
+  int visibleRow(byte[] id, long stamp) {
     int row = state.ids().find(id);
     while (row != NONE && rows.begin(row) > stamp) {
       row = rows.previous(row);

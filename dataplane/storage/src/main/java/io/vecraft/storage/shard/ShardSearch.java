@@ -44,49 +44,80 @@ public final class ShardSearch {
 
   public ShardSearch(
       ShardState state, ShardReads reads, SearchSpec spec, long stamp, Deadline deadline) {
+    this(state, reads, state.vectors(), spec, stamp, deadline);
+  }
+
+  /** A search of one of the state's {@link ShardState#graphs}. */
+  ShardSearch(
+      ShardState state,
+      ShardReads reads,
+      ShardVectors vectors,
+      SearchSpec spec,
+      long stamp,
+      Deadline deadline) {
     this.state = state;
     this.reads = reads;
     this.rows = state.rows();
-    this.vectors = state.vectors();
+    this.vectors = vectors;
     this.spec = spec;
     this.options = spec.options();
     this.stamp = stamp;
     this.deadline = deadline;
   }
 
+  /** Hits as ordinals of the vectors; the rest as in {@link SearchHits}. */
+  record Found(SearchResult result, boolean exact, String strategy, long visited) {}
+
   /** Runs it. */
   public SearchHits run() {
+    return hits(find());
+  }
+
+  /** Runs it without reading the records. */
+  Found find() {
     Optional<VectorIndex> index = vectors.index();
     if (index.isEmpty()) {
-      return new SearchHits(List.of(), true, "scan", 0);
+      return new Found(new SearchResult(new int[0], new float[0], 0, 0), true, "scan", 0);
     }
     return spec.filter().isPresent()
         ? filtered(index.get(), spec.filter().get())
         : unfiltered(index.get());
   }
 
-  private SearchHits unfiltered(VectorIndex index) {
+  private Found unfiltered(VectorIndex index) {
     OrdinalFilter visible = ordinal -> look() && vectors.visibleRow(ordinal, stamp) != NONE;
     int size = index.size();
-    long records = reads.count(Optional.empty(), stamp);
     if (options.getExact() || SearchPlanner.scanAll(size, effort())) {
       return scan(index, IntIterator.range(0, size), visible, "scan", 0);
     }
     SearchResult result = throughGraph(index, visible, WalkLimit.NONE);
-    if (result.size() < Math.min(options.getK(), records)) {
+    if (result.size() < Math.min(options.getK(), vectors.visibleAtMost(stamp))) {
       return scan(index, IntIterator.range(0, size), visible, "scan", result.visited());
     }
-    return hits(result, false, "graph", result.visited());
+    return new Found(result, false, "graph", result.visited());
   }
 
-  private SearchHits filtered(VectorIndex index, Filter filter) {
+  private Found filtered(VectorIndex index, Filter filter) {
     Narrowing narrowing = new Narrowing(state, filter);
     int end = rows.firstAbove(stamp);
     long possible = narrowing.possibleCount(end);
-    double share =
-        narrowing.exact()
-            ? (double) possible / Math.max(1, end)
-            : SearchPlanner.sampledShare(end, possible, row -> accepts(narrowing, row));
+    double share;
+    if (SearchPlanner.areFewVectors(index.size(), possible)) {
+      // The rows would say little about the records that have the vector.
+      int size = index.size();
+      possible = size;
+      share = SearchPlanner.sampledShare(size, size, new CountedMatches(narrowing)::accepts);
+    } else {
+      share =
+          narrowing.exact()
+              ? (double) possible / Math.max(1, end)
+              : SearchPlanner.sampledShare(end, possible, row -> accepts(narrowing, row));
+    }
+    return filtered(index, narrowing, end, possible, share);
+  }
+
+  private Found filtered(
+      VectorIndex index, Narrowing narrowing, int end, long possible, double share) {
     if (options.getExact()
         || SearchPlanner.scanMatching(index, possible, share, options.getK(), effort())) {
       return scanMatching(index, narrowing, end, 0);
@@ -108,25 +139,29 @@ public final class ShardSearch {
     if (scanAfterAll || result.size() < options.getK()) {
       return scanMatching(index, narrowing, end, visited);
     }
-    return hits(result, false, "graph_filtered", visited);
+    return new Found(result, false, "graph_filtered", visited);
   }
 
   private boolean accepts(Narrowing narrowing, int row) {
     return rows.visible(row, stamp) && narrowing.matches(row);
   }
 
-  private SearchHits scanMatching(VectorIndex index, Narrowing narrowing, int end, long visited) {
+  private Found scanMatching(VectorIndex index, Narrowing narrowing, int end, long visited) {
+    if (SearchPlanner.areFewVectors(index.size(), narrowing.possibleCount(end))) {
+      IntIterator all = IntIterator.range(0, index.size());
+      return scan(index, all, new CountedMatches(narrowing), "scan", visited);
+    }
     return scan(index, new Matching(narrowing, end), OrdinalFilter.ALL, "scan", visited);
   }
 
-  private SearchHits scan(
+  private Found scan(
       VectorIndex index,
       IntIterator ordinals,
       OrdinalFilter filter,
       String strategy,
       long visited) {
     SearchResult result = index.scan(spec.vector(), options.getK(), ordinals, filter);
-    return hits(result, true, strategy, visited + result.visited());
+    return new Found(result, true, strategy, visited + result.visited());
   }
 
   /** The graph, and exactly the vectors that were not in it when the search began. */
@@ -176,14 +211,15 @@ public final class ShardSearch {
     return true;
   }
 
-  private SearchHits hits(SearchResult result, boolean exact, String strategy, long visited) {
+  private SearchHits hits(Found found) {
+    SearchResult result = found.result();
     List<SearchHits.Hit> hits = new ArrayList<>(result.size());
     Include include = Include.of(options.getInclude());
     for (int i = 0; i < result.size(); i++) {
       int row = vectors.visibleRow(result.ordinals()[i], stamp);
       hits.add(new SearchHits.Hit(reads.view(row, include), result.distances()[i]));
     }
-    return new SearchHits(hits, exact, strategy, visited);
+    return new SearchHits(hits, found.exact(), found.strategy(), found.visited());
   }
 
   private int effort() {
@@ -257,8 +293,8 @@ public final class ShardSearch {
           return false;
         }
         look();
-        if (row < end && rows.ordinal(row) != NONE && accepts(narrowing, row)) {
-          ahead = rows.ordinal(row);
+        if (row < end && vectors.ordinal(row) != NONE && accepts(narrowing, row)) {
+          ahead = vectors.ordinal(row);
         }
       }
       return true;

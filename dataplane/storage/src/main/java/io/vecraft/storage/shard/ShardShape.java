@@ -7,23 +7,34 @@ import io.vecraft.index.vector.Quantization;
 import io.vecraft.index.vector.VectorIndexConfig;
 import io.vecraft.journal.api.AutoLayout;
 import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.journal.TextField;
+import io.vecraft.proto.journal.VectorDefinition;
 import io.vecraft.storage.read.CollectionMetric;
+import java.util.Map;
 
 /**
  * What a collection's definition means for its shards.
  *
- * @param vectors shape of the vector index
+ * @param vectors shape of the index of the default vector, which stays empty if the collection has
+ *     none; named dense vectors have the same settings
  * @param schema declared metadata fields
  * @param automatic whether the node chooses layout and quantization; those of {@code vectors} are
  *     then only what an empty shard begins with
+ * @param named the other vectors
+ * @param textFields by path in the metadata
  */
-public record ShardShape(VectorIndexConfig vectors, MetadataSchema schema, boolean automatic) {
+public record ShardShape(
+    VectorIndexConfig vectors,
+    MetadataSchema schema,
+    boolean automatic,
+    Map<String, VectorDefinition> named,
+    Map<String, TextField> textFields) {
+  static final int DIMENSION_MAX = 1 << 16;
   private static final int M_DEFAULT = 16;
   private static final int EF_CONSTRUCTION_DEFAULT = 100;
   private static final int M_MIN = 2;
   private static final int M_MAX = 128;
   private static final int EF_CONSTRUCTION_MAX = 10_000;
-  private static final int DIMENSION_MAX = 1 << 16;
   private static final int VECTORS_MAX = 1 << 30;
 
   /**
@@ -51,6 +62,32 @@ public record ShardShape(VectorIndexConfig vectors, MetadataSchema schema, boole
             VECTORS_MAX,
             definition.getLayout().equals("fast") ? Layout.FAST : Layout.COMPACT),
         MetadataSchema.of(definition.getSchemaMap()),
-        automatic);
+        automatic,
+        definition.getVectorsMap(),
+        definition.getTextFieldsMap());
+  }
+
+  /** The same with other declared fields. */
+  ShardShape with(MetadataSchema other) {
+    return new ShardShape(vectors, other, automatic, named, textFields);
+  }
+
+  /** The same for the index of a named dense vector. */
+  ShardShape with(VectorShape dense) {
+    var config =
+        new VectorIndexConfig(
+            dense.dimension(),
+            dense.metric(),
+            vectors.m(),
+            vectors.efConstruction(),
+            vectors.quantization(),
+            vectors.maxVectors(),
+            vectors.layout());
+    return new ShardShape(config, schema, automatic, named, textFields);
+  }
+
+  /** The same without a choice of the node. */
+  ShardShape fixed() {
+    return new ShardShape(vectors, schema, false, named, textFields);
   }
 }

@@ -6,17 +6,22 @@ import io.vecraft.index.metadata.MetadataIndex;
 import io.vecraft.index.metadata.MetadataJson;
 import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.api.OperationEffect.Verdict;
+import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Patch;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.TransactionOutcome;
 import io.vecraft.proto.journal.Upsert;
+import io.vecraft.storage.read.NamedVectors;
 import io.vecraft.storage.read.ShardId;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +50,8 @@ public final class ShardState implements AutoCloseable {
   private final PayloadLog payloads;
   private final IdTable ids;
   private final ShardVectors vectors;
+  private final VectorColumns named;
+  private volatile ShardShape shape;
   private volatile Optional<MetadataIndex> metadata;
   private volatile MetadataSchema schema;
   private volatile long appliedStamp;
@@ -57,11 +64,7 @@ public final class ShardState implements AutoCloseable {
 
   /** A state over memory that is empty or was mapped from a checkpoint. */
   ShardState(
-      ShardId id,
-      ShardMemory memory,
-      MetadataSchema schema,
-      long appliedStamp,
-      Compacted compacted) {
+      ShardId id, ShardMemory memory, ShardShape shape, long appliedStamp, Compacted compacted) {
     this.id = id;
     this.memory = memory;
     this.rows = memory.rows();
@@ -69,7 +72,9 @@ public final class ShardState implements AutoCloseable {
     this.ids = memory.ids();
     this.vectors = memory.vectors();
     this.metadata = memory.metadata();
-    this.schema = schema;
+    this.named = memory.named();
+    this.shape = shape;
+    this.schema = shape.schema();
     this.appliedStamp = appliedStamp;
     this.compacted = compacted;
   }
@@ -81,7 +86,7 @@ public final class ShardState implements AutoCloseable {
 
   /** An empty shard of which the log has left out something. */
   public static ShardState create(ShardId id, ShardShape shape, Compacted leftOut) {
-    return new ShardState(id, ShardMemory.create(shape), shape.schema(), 0, leftOut);
+    return new ShardState(id, ShardMemory.create(shape), shape, 0, leftOut);
   }
 
   public ShardId id() {
@@ -107,7 +112,19 @@ public final class ShardState implements AutoCloseable {
   /** Takes a changed definition into use. */
   public void define(ShardShape shape) {
     vectors.define(shape);
+    named.define(shape);
     define(shape.schema());
+    this.shape = shape;
+  }
+
+  /**
+   * Makes sure that the named vectors of a definition can be stored. The state may have been opened
+   * with an older definition than the one at the place where its replay continues.
+   */
+  public void defineVectors(CollectionDefinition definition) {
+    if (definition.getVectorsCount() > named.size()) {
+      named.addMissing(definition.getVectorsMap(), shape);
+    }
   }
 
   private void define(MetadataSchema newSchema) {
@@ -252,15 +269,17 @@ public final class ShardState implements AutoCloseable {
         Upsert upsert = operation.getUpsert();
         int ordinal = prepared;
         if (ordinal == NONE) {
-          boolean same = newest != NONE && vectors.holds(rows.ordinal(newest), upsert.getVector());
-          ordinal = same ? rows.ordinal(newest) : vectors.store(upsert.getVector());
+          int before = newest == NONE ? NONE : rows.ordinal(newest);
+          ordinal = vectors.storeUnlessSame(before, upsert.getVector());
         }
+        named.assign(newest, upsert.getNamedVectorsList(), /* keepOthers= */ false);
         RowKind kind = exists ? RowKind.REPLACED : RowKind.CREATED;
         version(position, kind, recordId, upsert.getMetadata().toByteArray(), newest, ordinal);
       }
       case PATCH -> patch(position, operation.getPatch(), recordId, newest, exists, bytesMax);
       case DELETE -> {
         if (exists) {
+          named.assign(newest, List.of(), /* keepOthers= */ false);
           version(position, RowKind.DELETED, recordId, PayloadLog.EMPTY, newest, NONE);
         } else {
           without(position, recordId, RowKind.NOT_FOUND);
@@ -291,7 +310,16 @@ public final class ShardState implements AutoCloseable {
       without(position, recordId, RowKind.CONFLICT);
       return;
     }
-    version(position, RowKind.PATCHED, recordId, merged.get(), newest, rows.ordinal(newest));
+    int ordinal = patchVectors(newest, patch.getVectorsList());
+    version(position, RowKind.PATCHED, recordId, merged.get(), newest, ordinal);
+  }
+
+  /** Stores the vectors of a patch; returns the ordinal of the default vector after it. */
+  private int patchVectors(int newest, List<NamedVector> changes) {
+    named.assign(newest, changes, /* keepOthers= */ true);
+    return NamedVectors.find(changes, NamedVectors.DEFAULT)
+        .map(vector -> vectors.storeUnlessSame(rows.ordinal(newest), vector.getDense()))
+        .orElse(rows.ordinal(newest));
   }
 
   /** Appends a version of a record and makes it the newest. */
@@ -305,6 +333,7 @@ public final class ShardState implements AutoCloseable {
     if (ordinal != NONE) {
       vectors.point(ordinal, row);
     }
+    named.index(row, newest);
     if (newest != NONE) {
       rows.setEnd(newest, recordStamp);
     }
@@ -349,9 +378,41 @@ public final class ShardState implements AutoCloseable {
     return ids;
   }
 
-  /** Vectors and their graph. */
+  /** The default vectors and their graph. */
   public ShardVectors vectors() {
     return vectors;
+  }
+
+  VectorColumns named() {
+    return named;
+  }
+
+  /** The default vectors, then those of each name that is dense. */
+  public List<ShardVectors> graphs() {
+    if (named.size() == 0) {
+      return List.of(vectors);
+    }
+    List<ShardVectors> graphs = new ArrayList<>(named.graphs());
+    graphs.addFirst(vectors);
+    return graphs;
+  }
+
+  /** Vectors that wait for any of the {@link #graphs}. */
+  public int unlinkedVectors() {
+    int unlinked = 0;
+    for (ShardVectors graph : graphs()) {
+      unlinked += graph.unlinked();
+    }
+    return unlinked;
+  }
+
+  /** Which rows have the vector of that name; none if the name is unknown. */
+  IntPredicate hasVector(String name) {
+    if (name.equals(NamedVectors.DEFAULT)) {
+      return row -> rows.ordinal(row) != NONE;
+    }
+    Optional<SlotTable> slots = named.find(name).map(VectorColumn::slots);
+    return row -> slots.isPresent() && slots.get().slot(row) != SlotTable.NONE;
   }
 
   /** The index of declared fields; empty while none is declared. */
@@ -366,7 +427,7 @@ public final class ShardState implements AutoCloseable {
 
   /** What it is defined as now. */
   ShardShape shape() {
-    return new ShardShape(vectors.config(), schema, vectors.isAutomatic());
+    return shape;
   }
 
   /** What a checkpoint of this moment holds; called while no other thread applies. */
@@ -383,16 +444,19 @@ public final class ShardState implements AutoCloseable {
     return metadata.isPresent();
   }
 
-  /** About the bytes that an operation takes: its payload and vector. */
+  /** About the bytes that an operation takes: its payload and vectors. */
   public long bytesPerRow() {
-    long vector = vectors.config().dimension() * (long) Float.BYTES;
-    return vector + payloads.size() / Math.max(1, rows.size());
+    long dense = 0;
+    for (ShardVectors graph : graphs()) {
+      dense += graph.size() == 0 ? 0 : graph.config().dimension() * (long) Float.BYTES;
+    }
+    return dense + (payloads.size() + named.bytes()) / Math.max(1, rows.size());
   }
 
-  /** The memory that everything but the vector index needs, by formula; mapped files count. */
+  /** The memory that everything but the {@link #graphs} needs, by formula; mapped files count. */
   public long bytesWithoutVectors() {
     long fields = metadata.map(MetadataIndex::offHeapBytes).orElse(0L);
-    return (long) rows.size() * ROW_BYTES + payloads.size() + fields;
+    return (long) rows.size() * ROW_BYTES + payloads.size() + named.bytes() + fields;
   }
 
   /** Rows, one for each operation that has not been removed. */

@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The vectors of a shard, and for each the newest row that it belongs to. A change of metadata
- * alone gives the vector another newest row and leaves the vector and its place in the graph as
- * they are.
+ * The dense vectors of one name in a shard, and for each the newest row that it belongs to. A
+ * change of metadata alone gives the vector another newest row and leaves the vector and its place
+ * in the graph as they are.
  *
  * <p>One thread stores and points; {@link #linkNext} and reads may run on any thread. Memory for
  * vectors is taken when the first one comes.
@@ -36,6 +36,7 @@ public final class ShardVectors implements AutoCloseable {
   private static final int STEP = 1024;
 
   private final VersionTable rows;
+  private final RowOrdinals ordinals;
   private final RowStore newest;
   private final int[] backlog;
   private final AtomicInteger backlogNext = new AtomicInteger();
@@ -48,29 +49,35 @@ public final class ShardVectors implements AutoCloseable {
   private volatile Optional<VectorIndex> index;
 
   private ShardVectors(
-      VectorIndexConfig config, VersionTable rows, RowStore newest, Optional<VectorIndex> index) {
+      VectorIndexConfig config,
+      VersionTable rows,
+      RowOrdinals ordinals,
+      RowStore newest,
+      Optional<VectorIndex> index) {
     this.config = config;
     this.rows = rows;
+    this.ordinals = ordinals;
     this.newest = newest;
     this.index = index;
     this.backlog = index.map(VectorIndex::unlinked).orElseGet(() -> new int[0]);
     this.next = new AtomicInteger(index.map(VectorIndex::size).orElse(0));
   }
 
-  static ShardVectors create(VectorIndexConfig config, VersionTable rows) {
-    return new ShardVectors(config, rows, RowStore.create(NEWEST), Optional.empty());
+  static ShardVectors create(VectorIndexConfig config, VersionTable rows, RowOrdinals ordinals) {
+    return new ShardVectors(config, rows, ordinals, RowStore.create(NEWEST), Optional.empty());
   }
 
   static ShardVectors open(
       ShardShape shape,
       VersionTable rows,
+      RowOrdinals ordinals,
       Path directory,
       List<StoredFile> indexFiles,
       List<StoredFile> newestFiles,
       int count)
       throws IOException {
     if (count == 0) {
-      return create(shape.vectors(), rows);
+      return create(shape.vectors(), rows, ordinals);
     }
     // An automatic one continues in the step of its checkpoint, so nothing is encoded again.
     VectorIndexConfig config =
@@ -80,7 +87,7 @@ public final class ShardVectors implements AutoCloseable {
     RowStore newest = RowStore.open(NEWEST, directory, newestFiles, count);
     try {
       VectorIndex index = VectorIndex.open(config, directory, indexFiles);
-      return new ShardVectors(config, rows, newest, Optional.of(index));
+      return new ShardVectors(config, rows, ordinals, newest, Optional.of(index));
     } catch (IOException | RuntimeException e) {
       newest.close();
       throw e;
@@ -158,8 +165,7 @@ public final class ShardVectors implements AutoCloseable {
       LOG.warn("a vector of {} bytes is not one of {} numbers", bytes.size(), config.dimension());
       return NONE;
     }
-    float[] vector = new float[config.dimension()];
-    bytes.asReadOnlyByteBuffer().order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().get(vector);
+    float[] vector = Floats.of(bytes);
     for (float number : vector) {
       if (!Float.isFinite(number)) {
         LOG.warn("a vector holds {}", number);
@@ -167,6 +173,11 @@ public final class ShardVectors implements AutoCloseable {
       }
     }
     return store(vector);
+  }
+
+  /** As {@link #store}, but returns the ordinal {@code before}, or none, if it is the same. */
+  int storeUnlessSame(int before, ByteString bytes) {
+    return holds(before, bytes) ? before : store(bytes);
   }
 
   /** Stores a vector of the collection and returns its ordinal. */
@@ -226,11 +237,22 @@ public final class ShardVectors implements AutoCloseable {
     VarHandle.acquireFence();
     while (row != NONE && rows.begin(row) > stamp) {
       row = rows.previous(row);
-      if (row != NONE && rows.ordinal(row) != ordinal) {
+      if (row != NONE && ordinals.ordinal(row) != ordinal) {
         return NONE;
       }
     }
     return row != NONE && rows.end(row) > stamp ? row : NONE;
+  }
+
+  /** The vector of a row, or none. */
+  int ordinal(int row) {
+    return ordinals.ordinal(row);
+  }
+
+  /** At most so many records that are visible at {@code stamp} have a vector. */
+  int visibleAtMost(long stamp) {
+    int end = rows.firstAbove(stamp);
+    return end == 0 ? 0 : Math.min(size(), ordinals.live(end - 1));
   }
 
   /** Vectors stored. */
@@ -321,7 +343,7 @@ public final class ShardVectors implements AutoCloseable {
             int then = now;
             while (then >= rowCount) {
               int before = rows.previous(then);
-              boolean same = before != NONE && rows.ordinal(before) == first + i;
+              boolean same = before != NONE && ordinals.ordinal(before) == first + i;
               then = same ? before : NONE;
             }
             copy.set(layout, i * Integer.BYTES, then + 1);

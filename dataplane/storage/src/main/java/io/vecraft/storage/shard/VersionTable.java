@@ -17,7 +17,7 @@ import java.util.List;
  *
  * <p>One thread appends and sets ends; readers of rows below {@link #size()} take no lock.
  */
-final class VersionTable implements AutoCloseable {
+final class VersionTable implements RowOrdinals, AutoCloseable {
   /** No row, no ordinal. */
   static final int NONE = -1;
 
@@ -144,7 +144,8 @@ final class VersionTable implements AutoCloseable {
     return previous(row) == OUTCOME_ONLY;
   }
 
-  int ordinal(int row) {
+  @Override
+  public int ordinal(int row) {
     return rows.getInt(row, ORDINAL);
   }
 
@@ -157,7 +158,8 @@ final class VersionTable implements AutoCloseable {
   }
 
   /** Records of the database that existed after this row. */
-  int live(int row) {
+  @Override
+  public int live(int row) {
     return rows.getInt(row, LIVE);
   }
 

@@ -15,7 +15,7 @@ class ShardVectorsTest {
   void aSearchCanAskForTheRowOfAVectorAsSoonAsItIsStored() {
     var config = new VectorIndexConfig(2, Metric.L2, 2, 2, Quantization.NONE, VECTORS);
     try (VersionTable rows = VersionTable.create();
-        ShardVectors vectors = ShardVectors.create(config, rows)) {
+        ShardVectors vectors = ShardVectors.create(config, rows, rows)) {
       vectors.store(new float[2]);
       var storing =
           CompletableFuture.runAsync(() -> {

@@ -9,6 +9,7 @@ import io.vecraft.coordinator.write.WriteItem;
 import io.vecraft.index.metadata.MetadataException;
 import io.vecraft.index.metadata.MetadataJson;
 import io.vecraft.storage.read.Include;
+import io.vecraft.storage.read.NamedVectors;
 import io.vecraft.storage.read.RecordView;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -53,7 +54,9 @@ final class TextPatches {
     var changed = new HashMap<String, String>();
     for (int i = 0; i < patches.size(); i++) {
       Optional<String> text = RecordText.in(patches.get(i).metadata());
-      if (text.isPresent()) {
+      // A patch that brings the default vector, or removes it, needs none made of its text.
+      if (text.isPresent()
+          && NamedVectors.find(patches.get(i).vectors(), NamedVectors.DEFAULT).isEmpty()) {
         changed.put(patches.get(i).id(), text.get());
       }
     }
@@ -124,7 +127,8 @@ final class TextPatches {
     }
     Condition pinned = Condition.ifVersion(version);
     var unchanged =
-        new WriteItem.Pinned(patch, new WriteItem.Patch(patch.id(), patch.metadata(), pinned));
+        new WriteItem.Pinned(
+            patch, new WriteItem.Patch(patch.id(), patch.metadata(), pinned, patch.vectors()));
     if (current.isEmpty()) {
       return unchanged;
     }
@@ -143,10 +147,11 @@ final class TextPatches {
     }
     try {
       byte[] changes = MetadataJson.canonical(patch.metadata());
+      var named = NamedVectors.patched(record.vectors(), patch.vectors());
       return MetadataJson.merge(record.metadata(), changes, MetadataJson.BYTES_MAX)
           .<WriteItem>map(merged ->
               new WriteItem.Pinned(
-                  patch, new WriteItem.Upsert(patch.id(), vector, merged, text, pinned)))
+                  patch, new WriteItem.Upsert(patch.id(), vector, merged, text, pinned, named)))
           // Too large: refused at its place, as every patch is.
           .orElse(patch);
     } catch (MetadataException e) {

@@ -109,7 +109,7 @@ public final class PinnedShards implements ShardStates {
       var page =
           new VersionPage(partition, from, skip, bytes, contents ? Include.ALL : Include.NOTHING);
       return replica.byVersion(page, stamp).stream()
-          .map(r -> Version.of(r.version(), r.id(), r.metadata(), r.vector()))
+          .map(r -> Version.of(r.version(), r.id(), r.metadata(), r.vector(), r.vectors()))
           .toList();
     }
   }

@@ -182,7 +182,11 @@ final class Warming implements AutoCloseable {
       }
       long vectors = stats.vectorsIndexed() + stats.vectorsNotIndexed();
       linking |= stats.vectorsNotIndexed() > 0;
-      if (vectors > most && stats.records() > 0 && stats.damage().isEmpty() && reader.isCurrent()) {
+      if (vectors > most
+          && stats.records() > 0
+          && stats.damage().isEmpty()
+          && reader.isCurrent()
+          && hasDefaultVector(reader)) {
         largest = reader;
         most = vectors;
       }
@@ -197,6 +201,14 @@ final class Warming implements AutoCloseable {
         .collection(largest.shard().collectionId())
         .map(state -> state.getDefinition())
         .map(found -> new Target(found.getName(), found.getDimension(), vectors, isLinking));
+  }
+
+  private boolean hasDefaultVector(ShardReader reader) {
+    return catalogs
+        .current()
+        .collection(reader.shard().collectionId())
+        .filter(state -> state.getDefinition().getDimension() > 0)
+        .isPresent();
   }
 
   /** Returns false, at once, if the server is closing. */

@@ -1,6 +1,7 @@
 package io.vecraft.journal.archive;
 
 import com.google.protobuf.ByteString;
+import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.Upsert;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -22,7 +23,8 @@ public interface ShardStates extends AutoCloseable {
   /** A record of the database, and the timestamp of the write that made it. */
   record Version(long stamp, Upsert record) {
     /** From what a shard has of it. */
-    public static Version of(long stamp, String id, byte[] metadata, float[] vector) {
+    public static Version of(
+        long stamp, String id, byte[] metadata, float[] vector, List<NamedVector> named) {
       ByteBuffer bytes =
           ByteBuffer.allocate(vector.length * Float.BYTES).order(ByteOrder.LITTLE_ENDIAN);
       bytes.asFloatBuffer().put(vector);
@@ -31,6 +33,7 @@ public interface ShardStates extends AutoCloseable {
           Upsert.newBuilder()
               .setId(id)
               .setVector(ByteString.copyFrom(bytes))
+              .addAllNamedVectors(named)
               .setMetadata(ByteString.copyFrom(metadata))
               .build());
     }

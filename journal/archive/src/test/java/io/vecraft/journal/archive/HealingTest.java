@@ -380,7 +380,7 @@ class HealingTest {
           var page =
               new VersionPage(partition, from, skip, 200, contents ? Include.ALL : Include.NOTHING);
           return reads.byVersion(page, stamp).stream()
-              .map(r -> Version.of(r.version(), r.id(), r.metadata(), r.vector()))
+              .map(r -> Version.of(r.version(), r.id(), r.metadata(), r.vector(), r.vectors()))
               .toList();
         }
       };
