@@ -70,6 +70,10 @@
     <jackson.version>2.22.4</jackson.version>
     <jetcd.version>0.8.7</jetcd.version>
     <lucene.version>10.6.0</lucene.version>
+    <!-- Later versions send telemetry from Linux and macOS; RuntimeLibrariesTest checks that. -->
+    <onnxruntime.version>1.28.0</onnxruntime.version>
+    <!-- Version 0.40.0 has the same Hugging Face library, but needs glibc 2.34. -->
+    <tokenizers.version>0.33.0</tokenizers.version>
     <jmh.version>1.37</jmh.version>
     <jqwik.version>1.9.3</jqwik.version>
     <junit.version>5.14.4</junit.version>
@@ -186,6 +190,12 @@
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>2.2.2</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>1.0.1</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
+      <dependency><groupId>com.microsoft.onnxruntime</groupId><artifactId>onnxruntime</artifactId><version>${onnxruntime.version}</version></dependency>
+      <!-- Only its JNI class is used. The rest of DJL reports its use, and downloads native code. -->
+      <dependency>
+        <groupId>ai.djl.huggingface</groupId><artifactId>tokenizers</artifactId><version>${tokenizers.version}</version>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
       <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-core</artifactId><version>${lucene.version}</version></dependency>
       <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><version>${lucene.version}</version></dependency>
       <dependency><groupId>org.roaringbitmap</groupId><artifactId>RoaringBitmap</artifactId><version>1.6.29</version></dependency>

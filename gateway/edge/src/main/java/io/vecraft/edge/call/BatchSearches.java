@@ -39,7 +39,7 @@ public final class BatchSearches {
     List<String> given =
         params.texts.orElseThrow(() -> Checks.invalid("vectors or texts is needed", VECTORS));
     admit(call, params.search, given.size(), TEXTS);
-    float[][] vectors = texts.embed(params.search.collection, given, TEXTS, call.deadline());
+    float[][] vectors = texts.embedQueries(call, params.search.collection, given, TEXTS);
     try {
       return search(call, params.search, List.of(vectors));
     } catch (VecraftException e) {

@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param sessionStamp stamp of the session's token, 0 without one
  * @param owner the resource on whose behalf collections are made and changed
  * @param deadline when the answer is due
+ * @param warnings what the gateway adds to the answer
  */
 public record Call(
     String requestId,
@@ -24,7 +25,20 @@ public record Call(
     String traceId,
     long sessionStamp,
     Optional<String> owner,
-    Deadline deadline) {
+    Deadline deadline,
+    CallWarnings warnings) {
+
+  /** A call without warnings so far. */
+  Call(
+      String requestId,
+      boolean idGiven,
+      Permit permit,
+      String traceId,
+      long sessionStamp,
+      Optional<String> owner,
+      Deadline deadline) {
+    this(requestId, idGiven, permit, traceId, sessionStamp, owner, deadline, new CallWarnings());
+  }
 
   /** Who is calling. */
   public Principal principal() {
@@ -48,6 +62,13 @@ public record Call(
   /** The same call with a session of at least that stamp. */
   public Call inSession(long stamp) {
     return new Call(
-        requestId, idGiven, permit, traceId, Math.max(sessionStamp, stamp), owner, deadline);
+        requestId,
+        idGiven,
+        permit,
+        traceId,
+        Math.max(sessionStamp, stamp),
+        owner,
+        deadline,
+        warnings);
   }
 }

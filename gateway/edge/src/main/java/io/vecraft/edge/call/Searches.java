@@ -65,7 +65,7 @@ public final class Searches {
     private float[] embedded() {
       try {
         List<String> text = List.of(params.text.orElseThrow());
-        return texts.embed(params.collection, text, "text", call.deadline())[0];
+        return texts.embedQueries(call, params.collection, text, "text")[0];
       } catch (VecraftException e) {
         if (e.code() == ErrorCode.COLLECTION_NOT_FOUND
             && params.collection.equals(Checks.DEFAULT_COLLECTION)) {

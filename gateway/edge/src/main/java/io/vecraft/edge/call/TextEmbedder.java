@@ -3,12 +3,16 @@ package io.vecraft.edge.call;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.edge.embedding.EmbeddingProvider;
+import io.vecraft.edge.embedding.EmbeddingProvider.Embedded;
+import io.vecraft.edge.embedding.EmbeddingProvider.Purpose;
 import io.vecraft.edge.embedding.EmbeddingProviders;
 import io.vecraft.edge.limits.InFlight;
 import io.vecraft.journal.catalog.Catalog;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /** Turns texts into vectors by the provider of their collection. Safe for concurrent use. */
@@ -16,13 +20,15 @@ public final class TextEmbedder {
   /** How long a collection is looked for that the catalog of this process does not have yet. */
   private static final long LOOKUP_MS = 30_000;
 
+  private static final String TEXT_CUT = "text_cut";
+
   private final Supplier<Catalog> catalog;
   private final QueryProcessor query;
   private final EmbeddingProviders providers;
   private final InFlight.Gate waiting;
 
   /**
-   * @param waiting bounds the calls that wait for another service
+   * @param waiting bounds the calls that wait for another service, or behind other imports
    */
   public TextEmbedder(
       Supplier<Catalog> catalog,
@@ -41,11 +47,30 @@ public final class TextEmbedder {
   }
 
   /**
-   * One vector per text. Blocks.
+   * One vector per text of a record. Blocks. A text that is cut adds a warning to the call.
    *
-   * @param field the text's field, for the error of a collection that embeds nothing
+   * @param field names the field of the text at a position
    */
-  public float[][] embed(String collection, List<String> texts, String field, Deadline deadline) {
+  float[][] embedDocuments(
+      Call call, String collection, List<String> texts, IntFunction<String> field) {
+    return embed(call, collection, texts, Purpose.DOCUMENT, field);
+  }
+
+  /**
+   * One vector per query. Blocks. A text that is cut adds a warning to the call.
+   *
+   * @param field of the texts, for errors and warnings
+   */
+  float[][] embedQueries(Call call, String collection, List<String> texts, String field) {
+    return embed(call, collection, texts, Purpose.QUERY, _ -> field);
+  }
+
+  private float[][] embed(
+      Call call,
+      String collection,
+      List<String> texts,
+      Purpose purpose,
+      IntFunction<String> field) {
     EmbeddingProvider provider =
         providers
             .provider(settings(collection))
@@ -54,15 +79,21 @@ public final class TextEmbedder {
                     ErrorCode.INVALID_ARGUMENT,
                     "collection %s has no embedding model: give a vector, or create a collection with an embedding"
                         .formatted(collection),
-                    field));
-    if (!provider.isRemote()) {
-      return provider.embed(texts, deadline);
+                    field.apply(0)));
+    boolean counted = provider.mayWait(purpose);
+    if (counted) {
+      waiting.enter(1);
     }
-    waiting.enter(1);
     try {
-      return provider.embed(texts, deadline);
+      Embedded made = provider.embed(texts, purpose, call.deadline());
+      made.cut()
+          .map(cut -> new Warning(TEXT_CUT, field.apply(cut.first()), cut.message()))
+          .ifPresent(call.warnings()::add);
+      return made.vectors();
     } finally {
-      waiting.leave(1);
+      if (counted) {
+        waiting.leave(1);
+      }
     }
   }
 

@@ -107,7 +107,7 @@ final class TextPatches {
     var vectors = new HashMap<String, float[]>();
     if (!wanted.isEmpty()) {
       List<String> list = List.copyOf(wanted);
-      float[][] made = texts.embed(collection, list, "metadata.text", call.deadline());
+      float[][] made = texts.embedDocuments(call, collection, list, _ -> "metadata.text");
       for (int i = 0; i < made.length; i++) {
         vectors.put(list.get(i), made[i]);
       }

@@ -203,8 +203,9 @@ public final class Writes {
     var vectors = new LinkedHashMap<Integer, float[]>();
     positions.forEach((collection, at) -> {
       List<String> wanted = at.stream().map(i -> textOf.getOrDefault(i, "")).toList();
-      String field = "operations[%d].upsert.text".formatted(at.getFirst());
-      float[][] made = texts.embed(collection, wanted, field, call.deadline());
+      float[][] made =
+          texts.embedDocuments(
+              call, collection, wanted, i -> "operations[%d].upsert.text".formatted(at.get(i)));
       for (int i = 0; i < made.length; i++) {
         vectors.put(at.get(i), made[i]);
       }
@@ -215,17 +216,17 @@ public final class Writes {
   private List<float[]> vectors(
       Call call, String collection, List<RecordParams> batch, String field) {
     var wanted = new ArrayList<String>();
-    int first = -1;
+    var at = new ArrayList<Integer>();
     for (int i = 0; i < batch.size(); i++) {
       if (batch.get(i).vector().isEmpty()) {
-        first = first < 0 ? i : first;
+        at.add(i);
         wanted.add(batch.get(i).text());
       }
     }
     float[][] made =
         wanted.isEmpty()
             ? new float[0][]
-            : texts.embed(collection, wanted, field.formatted(first), call.deadline());
+            : texts.embedDocuments(call, collection, wanted, i -> field.formatted(at.get(i)));
     var vectors = new ArrayList<float[]>(batch.size());
     int next = 0;
     for (RecordParams params : batch) {

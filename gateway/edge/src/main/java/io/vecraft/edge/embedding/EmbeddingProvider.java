@@ -2,14 +2,37 @@ package io.vecraft.edge.embedding;
 
 import io.vecraft.common.Deadline;
 import java.util.List;
+import java.util.Optional;
 
 /** Turns texts into vectors. Safe for many threads. */
 public interface EmbeddingProvider {
   /** Dimension of every vector. */
   int dimension();
 
-  /** Whether it calls another service, which may take its time. */
-  boolean isRemote();
+  /** What a text is embedded for; a model may treat the two differently. */
+  enum Purpose {
+    QUERY,
+    DOCUMENT
+  }
+
+  /**
+   * The result for some texts.
+   *
+   * @param vectors one per text, in the order of the texts
+   * @param cut empty if every text was embedded whole
+   */
+  record Embedded(float[][] vectors, Optional<Cut> cut) {}
+
+  /**
+   * At least one text is longer than the model reads.
+   *
+   * @param first the position of the first such text
+   * @param message the same for every call, because clients show each message once
+   */
+  record Cut(int first, String message) {}
+
+  /** Whether a call may wait long: for another service, or behind other calls. */
+  boolean mayWait(Purpose purpose);
 
   /**
    * One vector per text, in the order of the texts.
@@ -18,4 +41,9 @@ public interface EmbeddingProvider {
    *     provider fails, {@code deadline_exceeded} when time ran out
    */
   float[][] embed(List<String> texts, Deadline deadline);
+
+  /** The same for a purpose, with what was cut. */
+  default Embedded embed(List<String> texts, Purpose purpose, Deadline deadline) {
+    return new Embedded(embed(texts, deadline), Optional.empty());
+  }
 }

@@ -74,7 +74,7 @@ public final class HashingEmbedder implements EmbeddingProvider {
   }
 
   @Override
-  public boolean isRemote() {
+  public boolean mayWait(Purpose purpose) {
     return false;
   }
 

@@ -108,7 +108,7 @@ final class OpenAiEmbeddingProvider implements EmbeddingProvider {
   }
 
   @Override
-  public boolean isRemote() {
+  public boolean mayWait(Purpose purpose) {
     return true;
   }
 

@@ -135,6 +135,7 @@ final class RecordGrpc extends RecordServiceGrpc.RecordServiceImplBase {
   private WriteResult written(GrpcCall call, Writes.Single done) {
     return WriteResult.newBuilder()
         .setResult(Convert.result(done.result()))
+        .addAllWarnings(Convert.warnings(call.call().warnings().all(), ""))
         .setHlc(done.stamp())
         .setRequestId(call.call().requestId())
         .setSessionToken(call.token(convert.tokens().encode(done.sessionStamp())))

@@ -108,6 +108,7 @@ final class TransactionGrpc extends TransactionServiceGrpc.TransactionServiceImp
     var response = WriteResponse.newBuilder();
     answer.results().forEach(r -> response.addResults(Convert.result(r)));
     return response
+        .addAllWarnings(Convert.warnings(call.call().warnings().all(), ""))
         .setHlc(answer.stamp())
         .setRequestId(call.call().requestId())
         .setSessionToken(call.token(convert.tokens().encode(answer.sessionStamp())))

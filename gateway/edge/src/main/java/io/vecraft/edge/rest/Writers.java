@@ -37,6 +37,7 @@ final class Writers {
   /** The answer to a write: what it holds, then the fields that all writes have. */
   Answer written(int status, JsonOut out, Call call, long stamp, long sessionStamp) {
     String token = tokens.encode(sessionStamp);
+    warnings(out, call.warnings().all());
     out.stamp("hlc", stamp)
         .text("request_id", call.requestId())
         .text("session_token", token)
