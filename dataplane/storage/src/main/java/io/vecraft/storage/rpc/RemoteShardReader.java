@@ -32,6 +32,7 @@ import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.ShardStats;
 import io.vecraft.storage.read.VersionPage;
 import io.vecraft.storage.read.VersionView;
+import io.vecraft.storage.read.WireFilters;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;

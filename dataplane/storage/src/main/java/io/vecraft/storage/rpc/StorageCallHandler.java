@@ -54,6 +54,7 @@ import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.StorageNodeView;
 import io.vecraft.storage.read.VersionPage;
+import io.vecraft.storage.read.WireFilters;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

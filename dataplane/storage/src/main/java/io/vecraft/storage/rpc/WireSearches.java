@@ -4,6 +4,7 @@ import io.vecraft.proto.storage.SearchOptions;
 import io.vecraft.proto.storage.SearchParameters;
 import io.vecraft.storage.read.OlderProcess;
 import io.vecraft.storage.read.SearchSpec;
+import io.vecraft.storage.read.WireFilters;
 import java.util.Optional;
 
 /**

@@ -1,5 +1,6 @@
 package io.vecraft.storage.shard;
 
+import io.vecraft.common.Deadline;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.index.filter.FilterMatcher;
 import io.vecraft.index.metadata.Candidates;
@@ -17,7 +18,8 @@ final class Narrowing {
   private final FilterMatcher matcher;
   private final Optional<Candidates> candidates;
 
-  Narrowing(ShardState state, Filter filter) {
+  /** Answers for the rows that are visible at {@code asOf}. */
+  Narrowing(ShardState state, Filter filter, long asOf, Deadline deadline) {
     this.state = state;
     this.matcher = FilterMatcher.of(filter, state.schema());
     Optional<MetadataIndex> index = state.metadata();

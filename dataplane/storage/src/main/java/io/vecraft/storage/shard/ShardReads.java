@@ -2,6 +2,7 @@ package io.vecraft.storage.shard;
 
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
+import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.Filter;
@@ -30,6 +31,9 @@ public final class ShardReads {
 
   /** About what a record takes on the heap without its contents. */
   private static final int VIEW_BYTES = 128;
+
+  /** How long a read without a deadline waits for the text index. */
+  private static final long TEXT_WAIT_MS = 60_000;
 
   private final ShardState state;
   private final VersionTable rows;
@@ -67,7 +71,7 @@ public final class ShardReads {
   public List<RecordView> scroll(
       Optional<Filter> filter, Optional<String> afterId, int limit, long stamp, Include include) {
     List<RecordView> found = new ArrayList<>();
-    Optional<Narrowing> narrowing = filter.map(f -> new Narrowing(state, f));
+    Optional<Narrowing> narrowing = filter.map(f -> narrowing(f, stamp));
     IdOrder.Cursor cursor =
         order.above(afterId.map(id -> id.getBytes(StandardCharsets.UTF_8)), rows.firstAbove(stamp));
     while (found.size() < limit) {
@@ -110,7 +114,7 @@ public final class ShardReads {
     if (filter.isEmpty()) {
       return end == 0 ? 0 : rows.live(end - 1);
     }
-    Narrowing narrowing = new Narrowing(state, filter.get());
+    Narrowing narrowing = narrowing(filter.get(), stamp);
     long count = 0;
     PeekableIntIterator possible = narrowing.possible();
     while (possible.hasNext()) {
@@ -128,6 +132,10 @@ public final class ShardReads {
       }
     }
     return count;
+  }
+
+  private Narrowing narrowing(Filter filter, long stamp) {
+    return new Narrowing(state, filter, stamp, Deadline.afterMillis(TEXT_WAIT_MS));
   }
 
   /**

@@ -98,7 +98,7 @@ public final class ShardSearch {
   }
 
   private Found filtered(VectorIndex index, Filter filter) {
-    Narrowing narrowing = new Narrowing(state, filter);
+    Narrowing narrowing = new Narrowing(state, filter, stamp, deadline);
     int end = rows.firstAbove(stamp);
     long possible = narrowing.possibleCount(end);
     double share;

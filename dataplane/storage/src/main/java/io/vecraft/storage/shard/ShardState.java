@@ -52,6 +52,7 @@ public final class ShardState implements AutoCloseable {
   private final ShardVectors vectors;
   private final VectorColumns named;
   private volatile ShardShape shape;
+  private final ShardReads reads;
   private volatile Optional<MetadataIndex> metadata;
   private volatile MetadataSchema schema;
   private volatile long appliedStamp;
@@ -77,6 +78,7 @@ public final class ShardState implements AutoCloseable {
     this.schema = shape.schema();
     this.appliedStamp = appliedStamp;
     this.compacted = compacted;
+    this.reads = new ShardReads(this);
   }
 
   /** An empty shard. */
@@ -363,7 +365,7 @@ public final class ShardState implements AutoCloseable {
 
   /** The reads of this state. */
   public ShardReads reads() {
-    return new ShardReads(this);
+    return reads;
   }
 
   VersionTable rows() {

@@ -22,7 +22,7 @@ import io.vecraft.proto.storage.FilterNode;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.OlderProcess;
 import io.vecraft.storage.read.SearchSpec;
-import io.vecraft.storage.rpc.WireFilters;
+import io.vecraft.storage.read.WireFilters;
 import io.vecraft.storage.rpc.WireSearches;
 import java.util.Optional;
 import java.util.OptionalLong;

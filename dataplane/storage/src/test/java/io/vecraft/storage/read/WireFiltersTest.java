@@ -1,4 +1,4 @@
-package io.vecraft.storage.rpc;
+package io.vecraft.storage.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,7 +9,6 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.storage.FilterNode;
-import io.vecraft.storage.read.OlderProcess;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.vecraft.storage.rpc;
+package io.vecraft.storage.read;
 
 import com.google.protobuf.ByteString;
 import io.vecraft.common.error.ErrorCode;
@@ -10,7 +10,6 @@ import io.vecraft.proto.storage.Decimal;
 import io.vecraft.proto.storage.FilterNode;
 import io.vecraft.proto.storage.FilterValue;
 import io.vecraft.proto.storage.Moment;
-import io.vecraft.storage.read.OlderProcess;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.DateTimeException;
@@ -43,10 +42,10 @@ public final class WireFilters {
           node.setKind(FilterNode.Kind.COMPARE)
               .addAllField(field.keys())
               .setOperator(operator(operator))
-              .addValues(value(value));
+              .addValues(toWire(value));
       case Filter.In(FieldPath field, List<Filter.Value> values) -> {
         node.setKind(FilterNode.Kind.IN).addAllField(field.keys());
-        values.forEach(value -> node.addValues(value(value)));
+        values.forEach(value -> node.addValues(toWire(value)));
       }
       case Filter.Exists(FieldPath field) ->
           node.setKind(FilterNode.Kind.EXISTS).addAllField(field.keys());
@@ -64,7 +63,8 @@ public final class WireFilters {
     };
   }
 
-  private static FilterValue value(Filter.Value value) {
+  /** The message of a value. */
+  public static FilterValue toWire(Filter.Value value) {
     var wire = FilterValue.newBuilder();
     switch (value) {
       case Filter.Value.Text(String text) -> wire.setText(text);
@@ -112,11 +112,11 @@ public final class WireFilters {
       }
       case COMPARE -> {
         require(node.getValuesCount() == 1, "a comparison has one value");
-        yield new Filter.Compare(field(node), operator(node), value(node.getValues(0)));
+        yield new Filter.Compare(field(node), operator(node), fromWire(node.getValues(0)));
       }
       case IN ->
           new Filter.In(
-              field(node), node.getValuesList().stream().map(WireFilters::value).toList());
+              field(node), node.getValuesList().stream().map(WireFilters::fromWire).toList());
       case EXISTS -> new Filter.Exists(field(node));
       case KIND_UNSPECIFIED -> throw invalid("has a node of an unknown kind");
       case UNRECOGNIZED ->
@@ -150,7 +150,8 @@ public final class WireFilters {
     };
   }
 
-  private static Filter.Value value(FilterValue value) {
+  /** The value of a message. */
+  public static Filter.Value fromWire(FilterValue value) {
     OlderProcess.refuseUnknownFields(OlderProcess.EITHER, value);
     return switch (value.getValueCase()) {
       case TEXT ->
