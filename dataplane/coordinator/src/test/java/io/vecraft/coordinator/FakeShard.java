@@ -5,6 +5,8 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.proto.storage.ShardTasks;
+import io.vecraft.proto.storage.TaskResults;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.OperationOutcome;
 import io.vecraft.storage.read.RecordView;
@@ -241,6 +243,11 @@ public final class FakeShard implements ShardReader {
   @Override
   public Optional<List<OperationOutcome>> outcomes(long stamp) {
     return Optional.empty();
+  }
+
+  @Override
+  public TaskResults run(ShardTasks tasks, long asOf, Deadline deadline) {
+    throw new UnsupportedOperationException("queries are tested with real shards");
   }
 
   @Override

@@ -73,6 +73,11 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
   }
 
   @Override
+  public QueryAnswer query(QuerySpec request) {
+    throw new UnsupportedOperationException("query");
+  }
+
+  @Override
   public GetAnswer get(GetRequestSpec request) {
     ReadPlan plan =
         planner.plan(

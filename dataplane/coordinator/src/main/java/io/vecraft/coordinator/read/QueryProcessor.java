@@ -29,6 +29,9 @@ public interface QueryProcessor {
   /** Several searches at one stamp. */
   SearchManyAnswer searchMany(SearchManySpec request);
 
+  /** Query trees, all at one stamp. An error names its place in the REST form of its tree. */
+  QueryAnswer query(QuerySpec request);
+
   GetAnswer get(GetRequestSpec request);
 
   ScrollAnswer scroll(ScrollRequestSpec request);

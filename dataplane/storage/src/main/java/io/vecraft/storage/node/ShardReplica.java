@@ -8,6 +8,8 @@ import io.vecraft.index.memory.DamagedBlockException;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.storage.ShardTasks;
+import io.vecraft.proto.storage.TaskResults;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.OperationOutcome;
 import io.vecraft.storage.read.RecordView;
@@ -25,6 +27,7 @@ import io.vecraft.storage.shard.ShardSearch;
 import io.vecraft.storage.shard.ShardShape;
 import io.vecraft.storage.shard.ShardState;
 import io.vecraft.storage.shard.ShardVectors;
+import io.vecraft.storage.shard.TaskRunner;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -416,6 +419,11 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
   @Override
   public SearchHits search(SearchSpec search, long asOf, Deadline deadline) {
     return read(asOf, m -> new ShardSearch(m.state(), m.reads(), search, asOf, deadline).run());
+  }
+
+  @Override
+  public TaskResults run(ShardTasks tasks, long asOf, Deadline deadline) {
+    return read(asOf, m -> new TaskRunner(m.state(), m.reads(), asOf, deadline).run(tasks));
   }
 
   @Override

@@ -2,8 +2,12 @@ package io.vecraft.storage.read;
 
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.WireErrors;
 import java.util.List;
 
 /**
@@ -22,6 +26,14 @@ public final class OlderProcess {
         ErrorCode.UNAVAILABLE,
         "%s is older than its caller and does not know %s; repeat the request when all processes are upgraded"
             .formatted(process, what));
+  }
+
+  /** The error of a failed read of another process, which may be too old to have the method. */
+  public static VecraftException ofCall(
+      StatusRuntimeException failure, MethodDescriptor<?, ?> method, String process) {
+    return failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED
+        ? doesNotKnow(process, "the call " + method.getBareMethodName())
+        : WireErrors.ofRead(failure, process);
   }
 
   /** Refuses unknown fields of the message itself, without reflection. */

@@ -3,6 +3,8 @@ package io.vecraft.storage.read;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.proto.storage.ShardTasks;
+import io.vecraft.proto.storage.TaskResults;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -86,6 +88,9 @@ public interface ShardReader {
   }
 
   SearchHits search(SearchSpec search, long asOf, Deadline deadline);
+
+  /** A round of a query: one result for each task, in their order. */
+  TaskResults run(ShardTasks tasks, long asOf, Deadline deadline);
 
   /** The records among {@code ids} that exist at S, in the order of {@code ids}. */
   List<RecordView> get(List<String> ids, long asOf, Include include);

@@ -14,12 +14,16 @@ import io.vecraft.proto.storage.HistoryResponse;
 import io.vecraft.proto.storage.NumberResponse;
 import io.vecraft.proto.storage.OutcomesResponse;
 import io.vecraft.proto.storage.RecordsResponse;
+import io.vecraft.proto.storage.RunRequest;
+import io.vecraft.proto.storage.RunResponse;
 import io.vecraft.proto.storage.ScrollRequest;
 import io.vecraft.proto.storage.SearchRequest;
 import io.vecraft.proto.storage.SearchResponse;
 import io.vecraft.proto.storage.ShardRef;
+import io.vecraft.proto.storage.ShardTasks;
 import io.vecraft.proto.storage.StatsRequest;
 import io.vecraft.proto.storage.StorageServiceGrpc;
+import io.vecraft.proto.storage.TaskResults;
 import io.vecraft.proto.storage.VersionsRequest;
 import io.vecraft.proto.storage.VersionsResponse;
 import io.vecraft.storage.read.Include;
@@ -147,6 +151,15 @@ final class RemoteShardReader implements ShardReader {
     replica.answered(answer.getPosition(), asOf);
     WireSearches.requireRead(search.options(), answer.getOptionsRead(), "a storage node");
     return WireReads.fromWire(answer);
+  }
+
+  @Override
+  public TaskResults run(ShardTasks tasks, long asOf, Deadline deadline) {
+    RunRequest request =
+        RunRequest.newBuilder().setShard(shard).setAsOf(asOf).setTasks(tasks).build();
+    RunResponse answer = node.call(replica, StorageServiceGrpc.getRunMethod(), request, deadline);
+    replica.answered(answer.getPosition(), asOf);
+    return answer.getResults();
   }
 
   @Override

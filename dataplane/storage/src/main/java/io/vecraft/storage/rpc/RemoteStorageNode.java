@@ -11,7 +11,6 @@ import io.grpc.stub.ClientCalls;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.journal.api.WireErrors;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.client.GrpcJournalApi;
@@ -25,6 +24,7 @@ import io.vecraft.proto.storage.DecideRequest;
 import io.vecraft.proto.storage.PinRequest;
 import io.vecraft.proto.storage.StorageServiceGrpc;
 import io.vecraft.proto.storage.WatchResponse;
+import io.vecraft.storage.read.OlderProcess;
 import io.vecraft.storage.read.ResourceUse;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
@@ -232,7 +232,7 @@ public final class RemoteStorageNode implements StorageNodeView, AutoCloseable {
     try {
       return ClientCalls.blockingUnaryCall(calls, method, options, request);
     } catch (StatusRuntimeException e) {
-      throw WireErrors.ofRead(e, "storage node " + name);
+      throw OlderProcess.ofCall(e, method, "storage node " + name);
     }
   }
 

@@ -32,6 +32,8 @@ import io.vecraft.proto.storage.Position;
 import io.vecraft.proto.storage.RecordsResponse;
 import io.vecraft.proto.storage.RenewPinsRequest;
 import io.vecraft.proto.storage.RenewPinsResponse;
+import io.vecraft.proto.storage.RunRequest;
+import io.vecraft.proto.storage.RunResponse;
 import io.vecraft.proto.storage.ScrollRequest;
 import io.vecraft.proto.storage.SearchRequest;
 import io.vecraft.proto.storage.SearchResponse;
@@ -47,6 +49,7 @@ import io.vecraft.proto.storage.WatchRequest;
 import io.vecraft.proto.storage.WatchResponse;
 import io.vecraft.storage.read.CollectionMetric;
 import io.vecraft.storage.read.Include;
+import io.vecraft.storage.read.OlderProcess;
 import io.vecraft.storage.read.OperationOutcome;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.SearchHits;
@@ -196,6 +199,20 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
           "vector");
     }
     return spec;
+  }
+
+  @Override
+  public void run(RunRequest request, StreamObserver<RunResponse> observer) {
+    calls.answer(
+        observer,
+        deadline -> {
+          OlderProcess.refuseAnythingUnknown("a storage node", request);
+          NodeStates.Replica replica = readable(request.getShard(), request.getAsOf());
+          return RunResponse.newBuilder()
+              .setResults(replica.reader().run(request.getTasks(), request.getAsOf(), deadline))
+              .setPosition(position(replica, request.getAsOf()))
+              .build();
+        });
   }
 
   @Override

@@ -14,7 +14,9 @@ import io.vecraft.coordinator.read.GetAnswer;
 import io.vecraft.coordinator.read.GetRequestSpec;
 import io.vecraft.coordinator.read.HistoryAnswer;
 import io.vecraft.coordinator.read.HistoryRequestSpec;
+import io.vecraft.coordinator.read.QueryAnswer;
 import io.vecraft.coordinator.read.QueryProcessor;
+import io.vecraft.coordinator.read.QuerySpec;
 import io.vecraft.coordinator.read.ReadOptions;
 import io.vecraft.coordinator.read.ScrollAnswer;
 import io.vecraft.coordinator.read.ScrollRequestSpec;
@@ -159,6 +161,12 @@ public final class MeasuredReads implements QueryProcessor {
     batched.add(queries);
     return read(
         request.options(), queries, () -> query.searchMany(request), SearchManyAnswer::consistency);
+  }
+
+  @Override
+  public QueryAnswer query(QuerySpec request) {
+    int queries = Math.max(1, request.trees().size());
+    return read(request.options(), queries, () -> query.query(request), QueryAnswer::consistency);
   }
 
   @Override

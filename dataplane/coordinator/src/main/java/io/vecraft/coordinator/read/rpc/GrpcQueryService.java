@@ -10,6 +10,7 @@ import io.vecraft.proto.query.ChecksumsResult;
 import io.vecraft.proto.query.CollectionChecksums;
 import io.vecraft.proto.query.CollectionCount;
 import io.vecraft.proto.query.CollectionGet;
+import io.vecraft.proto.query.CollectionQuery;
 import io.vecraft.proto.query.CollectionScroll;
 import io.vecraft.proto.query.CollectionSearch;
 import io.vecraft.proto.query.CollectionSearchMany;
@@ -22,6 +23,7 @@ import io.vecraft.proto.query.ListRequest;
 import io.vecraft.proto.query.ListResult;
 import io.vecraft.proto.query.PingRequest;
 import io.vecraft.proto.query.PingResponse;
+import io.vecraft.proto.query.QueryResult;
 import io.vecraft.proto.query.QueryServiceGrpc;
 import io.vecraft.proto.query.RecordHistory;
 import io.vecraft.proto.query.ScrollResult;
@@ -87,6 +89,13 @@ public final class GrpcQueryService implements BindableService {
           observer,
           deadline ->
               WireSearchMany.toWire(query.searchMany(WireSearchMany.fromWire(request, deadline))));
+    }
+
+    @Override
+    public void query(CollectionQuery request, StreamObserver<QueryResult> observer) {
+      calls.answer(
+          observer,
+          deadline -> WireAnswers.toWire(query.query(WireQueries.fromWire(request, deadline))));
     }
 
     @Override

@@ -20,7 +20,9 @@ import io.vecraft.coordinator.read.GetAnswer;
 import io.vecraft.coordinator.read.GetRequestSpec;
 import io.vecraft.coordinator.read.HistoryAnswer;
 import io.vecraft.coordinator.read.HistoryRequestSpec;
+import io.vecraft.coordinator.read.QueryAnswer;
 import io.vecraft.coordinator.read.QueryProcessor;
+import io.vecraft.coordinator.read.QuerySpec;
 import io.vecraft.coordinator.read.ScrollAnswer;
 import io.vecraft.coordinator.read.ScrollRequestSpec;
 import io.vecraft.coordinator.read.SearchAnswer;
@@ -38,6 +40,7 @@ import io.vecraft.proto.query.ListRequest;
 import io.vecraft.proto.query.QueryServiceGrpc;
 import io.vecraft.proto.query.SearchManyResult;
 import io.vecraft.proto.query.SearchResult;
+import io.vecraft.storage.read.OlderProcess;
 import io.vecraft.storage.rpc.WireSearches;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -121,13 +124,22 @@ public final class RemoteQueryProcessor implements QueryProcessor, AutoCloseable
             if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
               return Optional.empty();
             }
-            throw failure(peer, e);
+            throw failure(peer, QueryServiceGrpc.getSearchManyMethod(), e);
           }
         };
     return firstAnswer(peers.inTurn(), attempt, deadline)
         .value()
         .map(WireSearchMany::fromWire)
         .orElseGet(() -> SingleSearches.run(this, request));
+  }
+
+  @Override
+  public QueryAnswer query(QuerySpec request) {
+    return WireAnswers.fromWire(
+        call(
+            QueryServiceGrpc.getQueryMethod(),
+            WireQueries.toWire(request),
+            request.options().deadline()));
   }
 
   @Override
@@ -269,7 +281,7 @@ public final class RemoteQueryProcessor implements QueryProcessor, AutoCloseable
     try {
       return send(peer, method, request, deadline);
     } catch (StatusRuntimeException e) {
-      throw failure(peer, e);
+      throw failure(peer, method, e);
     }
   }
 
@@ -281,11 +293,12 @@ public final class RemoteQueryProcessor implements QueryProcessor, AutoCloseable
     return ClientCalls.blockingUnaryCall(peer.calls(), method, options, request);
   }
 
-  private static VecraftException failure(QueryPeers.Peer peer, StatusRuntimeException e) {
+  private static VecraftException failure(
+      QueryPeers.Peer peer, MethodDescriptor<?, ?> method, StatusRuntimeException e) {
     if (e.getStatus().getCode() == Status.Code.UNAVAILABLE && WireErrors.fromGrpc(e).isEmpty()) {
       peer.failed();
     }
-    return WireErrors.ofRead(e, peer.name());
+    return OlderProcess.ofCall(e, method, peer.name());
   }
 
   private static void pause(long millis) {

@@ -12,6 +12,7 @@ import io.vecraft.coordinator.read.ConsistencyInfo;
 import io.vecraft.coordinator.read.CountAnswer;
 import io.vecraft.coordinator.read.GetAnswer;
 import io.vecraft.coordinator.read.HistoryAnswer;
+import io.vecraft.coordinator.read.QueryAnswer;
 import io.vecraft.coordinator.read.ScrollAnswer;
 import io.vecraft.coordinator.read.SearchAnswer;
 import io.vecraft.coordinator.read.SearchAnswer.ScoredHit;
@@ -23,6 +24,7 @@ import io.vecraft.proto.query.CountResult;
 import io.vecraft.proto.query.Description;
 import io.vecraft.proto.query.GetResult;
 import io.vecraft.proto.query.HistoryResult;
+import io.vecraft.proto.query.QueryResult;
 import io.vecraft.proto.query.ScoredRecord;
 import io.vecraft.proto.query.ScrollResult;
 import io.vecraft.proto.query.SearchResult;
@@ -116,6 +118,23 @@ final class WireAnswers {
     return warnings.stream()
         .map(w -> new Warning(w.getCode(), w.getField(), w.getMessage()))
         .toList();
+  }
+
+  static QueryResult toWire(QueryAnswer answer) {
+    return QueryResult.newBuilder()
+        .addAllPages(answer.pages())
+        .setConsistency(toWire(answer.consistency()))
+        .setTookMicros(answer.tookMicros())
+        .addAllWarnings(toWire(answer.warnings()))
+        .build();
+  }
+
+  static QueryAnswer fromWire(QueryResult answer) {
+    return new QueryAnswer(
+        answer.getPagesList(),
+        fromWire(answer.getConsistency()),
+        answer.getTookMicros(),
+        fromWire(answer.getWarningsList()));
   }
 
   static GetResult toWire(GetAnswer answer) {

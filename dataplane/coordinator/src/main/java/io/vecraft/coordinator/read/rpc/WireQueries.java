@@ -7,12 +7,14 @@ import io.vecraft.coordinator.read.ConsistencyLevel;
 import io.vecraft.coordinator.read.CountRequestSpec;
 import io.vecraft.coordinator.read.GetRequestSpec;
 import io.vecraft.coordinator.read.HistoryRequestSpec;
+import io.vecraft.coordinator.read.QuerySpec;
 import io.vecraft.coordinator.read.ReadOptions;
 import io.vecraft.coordinator.read.ScrollRequestSpec;
 import io.vecraft.coordinator.read.SearchRequestSpec;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.query.CollectionCount;
 import io.vecraft.proto.query.CollectionGet;
+import io.vecraft.proto.query.CollectionQuery;
 import io.vecraft.proto.query.CollectionScroll;
 import io.vecraft.proto.query.CollectionSearch;
 import io.vecraft.proto.query.Level;
@@ -107,6 +109,20 @@ final class WireQueries {
     }
     return new SearchRequestSpec(
         request.getCollection(), search, fromWire(request.getOptions(), deadline));
+  }
+
+  static CollectionQuery toWire(QuerySpec request) {
+    return CollectionQuery.newBuilder()
+        .setCollection(request.collection())
+        .addAllTrees(request.trees())
+        .setOptions(toWire(request.options()))
+        .build();
+  }
+
+  static QuerySpec fromWire(CollectionQuery request, Deadline deadline) {
+    OlderProcess.refuseAnythingUnknown(PROCESS, request);
+    return new QuerySpec(
+        request.getCollection(), request.getTreesList(), fromWire(request.getOptions(), deadline));
   }
 
   static CollectionGet toWire(GetRequestSpec request) {

@@ -1,0 +1,57 @@
+package io.vecraft.coordinator.query;
+
+import io.vecraft.storage.read.AnswerSize;
+
+/** The limits and defaults of query trees. */
+public final class QueryLimits {
+  /** Trees in one call. */
+  public static final int QUERIES_MAX = 100;
+
+  public static final int NODES_MAX = 16;
+  public static final int LEVELS_MAX = 4;
+
+  /** UTF-16 units of the words of a text node. */
+  public static final int WORDS_LENGTH_MAX = 65_536;
+
+  /** Terms that the words of a text node have in one field. */
+  public static final int TERMS_MAX = 1_024;
+
+  /** Of a node; also the bound of {@code offset + k}, and of the records that groups look at. */
+  public static final int CANDIDATES_MAX = 10_000;
+
+  /** Of a node below another one, unless {@code k} is larger. */
+  public static final int CANDIDATES_DEFAULT = 100;
+
+  /** Of all sources of all trees in one call. */
+  public static final int CALL_CANDIDATES_MAX = NODES_MAX * CANDIDATES_MAX;
+
+  /** Positive and negative examples of a recommendation together. */
+  public static final int EXAMPLES_MAX = 100;
+
+  public static final int RRF_K_DEFAULT = 60;
+  public static final float DIVERSITY_DEFAULT = 0.5f;
+
+  /** Paths in {@code fields}, and in those of a highlight. */
+  public static final int FIELDS_MAX = 100;
+
+  public static final int FACETS_MAX = 32;
+  public static final int FACET_VALUES_MAX = 10_000;
+  public static final int FACET_VALUES_DEFAULT = 10;
+  public static final int SORT_KEYS_MAX = 8;
+  public static final int GROUP_SIZE_MAX = 100;
+
+  /** Passages of one field of a hit. */
+  public static final int PASSAGES_MAX = 20;
+
+  public static final int PASSAGES_DEFAULT = 3;
+
+  /** Code points of a passage. */
+  public static final int PASSAGE_LENGTH_MAX = 10_000;
+
+  public static final int PASSAGE_LENGTH_DEFAULT = 160;
+
+  /** Of the records that one call reads, and of its answer. */
+  public static final int ANSWER_BYTES_MAX = AnswerSize.BYTES_MAX;
+
+  private QueryLimits() {}
+}

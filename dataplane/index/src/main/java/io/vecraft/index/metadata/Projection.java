@@ -1,0 +1,99 @@
+package io.vecraft.index.metadata;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import com.fasterxml.jackson.core.util.JsonRecyclerPools;
+import io.vecraft.index.filter.FieldPath;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Cuts metadata down to some fields, which keep their place in it and their bytes. As in filters, a
+ * path walks objects only. Safe for concurrent use.
+ */
+public final class Projection {
+  static final JsonFactory JSON =
+      JsonFactory.builder()
+          .configure(JsonFactory.Feature.INTERN_FIELD_NAMES, false)
+          .recyclerPool(JsonRecyclerPools.newConcurrentDequePool())
+          .streamReadConstraints(
+              StreamReadConstraints.builder()
+                  .maxNameLength(Integer.MAX_VALUE)
+                  .maxNumberLength(Integer.MAX_VALUE)
+                  .build())
+          .build();
+
+  private final Map<String, Projection> children = new HashMap<>();
+  private boolean whole;
+
+  private Projection() {}
+
+  /** The projection on these fields; without any it keeps everything. */
+  public static Projection of(List<FieldPath> fields) {
+    var root = new Projection();
+    root.whole = fields.isEmpty();
+    for (FieldPath field : fields) {
+      Projection node = root;
+      for (String key : field.keys()) {
+        node = node.children.computeIfAbsent(key, _ -> new Projection());
+      }
+      node.whole = true;
+    }
+    return root;
+  }
+
+  /** The fields of a JSON object in UTF-8; empty input stays empty. */
+  public byte[] apply(byte[] metadata) {
+    if (whole || metadata.length == 0) {
+      return metadata;
+    }
+    try (JsonParser parser = JSON.createParser(metadata)) {
+      parser.nextToken();
+      return object(parser, metadata);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private byte[] object(JsonParser parser, byte[] metadata) throws IOException {
+    var out = new ByteArrayOutputStream();
+    out.write('{');
+    for (String key = parser.nextFieldName(); key != null; key = parser.nextFieldName()) {
+      Projection child = children.get(key);
+      JsonToken token = parser.nextToken();
+      if (child != null && child.whole) {
+        int start = (int) parser.currentTokenLocation().getByteOffset();
+        parser.skipChildren().finishToken();
+        writeKey(key, out);
+        out.write(metadata, start, (int) parser.currentLocation().getByteOffset() - start);
+      } else if (child != null && token == JsonToken.START_OBJECT) {
+        byte[] inner = child.object(parser, metadata);
+        if (inner.length > "{}".length()) {
+          writeKey(key, out);
+          out.writeBytes(inner);
+        }
+      } else {
+        parser.skipChildren();
+      }
+    }
+    out.write('}');
+    return out.toByteArray();
+  }
+
+  private static void writeKey(String key, ByteArrayOutputStream out) {
+    if (out.size() > 1) {
+      out.write(',');
+    }
+    out.write('"');
+    out.writeBytes(JsonStringEncoder.getInstance().quoteAsUTF8(key));
+    out.write('"');
+    out.write(':');
+  }
+}

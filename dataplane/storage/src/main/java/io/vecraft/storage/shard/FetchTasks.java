@@ -1,0 +1,61 @@
+package io.vecraft.storage.shard;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.vecraft.index.filter.FieldPath;
+import io.vecraft.index.metadata.Projection;
+import io.vecraft.proto.storage.FetchTask;
+import io.vecraft.proto.storage.FetchedRecords;
+import io.vecraft.proto.storage.StoredRecord;
+import io.vecraft.storage.read.AnswerSize;
+import io.vecraft.storage.read.Include;
+import io.vecraft.storage.read.RecordView;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.List;
+
+/** Reads the records that one round of a query asks for, up to the {@link AnswerSize}. */
+final class FetchTasks {
+  private final ShardReads reads;
+  private final long asOf;
+  private long bytes;
+
+  FetchTasks(ShardReads reads, long asOf) {
+    this.reads = reads;
+    this.asOf = asOf;
+  }
+
+  FetchedRecords fetch(FetchTask task) {
+    var include = new Include(task.getMetadata(), task.getVectors());
+    Projection fields =
+        Projection.of(
+            task.getFieldsList().stream().map(path -> new FieldPath(path.getKeysList())).toList());
+    var found = FetchedRecords.newBuilder();
+    // One record at a time, because the whole list might not fit into the heap.
+    for (String id : task.getIdsList()) {
+      for (RecordView view : reads.get(List.of(id), asOf, include)) {
+        StoredRecord record = record(view, task, fields);
+        bytes += record.getSerializedSize();
+        AnswerSize.check(bytes);
+        found.addRecords(record);
+      }
+    }
+    return found.build();
+  }
+
+  private static StoredRecord record(RecordView view, FetchTask task, Projection fields) {
+    var record =
+        StoredRecord.newBuilder()
+            .setId(view.id())
+            .setVersion(view.version())
+            .setMetadata(UnsafeByteOperations.unsafeWrap(fields.apply(view.metadata())));
+    if (task.getOnlyVector().isEmpty()) {
+      var values = ByteBuffer.allocate(view.vector().length * Float.BYTES);
+      values.order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().put(view.vector());
+      record.setVector(UnsafeByteOperations.unsafeWrap(values));
+    }
+    view.vectors().stream()
+        .filter(vector -> !task.hasOnlyVector() || vector.getName().equals(task.getOnlyVector()))
+        .forEach(record::addVectors);
+    return record.build();
+  }
+}

@@ -1,0 +1,59 @@
+package io.vecraft.storage.shard;
+
+import com.google.common.base.Suppliers;
+import io.vecraft.common.Deadline;
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.proto.storage.ShardTask;
+import io.vecraft.proto.storage.ShardTasks;
+import io.vecraft.proto.storage.TaskResult;
+import io.vecraft.proto.storage.TaskResults;
+import java.util.function.Supplier;
+
+/** Runs one round of a query on a shard, on the caller's thread. */
+public final class TaskRunner {
+  private final Deadline deadline;
+  private final Supplier<TextTasks> text;
+  private final Supplier<VectorTasks> vectors;
+  private final Supplier<FieldTasks> fields;
+  private final FetchTasks records;
+
+  /** A runner of tasks at a stamp, which must not be above what has been applied. */
+  public TaskRunner(ShardState state, ShardReads reads, long asOf, Deadline deadline) {
+    this.deadline = deadline;
+    // They are made on first use, so that a round without words never touches the text index.
+    this.text = Suppliers.memoize(() -> new TextTasks(state, asOf, deadline));
+    this.vectors = Suppliers.memoize(() -> new VectorTasks(state, asOf, deadline));
+    this.fields = Suppliers.memoize(() -> new FieldTasks(state, asOf, deadline));
+    this.records = new FetchTasks(reads, asOf);
+  }
+
+  /** One result for each task, in their order. */
+  public TaskResults run(ShardTasks tasks) {
+    var results = TaskResults.newBuilder();
+    for (ShardTask task : tasks.getTasksList()) {
+      deadline.check("running a query on a shard");
+      results.addResults(run(task));
+    }
+    return results.build();
+  }
+
+  private TaskResult.Builder run(ShardTask task) {
+    var result = TaskResult.newBuilder();
+    return switch (task.getKindCase()) {
+      case TEXT_STATISTICS ->
+          result.setTextStatistics(text.get().textStatistics(task.getTextStatistics()));
+      case TEXT -> result.setRanked(text.get().text(task.getText()));
+      case SPARSE_STATISTICS ->
+          result.setSparseStatistics(vectors.get().sparseStatistics(task.getSparseStatistics()));
+      case NEAREST -> result.setRanked(vectors.get().nearest(task.getNearest()));
+      case SCORE -> result.setRanked(vectors.get().score(task.getScore()));
+      case FACET -> result.setFacet(fields.get().facet(task.getFacet()));
+      case ORDER -> result.setSorted(fields.get().order(task.getOrder()));
+      case VALUES -> result.setValues(fields.get().values(task.getValues()));
+      case FETCH -> result.setRecords(records.fetch(task.getFetch()));
+      case KIND_NOT_SET ->
+          throw new VecraftException(ErrorCode.INVALID_ARGUMENT, "a task has no kind", "tasks");
+    };
+  }
+}
