@@ -37,9 +37,16 @@ final class Appender {
       };
 
   private final JournalApi journal;
+  private final LevelGate levels;
 
+  /** For operations that need no feature level. */
   Appender(JournalApi journal) {
+    this(journal, LevelGate.NONE);
+  }
+
+  Appender(JournalApi journal, LevelGate levels) {
     this.journal = journal;
+    this.levels = levels;
   }
 
   /** What is known of an append. */
@@ -71,6 +78,11 @@ final class Appender {
     }
   }
 
+  /** As {@link LevelGate#admit}: what is given to {@link #send} passes here first. */
+  Append admit(int partition, Append append, Deadline deadline) {
+    return levels.admit(partition, append, deadline);
+  }
+
   /** Sends one append; {@link #await} says what became of it. */
   CompletableFuture<AppendBatchResponse> send(int partition, Append append) {
     try {
@@ -92,10 +104,16 @@ final class Appender {
     return outcome(response.getResults(0));
   }
 
-  /** Sends one append and waits for it. */
+  /** Admits one append, sends it and waits for it. */
   Outcome append(int partition, Append append, Deadline deadline) {
     requireTime(deadline);
-    return await(send(partition, append), deadline);
+    Append admitted;
+    try {
+      admitted = admit(partition, append, deadline);
+    } catch (VecraftException e) {
+      return new Outcome.Failed(e);
+    }
+    return await(send(partition, admitted), deadline);
   }
 
   /** Nothing is sent once the deadline has passed: then the write is certainly not applied. */

@@ -182,9 +182,14 @@ final class BatchWriter {
       Request request, Routed routed, List<Written> written, ResultList results) {
     // Not a map by group: its hash would read every vector.
     List<Sent> sent = new ArrayList<>();
+    // All are admitted first, so that a refusal for a feature level leaves nothing written.
+    var admitted = new ArrayList<Append>();
     for (Group group : routed.groups().values()) {
       Append append = append(request, routed.collection(), group);
-      sent.add(new Sent(group, appender.send(group.partition(), append)));
+      admitted.add(appender.admit(group.partition(), append, request.context().deadline()));
+    }
+    for (Group group : routed.groups().values()) {
+      sent.add(new Sent(group, appender.send(group.partition(), admitted.get(sent.size()))));
     }
     var moved = new ArrayList<Integer>();
     for (Sent one : sent) {

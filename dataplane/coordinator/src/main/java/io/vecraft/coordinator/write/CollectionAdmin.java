@@ -97,6 +97,9 @@ public interface CollectionAdmin {
   /** The keys that are in force. */
   Collection<ApiKey> keys();
 
+  /** Raises the feature level for the writes of records. */
+  LevelGate levels();
+
   /**
    * A collection that exists.
    *
@@ -125,7 +128,7 @@ public interface CollectionAdmin {
   /**
    * A change of a collection.
    *
-   * @param values the new values; the schema holds additions
+   * @param values the new values; the schema, text fields and vectors hold additions
    * @param fields those that change; one that has no value goes back to its default
    */
   record Alteration(CollectionDefinition values, Set<FieldDescriptor> fields) {

@@ -47,27 +47,27 @@ final class CollectionWriter {
   private final CapacityLimit capacity;
   private final LevelRaiser levels;
 
-  CollectionWriter(ClusterAccess cluster, SystemAppender system, NodeLevels nodes) {
+  CollectionWriter(ClusterAccess cluster, SystemAppender system, LevelRaiser levels) {
     this.cluster = cluster;
     this.system = system;
     this.announcer = new ShardAnnouncer(new Appender(cluster.journal()));
     this.capacity = new CapacityLimit(cluster);
-    this.levels = new LevelRaiser(cluster, nodes);
+    this.levels = levels;
   }
 
   Created create(WriteContext context, Creation creation) {
     CollectionDefinition complete = creation.complete();
     Catalog catalog = cluster.catalogs().current();
-    if (catalog.featureLevel() < FeatureLevels.AUTO_LAYOUT) {
+    if (catalog.featureLevel() < FeatureLevels.SUPPORTED) {
       catalog = cluster.catalogs().refresh();
     }
     // A repeated creation raises no level, so that the way back to an earlier release stays open.
     boolean auto = catalog.featureLevel() >= FeatureLevels.AUTO_LAYOUT;
     if (catalog.collection(complete.getName()).isEmpty()) {
       capacity.check(context, complete);
-      requireLevel(context, complete);
+      levels.require(context, FeatureLevels.need(complete));
       auto = creation.leavesLayoutOpen() && raisesToAuto(context, complete.getName());
-    } else if (catalog.featureLevel() < FeatureLevels.minimum(complete)) {
+    } else if (catalog.featureLevel() < FeatureLevels.need(complete).level()) {
       return existing(context, creation);
     }
     CollectionDefinition stored =
@@ -107,12 +107,6 @@ final class CollectionWriter {
     return obstacle.isEmpty();
   }
 
-  private void requireLevel(WriteContext context, CollectionDefinition definition) {
-    if (AutoLayout.isChosen(definition)) {
-      levels.require(context, FeatureLevels.AUTO_LAYOUT, "the layout auto", "index.layout");
-    }
-  }
-
   private Created existing(WriteContext context, Creation creation) {
     CollectionDefinition wanted = creation.complete();
     Catalog catalog = cluster.catalogs().refresh();
@@ -150,7 +144,6 @@ final class CollectionWriter {
       if (changed.equals(state.getDefinition())) {
         return opened(context, state, state.getSchemaStamp());
       }
-      requireLevel(context, changed);
       Operation alter =
           Operation.newBuilder()
               .setCollectionId(state.getId())

@@ -6,6 +6,9 @@ import static io.vecraft.proto.journal.CollectionDefinition.HNSW_M_FIELD_NUMBER;
 import static io.vecraft.proto.journal.CollectionDefinition.LAYOUT_FIELD_NUMBER;
 import static io.vecraft.proto.journal.CollectionDefinition.QUANTIZATION_FIELD_NUMBER;
 import static io.vecraft.proto.journal.CollectionDefinition.SCHEMA_FIELD_NUMBER;
+import static io.vecraft.proto.journal.CollectionDefinition.TEXT_FIELDS_FIELD_NUMBER;
+import static io.vecraft.proto.journal.CollectionDefinition.TTL_FIELD_NUMBER;
+import static io.vecraft.proto.journal.CollectionDefinition.VECTORS_FIELD_NUMBER;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.vecraft.journal.api.AutoLayout;
@@ -17,16 +20,22 @@ import java.util.Set;
 /**
  * The definition in a request to create a collection.
  *
+ * @param given as the request has it
  * @param complete checked and with its defaults, except for the automatic layout
  * @param named the fields that the request has
  */
-record Creation(CollectionDefinition complete, Set<FieldDescriptor> named) {
+record Creation(
+    CollectionDefinition given, CollectionDefinition complete, Set<FieldDescriptor> named) {
 
   /** See {@link CollectionAdmin#create(WriteContext, CollectionDefinition, Set)}. */
   static Creation of(CollectionDefinition definition, Set<FieldDescriptor> given) {
     var named = new HashSet<>(given);
     named.addAll(definition.getAllFields().keySet());
-    return new Creation(DefinitionRules.complete(definition), named);
+    boolean namesText = named.stream().anyMatch(f -> f.getNumber() == TEXT_FIELDS_FIELD_NUMBER);
+    return new Creation(
+        definition,
+        DefinitionRules.complete(namesText ? definition : SearchRules.withDefaultText(definition)),
+        named);
   }
 
   /** Whether the request names neither a layout nor a quantization. */
@@ -48,7 +57,10 @@ record Creation(CollectionDefinition complete, Set<FieldDescriptor> named) {
   private boolean matches(FieldDescriptor field, CollectionDefinition present) {
     return switch (field.getNumber()) {
       case SCHEMA_FIELD_NUMBER ->
-          present.getSchemaMap().entrySet().containsAll(complete.getSchemaMap().entrySet());
+          present.getSchemaMap().entrySet().containsAll(given.getSchemaMap().entrySet());
+      case TEXT_FIELDS_FIELD_NUMBER -> SearchRules.textFieldsMatch(given, present);
+      case VECTORS_FIELD_NUMBER -> SearchRules.vectorsMatch(given, present);
+      case TTL_FIELD_NUMBER -> SearchRules.ttlMatches(given, present);
       // To released programs compact, which is stored as no value, is the default written out.
       case LAYOUT_FIELD_NUMBER ->
           present.getLayout().equals(complete.getLayout())

@@ -5,7 +5,9 @@ import static io.vecraft.proto.journal.CollectionDefinition.LAYOUT_FIELD_NUMBER;
 import static io.vecraft.proto.journal.CollectionDefinition.POOL_FIELD_NUMBER;
 import static io.vecraft.proto.journal.CollectionDefinition.REPLICAS_FIELD_NUMBER;
 import static io.vecraft.proto.journal.CollectionDefinition.SCHEMA_FIELD_NUMBER;
+import static io.vecraft.proto.journal.CollectionDefinition.TEXT_FIELDS_FIELD_NUMBER;
 import static io.vecraft.proto.journal.CollectionDefinition.TIME_TRAVEL_WINDOW_S_FIELD_NUMBER;
+import static io.vecraft.proto.journal.CollectionDefinition.VECTORS_FIELD_NUMBER;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -30,8 +32,10 @@ final class DefinitionDigest {
 
   /** The digest of a creation; the definition has its defaults. */
   static ByteString ofCreation(CollectionDefinition complete) {
+    CollectionDefinition released =
+        complete.toBuilder().clearSchema().clearTextFields().clearVectors().build();
     return RequestDigest.ofTexts(
-        "create", schema(complete) + complete.toBuilder().clearSchema().build());
+        "create", schema(complete) + released + textFields(complete) + vectors(complete));
   }
 
   static ByteString ofChange(String name, Alteration alteration) {
@@ -66,12 +70,31 @@ final class DefinitionDigest {
       arguments.add("layout " + (layout.isEmpty() ? DefinitionRules.COMPACT : layout));
     }
 
+    if (given.remove(TEXT_FIELDS_FIELD_NUMBER) != null) {
+      arguments.add(textFields(values));
+    }
+    if (given.remove(VECTORS_FIELD_NUMBER) != null) {
+      arguments.add(vectors(values));
+    }
+
     Map<FieldDescriptor, Object> set = values.getAllFields();
     for (FieldDescriptor field : given.values()) {
       // The space keeps this apart from the name of a pool.
       arguments.add(field.getName() + (set.containsKey(field) ? " = " + set.get(field) : " reset"));
     }
     return RequestDigest.ofTexts("alter", arguments.toArray(String[]::new));
+  }
+
+  /** Without the revisions, which the server chooses: a retry may find another one. */
+  private static String textFields(CollectionDefinition definition) {
+    var fields = new TreeMap<>(definition.getTextFieldsMap());
+    fields.replaceAll((path, field) -> field.toBuilder().clearRevision().build());
+    return fields.isEmpty() ? "" : "text_fields " + fields;
+  }
+
+  private static String vectors(CollectionDefinition definition) {
+    var vectors = new TreeMap<>(definition.getVectorsMap());
+    return vectors.isEmpty() ? "" : "vectors " + vectors;
   }
 
   /** The schema as text, the same for equal schemas: maps have no fixed order. */

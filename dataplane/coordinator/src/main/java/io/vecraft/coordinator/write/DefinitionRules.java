@@ -5,11 +5,11 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.MetadataSchema;
 import io.vecraft.journal.api.AutoLayout;
+import io.vecraft.journal.api.CollectionNames;
 import io.vecraft.journal.catalog.ReplicaMap;
 import io.vecraft.proto.journal.CollectionDefinition;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /**
  * What a collection's definition must be, and what it is where nothing is said. A field that is not
@@ -26,8 +26,7 @@ final class DefinitionRules {
   /** The layout that is stored as no value. */
   static final String COMPACT = "compact";
 
-  private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9_-]{0,62}");
-  private static final Set<String> METRICS = Set.of("cosine", "dot", "l2");
+  static final Set<String> METRICS = Set.of("cosine", "dot", "l2");
   private static final Set<String> QUANTIZATIONS = Set.of("none", "lvq8");
   private static final Set<String> LAYOUTS = Set.of("", COMPACT, "fast", AutoLayout.NAME);
 
@@ -36,10 +35,8 @@ final class DefinitionRules {
   /** The definition with its defaults, checked. */
   static CollectionDefinition complete(CollectionDefinition given) {
     var d = given.toBuilder();
-    if (!NAME.matcher(d.getName()).matches()) {
-      throw invalid("name", "\"" + d.getName() + "\" is not of the form " + NAME.pattern());
-    }
-    range("dimension", Integer.toUnsignedLong(d.getDimension()), 1, DIMENSION_MAX);
+    CollectionNames.check(d.getName(), "name");
+    range("dimension", Integer.toUnsignedLong(d.getDimension()), 0, DIMENSION_MAX);
     if (d.getMetric().isEmpty()) {
       d.setMetric("cosine");
     }
@@ -70,6 +67,7 @@ final class DefinitionRules {
       // Definitions with and without it are the same.
       d.clearLayout();
     }
+    SearchRules.complete(d);
     checkSchema(d.getSchemaMap());
     return d.build();
   }
@@ -79,7 +77,7 @@ final class DefinitionRules {
       CollectionDefinition old, CollectionAdmin.Alteration alteration) {
     var d = old.toBuilder();
     for (FieldDescriptor field : alteration.fields()) {
-      if (field.getNumber() != CollectionDefinition.SCHEMA_FIELD_NUMBER) {
+      if (!field.isMapField()) {
         d.clearField(field);
       }
     }
@@ -95,7 +93,7 @@ final class DefinitionRules {
                 "schema." + field);
           }
         });
-    d.mergeFrom(alteration.values());
+    d.mergeFrom(SearchRules.changes(old, alteration.values()));
     return complete(d.build());
   }
 
@@ -107,19 +105,19 @@ final class DefinitionRules {
     }
   }
 
-  private static void range(String field, long value, long min, long max) {
+  static void range(String field, long value, long min, long max) {
     if (value < min || value > max) {
       throw invalid(field, field + " is " + value + ", allowed are " + min + " to " + max);
     }
   }
 
-  private static void oneOf(String field, String value, Set<String> allowed) {
+  static void oneOf(String field, String value, Set<String> allowed) {
     if (!allowed.contains(value)) {
       throw invalid(field, "\"" + value + "\" is not one of " + allowed.stream().sorted().toList());
     }
   }
 
-  private static VecraftException invalid(String field, String message) {
+  static VecraftException invalid(String field, String message) {
     return new VecraftException(ErrorCode.INVALID_ARGUMENT, message, field);
   }
 }

@@ -14,13 +14,15 @@ import java.util.Set;
  */
 public final class JournalCollectionAdmin implements CollectionAdmin {
   private final CollectionWriter collections;
+  private final LevelRaiser levels;
   private final NameSwap names;
   private final KeyWriter keys;
   private final ClusterWriter cluster;
 
   public JournalCollectionAdmin(ClusterAccess access, RequestIdGuard guard, NodeLevels nodes) {
-    var system = new SystemAppender(access, guard);
-    this.collections = new CollectionWriter(access, system, nodes);
+    this.levels = new LevelRaiser(access, nodes);
+    var system = new SystemAppender(access, guard, levels);
+    this.collections = new CollectionWriter(access, system, levels);
     this.names = new NameSwap(access, system, collections);
     this.keys = new KeyWriter(access, system);
     this.cluster = new ClusterWriter(access, system);
@@ -81,5 +83,10 @@ public final class JournalCollectionAdmin implements CollectionAdmin {
   @Override
   public Collection<ApiKey> keys() {
     return keys.keys();
+  }
+
+  @Override
+  public LevelGate levels() {
+    return levels;
   }
 }

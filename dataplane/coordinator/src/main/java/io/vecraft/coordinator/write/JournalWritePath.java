@@ -25,7 +25,7 @@ public final class JournalWritePath implements WritePath {
     this.guard = guard;
     var limits =
         new WriteLimits(new VersionLimit(cluster, versionsMax), new CapacityLimit(cluster));
-    var appender = new Appender(cluster.journal());
+    var appender = new Appender(cluster.journal(), admin.levels());
     this.router = new CollectionRouter(cluster, admin, new ShardAnnouncer(appender));
     this.batches = new BatchWriter(cluster, appender, router, limits);
     this.transactions = new TransactionWriter(cluster, appender, router, limits);

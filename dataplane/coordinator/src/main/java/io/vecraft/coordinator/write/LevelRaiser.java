@@ -6,10 +6,13 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.write.Appender.Outcome;
+import io.vecraft.journal.api.FeatureLevels;
+import io.vecraft.journal.api.FeatureLevels.Need;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.Append;
 import io.vecraft.proto.journal.AppendBatchResponse;
+import io.vecraft.proto.journal.AppendOrBuilder;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.RaiseFeatureLevel;
 import java.util.List;
@@ -30,9 +33,13 @@ import org.slf4j.LoggerFactory;
  * this process. That covers a crash between the steps, and partitions that were unavailable, were
  * added later or were restored from a full backup.
  */
-final class LevelRaiser {
+final class LevelRaiser implements LevelGate {
   private static final Logger LOG = LoggerFactory.getLogger(LevelRaiser.class);
   private static final long PATIENCE_MS = 5_000;
+
+  /** So long a write does without a new default, before the processes are asked again. */
+  private static final long DEFAULTS_PAUSE_MS = 5_000;
+
   private static final Waits.Errors NO_ANSWER =
       Waits.Errors.of(
           ErrorCode.UNAVAILABLE,
@@ -47,10 +54,73 @@ final class LevelRaiser {
   /** The level that each partition has confirmed. */
   private final Map<Integer, Integer> confirmed = new ConcurrentHashMap<>();
 
+  private volatile Deadline defaultsPause = Deadline.afterMillis(0);
+
   LevelRaiser(ClusterAccess cluster, NodeLevels nodes) {
     this.cluster = cluster;
     this.nodes = nodes;
     this.appender = new Appender(cluster.journal());
+  }
+
+  @Override
+  public Append admit(int partition, Append append, Deadline deadline) {
+    Need wanted = highest(append);
+    if (isInForce(partition, wanted.level())) {
+      return append;
+    }
+    var caller = new Caller(append.getPrincipal(), append.getTraceId(), deadline);
+    Append.Builder former = append.toBuilder().clearOperations();
+    append.getOperationsList().forEach(o -> former.addOperations(FeatureLevels.withoutDefaults(o)));
+    Need needed = highest(former);
+    if (!isInForce(partition, needed.level())) {
+      require(caller, needed);
+      if (!isInForce(partition, needed.level())) {
+        throw new VecraftException(
+            ErrorCode.UNAVAILABLE,
+            "%s needs feature level %d, which partition %d has not confirmed; try again"
+                .formatted(needed.feature(), needed.level(), partition));
+      }
+    }
+    if (!isInForce(partition, wanted.level()) && defaultsPause.passed()) {
+      raiseForDefault(caller, wanted.level());
+      if (!isInForce(partition, wanted.level())) {
+        defaultsPause = Deadline.afterMillis(DEFAULTS_PAUSE_MS);
+      }
+    }
+    return isInForce(partition, wanted.level()) ? append : former.build();
+  }
+
+  private void raiseForDefault(Caller caller, int level) {
+    try {
+      raise(caller, level).ifPresent(why -> LOG.debug("level {} is not raised: {}", level, why));
+    } catch (VecraftException e) {
+      LOG.debug("level {} is not raised: {}", level, e.reason());
+    }
+  }
+
+  private static Need highest(AppendOrBuilder append) {
+    Need highest = FeatureLevels.need(append.getOperations(0));
+    for (int i = 1; i < append.getOperationsCount(); i++) {
+      Need need = FeatureLevels.need(append.getOperations(i));
+      highest = need.level() > highest.level() ? need : highest;
+    }
+    return highest;
+  }
+
+  private boolean isInForce(int partition, int level) {
+    if (level == FeatureLevels.FIRST) {
+      return true;
+    }
+    return partition == Partitions.SYSTEM
+        ? cluster.catalogs().current().featureLevel() >= level
+        : confirmed.getOrDefault(partition, 0) >= level;
+  }
+
+  /** On whose behalf a level is raised. */
+  private record Caller(String principal, String traceId, Deadline deadline) {
+    static Caller of(WriteContext context) {
+      return new Caller(context.principal(), context.traceId(), context.deadline());
+    }
   }
 
   /**
@@ -59,21 +129,25 @@ final class LevelRaiser {
    * @return why the level cannot be raised; empty if it is in force
    */
   Optional<String> raise(WriteContext context, int level) {
+    return raise(Caller.of(context), level);
+  }
+
+  private Optional<String> raise(Caller caller, int level) {
     Catalog catalog = cluster.catalogs().current();
     if (catalog.featureLevel() < level) {
       catalog = cluster.catalogs().refresh();
     }
     if (catalog.featureLevel() < level) {
-      Optional<String> obstacle = olderNodes(context, level, catalog);
+      Optional<String> obstacle = olderNodes(caller, level, catalog);
       if (obstacle.isEmpty()) {
-        obstacle = raiseSystem(context, level);
+        obstacle = raiseSystem(caller, level);
       }
       if (obstacle.isPresent()) {
         return obstacle;
       }
       catalog = cluster.catalogs().refresh();
     }
-    raiseOthers(context, level, catalog.partitions());
+    raiseOthers(caller, level, catalog.partitions());
     return Optional.empty();
   }
 
@@ -82,23 +156,29 @@ final class LevelRaiser {
    *
    * @throws VecraftException {@code conflict} with the names of the processes that prevent it
    */
-  void require(WriteContext context, int level, String feature, String field) {
-    Optional<String> obstacle = raise(context, level);
+  void require(WriteContext context, Need need) {
+    if (need.level() > FeatureLevels.FIRST) {
+      require(Caller.of(context), need);
+    }
+  }
+
+  private void require(Caller caller, Need need) {
+    Optional<String> obstacle = raise(caller, need.level());
     if (obstacle.isPresent()) {
       throw new VecraftException(
           ErrorCode.CONFLICT,
           "%s needs feature level %d in all processes of the cluster, but %s"
-              .formatted(feature, level, obstacle.get()),
-          field);
+              .formatted(need.feature(), need.level(), obstacle.get()),
+          need.field());
     }
   }
 
-  private Optional<String> olderNodes(WriteContext context, int level, Catalog catalog) {
+  private Optional<String> olderNodes(Caller caller, int level, Catalog catalog) {
     CompletableFuture<List<String>> asked =
         CompletableFuture.supplyAsync(
             () -> nodes.below(level, catalog), Thread::startVirtualThread);
     try {
-      List<String> older = Waits.await(asked, patience(context), NO_ANSWER);
+      List<String> older = Waits.await(asked, patience(caller), NO_ANSWER);
       return older.isEmpty()
           ? Optional.empty()
           : Optional.of(String.join(", ", older) + ": finish the upgrade first");
@@ -107,9 +187,8 @@ final class LevelRaiser {
     }
   }
 
-  private Optional<String> raiseSystem(WriteContext context, int level) {
-    Outcome outcome =
-        appender.append(Partitions.SYSTEM, append(context, level), context.deadline());
+  private Optional<String> raiseSystem(Caller caller, int level) {
+    Outcome outcome = appender.append(Partitions.SYSTEM, append(caller, level), caller.deadline());
     if (outcome instanceof Outcome.Failed(VecraftException error)) {
       if (error.code() != ErrorCode.INVALID_ARGUMENT) {
         throw error;
@@ -121,14 +200,14 @@ final class LevelRaiser {
   }
 
   /** A partition that does not answer fails no request: it refuses by itself what it lacks. */
-  private void raiseOthers(WriteContext context, int level, Partitions partitions) {
+  private void raiseOthers(Caller caller, int level, Partitions partitions) {
     var sent = new TreeMap<Integer, CompletableFuture<AppendBatchResponse>>();
     for (int partition : partitions.all()) {
       if (partition != Partitions.SYSTEM && confirmed.getOrDefault(partition, 0) < level) {
-        sent.put(partition, appender.send(partition, append(context, level)));
+        sent.put(partition, appender.send(partition, append(caller, level)));
       }
     }
-    Deadline patience = patience(context);
+    Deadline patience = patience(caller);
     sent.forEach((partition, answer) -> {
       if (Appender.await(answer, patience) instanceof Outcome.Failed(VecraftException error)) {
         LOG.info(
@@ -140,15 +219,15 @@ final class LevelRaiser {
   }
 
   /** Leaves the request most of its time. */
-  private static Deadline patience(WriteContext context) {
-    long remainingMs = TimeUnit.NANOSECONDS.toMillis(context.deadline().remainingNanos());
+  private static Deadline patience(Caller caller) {
+    long remainingMs = TimeUnit.NANOSECONDS.toMillis(caller.deadline().remainingNanos());
     return Deadline.afterMillis(Math.clamp(remainingMs / 3, 0, PATIENCE_MS));
   }
 
-  private static Append append(WriteContext context, int level) {
+  private static Append append(Caller caller, int level) {
     return Append.newBuilder()
-        .setPrincipal(context.principal())
-        .setTraceId(context.traceId())
+        .setPrincipal(caller.principal())
+        .setTraceId(caller.traceId())
         .addOperations(
             Operation.newBuilder()
                 .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(level)))

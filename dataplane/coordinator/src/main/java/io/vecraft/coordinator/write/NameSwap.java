@@ -19,7 +19,7 @@ import java.util.List;
  */
 final class NameSwap {
   private static final int ATTEMPTS = 8;
-  private static final String PASSING = "~";
+  private static final String PASSING = "|";
 
   private final ClusterAccess cluster;
   private final SystemAppender system;

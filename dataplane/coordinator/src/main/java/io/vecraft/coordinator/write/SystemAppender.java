@@ -14,9 +14,9 @@ final class SystemAppender {
   private final Appender appender;
   private final RequestIdGuard guard;
 
-  SystemAppender(ClusterAccess cluster, RequestIdGuard guard) {
+  SystemAppender(ClusterAccess cluster, RequestIdGuard guard, LevelGate levels) {
     this.cluster = cluster;
-    this.appender = new Appender(cluster.journal());
+    this.appender = new Appender(cluster.journal(), levels);
     this.guard = guard;
   }
 

@@ -4,6 +4,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.Operation;
+import io.vecraft.proto.journal.Patch;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.Upsert;
 
@@ -19,6 +20,8 @@ import io.vecraft.proto.journal.Upsert;
  *       replicas on storage nodes; nodes that leave; the journal's own nodes; more partitions, and nodes
  *       of their own</td></tr>
  *   <tr><td>2</td><td>definitions with the layout {@code auto}</td></tr>
+ *   <tr><td>3</td><td>text fields, named vectors, expiry, aliases; collections without a dimension or
+ *       with any name; larger metadata</td></tr>
  * </table>
  */
 public final class FeatureLevels {
@@ -27,13 +30,28 @@ public final class FeatureLevels {
 
   public static final int AUTO_LAYOUT = 2;
 
-  /** The highest level that this program knows. */
-  public static final int SUPPORTED = AUTO_LAYOUT;
+  public static final int SEARCH = 3;
 
-  /** Of what is declared and has no meaning yet: named vectors, expiry, encryption at rest. */
+  /** The highest level that this program knows. */
+  public static final int SUPPORTED = SEARCH;
+
+  /** Of what is declared and has no meaning yet: an upsert's expiry, encryption at rest. */
   private static final int LATER = SUPPORTED + 1;
 
+  /** The most metadata that programs below {@link #SEARCH} write and patch. */
+  public static final int FIRST_METADATA_BYTES_MAX = 64 * 1024;
+
+  private static final Need NONE = new Need(FIRST, "", "");
+
   private FeatureLevels() {}
+
+  /**
+   * A level and the reason for it.
+   *
+   * @param feature the subject of a message, such as {@code a text field}
+   * @param field of the request that asks for it; may be empty
+   */
+  public record Need(int level, String feature, String field) {}
 
   /** The level that a field of a message stands for: the first releases set none. */
   public static int reported(int field) {
@@ -42,26 +60,103 @@ public final class FeatureLevels {
 
   /** The smallest level at which {@code operation} may be decided; unsigned. */
   public static int minimum(Operation operation) {
+    return operation.hasRaiseFeatureLevel()
+        ? operation.getRaiseFeatureLevel().getLevel()
+        : ofFields(operation).level();
+  }
+
+  /**
+   * What must be in force before {@code operation} is appended. That is more than the {@link
+   * #minimum} for values that every journal takes, but that older processes cannot serve.
+   */
+  public static Need need(Operation operation) {
+    Need ofFields = ofFields(operation);
+    if (ofFields.level() >= SEARCH) {
+      return ofFields;
+    }
     return switch (operation.getKindCase()) {
-      case RAISE_FEATURE_LEVEL -> operation.getRaiseFeatureLevel().getLevel();
-      case CREATE_COLLECTION -> minimum(operation.getCreateCollection().getDefinition());
-      case ALTER_COLLECTION -> minimum(operation.getAlterCollection().getDefinition());
-      case UPSERT -> minimum(operation.getUpsert());
-      default -> FIRST;
+      case CREATE_COLLECTION -> need(operation.getCreateCollection().getDefinition());
+      case UPSERT -> ofMetadata(operation.getUpsert().getMetadata().size());
+      case PATCH -> ofMetadata(operation.getPatch().getMetadata().size());
+      default -> ofFields;
     };
   }
 
-  /** The smallest level at which a collection may have this definition. */
-  public static int minimum(CollectionDefinition definition) {
-    return AutoLayout.isChosen(definition) ? AUTO_LAYOUT : FIRST;
+  /** What must be in force before a collection gets this definition. */
+  public static Need need(CollectionDefinition definition) {
+    if (!CollectionNames.isOfFirstLevel(definition.getName())) {
+      return new Need(SEARCH, "the name \"" + definition.getName() + "\"", "name");
+    }
+    return definition.getDimension() == 0
+        ? new Need(SEARCH, "a collection without a dimension", "dimension")
+        : ofFields(definition);
   }
 
-  private static int minimum(Upsert upsert) {
-    boolean later =
-        upsert.getNamedVectorsCount() > 0
-            || upsert.getExpiresAtMs() != 0
-            || !upsert.getKeyId().isEmpty();
-    return later ? LATER : FIRST;
+  /**
+   * The operation without the fields that a writer sets by default. It then has the effect that it
+   * has in the first releases, so a request that they accept never fails for a level.
+   */
+  public static Operation withoutDefaults(Operation operation) {
+    if (operation.getPatch().getMetadataBytesMax() != 0) {
+      return operation.toBuilder()
+          .setPatch(operation.getPatch().toBuilder().clearMetadataBytesMax())
+          .build();
+    }
+    if (operation.getDelete().getVersionRead()) {
+      return operation.toBuilder()
+          .setDelete(operation.getDelete().toBuilder().clearVersionRead())
+          .build();
+    }
+    return operation;
+  }
+
+  private static Need ofFields(Operation operation) {
+    return switch (operation.getKindCase()) {
+      case CREATE_COLLECTION -> ofFields(operation.getCreateCollection().getDefinition());
+      case ALTER_COLLECTION -> ofFields(operation.getAlterCollection().getDefinition());
+      case UPSERT -> ofFields(operation.getUpsert());
+      case PATCH -> ofFields(operation.getPatch());
+      case DELETE ->
+          operation.getDelete().getVersionRead()
+              ? new Need(SEARCH, "a delete of a version that was read", "")
+              : NONE;
+      default -> NONE;
+    };
+  }
+
+  private static Need ofFields(CollectionDefinition definition) {
+    if (definition.getTextFieldsCount() > 0) {
+      return new Need(SEARCH, "a text field", "text_fields");
+    }
+    if (definition.getVectorsCount() > 0) {
+      return new Need(SEARCH, "a named vector", "vectors");
+    }
+    if (definition.hasTtl()) {
+      return new Need(SEARCH, "the expiry of records", "ttl");
+    }
+    return AutoLayout.isChosen(definition)
+        ? new Need(AUTO_LAYOUT, "the layout auto", "index.layout")
+        : NONE;
+  }
+
+  private static Need ofFields(Upsert upsert) {
+    if (upsert.getExpiresAtMs() != 0 || !upsert.getKeyId().isEmpty()) {
+      return new Need(LATER, "a field of a later release", "");
+    }
+    return upsert.getNamedVectorsCount() > 0 ? new Need(SEARCH, "a named vector", "") : NONE;
+  }
+
+  private static Need ofFields(Patch patch) {
+    if (patch.getVectorsCount() > 0) {
+      return new Need(SEARCH, "a patch of a vector", "");
+    }
+    return patch.getMetadataBytesMax() != 0
+        ? new Need(SEARCH, "a patch with a limit of its metadata", "")
+        : NONE;
+  }
+
+  private static Need ofMetadata(int bytes) {
+    return bytes > FIRST_METADATA_BYTES_MAX ? new Need(SEARCH, "metadata above 64 KiB", "") : NONE;
   }
 
   /**

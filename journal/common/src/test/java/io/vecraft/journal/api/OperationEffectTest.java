@@ -84,8 +84,10 @@ class OperationEffectTest {
             "key_id");
     assertThat(fields(Patch.getDescriptor()))
         .as(advice)
-        .containsExactly("id", "metadata", "precondition");
-    assertThat(fields(Delete.getDescriptor())).as(advice).containsExactly("id", "precondition");
+        .containsExactly("id", "metadata", "precondition", "vectors", "metadata_bytes_max");
+    assertThat(fields(Delete.getDescriptor()))
+        .as(advice)
+        .containsExactly("id", "precondition", "version_read");
   }
 
   private static List<String> fields(Descriptor message) {

@@ -413,7 +413,7 @@ final class PartitionStateTest {
             .build();
     assertThat(rejected(state.decide(Appends.of("e", expiring), T)))
         .isEqualTo(ErrorCode.INVALID_ARGUMENT);
-    assertThat(rejected(state.decide(raise(3), T))).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+    assertThat(rejected(state.decide(raise(4), T))).isEqualTo(ErrorCode.INVALID_ARGUMENT);
     accepted(state.decide(raise(2), T));
     assertThat(rejected(state.decide(Appends.of("e", expiring), T)))
         .isEqualTo(ErrorCode.INVALID_ARGUMENT);

@@ -1,0 +1,263 @@
+package io.vecraft.coordinator.write;
+
+import static io.vecraft.coordinator.write.RealCluster.request;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.TextFormat;
+import io.vecraft.common.Deadline;
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.write.CollectionAdmin.Alteration;
+import io.vecraft.coordinator.write.LossyJournal.Fate;
+import io.vecraft.index.text.Analysis;
+import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.proto.journal.Append;
+import io.vecraft.proto.journal.AppendBatchRequest;
+import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.proto.journal.Operation;
+import io.vecraft.proto.journal.PartitionStatus;
+import io.vecraft.proto.journal.Patch;
+import io.vecraft.storage.replay.ReplayGate;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Definitions with text fields, named vectors and expiry, and the feature level that they need. */
+class SearchDefinitionTest {
+  private static final String OLD_NODE = "storage node s2 supports level 1";
+  private static final String TITLE = "text_fields {key: 'title' value {}} ";
+
+  private volatile Predicate<AppendBatchRequest> refused = request -> false;
+
+  private static CollectionDefinition parsed(String text) {
+    try {
+      return TextFormat.parse(text, CollectionDefinition.class);
+    } catch (TextFormat.ParseException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private static Set<FieldDescriptor> named(String field) {
+    return Set.of(CollectionDefinition.getDescriptor().findFieldByName(field));
+  }
+
+  private static Creation creation(String text) {
+    return Creation.of(parsed("name: 'c' " + text), Set.of());
+  }
+
+  private static CollectionDefinition altered(CollectionDefinition old, String change) {
+    return DefinitionRules.altered(old, Alteration.of(parsed(change)));
+  }
+
+  private static void assertRefused(ErrorCode code, String message, ThrowingCallable call) {
+    assertThatThrownBy(call)
+        .isInstanceOfSatisfying(VecraftException.class, e -> assertThat(e.code()).isEqualTo(code))
+        .hasMessageContaining(message);
+  }
+
+  @Test
+  void onlyDefinitionsThatNoReleaseCanSendGetTheDefaultTextField() {
+    String embedding = "dimension: 8 embedding_json: '{\"provider\": \"%s\"}'";
+    assertThat(creation("").complete().getTextFieldsOrThrow("text").getRevision())
+        .isEqualTo(Analysis.REVISION);
+    assertThat(creation(embedding.formatted("onnx")).complete().getTextFieldsMap())
+        .containsOnlyKeys("text");
+    assertThat(creation(TITLE).complete().getTextFieldsMap()).containsOnlyKeys("title");
+    assertThat(creation("dimension: 8").complete().getTextFieldsMap()).isEmpty();
+    assertThat(creation(embedding.formatted("hashing")).complete().getTextFieldsMap()).isEmpty();
+    assertThat(Creation.of(parsed("name: 'c'"), named("text_fields")).complete().getTextFieldsMap())
+        .isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          metric: 'l2'                                                 | dimension
+          text_fields {key: 'a..b' value {}}                           | text_fields.a..b
+          text_fields {key: 'a' value {weight: -1}}                    | text_fields.a.weight
+          text_fields {key: 'a' value {weight: nan}}                   | text_fields.a.weight
+          text_fields {key: 'a' value {language: 'klingon'}}           | text_fields.a.language
+          text_fields {key: 'a' value {}} schema {key: 'a' value: 'bool'} | text_fields.a
+          vectors {key: '' value {dimension: 2}}                       | vectors
+          vectors {key: 'v' value {}}                                  | vectors.v.dimension
+          vectors {key: 'v' value {kind: 'binary' dimension: 2}}       | vectors.v.kind
+          vectors {key: 'v' value {dimension: 2 metric: 'l1'}}         | vectors.v.metric
+          vectors {key: 'v' value {dimension: 2 weighting: 'idf'}}     | vectors.v.weighting
+          vectors {key: 'v' value {kind: 'sparse' dimension: 2}}       | vectors.v.dimension
+          ttl {default_s: 5}                                           | ttl.field
+          ttl {field: 'a'} schema {key: 'a' value: 'integer'}          | ttl.field
+          """)
+  void aBadSettingIsRefusedByItsPath(String definition, String path) {
+    assertThatThrownBy(() -> creation(definition))
+        .isInstanceOfSatisfying(VecraftException.class, e -> assertThat(e.field()).contains(path));
+  }
+
+  @Test
+  void tooManyTextFieldsAreRefused() {
+    String fields =
+        IntStream.range(0, 320)
+            .mapToObj(i -> "text_fields {key: 'f" + i + "' value {}}")
+            .collect(Collectors.joining(" "));
+    assertRefused(ErrorCode.LIMIT_EXCEEDED, "320 entries, allowed are 32", () -> creation(fields));
+  }
+
+  @Test
+  void whatARepeatedCreationOmitsMatches() {
+    CollectionDefinition present =
+        creation(
+                """
+                text_fields {key: 'title' value {weight: 2 language: 'german'}}
+                text_fields {key: 'body' value {}}
+                vectors {key: 'v' value {dimension: 2 metric: 'dot'}} ttl {field: 'end' default_s: 5}
+                """)
+            .complete();
+    assertThat(present.getSchemaMap()).containsEntry("end", "datetime");
+    for (String same :
+        List.of(
+            "",
+            TITLE,
+            "text_fields {key: 'body' value {weight: 1 language: 'english'}}",
+            "vectors {key: 'v' value {kind: 'dense' dimension: 2}} ttl {field: 'end'}")) {
+      assertThat(creation(same).differences(present)).as(same).isEmpty();
+    }
+    assertThat(
+            creation(
+                    "text_fields {key: 'title' value {weight: 1}} ttl {field: 'end' default_s: 6}"
+                        + " vectors {key: 'v' value {dimension: 2 metric: 'cosine'}}")
+                .differences(present))
+        .containsExactly("text_fields", "vectors", "ttl");
+  }
+
+  @Test
+  void aChangeKeepsWhatItDoesNotName() {
+    CollectionDefinition old =
+        creation(
+                "text_fields {key: 'title' value {language: 'german' revision: 77}}"
+                    + " vectors {key: 'v' value {dimension: 2 metric: 'dot'}} ttl {field: 'end'}")
+            .complete();
+    assertThat(altered(old, TITLE + "vectors {key: 'v' value {dimension: 2}}")).isEqualTo(old);
+
+    var weighted = altered(old, "text_fields {key: 'title' value {weight: 3}}");
+    assertThat(weighted.getTextFieldsOrThrow("title"))
+        .isEqualTo(old.getTextFieldsOrThrow("title").toBuilder().setWeight(3).build());
+    var reset =
+        altered(weighted, "text_fields {key: 'title' value {weight: 1 language: 'english'}}");
+    assertThat(reset.getTextFieldsMap()).isEqualTo(creation(TITLE).complete().getTextFieldsMap());
+
+    assertThat(altered(old, "vectors {key: 'w' value {kind: 'sparse'}}").getVectorsMap())
+        .containsOnlyKeys("v", "w");
+    assertRefused(
+        ErrorCode.CONFLICT,
+        "cannot change",
+        () -> altered(old, "vectors {key: 'v' value {dimension: 3}}"));
+    var paused = altered(old, "ttl {paused: true default_s: 5}");
+    assertThat(paused.getTtl())
+        .isEqualTo(parsed("ttl {field: 'end' paused: true default_s: 5}").getTtl());
+    assertThat(creation("ttl {field: 'end' paused: false}").differences(paused)).isEmpty();
+    assertThat(altered(paused, "ttl {paused: false default_s: 0}")).isEqualTo(old);
+    var withoutTtl = new Alteration(CollectionDefinition.getDefaultInstance(), named("ttl"));
+    assertThat(DefinitionRules.altered(old, withoutTtl))
+        .isEqualTo(old.toBuilder().clearTtl().build());
+  }
+
+  @Test
+  void digestsIgnoreTheOrderOfFieldsAndTheRevision() {
+    String body = "text_fields {key: 'body' value {}} ";
+    var digest = DefinitionDigest.ofCreation(creation(TITLE + body).complete());
+    assertThat(
+            DefinitionDigest.ofCreation(
+                creation(body + TITLE.replace("{}", "{revision: 9}")).complete()))
+        .isEqualTo(digest);
+    assertThat(DefinitionDigest.ofCreation(creation(body).complete())).isNotEqualTo(digest);
+    assertThat(DefinitionDigest.ofChange("c", Alteration.of(parsed(TITLE + body))))
+        .isEqualTo(DefinitionDigest.ofChange("c", Alteration.of(parsed(body + TITLE))))
+        .isNotEqualTo(DefinitionDigest.ofChange("c", Alteration.of(parsed(body))));
+  }
+
+  private RealCluster cluster(Path directory) {
+    return new RealCluster(
+        directory,
+        1,
+        node -> ReplayGate.OPEN,
+        journal -> new LossyJournal(journal, r -> refused.test(r) ? Fate.REFUSED : Fate.ARRIVES));
+  }
+
+  private static List<Integer> levels(RealCluster cluster) {
+    return cluster.journal.status().getPartitionsList().stream()
+        .map(PartitionStatus::getFeatureLevel)
+        .toList();
+  }
+
+  @Test
+  void aClusterWithAnOldNodeRefusesEachFeatureAndAcceptsItAfterTheUpgrade(@TempDir Path directory) {
+    try (RealCluster cluster = cluster(directory)) {
+      cluster.levels = (level, catalog) -> List.of(OLD_NODE);
+      cluster.admin.create(request("old"), parsed("name: 'old' dimension: 2"));
+      cluster.admin.create(request("other"), parsed("name: 'other' dimension: 2"));
+      cluster.admin.swap(request("swap"), "old", "other");
+      List<ThrowingCallable> uses =
+          List.of(
+              () ->
+                  cluster.admin.alter(
+                      request("1"), Optional.empty(), "old", Alteration.of(parsed(TITLE))),
+              () -> cluster.admin.create(request("2"), parsed("name: 'notes'")),
+              () -> cluster.admin.create(request("3"), parsed("name: 'My Notes' dimension: 2")),
+              () ->
+                  cluster.admin.create(
+                      request("4"), parsed("name: 't' dimension: 2 ttl {field: 'end'}")));
+      uses.forEach(use -> assertRefused(ErrorCode.CONFLICT, OLD_NODE, use));
+      assertThat(levels(cluster)).containsOnly(1);
+
+      cluster.levels = NodeLevels.ONE_PROCESS;
+      uses.forEach(use -> assertThatCode(use).doesNotThrowAnyException());
+      assertThat(levels(cluster)).containsOnly(3);
+    }
+  }
+
+  private static Append patch(Patch.Builder patch) {
+    return Append.newBuilder().addOperations(Operation.newBuilder().setPatch(patch)).build();
+  }
+
+  @Test
+  void aNewDefaultIsLeftOutWhereARequestedFeatureIsRefused(@TempDir Path directory) {
+    Append plain = patch(Patch.newBuilder().setId("a"));
+    Append byDefault = patch(Patch.newBuilder().setId("a").setMetadataBytesMax(1 << 20));
+    Append requested = patch(Patch.newBuilder().addVectors(NamedVector.newBuilder().setName("v")));
+    int data = Partitions.FIRST_DATA;
+    Deadline deadline = Deadline.afterMillis(60_000);
+    try (RealCluster cluster = cluster(directory)) {
+      LevelGate gate = cluster.admin.levels();
+      cluster.levels = (level, catalog) -> List.of(OLD_NODE);
+      assertThat(gate.admit(data, byDefault, deadline)).isEqualTo(plain);
+      assertRefused(ErrorCode.CONFLICT, OLD_NODE, () -> gate.admit(data, requested, deadline));
+
+      cluster.levels = NodeLevels.ONE_PROCESS;
+      refused = request -> request.getPartition() == data;
+      assertRefused(
+          ErrorCode.UNAVAILABLE, "partition " + data, () -> gate.admit(data, requested, deadline));
+      assertThat(gate.admit(data, byDefault, deadline)).isEqualTo(plain);
+      assertThat(gate.admit(Partitions.TRANSACTION, byDefault, deadline)).isEqualTo(byDefault);
+
+      refused = request -> false;
+      assertThat(gate.admit(data, requested, deadline)).isEqualTo(requested);
+      assertThat(gate.admit(data, byDefault, deadline)).isEqualTo(byDefault);
+      assertThat(levels(cluster)).containsOnly(3);
+    }
+  }
+}
