@@ -130,7 +130,7 @@ final class WriteValidation {
       if (VectorKind.of(vector).isPresent()) {
         checked.add(VectorChecks.checked(vector, definition, path));
       } else {
-        var unused = VectorChecks.definition(name, definition, path);
+        var _ = VectorChecks.definition(name, definition, path);
         checked.add(vector);
       }
     }

@@ -8,7 +8,10 @@ import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.AlterCollection;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.Operation;
+import io.vecraft.proto.journal.Patch;
+import io.vecraft.proto.journal.VectorDefinition;
 import io.vecraft.storage.checkpoint.ShardDirectory;
 import io.vecraft.storage.read.ResourceUse;
 import io.vecraft.storage.read.ResourceUse.Resource;
@@ -141,6 +144,10 @@ class AutomaticLayoutsTest {
 
   private void alter(CollectionState collection, String layout, String quantization) {
     var definition = collection.getDefinition().toBuilder().setLayout(layout);
+    alter(collection, definition.setQuantization(quantization));
+  }
+
+  private void alter(CollectionState collection, CollectionDefinition.Builder definition) {
     journal.append(
         Partitions.SYSTEM,
         List.of(
@@ -148,7 +155,7 @@ class AutomaticLayoutsTest {
                 .setAlterCollection(
                     AlterCollection.newBuilder()
                         .setCollectionId(collection.getId())
-                        .setDefinition(definition.setQuantization(quantization)))
+                        .setDefinition(definition))
                 .build()));
   }
 
@@ -220,6 +227,50 @@ class AutomaticLayoutsTest {
       assertThat(layout(node, c)).isEqualTo(step).isEqualTo(budget == AMPLE ? FASTEST : SMALLEST);
       assertThat(vectors(node, c).linkNext()).isFalse();
     }
+  }
+
+  @Test
+  void aNamedVectorThatIsAddedLaterIsLinkedCountedAndStoredInItsOwnStep() {
+    CollectionState c = create("docs", "auto", COUNT);
+    StorageNode node = open("n", AMPLE);
+    assertThat(settled(node, c)).isEqualTo(FASTEST);
+    long neededByOne = node.memoryBudget().needed();
+
+    var image = VectorDefinition.newBuilder().setDimension(DIMENSION).setMetric("dot").build();
+    alter(c, c.getDefinition().toBuilder().putVectors("image", image));
+    List<Operation> patches = new ArrayList<>();
+    for (int i = 0; i < COUNT; i++) {
+      var value = NamedVector.newBuilder().setName("image").setDense(TestJournal.bytes(records.next()));
+      patches.add(
+          journal.on(c, "r" + i).setPatch(Patch.newBuilder().setId("r" + i).addVectors(value)).build());
+    }
+    journal.append(journal.partition(c, "r0"), patches);
+    assertThat(reader(node, c).unlinkedVectors()).isEqualTo(COUNT);
+    assertThat(linkedLayouts(node, c)).containsExactly(FASTEST, FASTEST);
+    assertThat(reader(node, c).stats().vectorsIndexed()).isEqualTo(2 * COUNT);
+    assertThat(node.memoryBudget().needed()).isGreaterThan(neededByOne * 19 / 10);
+
+    budgets.put("n", 2 * TIGHT);
+    assertThat(linkedLayouts(node, c)).containsExactly(SMALLEST, SMALLEST);
+    node.checkpoint();
+    close(node);
+    node = open("n", 2 * TIGHT);
+    assertThat(reader(node, c).stats().vectorsIndexed()).isEqualTo(2 * COUNT);
+    assertThat(reader(node, c).stats().vectorsNotIndexed()).isZero();
+  }
+
+  /** The layouts of all graphs of a replica when the linkers have nothing left to do. */
+  private List<String> linkedLayouts(StorageNode node, CollectionState collection) {
+    var replica = (ShardReplica) reader(node, collection);
+    for (int round = 0; round < 2; round++) {
+      adjust(node);
+      while (Linkers.turn(replica)) {
+        // Each call links some vectors or writes some codes.
+      }
+    }
+    return replica.state().graphs().stream()
+        .map(graph -> graph.layoutName() + "/" + graph.quantizationName())
+        .toList();
   }
 
   @Test

@@ -34,7 +34,7 @@ final class GeneratedRecords {
     }
   }
 
-  private float[] next() {
+  float[] next() {
     float[] vector = new float[directions[0].length];
     for (int i = 0; i < vector.length; i++) {
       vector[i] = NOISE * (random.nextFloat() - 0.5f);
