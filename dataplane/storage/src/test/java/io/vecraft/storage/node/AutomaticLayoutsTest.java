@@ -240,9 +240,13 @@ class AutomaticLayoutsTest {
     alter(c, c.getDefinition().toBuilder().putVectors("image", image));
     List<Operation> patches = new ArrayList<>();
     for (int i = 0; i < COUNT; i++) {
-      var value = NamedVector.newBuilder().setName("image").setDense(TestJournal.bytes(records.next()));
+      var value =
+          NamedVector.newBuilder().setName("image").setDense(TestJournal.bytes(records.next()));
       patches.add(
-          journal.on(c, "r" + i).setPatch(Patch.newBuilder().setId("r" + i).addVectors(value)).build());
+          journal
+              .on(c, "r" + i)
+              .setPatch(Patch.newBuilder().setId("r" + i).addVectors(value))
+              .build());
     }
     journal.append(journal.partition(c, "r0"), patches);
     assertThat(reader(node, c).unlinkedVectors()).isEqualTo(COUNT);
