@@ -11,6 +11,7 @@ import io.vecraft.storage.shard.ShardContents;
 import io.vecraft.storage.shard.ShardCut;
 import io.vecraft.storage.shard.ShardState;
 import io.vecraft.storage.shard.ShardVectors;
+import io.vecraft.storage.shard.TextPart;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -59,7 +60,11 @@ final class CheckpointFiles {
     if (removed) {
       return;
     }
-    source.withState(state -> write(state, source));
+    source.withState(state -> {
+      try (TextPart text = state.text().commit()) {
+        write(state, text, source);
+      }
+    });
   }
 
   /**
@@ -70,7 +75,7 @@ final class CheckpointFiles {
     return unstored >= UNSTORED_NODES_MAX || unstored > 0 && vectors.unlinked() == 0;
   }
 
-  private void write(ShardState state, ReplicaSource source) throws IOException {
+  private void write(ShardState state, TextPart text, ReplicaSource source) throws IOException {
     Moment now =
         source.whileStill(merge ->
             new Moment(
@@ -86,6 +91,7 @@ final class CheckpointFiles {
             && current.get().partition() == now.partition()
             && current.get().offsets().equals(now.offsets())
             && current.get().contents().indexed() == state.indexed()
+            && text.isIn(current.get().contents())
             && state.graphs().stream().noneMatch(CheckpointFiles::hasGraphToStore)
             // Else the removed versions would stay on the disk until the next write.
             && previous.stream()
@@ -99,7 +105,8 @@ final class CheckpointFiles {
     }
     begun = true;
     generation++;
-    ShardContents contents = now.cut().write(directory.path(), generation);
+    ShardContents contents =
+        text.addTo(now.cut().write(directory.path(), generation), directory.path(), generation);
     Manifest manifest =
         new Manifest(
             cluster,
@@ -154,6 +161,11 @@ final class CheckpointFiles {
     if (previous.isPresent() && !removed) {
       verifyPrevious(previous.get());
     }
+  }
+
+  /** Whether the damage is in the text index, which can be rebuilt from the rest of the shard. */
+  boolean isOfText(DamagedBlockException damage) {
+    return current.filter(manifest -> TextPart.isDamaged(manifest.contents(), damage)).isPresent();
   }
 
   /** A damaged checkpoint before is of no use; what counts does not need it. */

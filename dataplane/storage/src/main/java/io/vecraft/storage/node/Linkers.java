@@ -8,7 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Threads that put waiting vectors of all shards into their graphs. */
+/** Threads that put waiting vectors of all shards into their graphs, and texts into their index. */
 final class Linkers implements AutoCloseable {
   private static final int VECTORS_PER_TURN = 32;
   private static final int YIELDING_BACKLOG_MAX = 256;
@@ -34,7 +34,7 @@ final class Linkers implements AutoCloseable {
     threads.forEach(Thread::start);
   }
 
-  /** New vectors wait. */
+  /** New vectors or texts wait. */
   void announce() {
     synchronized (signal) {
       announced++;
@@ -50,7 +50,7 @@ final class Linkers implements AutoCloseable {
       }
       boolean worked = false;
       for (ShardReplica replica : replicas.get()) {
-        worked |= turn(replica);
+        worked |= turn(replica, /* waitForText= */ false);
       }
       if (!worked && !awaitAfter(now)) {
         return;
@@ -58,13 +58,18 @@ final class Linkers implements AutoCloseable {
     }
   }
 
-  /** Links some vectors of one shard, so that no shard waits for another; whether any waited. */
-  static boolean turn(ShardReplica replica) {
+  /**
+   * Indexes some vectors and texts of one shard, so that no shard waits for another; whether any
+   * waited.
+   *
+   * @param waitForText one thread at a time indexes texts; whether to wait for that one
+   */
+  static boolean turn(ShardReplica replica, boolean waitForText) {
     try {
       return replica
           .mounted()
           .use(m -> {
-            boolean worked = false;
+            boolean worked = m.state().text().follow(waitForText);
             for (ShardVectors vectors : m.state().graphs()) {
               for (int i = 0; i < VECTORS_PER_TURN && vectors.linkNext(); i++) {
                 worked = true;

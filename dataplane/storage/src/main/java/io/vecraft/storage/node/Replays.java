@@ -15,6 +15,7 @@ import io.vecraft.storage.replay.PartitionProgress;
 import io.vecraft.storage.replay.PartitionReplay;
 import io.vecraft.storage.replay.ReplaySettings;
 import io.vecraft.storage.replay.Undecided;
+import io.vecraft.storage.shard.ShardText;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -254,7 +255,8 @@ final class Replays implements AutoCloseable {
 
     @Override
     public void applied() {
-      if (target.fed().stream().anyMatch(replica -> unlinked(replica) > 0)) {
+      if (target.fed().stream()
+          .anyMatch(replica -> unlinked(replica) > 0 || text(replica).backlog() > 0)) {
         linkers.announce();
       }
     }
@@ -263,14 +265,19 @@ final class Replays implements AutoCloseable {
     public boolean helpToLink() {
       long end = System.nanoTime() + HELP_NANOS;
       for (ShardReplica replica : target.fed()) {
-        while (unlinked(replica) > config.unlinkedMax() && !closed) {
+        while ((unlinked(replica) > config.unlinkedMax() || text(replica).isOverloaded())
+            && !closed) {
           if (System.nanoTime() - end >= 0) {
             return true;
           }
-          Linkers.turn(replica);
+          Linkers.turn(replica, text(replica).isOverloaded());
         }
       }
       return false;
+    }
+
+    private ShardText text(ShardReplica replica) {
+      return replica.mounted().state().text();
     }
 
     private int unlinked(ShardReplica replica) {

@@ -138,7 +138,12 @@ final class ReplicaRepair {
       try {
         replica.files().verify();
       } catch (DamagedBlockException e) {
-        damaged(replica, e);
+        if (replica.files().isOfText(e)) {
+          LOG.error("the text index of shard {} is rebuilt: {}", replica.shard(), e.getMessage());
+          replica.state().text().rebuild();
+        } else {
+          damaged(replica, e);
+        }
       } catch (IOException e) {
         LOG.warn("files of shard {} cannot be verified: {}", replica.shard(), e.toString());
       }

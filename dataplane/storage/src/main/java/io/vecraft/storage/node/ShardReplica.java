@@ -311,6 +311,10 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
     // A state from a condensed archive shows no moment before the end of what is condensed.
     promised = Math.max(frontier(), older.compacted().stamp());
     MountedShard old = mounted;
+    // The text fields may have changed since it was opened, and no definition is applied twice.
+    if (!older.shape().textFields().equals(old.state().shape().textFields())) {
+      older.define(old.state().shape());
+    }
     base = older.appliedStamp();
     replay = from;
     mounted = new MountedShard(older);

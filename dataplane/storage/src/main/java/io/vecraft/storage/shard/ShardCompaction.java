@@ -89,7 +89,7 @@ public final class ShardCompaction implements AutoCloseable {
     VersionTable rows = state.rows();
     int end = rows.firstAbove(horizon.versions());
     long kept = rows.size() - end + (end == 0 ? 0 : rows.live(end - 1));
-    long values = state.payloads().size() + state.named().bytes();
+    long values = state.payloads().size() + state.named().bytes() + state.text().offHeapBytes();
     long bytes = kept * (values / Math.max(1, rows.size()) + ROW_BYTES);
     for (ShardVectors graph : state.graphs()) {
       bytes += Math.min(graph.size(), kept) * bytesPerVector(graph.config());
@@ -140,7 +140,8 @@ public final class ShardCompaction implements AutoCloseable {
   }
 
   /**
-   * Puts what has been copied into the graphs; ends early, and returns false, when told to stop.
+   * Puts what has been copied into the graphs and the text index; ends early, and returns false,
+   * when told to stop.
    */
   public boolean link(BooleanSupplier stop) {
     for (ShardVectors graph : to.graphs()) {
@@ -149,6 +150,13 @@ public final class ShardCompaction implements AutoCloseable {
         if (stop.getAsBoolean()) {
           return false;
         }
+      }
+    }
+    while (to.text().backlog() > 0) {
+      to.text().follow(/* wait= */ true);
+      followLayout();
+      if (stop.getAsBoolean()) {
+        return false;
       }
     }
     return true;
@@ -172,6 +180,7 @@ public final class ShardCompaction implements AutoCloseable {
   private void followLayout() {
     to.vectors().change(from.vectors().config());
     to.named().follow(from.named(), to.shape());
+    to.text().defineAs(from.text());
   }
 
   private void copyRow(int row) {

@@ -37,7 +37,23 @@ public record ShardContents(Compacted compacted, List<Part> parts) {
 
   /** The newest version of each kind that this program reads; it writes these. */
   private static final Map<String, Integer> VERSIONS =
-      Map.of(ROWS, 1, ENDS, 1, PAYLOAD, 1, IDS, 1, NEWEST, 1, VECTORS, 1, METADATA, 1);
+      Map.of(
+          ROWS,
+          1,
+          ENDS,
+          1,
+          PAYLOAD,
+          1,
+          IDS,
+          1,
+          NEWEST,
+          1,
+          VECTORS,
+          1,
+          METADATA,
+          1,
+          TextPart.KIND,
+          TextPart.VERSION);
 
   /** The same for the parts of a named vector. */
   private static final Map<String, Integer> NAMED_VERSIONS =
@@ -110,7 +126,7 @@ public record ShardContents(Compacted compacted, List<Part> parts) {
     return part.version() <= versions.getOrDefault(part.kind(), 0);
   }
 
-  private Optional<Part> find(String kind) {
+  Optional<Part> find(String kind) {
     return find(kind, "");
   }
 

@@ -125,6 +125,7 @@ public final class ShardCut {
       ShardState state =
           new ShardState(id, memory, shape.with(schema), stamp, contents.compacted());
       state.define(shape);
+      TextPart.stored(directory, contents).ifPresent(state.text()::restore);
       return state;
     } catch (IOException | RuntimeException e) {
       closeAll(opened, e);

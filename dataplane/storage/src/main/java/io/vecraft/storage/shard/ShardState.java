@@ -51,6 +51,7 @@ public final class ShardState implements AutoCloseable {
   private final IdTable ids;
   private final ShardVectors vectors;
   private final VectorColumns named;
+  private final ShardText text;
   private volatile ShardShape shape;
   private final ShardReads reads;
   private volatile Optional<MetadataIndex> metadata;
@@ -74,6 +75,8 @@ public final class ShardState implements AutoCloseable {
     this.vectors = memory.vectors();
     this.metadata = memory.metadata();
     this.named = memory.named();
+    this.text = new ShardText(id, rows, payloads);
+    text.define(shape.textFields());
     this.shape = shape;
     this.schema = shape.schema();
     this.appliedStamp = appliedStamp;
@@ -115,6 +118,7 @@ public final class ShardState implements AutoCloseable {
   public void define(ShardShape shape) {
     vectors.define(shape);
     named.define(shape);
+    text.define(shape.textFields());
     define(shape.schema());
     this.shape = shape;
   }
@@ -417,6 +421,11 @@ public final class ShardState implements AutoCloseable {
     return row -> slots.isPresent() && slots.get().slot(row) != SlotTable.NONE;
   }
 
+  /** The index of the text fields. */
+  public ShardText text() {
+    return text;
+  }
+
   /** The index of declared fields; empty while none is declared. */
   Optional<MetadataIndex> metadata() {
     return metadata;
@@ -428,7 +437,7 @@ public final class ShardState implements AutoCloseable {
   }
 
   /** What it is defined as now. */
-  ShardShape shape() {
+  public ShardShape shape() {
     return shape;
   }
 
@@ -458,7 +467,11 @@ public final class ShardState implements AutoCloseable {
   /** The memory that everything but the {@link #graphs} needs, by formula; mapped files count. */
   public long bytesWithoutVectors() {
     long fields = metadata.map(MetadataIndex::offHeapBytes).orElse(0L);
-    return (long) rows.size() * ROW_BYTES + payloads.size() + named.bytes() + fields;
+    return (long) rows.size() * ROW_BYTES
+        + payloads.size()
+        + named.bytes()
+        + fields
+        + text.offHeapBytes();
   }
 
   /** Rows, one for each operation that has not been removed. */
@@ -479,12 +492,13 @@ public final class ShardState implements AutoCloseable {
 
   /** Memory outside the Java heap. */
   public long offHeapBytes() {
-    return memory.offHeapBytes();
+    return memory.offHeapBytes() + text.offHeapBytes();
   }
 
   /** Frees the memory. No read may be in progress. */
   @Override
   public void close() {
+    text.close();
     memory.close();
   }
 }

@@ -1,20 +1,145 @@
 package io.vecraft.storage.shard;
 
+import com.google.protobuf.UnsafeByteOperations;
 import io.vecraft.common.Deadline;
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.index.text.FieldStatistics;
+import io.vecraft.index.text.IndexedField;
+import io.vecraft.index.text.RankingQuery;
+import io.vecraft.index.text.TextSearch;
+import io.vecraft.index.text.TextView;
 import io.vecraft.proto.storage.RankedIds;
 import io.vecraft.proto.storage.TextQuery;
 import io.vecraft.proto.storage.TextStatistics;
 import io.vecraft.proto.storage.TextTask;
+import io.vecraft.storage.read.WireFilters;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.roaringbitmap.PeekableIntIterator;
+import org.roaringbitmap.RoaringBitmap;
 
-/** The tasks of a query that read the text index. */
+/** The tasks of a query that read the text index, at one stamp. Used by one thread. */
 final class TextTasks {
-  TextTasks(ShardState state, long asOf, Deadline deadline) {}
+  /** A filter that passes at most one row in so many leads the search; another is asked last. */
+  private static final int SELECTIVE = 16;
 
-  TextStatistics textStatistics(TextQuery task) {
-    throw new UnsupportedOperationException("textStatistics");
+  private final ShardState state;
+  private final VersionTable rows;
+  private final long asOf;
+  private final int end;
+  private final Deadline deadline;
+
+  TextTasks(ShardState state, long asOf, Deadline deadline) {
+    this.state = state;
+    this.rows = state.rows();
+    this.asOf = asOf;
+    this.end = rows.firstAbove(asOf);
+    this.deadline = deadline;
+  }
+
+  TextStatistics textStatistics(TextQuery query) {
+    var statistics = TextStatistics.newBuilder();
+    for (FieldStatistics field : search(query, TextSearch::statistics)) {
+      statistics
+          .addFieldsBuilder()
+          .setDocuments(field.documents())
+          .setTokens(field.tokens())
+          .addAllDocumentFrequencies(field.frequencies());
+    }
+    return statistics.build();
   }
 
   RankedIds text(TextTask task) {
-    throw new UnsupportedOperationException("text");
+    Optional<Narrowing> filter =
+        task.hasFilter()
+            ? Optional.of(
+                new Narrowing(state, WireFilters.fromWire(task.getFilter()), asOf, deadline))
+            : Optional.empty();
+    TextSearch.Hits found =
+        search(
+            task.getQuery(),
+            search ->
+                search.best(
+                    task.getLimit(),
+                    task.hasStatistics() ? given(task) : search.statistics(),
+                    filter.flatMap(this::fewRows),
+                    new Visible(filter)));
+    var ranked = RankedIds.newBuilder().setExact(true).setVisited(found.visited());
+    for (TextSearch.Hit hit : found.hits()) {
+      ranked.addIdsBytes(UnsafeByteOperations.unsafeWrap(hit.id())).addScores(hit.score());
+    }
+    return ranked.build();
+  }
+
+  /** The rows up to the stamp that match, visible or not. */
+  RoaringBitmap rows(TextQuery query) {
+    return search(query, TextSearch::rows);
+  }
+
+  private <T> T search(TextQuery query, Function<TextSearch, T> work) {
+    List<RankingQuery.Terms> fields = query.getFieldsList().stream().map(TextTasks::terms).toList();
+    var ranking =
+        new RankingQuery(
+            fields, query.hasAllOf() ? Optional.of(query.getAllOf()) : Optional.empty());
+    ShardText text = state.text();
+    try (TextView view =
+        text.view(fields.stream().map(RankingQuery.Terms::field).toList(), end, deadline)) {
+      return work.apply(view.search(ranking, () -> text.check(deadline)));
+    }
+  }
+
+  private static RankingQuery.Terms terms(TextQuery.Field field) {
+    IndexedField indexed;
+    try {
+      indexed = ShardText.field(field.getField(), field.getDefinition());
+    } catch (IllegalArgumentException e) {
+      throw new VecraftException(
+          ErrorCode.UNAVAILABLE, "text field " + field.getField() + ": " + e.getMessage());
+    }
+    float weight = field.getDefinition().getWeight();
+    return new RankingQuery.Terms(indexed, weight == 0 ? 1 : weight, field.getTermsList());
+  }
+
+  private static List<FieldStatistics> given(TextTask task) {
+    List<FieldStatistics> fields = new ArrayList<>();
+    for (TextStatistics.Field field : task.getStatistics().getFieldsList()) {
+      fields.add(
+          new FieldStatistics(
+              field.getDocuments(), field.getTokens(), field.getDocumentFrequenciesList()));
+    }
+    return fields;
+  }
+
+  private Optional<RoaringBitmap> fewRows(Narrowing filter) {
+    if (filter.possibleCount(end) > end / SELECTIVE) {
+      return Optional.empty();
+    }
+    var few = new RoaringBitmap();
+    for (PeekableIntIterator possible = filter.possible(); possible.hasNext(); ) {
+      few.add(possible.next());
+    }
+    few.add((long) Math.min(filter.bound(), end), (long) end);
+    return Optional.of(few);
+  }
+
+  private final class Visible implements TextSearch.Records {
+    private final Optional<Narrowing> filter;
+
+    Visible(Optional<Narrowing> filter) {
+      this.filter = filter;
+    }
+
+    @Override
+    public boolean accepts(int row) {
+      return rows.visible(row, asOf) && (filter.isEmpty() || filter.get().matches(row));
+    }
+
+    @Override
+    public byte[] id(int row) {
+      return state.payloads().id(rows.payload(row));
+    }
   }
 }

@@ -268,7 +268,7 @@ class AutomaticLayoutsTest {
     var replica = (ShardReplica) reader(node, collection);
     for (int round = 0; round < 2; round++) {
       adjust(node);
-      while (Linkers.turn(replica)) {
+      while (Linkers.turn(replica, /* waitForText= */ false)) {
         // Each call links some vectors or writes some codes.
       }
     }

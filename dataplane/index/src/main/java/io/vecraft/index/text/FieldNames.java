@@ -1,0 +1,16 @@
+package io.vecraft.index.text;
+
+/**
+ * The fields that a text field has in Lucene. The names are stored in checkpoints.
+ *
+ * @param terms the terms of the version that a row adds, with positions
+ * @param ended the terms of the version that a row ends
+ * @param length the number of tokens that a row adds
+ * @param documents running sum: the versions with a token that are current after a row
+ * @param tokens running sum: the tokens of those versions
+ */
+record FieldNames(String terms, String ended, String length, String documents, String tokens) {
+  static FieldNames of(int slot) {
+    return new FieldNames("t" + slot, "e" + slot, "l" + slot, "d" + slot, "s" + slot);
+  }
+}

@@ -1,0 +1,187 @@
+package io.vecraft.index.text;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntPredicate;
+import org.apache.lucene.index.DirectoryReader;
+import org.apache.lucene.index.LeafReaderContext;
+import org.apache.lucene.index.PostingsEnum;
+import org.apache.lucene.index.Term;
+import org.apache.lucene.search.DocIdSetIterator;
+import org.apache.lucene.search.IndexSearcher;
+import org.apache.lucene.search.Query;
+import org.apache.lucene.search.ScoreMode;
+import org.apache.lucene.search.Scorer;
+import org.apache.lucene.search.Weight;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+import org.roaringbitmap.RoaringBitmapWriter;
+
+/**
+ * The rows of a text index below a bound, which stands for a timestamp. Used by one thread.
+ *
+ * <p>Long work runs its {@code check} now and then, which may throw to end it.
+ */
+public final class TextView implements AutoCloseable {
+  /** A power of two. */
+  static final int ROWS_PER_CHECK = 1024;
+
+  static {
+    // The coordinator limits the terms of a query; each of them may be in several fields.
+    IndexSearcher.setMaxClauseCount(Integer.MAX_VALUE);
+  }
+
+  private final List<IndexedField> fields;
+  private final DirectoryReader reader;
+  private final int end;
+
+  TextView(List<IndexedField> fields, DirectoryReader reader, int end) {
+    this.fields = fields;
+    this.reader = reader;
+    this.end = end;
+  }
+
+  /** Looks up the terms of a query; valid while this is open. */
+  public TextSearch search(RankingQuery query, Runnable check) {
+    return unchecked(() -> new TextSearch(this, query, check));
+  }
+
+  /**
+   * The rows whose field matches as {@link Words#foundIn} says, those of ended versions too.
+   *
+   * @param words analysed as the field is
+   */
+  public RoaringBitmap rows(IndexedField field, Words words, Runnable check) {
+    String name = names(field).terms();
+    return unchecked(() ->
+        rows(
+            WordQueries.of(name, words),
+            leaf -> words.match() == Words.Match.PHRASE ? new Phrase(leaf, name, words) : _ -> true,
+            check));
+  }
+
+  /** The second test of the documents of a segment that a query has found. */
+  interface Confirmation {
+    IntPredicate in(LeafReaderContext leaf) throws IOException;
+  }
+
+  RoaringBitmap rows(Query query, Confirmation confirmation, Runnable check) throws IOException {
+    Weight weight = matching(query);
+    RoaringBitmapWriter<RoaringBitmap> rows = RoaringBitmapWriter.writer().get();
+    int seen = 0;
+    for (LeafReaderContext leaf : leaves()) {
+      DocIdSetIterator documents = documents(weight, leaf);
+      IntPredicate confirmed = confirmation.in(leaf);
+      for (int found = documents.nextDoc(); found < bound(leaf); found = documents.nextDoc()) {
+        if (++seen % ROWS_PER_CHECK == 0) {
+          check.run();
+        }
+        if (confirmed.test(found)) {
+          rows.add(leaf.docBase + found);
+        }
+      }
+    }
+    return rows.get();
+  }
+
+  Weight matching(Query query) throws IOException {
+    var searcher = new IndexSearcher(reader);
+    searcher.setQueryCache(null);
+    return searcher.createWeight(searcher.rewrite(query), ScoreMode.COMPLETE_NO_SCORES, 1);
+  }
+
+  static DocIdSetIterator documents(Weight weight, LeafReaderContext leaf) throws IOException {
+    Scorer scorer = weight.scorer(leaf);
+    return scorer == null ? DocIdSetIterator.empty() : scorer.iterator();
+  }
+
+  FieldNames names(IndexedField field) {
+    int slot = fields.indexOf(field);
+    if (slot < 0) {
+      throw new IllegalArgumentException("field " + field + " is not one of " + fields);
+    }
+    return FieldNames.of(slot);
+  }
+
+  DirectoryReader reader() {
+    return reader;
+  }
+
+  int end() {
+    return end;
+  }
+
+  /** The segments that have rows below the bound. */
+  List<LeafReaderContext> leaves() {
+    List<LeafReaderContext> leaves = new ArrayList<>(reader.leaves());
+    leaves.removeIf(leaf -> leaf.docBase >= end);
+    return leaves;
+  }
+
+  /** The documents of a segment below this number belong to the view. */
+  int bound(LeafReaderContext leaf) {
+    return Math.min(leaf.reader().maxDoc(), end - leaf.docBase);
+  }
+
+  @Override
+  public void close() {
+    try {
+      reader.decRef();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Lucene declares failures of files, which are memory here. */
+  interface Reading<T> {
+    T get() throws IOException;
+  }
+
+  static <T> T unchecked(Reading<T> reading) {
+    try {
+      return reading.get();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Tests ascending documents of a segment for a phrase. */
+  private static final class Phrase implements IntPredicate {
+    private static final int[] NOWHERE = {};
+
+    private final Words words;
+    private final Map<String, PostingsEnum> postings = new HashMap<>();
+
+    Phrase(LeafReaderContext leaf, String field, Words words) throws IOException {
+      this.words = words;
+      for (String term : words.terms()) {
+        postings.put(term, leaf.reader().postings(new Term(field, term), PostingsEnum.PAYLOADS));
+      }
+    }
+
+    @Override
+    public boolean test(int document) {
+      // Positions can be read once only, and a phrase may repeat a term.
+      Map<String, int[]> read = new HashMap<>();
+      return words.isPhrase(term ->
+          read.computeIfAbsent(term, _ -> unchecked(() -> places(postings.get(term), document))));
+    }
+
+    private static int[] places(@Nullable PostingsEnum term, int document) throws IOException {
+      if (term == null
+          || (term.docID() < document ? term.advance(document) : term.docID()) != document) {
+        return NOWHERE;
+      }
+      int[] places = new int[2 * term.freq()];
+      for (int i = 0; i < places.length; i += 2) {
+        places[i] = term.nextPosition();
+        places[i + 1] = places[i] + TokenBuffer.length(term.getPayload());
+      }
+      return places;
+    }
+  }
+}

@@ -1,0 +1,64 @@
+package io.vecraft.storage.shard;
+
+import io.vecraft.index.memory.DamagedBlockException;
+import io.vecraft.index.text.TextCommit;
+import io.vecraft.index.text.TextIndex;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The text index on its way into a checkpoint. The part is optional and may have fewer rows than
+ * the others: after opening, the index catches up.
+ */
+public final class TextPart implements AutoCloseable {
+  static final String KIND = "text";
+
+  /** A new format of Lucene that an earlier release cannot read needs a new version. */
+  static final int VERSION = 1;
+
+  private static final String ROWS = "rows";
+
+  private final Optional<TextCommit> commit;
+
+  TextPart(Optional<TextIndex> index) {
+    this.commit = index.flatMap(TextIndex::commit);
+  }
+
+  /** The files that a checkpoint has of the text index. */
+  static Optional<TextIndex.Stored> stored(Path directory, ShardContents contents) {
+    return contents
+        .find(KIND)
+        .map(part ->
+            new TextIndex.Stored(directory, part.files(), Math.toIntExact(part.number(ROWS))));
+  }
+
+  /** Whether the damage is in a file of the text index. */
+  public static boolean isDamaged(ShardContents contents, DamagedBlockException damage) {
+    return contents.of(KIND).stream().anyMatch(file -> damage.file().endsWith(file.name()));
+  }
+
+  /** Whether a checkpoint has exactly this already. */
+  public boolean isIn(ShardContents contents) {
+    return commit.map(c -> c.isStoredAs(contents.of(KIND))).orElse(contents.of(KIND).isEmpty());
+  }
+
+  /** Stores the new files, as {@link ShardCut#write} does, and adds the part as the last one. */
+  public ShardContents addTo(ShardContents contents, Path directory, long generation)
+      throws IOException {
+    if (commit.isEmpty()) {
+      return contents;
+    }
+    Map<String, Long> numbers = Map.of(ROWS, (long) commit.get().rows());
+    var part =
+        new Part(KIND, "", VERSION, true, numbers, commit.get().write(directory, generation));
+    return contents.with(List.of(part));
+  }
+
+  @Override
+  public void close() {
+    commit.ifPresent(TextCommit::close);
+  }
+}
