@@ -73,7 +73,9 @@ final class GraphAccess implements AutoCloseable {
     var levels = new LevelWalk(graph);
     this.descent = new Descent(graph, levels, config.metric());
     this.walk = new GraphWalk(graph, levels, descent, config.m(), config.efConstruction());
-    this.scratches = new ScratchPool(() -> new Scratch(encoding, exact, graph, codes, this));
+    var lengths = new Lengths(exact);
+    this.scratches =
+        new ScratchPool(() -> new Scratch(encoding, exact, graph, lengths, codes, this));
   }
 
   /** The codes of the neighbours and how far they are. They do not depend on the quantization. */
@@ -161,6 +163,7 @@ final class GraphAccess implements AutoCloseable {
   }
 
   void giveBack(Scratch scratch) {
+    scratch.restore();
     scratches.giveBack(scratch);
   }
 

@@ -74,6 +74,9 @@ final class GraphWalk {
     Selection selection = scratch.selection;
     Neighbours[] chosen = new Neighbours[Math.min(top, level) + 1];
     for (int l = chosen.length - 1; l >= 0; l--) {
+      if (l == 0) {
+        scratch.invert(ordinal);
+      }
       candidates(scratch, l, ordinal, nearest, size);
       if (pool.size() > 0) {
         nearest = pool.ordinal(pool.get(0));
@@ -89,13 +92,16 @@ final class GraphWalk {
     Optional<int[]> near = scratch.edgeWriter.map(writer -> filled(scratch, ordinal, writer));
     for (int l = 0; l < chosen.length; l++) {
       link(scratch, l, ordinal, chosen[l]);
+      // Higher levels only lead searches to a start, so they are linked as searches score.
+      scratch.restore();
     }
     near.ifPresent(neighbours -> scratch.edgeWriter.orElseThrow().join(ordinal, neighbours));
   }
 
   /** Collects in the pool what a node may be linked to on a level. */
   private void candidates(Scratch scratch, int level, int ordinal, int start, int size) {
-    if (level == 0 && scratch.edges.isPresent()) {
+    // Edge codes estimate the scores of the metric only.
+    if (level == 0 && scratch.edges.isPresent() && !scratch.isInverted()) {
       scratch.pool.reset(efConstruction, efConstruction, salt(ordinal));
       if (scratch.edges.get().candidates(ordinal, start, size, m, efConstruction)) {
         return;
@@ -149,6 +155,7 @@ final class GraphWalk {
   void encode(Scratch scratch, int ordinal, int size) {
     EdgeWriter writer = scratch.edgeWriter.orElseThrow();
     scratch.scorer.queryStored(ordinal);
+    scratch.invert(ordinal);
     scratch.pool.reset(writer.slots(), 2 * writer.slots(), salt(ordinal));
     scratch.newWalk(size);
     levels.from(scratch, ordinal, 0, OrdinalFilter.ALL, WalkLimit.NONE);

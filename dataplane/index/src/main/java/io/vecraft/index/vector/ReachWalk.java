@@ -39,6 +39,12 @@ final class ReachWalk {
 
   private static final int STEPS_FULL_PER_RESULT = 4;
 
+  /** It shrinks with this power of the steps. */
+  private static final double SHRINKING = 1.0 / 3;
+
+  /** With half as many neighbours, queries unlike the data need nearly the whole margin. */
+  private static final double SHRINKING_OF_LINKS = 0.1;
+
   /** After so many steps, and so many for each result, the walk ends with what it has. */
   private static final int STEPS_MAX = 4096;
 
@@ -70,7 +76,7 @@ final class ReachWalk {
   /** The result that {@link #gap} is of. */
   private long last;
 
-  /** By how much its score is above the best that a vector of its length could have. */
+  /** By how much its score is above the best that it or the first result could have by length. */
   private float gap;
 
   ReachWalk(Graph graph, Scratch scratch, Metric metric) {
@@ -112,7 +118,7 @@ final class ReachWalk {
         return scratch.pool.size() >= k;
       }
       if (steps % STEPS_PER_MARGIN == 0) {
-        setMargin(base);
+        setMargin(base, query == null ? SHRINKING_OF_LINKS : SHRINKING);
       }
       int node = Scores.ordinal(frontier.first());
       if (query == null) {
@@ -205,15 +211,20 @@ final class ReachWalk {
     }
   }
 
-  private void setMargin(double base) {
+  private void setMargin(double base, double shrinking) {
     // Refused nodes lead to the results as well, so these have a higher rank among all nodes.
     double share = (accepted + 1.0) / (asked + 1.0);
     double amongAll = rank / share;
     double full = STEPS_FULL + STEPS_FULL_PER_RESULT * amongAll;
-    double shrunk = steps > full ? Math.cbrt(full / steps) : 1;
+    double shrunk = steps > full ? Math.pow(full / steps, shrinking) : 1;
     margin = (float) ((base + MARGIN_BY_RANK / amongAll) * shrunk);
     covered = Math.max(rank, (int) (NODES_MIN * share));
     setReach();
+  }
+
+  private float length(long result) {
+    scratch.between.queryStored(Scores.ordinal(result));
+    return scratch.between.queryLength();
   }
 
   private void setReach() {
@@ -225,8 +236,7 @@ final class ReachWalk {
       last = pool.get(rank - 1);
       gap = Scores.score(last);
       if (metric == Metric.DOT) {
-        scratch.between.queryStored(Scores.ordinal(last));
-        gap += scratch.between.queryLength() * scratch.scorer.queryLength();
+        gap += Math.max(length(last), length(pool.get(0))) * scratch.scorer.queryLength();
       }
     }
     float beyond = Scores.ordered(Scores.score(last) + margin * gap);

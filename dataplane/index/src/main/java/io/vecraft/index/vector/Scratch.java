@@ -12,10 +12,11 @@ final class Scratch {
 
   private static final int MARKS_MIN = 1 << 10;
 
-  final Scorer scorer;
+  /** Compares by the metric, or as {@link #invert} says. */
+  Scorer scorer;
 
   /** For distances between neighbours, while the other one keeps its query. */
-  final Scorer between;
+  Scorer between;
 
   final Scorer exact;
   final ReachWalk reachWalk;
@@ -28,6 +29,10 @@ final class Scratch {
   final Optional<EdgeWalk> edges;
 
   final Optional<EdgeWriter> edgeWriter;
+
+  private final Scorer plainScorer;
+  private final Scorer plainBetween;
+  private final Lengths.Reader lengths;
 
   /** Vectors compared. */
   long visited;
@@ -46,19 +51,45 @@ final class Scratch {
       VectorEncoding encoding,
       VectorEncoding exact,
       Graph graph,
+      Lengths lengths,
       Optional<EdgeCodes> codes,
       GraphAccess access) {
     this.access = access;
     this.reachWalk = new ReachWalk(graph, this, access.metric());
     this.scorer = encoding.scorer();
     this.between = encoding.scorer();
+    this.plainScorer = scorer;
+    this.plainBetween = between;
+    this.lengths = lengths.new Reader();
     this.exact = exact.scorer();
     this.edges = codes.map(c -> new EdgeWalk(graph, c, this));
     this.edgeWriter = codes.map(c -> new EdgeWriter(graph, c));
     int width = Math.max(graph.width(0), codes.map(EdgeCodes::slots).orElse(0));
     this.links = new int[width + 1];
     this.scores = new float[width + 1];
-    this.selection = new Selection(between, width);
+    this.selection = new Selection(() -> between, width);
+  }
+
+  /**
+   * Scores with an {@link InvertedScorer} until {@link #restore}, if linking needs that.
+   *
+   * @param ordinal the node that is being linked, which is the query of the scorer
+   */
+  void invert(int ordinal) {
+    if (access.metric() == Metric.DOT && lengths.areUneven(ordinal)) {
+      scorer = new InvertedScorer(plainScorer, lengths);
+      scorer.queryStored(ordinal);
+      between = new InvertedScorer(plainBetween, lengths);
+    }
+  }
+
+  boolean isInverted() {
+    return scorer != plainScorer;
+  }
+
+  void restore() {
+    scorer = plainScorer;
+    between = plainBetween;
   }
 
   /** Forgets what was seen. */

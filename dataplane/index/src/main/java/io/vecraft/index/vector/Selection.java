@@ -1,6 +1,7 @@
 package io.vecraft.index.vector;
 
 import java.util.Arrays;
+import java.util.function.Supplier;
 
 /**
  * Selects a node's neighbours in many directions: of the candidates, nearest first, each that is
@@ -17,7 +18,7 @@ final class Selection {
    */
   private static final float APART = 0.77f;
 
-  private final Scorer scorer;
+  private final Supplier<Scorer> scorers;
   private final int[] selected;
   private final float[] selectedScores;
   private int count;
@@ -41,11 +42,11 @@ final class Selection {
   /**
    * Scratch space.
    *
-   * @param scorer whose query it may change
+   * @param scorers gives the scorer, whose query it may change
    * @param width neighbours that are selected at most
    */
-  Selection(Scorer scorer, int width) {
-    this.scorer = scorer;
+  Selection(Supplier<Scorer> scorers, int width) {
+    this.scorers = scorers;
     this.selected = new int[width];
     this.selectedScores = new float[width];
   }
@@ -129,6 +130,7 @@ final class Selection {
       others += wasSelected && together[i] ? 0 : 1;
     }
     if (others > 0) {
+      Scorer scorer = scorers.get();
       scorer.queryStored(ordinal);
       scorer.score(compared, 0, others, comparedScores);
     }

@@ -34,7 +34,14 @@ class DefaultRecallTest {
 
   @ParameterizedTest
   @Tag("long")
-  @CsvSource({"COSINE, 0, 384", "L2, 0, 128", "L2, 0.5, 128", "DOT, 0, 768", "DOT, 0.5, 128"})
+  @CsvSource({
+    "COSINE, 0, 384",
+    "L2, 0, 128",
+    "L2, 0.5, 128",
+    "DOT, 0, 768",
+    "DOT, 0.1, 128",
+    "DOT, 0.5, 128"
+  })
   void findsTheNearestAmongMany(Metric metric, double unevenness, int dimension) {
     check(metric, unevenness, 30_000, dimension, 200);
   }
@@ -50,23 +57,20 @@ class DefaultRecallTest {
         filled(metric, many(count, () -> draw(Math.exp(unevenness * random.nextGaussian()))))) {
       for (Layout layout : new Layout[] {Layout.FAST, Layout.COMPACT}) {
         index.layout(layout);
-        // Without the further neighbours of edge codes, few links lead to vectors of rare lengths.
-        boolean hard = layout == Layout.COMPACT && metric != Metric.COSINE && unevenness > 0;
-        double least = hard ? 0.99 : RECALL_MIN;
         kinds.forEach((kind, asked) ->
             softly
                 .assertThat(recall(index, asked, K, EF_AUTO, OrdinalFilter.ALL))
                 .as("%s, %s queries", layout, kind)
-                .isGreaterThanOrEqualTo(least));
+                .isGreaterThanOrEqualTo(RECALL_MIN));
         float[][] usual = kinds.get("usual");
         softly
             .assertThat(recall(index, usual, 100, EF_AUTO, OrdinalFilter.ALL))
             .as("%s, a large k", layout)
-            .isGreaterThanOrEqualTo(least);
+            .isGreaterThanOrEqualTo(RECALL_MIN);
         softly
             .assertThat(recall(index, usual, K, EF_AUTO, A_FIFTH))
             .as("%s, a filter", layout)
-            .isGreaterThanOrEqualTo(least);
+            .isGreaterThanOrEqualTo(RECALL_MIN);
       }
     }
     softly.assertAll();
