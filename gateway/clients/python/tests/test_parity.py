@@ -42,6 +42,7 @@ JSON_TYPES = {
     bool: "boolean",
     list: "array",
     dict: "object",
+    type(None): "null",
 }
 
 
@@ -51,7 +52,7 @@ def samples(kind: Any) -> list[Any]:
     if get_origin(kind) is Literal:
         return list(get_args(kind))
     if get_origin(kind) is Mapping:
-        return [{"sample": "sample"}]
+        return [{"sample": [*samples(get_args(kind)[1]), "sample"][0]}]
     if get_args(kind):
         return [[sample] for sample in samples(get_args(kind)[0])]
     if dataclasses.is_dataclass(kind):

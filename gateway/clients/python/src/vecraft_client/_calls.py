@@ -13,8 +13,8 @@ from urllib.parse import quote
 
 from . import _values, models
 from ._call import Answer, Call
-from ._types import Filter, Json, Moment, RecordId, Vector
-from ._writes import content_of, operation_json, record_json
+from ._types import Filter, Json, Moment, NamedVectors, RecordId, Vector
+from ._writes import changes_of, content_of, operation_json, record_json
 from .models import ConsistencyLevel
 from .options import CollectionChanges, CollectionOptions, SearchOptions, fields_of
 
@@ -27,7 +27,7 @@ _NOT_IN_A_PATH = re.compile(r"(?:^|/)\.{1,2}(?:/|$)|[\x00-\x1f\x7f\\]|%[0-9A-Fa-
 
 
 def _collection(name: str) -> str:
-    return "/v1/collections/" + _values.collection_name(name)
+    return "/v1/collections/" + quote(_values.collection_name(name), safe="")
 
 
 def _of_record(
@@ -121,6 +121,7 @@ def vector_search(
 def insert_vector(
     *,
     vector: Vector | None,
+    vectors: NamedVectors | None,
     text: str | None,
     metadata: Mapping[str, Any] | None,
     id: RecordId | None,
@@ -131,7 +132,7 @@ def insert_vector(
         id=None if id is None else _values.record_id(id),
         collection=None if collection is None else _values.collection_name(collection),
     )
-    body |= content_of(vector=vector, text=text, metadata=metadata)
+    body |= content_of(vector=vector, vectors=vectors, text=text, metadata=metadata)
     return Call(
         "POST",
         "/v1/vectors",
@@ -185,8 +186,8 @@ class Page:
     cursor: str | None
 
     @classmethod
-    def of(cls, answer: Answer) -> Page:
-        records = [models.Record.from_json(r) for r in answer.body.get("vectors", [])]
+    def of(cls, answer: Answer, with_vectors: bool = True) -> Page:
+        records = [models.Record.from_json(r, with_vectors) for r in answer.body.get("vectors", [])]
         as_of = answer.body.get("consistency_info", {}).get("as_of")
         return cls(records, None if as_of is None else int(as_of), answer.body.get("cursor"))
 
@@ -214,12 +215,14 @@ def get_many(
 def patch(
     collection: str,
     id: RecordId,
-    metadata: Mapping[str, Any],
+    metadata: Mapping[str, Any] | None,
     *,
+    vector: Vector | None,
+    vectors: NamedVectors | None,
     if_version: int | None,
     request_id: str | None,
 ) -> Call[models.WriteResult]:
-    body = {"metadata": _values.metadata_of(metadata)} | _if_version(if_version)
+    body = changes_of(metadata, vector, vectors) | _if_version(if_version)
     return Call(
         **_of_record("PATCH", collection, id, "patch", body),
         parse=lambda a: models.WriteResult.from_json(a.body, str(id), a.request_id, a.token),
@@ -279,7 +282,7 @@ def scroll(
     return Call(
         "POST",
         f"{_collection(collection)}/vectors/scroll",
-        Page.of,
+        lambda answer: Page.of(answer, "vector" in body["include"]),
         body=_values.encode(body | _read_fields(filters, as_of if first else None)),
         headers=_staleness(max_staleness_ms),
         level=models.level_of(consistency_level),

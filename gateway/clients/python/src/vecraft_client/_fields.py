@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from functools import lru_cache
 from typing import Any
 
-from . import _values
+from . import _values, _vectors
 from ._warn import warn
 from .errors import InvalidValueError
 from .models import Collection
@@ -18,6 +18,7 @@ _NUMBERED = re.compile(r"(.*?)[\s_.\-\[]*([0-9]{1,7})]?")
 _DIMENSION = re.compile(r"|dim|dimension|d|v|vec|vector|e|emb|embedding|x|f|feature|feat|component")
 #: So many numbers look like a vector, whatever their name.
 _MANY = 16
+_SCALARS = frozenset({str, int, float, bool, type(None)})
 
 
 @dataclass(frozen=True)
@@ -71,6 +72,7 @@ class Fields:
 
     def named(self, given: Mapping[Any, Any]) -> Mapping[Any, Any]:
         """The row with the usual names; the given one is not changed."""
+        given = self._with_named_vectors(given)
         if "id" in given and _is_given(given.get("vector")):
             return given
         row = dict(given)
@@ -79,19 +81,50 @@ class Fields:
             self._take_id(row, names.id)
         if _is_given(row.get("vector")):
             return row
-        if (vector := self._take_vector(row, names)) is not None:
+        if self._has_default_vector() and (vector := self._take_vector(row, names)) is not None:
             row["vector"] = vector
         elif isinstance(text := row.get(names.text), str):
             row["text"] = text
         return row
 
-    def _embeds(self) -> bool:
+    def _with_named_vectors(self, row: Mapping[Any, Any]) -> Mapping[Any, Any]:
+        """The row, where a field with the name of a vector of the collection is that vector."""
+        # Most rows have nothing that could be one, and need no description.
+        if self._describe is None or all(
+            type(value) in _SCALARS or name in ("vector", "metadata") for name, value in row.items()
+        ):
+            return row
+        defined = self._describe().vectors
+        if defined.keys().isdisjoint(row):
+            return row
+        has_default = self._describe().dimension > 0
+        own = ("id", "text", "metadata", *(["vector"] if has_default else []))
+        return {
+            _vectors.PREFIX + name if name in defined and name not in own else name: value
+            for name, value in row.items()
+        }
+
+    def _has_default_vector(self) -> bool:
+        return self._describe is None or self._describe().dimension > 0
+
+    def needs_vector(self) -> bool:
+        """Whether a row without vector and text is probably a mistake in this collection."""
+        if self._describe is None or not self._has_default_vector():
+            return False
+        return self.embeds() or not (self._describe().text_fields or self._describe().vectors)
+
+    def keeps_text(self) -> bool:
+        """Whether the server is known to store the text of a record."""
+        return self._describe is not None and bool(self._describe().text_fields)
+
+    def embeds(self) -> bool:
+        """Whether the server makes vectors of texts."""
         return self._describe is None or bool(self._describe().raw.get("embedding"))
 
     def _replaces_text(self, vector: Any) -> bool:
         if self._describe is None:
             return False
-        return not self._embeds() or len(vector) == self._describe().dimension
+        return not self.embeds() or len(vector) == self._describe().dimension
 
     def _take_id(self, row: dict[Any, Any], name: Any) -> None:
         try:
@@ -107,10 +140,14 @@ class Fields:
                 return row.pop(name)
         if _is_given(row.get("embedding")):
             return row.pop("embedding")
-        if names.dimensions and not (has_text and self._embeds()):
+        if names.dimensions and not (has_text and self.embeds()):
             return [row.pop(name) for name in names.dimensions]
-        lists = [name for name, value in row.items() if _is_floats(value)]
-        if has_text and (lists or names.dimensions) and self._embeds():
+        lists = [
+            name
+            for name, value in row.items()
+            if _is_floats(value) and not str(name).startswith(_vectors.PREFIX)
+        ]
+        if has_text and (lists or names.dimensions) and self.embeds():
             long = [str(name) for name in lists if len(row[name]) >= _MANY]
             if len(names.dimensions) >= _MANY:
                 long.append(f"{names.dimensions[0]} to {names.dimensions[-1]}")

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
-from itertools import zip_longest
+from itertools import pairwise, zip_longest
 from typing import Any
 
-from . import _tables, _values
+from . import _tables, _values, _vectors
 from ._fields import Fields, with_plain_columns
 from ._writes import Records, Upsert
 
@@ -36,6 +36,12 @@ def rows_of(data: Any, vectors: Any = None, ids: Any = None) -> tuple[Iterator[A
     """
     if data is None and vectors is None:
         raise _values.refused("give a table, records or vectors", "data")
+    named: dict[str, Any] = {}
+    if isinstance(vectors, Mapping) and (data is not None or _has_columns(vectors)):
+        named = {f"{_vectors.PREFIX}{name}": column for name, column in vectors.items()}
+        vectors = None
+        if data is None:
+            data = [{}] * (_length(next(iter(named.values()))) or 0)
     total = _length(vectors if data is None else data)
     if data is None:
         data, vectors = vectors, None
@@ -43,13 +49,22 @@ def rows_of(data: Any, vectors: Any = None, ids: Any = None) -> tuple[Iterator[A
             data = map(_of_numbers, table)
     if hasattr(data, "iloc") and ids is data.index:
         data = data.reset_index(drop=True)
-    columns = {"vector": vectors, "id": ids}
+    columns = {"vector": vectors, "id": ids, **named}
     given = {name: column for name, column in columns.items() if column is not None}
     for name, column in given.items():
         if total is not None and _length(column) not in (None, total):
-            raise _values.refused(f"{_length(column)} {name}s for {total} rows", f"{name}s")
+            field = _plural(name)
+            raise _values.refused(f"{_length(column)} {field} for {total} rows", field)
     rows = _rows(data)
     return (_joined(rows, given) if given else rows), total
+
+
+def _has_columns(vectors: Mapping[Any, Any]) -> bool:
+    return bool(vectors) and "id" not in vectors and all(map(_length, vectors.values()))
+
+
+def _plural(column: str) -> str:
+    return column if column.startswith(_vectors.PREFIX) else f"{column}s"
 
 
 def _length(data: Any) -> int | None:
@@ -70,7 +85,7 @@ def _joined(rows: Iterator[Any], columns: dict[str, Any]) -> Iterator[Any]:
     end = object()
     for row, *cells in zip_longest(rows, *map(_column, columns.values(), columns), fillvalue=end):
         if any(item is end for item in (row, *cells)):
-            names = " and ".join(f"{name}s" for name in columns)
+            names = " and ".join(map(_plural, columns))
             raise _values.refused(f"there are fewer or more {names} than rows", "data")
         if not isinstance(row, Mapping):
             raise _values.refused(
@@ -81,6 +96,8 @@ def _joined(rows: Iterator[Any], columns: dict[str, Any]) -> Iterator[Any]:
 
 def _column(values: Any, name: str) -> Any:
     """The values of a column, or the rows of a matrix, which may be a table of numbers."""
+    if hasattr(values, "tocsr") and name.startswith(_vectors.PREFIX):
+        return _sparse_rows(values.tocsr())
     if _tables.is_column(values):
         return _tables.column_values(values, name)
     if (rows := _tables.table_rows(values, index=False)) is not None:
@@ -88,6 +105,11 @@ def _column(values: Any, name: str) -> Any:
     if isinstance(values, (str, bytes)) or not isinstance(values, Iterable):
         raise _values.refused(f"{_values.shown(values)} is not a list", "data")
     return _array(values)
+
+
+def _sparse_rows(matrix: Any) -> Iterator[dict[str, Any]]:
+    for start, end in pairwise(matrix.indptr):
+        yield {"indices": matrix.indices[start:end], "values": matrix.data[start:end]}
 
 
 def _cells(row: _tables.Row, name: str) -> Any:

@@ -18,7 +18,7 @@ from ._many import SearchMany, SearchManyResponse
 from ._proxy import proxy_for
 from ._queries import Queries, is_several
 from ._tokens import LastWrite, TokenHolder, stamp_of
-from ._types import Filter, Json, Matrix, Moment, RecordId, Vector
+from ._types import Filter, Json, Matrix, Moment, NamedVectors, RecordId, Vector
 from ._warn import warn
 from ._wire import Locator, Response, Target
 from ._writes import Records
@@ -126,6 +126,7 @@ class Operations:
         self,
         vector: Vector | None = None,
         *,
+        vectors: NamedVectors | None = None,
         text: str | None = None,
         metadata: Mapping[str, Any] | None = None,
         id: RecordId | None = None,
@@ -136,6 +137,7 @@ class Operations:
         return self._run(
             _calls.insert_vector(
                 vector=vector,
+                vectors=vectors,
                 text=text,
                 metadata=metadata,
                 id=id,
@@ -152,10 +154,10 @@ class Operations:
         ack: str | None = None,
         request_id: str | None = None,
     ) -> models.BatchResult:
-        """Writes records; replaces vector and metadata of those that exist.
+        """Writes records; replaces all vectors and the metadata of those that exist.
 
-        A record is an ``Upsert`` or a dictionary with ``id`` and ``vector`` or ``text``; its other
-        fields are metadata. A table of pandas has them as columns.
+        A record is an ``Upsert`` or a dictionary with ``id`` and any of ``vector``, ``vectors`` and
+        ``text``; its other fields are metadata. A table of pandas has them as columns.
 
         More records than one request can have (10,000, or 64 MiB) are sent in several, in order:
         each of them is written or refused for itself.
@@ -229,14 +231,27 @@ class Operations:
         self,
         collection: str,
         id: RecordId,
-        metadata: Mapping[str, Any],
+        metadata: Mapping[str, Any] | None = None,
         *,
+        vector: Vector | None = None,
+        vectors: NamedVectors | None = None,
         if_version: int | None = None,
         request_id: str | None = None,
     ) -> models.WriteResult:
-        """Merges keys into the metadata of a record; a value of None removes its key."""
+        """Merges keys into the metadata of a record, and replaces single vectors.
+
+        A value of None removes its key or vector. The default vector has the empty name.
+        """
         return self._run(
-            _calls.patch(collection, id, metadata, if_version=if_version, request_id=request_id)
+            _calls.patch(
+                collection,
+                id,
+                metadata,
+                vector=vector,
+                vectors=vectors,
+                if_version=if_version,
+                request_id=request_id,
+            )
         )
 
     def delete(
@@ -395,7 +410,7 @@ class Operations:
         schema: Mapping[str, str] | None = None,
         **options: Unpack[CollectionChanges],
     ) -> models.Collection:
-        """Adds fields to the schema, or changes settings."""
+        """Adds fields to the schema, text fields or named vectors, or changes settings."""
         return self._run(_calls.alter_collection(name, schema, options))
 
     def swap_collections(self, first: str, second: str) -> None:

@@ -25,6 +25,9 @@ class SupportsToDict(Protocol):
 
 #: A vector: a sequence of numbers, or an array of NumPy and the like; also one row of a table.
 Vector = Sequence[float] | SupportsToList
+#: Vectors by name. A sparse one is a row of SciPy, ``{"indices": [...], "values": [...]}`` or a
+#: dictionary from index to value; a multivector is a matrix or a list of rows. None is no vector.
+NamedVectors = Mapping[str, Vector | Sequence[Vector] | Mapping[Any, Any] | Any]
 #: Several vectors: an array, a table, or any iterable of them.
 Matrix = Iterable[Vector] | SupportsToList | SupportsToDict
 #: A moment: a version, an RFC 3339 text, or a time with a zone.

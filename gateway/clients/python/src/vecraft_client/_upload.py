@@ -99,7 +99,8 @@ def upload(
         collection: the name of the collection, which must exist.
         data: a table of pandas, Polars, Arrow or Hugging Face, one column of it, a matrix with a
             vector in each row, or an iterable of records, vectors or parts of a table.
-        vectors: the vectors of the rows, when ``data`` has none.
+        vectors: the vectors of the rows, when ``data`` has none; or a dictionary with those of
+            each named vector, such as a sparse matrix of SciPy.
         ids: the ids of the rows, when ``data`` has none.
         skip_bad_rows: leaves out rows that cannot be written and lists them in the result; else
             the first one ends the upload.
@@ -224,7 +225,7 @@ class _Upload:
                 batch.rows.pop(row.id, None)
                 batch.rows[row.id] = row
                 size += len(row.json)
-                texts += not row.json.startswith(_writes.VECTOR_PREFIX)
+                texts += not row.json.startswith(_writes.VECTOR_PREFIX) and self._fields.embeds()
             batch.end = number + 1
             if batch.end - batch.start == _ROWS or size >= _BYTES or texts == _TEXTS:
                 yield batch
@@ -242,8 +243,9 @@ class _Upload:
                 given = {**given, "id": number}
         record = None
         try:
-            record = _writes.record_of(given, "")
-            encoded = _writes.upsert_json(record, "", self._collection, self._write)
+            record = _writes.record_of(given, "", self._fields.needs_vector)
+            once = record.text is not None and self._fields.keeps_text()
+            encoded = _writes.upsert_json(record, "", self._collection, self._write, once)
             return _Row(number, _values.record_id(record.id), encoded)
         except InvalidValueError as error:
             name = None if record is None or record.id is None else str(record.id)

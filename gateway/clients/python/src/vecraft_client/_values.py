@@ -25,7 +25,8 @@ from uuid import UUID
 from .errors import InvalidValueError
 
 ID_BYTES_MAX = 512
-_COLLECTION = re.compile(r"[a-z0-9][a-z0-9_-]{0,62}")
+NAME_BYTES_MAX = 255
+_COLLECTION = re.compile(r'[^\x00-\x1f\x7f-\x9f\ud800-\udfff./\\:*?"<>|]+')
 _REQUEST_ID = re.compile(r"[A-Za-z0-9._:-]{1,128}")
 _LISTS = (list, tuple, Set, KeysView, ValuesView, deque, range)
 _SHOWN_CHARS = 60
@@ -367,13 +368,17 @@ def record_ids(values: Any, field: str = "ids") -> list[str]:
 
 def collection_name(value: Any, field: str = "collection") -> str:
     """The name of a collection; no other text may get into a path."""
-    if not isinstance(value, str) or not _COLLECTION.fullmatch(value):
+    if (
+        not isinstance(value, str)
+        or not _COLLECTION.fullmatch(value)
+        or len(value.encode()) > NAME_BYTES_MAX
+    ):
         raise refused(
-            f"{shown(value)} is not a collection name: use 1 to 63 of a-z 0-9 _ -,"
-            " beginning with a letter or digit",
+            f"{shown(value)} is not a collection name: use 1 to {NAME_BYTES_MAX} bytes of UTF-8"
+            ' without control characters and . / \\ : * ? " < > |',
             field,
         )
-    return str(value)
+    return str.__str__(value)
 
 
 def request_id_of(value: Any) -> str:

@@ -8,8 +8,8 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from . import _values
-from ._types import Json, SupportsToDict, Vector
+from . import _values, _vectors
+from ._types import Json, NamedVectors, SupportsToDict, Vector
 from ._warn import warn
 from .errors import VecraftError
 
@@ -77,20 +77,29 @@ def refuses_packed(error: VecraftError) -> bool:
 
 
 def content_of(
-    *, vector: Vector | None, text: str | None, metadata: Mapping[str, Any] | None, at: str = ""
+    *,
+    vector: Vector | None,
+    vectors: NamedVectors | None,
+    text: str | None,
+    metadata: Mapping[str, Any] | None,
+    at: str = "",
+    server_keeps_text: bool = False,
 ) -> Json:
-    """Text and metadata of a record, as the API has them.
+    """Named vectors, text and metadata of a record, as the API has them.
 
     The text is kept in the metadata, unless the caller gives that field. With a vector it is sent
-    as metadata alone: nothing is to be embedded.
+    as metadata alone: nothing is to be embedded. It is sent only once if the server is known to
+    keep it, which the first release does not.
     """
     kept = _values.metadata_of(metadata, f"{at}metadata")
     content: Json = {}
+    if vectors is not None and (vectors or vector is None):
+        content["vectors"] = _vectors.vectors_of(vectors, f"{at}vectors")
     if text is not None:
         text = _values.text_of(text, f"{at}text")
-        if vector is None:
+        if vector is None or (server_keeps_text and TEXT not in kept):
             content["text"] = text
-        if TEXT not in kept:
+        if TEXT not in kept and not server_keeps_text:
             with_text = {**kept, TEXT: text}
             if len(_values.encode(with_text)) <= METADATA_BYTES_MAX:
                 kept = with_text
@@ -103,9 +112,11 @@ def content_of(
 
 @dataclass(frozen=True)
 class Upsert:
-    """A record to write: with a vector, or a text where the collection has an embedding.
+    """A record to write. Each of its parts is optional.
 
-    The text is kept as ``metadata["text"]``, unless the metadata has that field already.
+    The text is kept as ``metadata["text"]``, unless the metadata has that field already; the
+    collection's embedding makes a vector of it, unless the record has one. ``vectors`` are the
+    named ones; ``vectors={}`` states that a record without a vector is intended.
     ``if_absent`` writes only when there is none, ``if_version`` only over that version.
     """
 
@@ -116,6 +127,7 @@ class Upsert:
     if_absent: bool = False
     if_version: int | None = None
     collection: str = _NO_COLLECTION
+    vectors: NamedVectors | None = None
 
     def item(self) -> Json:
         """The record as an item of a batch."""
@@ -128,10 +140,17 @@ class Upsert:
         """The record as an operation of a transaction."""
         return {"collection": str(self.collection), "upsert": self.item()}
 
-    def _fields(self, at: str) -> Json:
+    def _fields(self, at: str, server_keeps_text: bool = False) -> Json:
         """Everything but the vector and the collection."""
         item: Json = {"id": _values.record_id(self.id, f"{at}id")}
-        item |= content_of(vector=self.vector, text=self.text, metadata=self.metadata, at=at)
+        item |= content_of(
+            vector=self.vector,
+            vectors=self.vectors,
+            text=self.text,
+            metadata=self.metadata,
+            at=at,
+            server_keeps_text=server_keeps_text,
+        )
         if self.if_absent:
             item["if_absent"] = True
         return item | _condition(self.if_version, at)
@@ -139,20 +158,41 @@ class Upsert:
 
 @dataclass(frozen=True)
 class Patch:
-    """A change of the metadata of a record that must be there; None as a value removes the key."""
+    """A change of a record that must exist. None as a value removes the key, or the vector.
+
+    In ``vectors`` the default vector has the empty name.
+    """
 
     id: str
-    metadata: Mapping[str, Any]
+    metadata: Mapping[str, Any] = field(default_factory=dict)
     if_version: int | None = None
     collection: str = "default"
+    vector: Vector | None = None
+    vectors: NamedVectors | None = None
 
     def operation(self, at: str = "") -> Json:
         """The patch as an operation of a transaction."""
         patch: Json = {
             "id": _values.record_id(self.id, f"{at}id"),
-            "metadata": _values.metadata_of(self.metadata, f"{at}metadata"),
+            **changes_of(self.metadata, self.vector, self.vectors, at),
         }
         return {"collection": self.collection, "patch": patch | _condition(self.if_version, at)}
+
+
+def changes_of(
+    metadata: Mapping[str, Any] | None,
+    vector: Vector | None,
+    vectors: NamedVectors | None,
+    at: str = "",
+) -> Json:
+    """What a patch changes, as the API has it."""
+    changes: Json = {"metadata": _values.metadata_of(metadata, f"{at}metadata")}
+    named = {} if vectors is None else _vectors.vectors_of(vectors, f"{at}vectors")
+    if vector is not None:
+        changes["vector"] = _values.floats_of(vector, f"{at}vector").tolist()
+    elif "" in named:
+        changes["vector"] = named.pop("")
+    return changes | ({"vectors": named} if named else {})
 
 
 @dataclass(frozen=True)
@@ -174,6 +214,7 @@ def upsert_json(
     at: str,
     collection: str | None = None,
     write: Callable[[array[float]], bytes] = _values.vector_json,
+    server_keeps_text: bool = False,
 ) -> bytes:
     """The record as JSON; it may name no other collection than the one it is written to."""
     named = not isinstance(record.collection, _NoCollection)
@@ -183,7 +224,7 @@ def upsert_json(
             f" {collection!r}",
             f"{at}collection",
         )
-    return record_json(record._fields(at), record.vector, at, write)
+    return record_json(record._fields(at, server_keeps_text), record.vector, at, write)
 
 
 def _condition(if_version: int | None, at: str) -> Json:
@@ -215,20 +256,21 @@ Records = Iterable[Upsert | Mapping[str, Any]] | Upsert | Mapping[str, Any] | Su
 _FIELDS = frozenset({"id", "vector", "text", "metadata", "if_absent", "if_version", "collection"})
 
 
-_EXPORTED = frozenset({"id", "vector", "metadata", "version"})
+_EXPORTED = frozenset({"id", "metadata", "version"})
 _VERSION = re.compile(r"\d{17,19}")
 
 
-def record_of(record: Any, at: str) -> Upsert:
+def record_of(record: Any, at: str, needs_vector: Callable[[], bool] = lambda: False) -> Upsert:
     """A record, also one that was read, or out of a dictionary.
 
     Other fields of a dictionary are metadata, as in ``vecraft import``; but the version in a line
-    of ``vecraft export`` is not.
+    of ``vecraft export`` is not. Where the collection ``needs_vector``, a dictionary without one is
+    taken for a mistake, unless it has ``vectors``, or ``metadata`` and no unknown field.
     """
     if isinstance(record, Upsert):
         return record
     if all(hasattr(record, name) for name in ("id", "vector", "metadata")):
-        record = {"id": record.id, "vector": record.vector, "metadata": record.metadata}
+        record = _as_read(record, at)
     if not isinstance(record, Mapping):
         raise _values.refused(
             f"{_values.shown(record)} is not a record: use Upsert(...) or a dictionary with id and"
@@ -237,8 +279,11 @@ def record_of(record: Any, at: str) -> Upsert:
         )
     given = {name: value for name, value in record.items() if name in _FIELDS}
     others = {name: value for name, value in record.items() if name not in _FIELDS}
-    if record.keys() == _EXPORTED and _VERSION.fullmatch(str(record["version"])):
+    is_export = record.keys() > _EXPORTED and record.keys() - _EXPORTED <= {"vector", "vectors"}
+    if is_export and _VERSION.fullmatch(str(record["version"])):
         del others["version"]
+    if others and (named := _take_named(others)) is not None:
+        given["vectors"] = named
     for name in ("vector", "text", "metadata", "if_version"):
         value = given.get(name)
         if value is not None and not hasattr(value, "__len__") and _values.is_missing(value):
@@ -247,11 +292,14 @@ def record_of(record: Any, at: str) -> Upsert:
         given["vector"] = others.pop("embedding")
     if "id" not in given:
         raise _values.refused(f"the record has no id; its fields are {_names(record)}", f"{at}id")
-    if given.get("vector") is None and given.get("text") is None:
-        raise _values.refused(
-            f"the record has neither vector nor text; its fields are {_names(record)}",
-            f"{at}vector",
-        )
+    if all(given.get(name) is None for name in ("vector", "vectors", "text")):
+        is_empty = not others and given.get("metadata") is None
+        if is_empty or ((others or "vector" in record) and needs_vector()):
+            raise _values.refused(
+                f"the record has neither vector nor text; its fields are {_names(record)}."
+                ' If that is intended, give it "vectors": {}',
+                f"{at}vector",
+            )
     inner = given.pop("metadata", None) or {}
     if not isinstance(inner, Mapping):
         raise _values.refused(f"{_values.shown(inner)} is not a dictionary", f"{at}metadata")
@@ -261,6 +309,26 @@ def record_of(record: Any, at: str) -> Upsert:
                 f"field {name} is given twice, inside and outside of metadata", f"{at}{name}"
             )
     return Upsert(metadata={**others, **inner}, **given)
+
+
+def _as_read(record: Any, at: str) -> Json:
+    vectors = getattr(record, "vectors", None)
+    if record.vector is None and vectors is None:
+        # Writing it would remove the vectors that it has.
+        raise _values.refused(
+            "the record has neither vector nor text: it was read without its vectors", f"{at}vector"
+        )
+    fields = {"id": record.id, "vector": record.vector, "metadata": record.metadata}
+    return fields if vectors is None else fields | {"vectors": vectors}
+
+
+def _take_named(others: dict[Any, Any]) -> Json | None:
+    """Takes the named vectors out of the fields that would be metadata."""
+    named = dict(others.pop("vectors")) if _vectors.are_named(others.get("vectors")) else None
+    for name in [n for n in others if isinstance(n, str) and n.startswith(_vectors.PREFIX)]:
+        if _vectors.are_named({name: others[name]}):
+            named = (named or {}) | {name.removeprefix(_vectors.PREFIX): others.pop(name)}
+    return named
 
 
 def _names(record: Mapping[Any, Any]) -> str:

@@ -8,7 +8,8 @@ from enum import Enum
 from typing import cast
 
 from . import _show, _values
-from ._types import Filter, Json, Moment, RecordId, SupportsToList, Vector
+from ._types import Filter, Json, Moment, NamedVectors, RecordId, SupportsToList, Vector
+from ._vectors import read_vectors
 from ._writes import Delete, Patch, Upsert, plain_vector
 
 __all__ = [
@@ -23,6 +24,7 @@ __all__ = [
     "ItemResult",
     "Json",
     "Moment",
+    "NamedVectors",
     "Patch",
     "Record",
     "RecordId",
@@ -260,23 +262,28 @@ class Record:
     version: int
     metadata: Json
     vector: list[float] | None = None
+    #: The named vectors; None if the record was read without its vectors.
+    vectors: Json | None = None
 
     @classmethod
-    def from_json(cls, body: Json) -> Record:
+    def from_json(cls, body: Json, with_vectors: bool = True) -> Record:
         return cls(
             id=body["id"],
             version=_stamp(body.get("version")),
             metadata=body.get("metadata") or {},
-            vector=body.get("vector"),
+            vector=body.get("vector") or None,
+            vectors=read_vectors(body.get("vectors")) if with_vectors else None,
         )
 
     def __repr__(self) -> str:
+        named = {"vectors": _show.short(list(self.vectors))} if self.vectors else {}
         return _show.fields(
             self,
             id=repr(self.id),
             version=str(self.version),
             metadata=_show.short(self.metadata),
             vector=_show.vector(self.vector),
+            **named,
         )
 
 
@@ -440,13 +447,30 @@ class Collection:
             raw=body,
         )
 
+    @property
+    def text_fields(self) -> Json:
+        """The fields that are searched by their words, with their settings."""
+        return dict(self.raw.get("text_fields") or {})
+
+    @property
+    def vectors(self) -> Json:
+        """The definitions of the named vectors."""
+        return dict(self.raw.get("vectors") or {})
+
+    @property
+    def ttl(self) -> Json | None:
+        """How records expire, if they do."""
+        return self.raw.get("ttl")
+
     def __repr__(self) -> str:
+        more = {n: repr(self.raw[n]) for n in ("text_fields", "vectors", "ttl") if self.raw.get(n)}
         return _show.fields(
             self,
             name=repr(self.name),
             dimension=str(self.dimension),
             metric=repr(self.metric),
             schema=repr(self.schema),
+            **more,
             records=str(self.records),
         )
 

@@ -8,10 +8,10 @@ import inspect
 import sys
 from collections.abc import Callable, Iterable, Mapping
 from functools import cache
-from typing import Annotated, Any, TypedDict, TypeVar, get_args, get_type_hints
+from typing import Annotated, Any, Literal, TypedDict, TypeVar, get_args, get_type_hints
 
 from ._types import Filter, Json, Moment
-from ._values import filter_of, metadata_of, moment_of, number, texts, whole
+from ._values import filter_of, metadata_of, moment_of, number, refused, shown, texts, whole
 from .models import ConsistencyLevel, level_of
 
 if sys.version_info >= (3, 11):
@@ -34,6 +34,22 @@ def _level(value: Any, field: str) -> ConsistencyLevel | None:
 
 def _unchanged(value: Any, field: str) -> Any:
     return value
+
+
+def _text_fields(value: Any, field: str) -> Json:
+    if isinstance(value, Mapping):
+        return {path: {} if one is None else one for path, one in metadata_of(value, field).items()}
+    if not isinstance(value, Iterable):
+        raise refused(f"{shown(value)} is not a list or a dictionary of fields", field)
+    return {path: {} for path in texts(value, field)}
+
+
+#: Stands for null in a request, because None leaves a field out.
+_NULL = object()
+
+
+def _ttl(value: Any, field: str) -> Any:
+    return _NULL if value is False else metadata_of(value, field)
 
 
 class SearchOptions(TypedDict, total=False):
@@ -75,6 +91,16 @@ class CollectionChanges(TypedDict, total=False):
 
     Without a layout and a quantization, a new collection gets the layout ``auto``.
     """
+    text_fields: Annotated[Mapping[str, Any] | Iterable[str] | str | None, _text_fields]
+    """Fields that are searched by their words: ``["title", "text"]``, or with settings
+    ``{"title": {"weight": 2}, "text": {"language": "german"}}``.
+
+    Without it, a new collection with a local model or without a dimension gets the field ``text``.
+    """
+    vectors: Annotated[Mapping[str, Any] | None, metadata_of]
+    """Named vectors, such as ``{"image": {"dimension": 512}, "terms": {"kind": "sparse"}}``."""
+    ttl: Annotated[Mapping[str, Any] | Literal[False] | None, _ttl]
+    """Expiry of records, such as ``{"field": "expires_at", "default_s": 3600}``; False for none."""
 
 
 class CollectionOptions(CollectionChanges, total=False):
@@ -104,7 +130,7 @@ def fields_of(options: type, given: Mapping[str, Any], call: str) -> Json:
         for name, (_, convert) in declared.items()
         if given.get(name) is not None
     }
-    return {name: value for name, value in fields.items() if value is not None}
+    return {name: None if v is _NULL else v for name, v in fields.items() if v is not None}
 
 
 def lists(options: type) -> Callable[[F], F]:

@@ -48,6 +48,9 @@ class _Rows(list[T]):
     def _columns(self, **first: list[Any]) -> dict[str, list[Any]]:
         names = (*self._fields, "vector") if self._dimension() else self._fields
         columns = first | {name: [getattr(item, name) for item in self] for name in names}
+        named = [getattr(item, "vectors", None) or {} for item in self]
+        for name in dict.fromkeys(name for vectors in named for name in vectors):
+            columns[f"vectors.{name}"] = [vectors.get(name) for vectors in named]
         own = tuple(columns)
         fields = dict.fromkeys(field for item in self for field in item.metadata)
         for field in fields:

@@ -17,7 +17,7 @@ from vecraft_client import (
     upload,
 )
 from vecraft_client._queries import is_several, is_texts
-from vecraft_client.options import SearchOptions, Unpack, lists
+from vecraft_client.options import CollectionChanges, SearchOptions, Unpack, lists
 
 from ._answers import HitLists, Hits, Records, Scroll
 
@@ -37,6 +37,13 @@ class Collection:
     def info(self) -> models.Collection:
         """The definition, and how many records there are now."""
         return self._client.get_collection(self.name)
+
+    @lists(CollectionChanges)
+    def alter(
+        self, *, schema: Mapping[str, str] | None = None, **options: Unpack[CollectionChanges]
+    ) -> models.Collection:
+        """Adds fields to the schema, text fields or named vectors, or changes settings."""
+        return self._client.alter_collection(self.name, schema=schema, **options)
 
     # --- writes ---
 
@@ -58,9 +65,12 @@ class Collection:
         all others are metadata, a named index too. A matrix has a vector in each row. Rows without
         an id have their number as id. Of rows with the same id the last one stays.
 
+        Named vectors are in the field ``vectors``, or each in a field or column of its name.
+
         Args:
             data: the rows, or an iterable of parts of them.
-            vectors: the vectors of the rows, when ``data`` has none.
+            vectors: the vectors of the rows, when ``data`` has none; or a dictionary with those of
+                each named vector, such as a sparse matrix of SciPy.
             ids: the ids of the rows, when ``data`` has none.
             skip_bad_rows: leaves out rows that cannot be written and lists them in the result; else
                 the first one ends the upload.
@@ -86,9 +96,19 @@ class Collection:
         """Writes a few records, with the outcome of each."""
         return self._client.upsert(self.name, records)
 
-    def patch(self, id: models.RecordId, metadata: Mapping[str, Any]) -> WriteResult:
-        """Merges keys into the metadata of a record; a value of None removes its key."""
-        return self._client.patch(self.name, id, metadata)
+    def patch(
+        self,
+        id: models.RecordId,
+        metadata: Mapping[str, Any] | None = None,
+        *,
+        vector: models.Vector | None = None,
+        vectors: models.NamedVectors | None = None,
+    ) -> WriteResult:
+        """Merges keys into the metadata of a record, and replaces single vectors.
+
+        A value of None removes its key or vector. The default vector has the empty name.
+        """
+        return self._client.patch(self.name, id, metadata, vector=vector, vectors=vectors)
 
     def delete(
         self,

@@ -105,14 +105,16 @@ class Database:
         """Creates a collection; one that exists is returned, unless it differs in what is given.
 
         Args:
-            name: 1 to 63 of a-z 0-9 _ -.
-            dimension: numbers in a vector.
+            name: 1 to 255 bytes of UTF-8 without control characters and ``. / \\ : * ? " < > |``.
+            dimension: numbers in a vector. Without it and without an embedding, the collection is
+                one of texts, which are searched by their words.
             metric: ``cosine`` (the default), ``dot`` or ``l2``.
             schema: types of metadata fields to index, such as ``{"year": "integer"}``. Filters work
                 on all others too, only slower.
             embedding: makes vectors of texts in the server: ``"hashing"``, which needs no model, or
                 the settings of a provider.
-            options: the other keywords of ``VecraftClient.create_collection``, such as ``shards``.
+            options: the other keywords of ``VecraftClient.create_collection``, such as
+                ``text_fields``, ``vectors``, ``ttl`` and ``shards``.
         """
         provider = {"provider": embedding} if isinstance(embedding, str) else embedding
         created = self.client.create_collection(

@@ -229,7 +229,7 @@ public final class GatewayServer implements AutoCloseable {
         checks,
         tokens,
         new Searches(query, texts),
-        new Writes(parts.writes(), texts, query),
+        new Writes(parts.writes(), texts, query, checks),
         new Reads(query),
         new CollectionService(
             parts.collections(), query, parts.embeddings(), catalog, parts.nodes(), checks),

@@ -16,6 +16,17 @@ import java.util.Set;
  * io.vecraft.coordinator.read.QueryProcessor#describe}.
  */
 public interface CollectionAdmin {
+  /** The text fields of a collection. */
+  int TEXT_FIELDS_MAX = 32;
+
+  /** The named vectors of a collection. */
+  int VECTORS_MAX = 32;
+
+  /** The weight of a text field. */
+  int WEIGHT_MAX = 1_000_000;
+
+  /** The default lifetime of a record: 100 years. */
+  long TTL_S_MAX = 100L * 365 * 24 * 3_600;
 
   /**
    * Makes a collection; unset fields of the definition get their defaults. Without a layout and a

@@ -1,17 +1,23 @@
 package io.vecraft.coordinator.write;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.primitives.Bytes;
 import io.vecraft.index.metadata.MetadataException;
 import io.vecraft.index.metadata.MetadataJson;
 import io.vecraft.index.metadata.SchemaValidator;
+import io.vecraft.journal.api.TextFields;
 import java.io.IOException;
 import java.util.Optional;
 
-/** The text that a record's vector was made of, kept in its metadata as {@value #FIELD}. */
+/** The text of a record, kept in its metadata as {@value #FIELD}. */
 public final class RecordText {
-  private static final String FIELD = "text";
+  private static final String FIELD = TextFields.DEFAULT;
+  private static final byte[] START = ("{\"" + FIELD + "\":\"").getBytes(ISO_8859_1);
   private static final JsonMapper JSON = JsonMapper.builder().build();
 
   private RecordText() {}
@@ -19,6 +25,24 @@ public final class RecordText {
   /** The text in metadata; empty when there is none. */
   public static Optional<String> in(byte[] metadata) {
     return field(metadata).filter(JsonNode::isTextual).map(JsonNode::textValue);
+  }
+
+  /**
+   * Metadata as a client wrote it, with the text as its first field; empty if it has that field.
+   * What is no JSON object is returned as it is, for the check of the metadata to refuse.
+   */
+  public static Optional<byte[]> added(byte[] metadata, String text) {
+    if (metadata.length > 0 && field(metadata).isPresent()) {
+      return Optional.empty();
+    }
+    String given = metadata.length == 0 ? "{}" : new String(metadata, ISO_8859_1).strip();
+    if (!given.startsWith("{")) {
+      return Optional.of(metadata);
+    }
+    // One character for each byte, so that the other fields stay exactly as they are.
+    String rest = given.substring(1).strip();
+    byte[] end = ((rest.startsWith("}") ? "\"" : "\",") + rest).getBytes(ISO_8859_1);
+    return Optional.of(Bytes.concat(START, JsonStringEncoder.getInstance().quoteAsUTF8(text), end));
   }
 
   private static Optional<JsonNode> field(byte[] metadata) {

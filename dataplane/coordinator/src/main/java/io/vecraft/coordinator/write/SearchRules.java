@@ -1,5 +1,9 @@
 package io.vecraft.coordinator.write;
 
+import static io.vecraft.coordinator.write.CollectionAdmin.TEXT_FIELDS_MAX;
+import static io.vecraft.coordinator.write.CollectionAdmin.TTL_S_MAX;
+import static io.vecraft.coordinator.write.CollectionAdmin.VECTORS_MAX;
+import static io.vecraft.coordinator.write.CollectionAdmin.WEIGHT_MAX;
 import static io.vecraft.coordinator.write.DefinitionRules.invalid;
 import static io.vecraft.coordinator.write.DefinitionRules.oneOf;
 import static io.vecraft.coordinator.write.DefinitionRules.range;
@@ -25,12 +29,7 @@ import java.util.TreeMap;
  * {@value #UNWEIGHTED}. In a stored definition these have no value.
  */
 final class SearchRules {
-  static final int TEXT_FIELDS_MAX = 32;
-  static final int VECTORS_MAX = 32;
-  static final int NAME_BYTES_MAX = 255;
-  static final int WEIGHT_MAX = 1_000_000;
-  static final long TTL_S_MAX = 100L * 365 * 24 * 3_600;
-
+  private static final int NAME_BYTES_MAX = 255;
   private static final String DEFAULT_LANGUAGE = "english";
   private static final String DENSE = "dense";
   private static final String SPARSE = "sparse";

@@ -4,6 +4,7 @@ import io.vecraft.client.Filter;
 import io.vecraft.client.Operations;
 import io.vecraft.client.VecraftClient;
 import io.vecraft.client.VecraftException;
+import io.vecraft.client.VectorValue;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.lang.reflect.InvocationTargetException;
@@ -40,6 +41,7 @@ final class JavaCalls {
           Map.entry(Duration.class, List.of(Duration.ofSeconds(7))),
           Map.entry(Instant.class, List.of(Instant.EPOCH)),
           Map.entry(Map.class, List.of(Map.of(Recorder.TEXT, Recorder.TEXT))),
+          Map.entry(VectorValue.class, List.of(VectorValue.dense(0.5f))),
           Map.entry(Filter.class, List.of(Filter.eq("a", 1))));
 
   private JavaCalls() {}

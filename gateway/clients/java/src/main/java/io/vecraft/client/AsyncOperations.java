@@ -72,7 +72,7 @@ public final class AsyncOperations {
   }
 
   private static String path(String collection) {
-    return "/v1/collections/" + Checks.collection(collection);
+    return "/v1/collections/" + RestRequest.encode(Checks.collection(collection));
   }
 
   private static RestRequest post(

@@ -7,7 +7,8 @@ import java.util.regex.Pattern;
 final class Checks {
   private static final int ID_BYTES_MAX = 512;
   private static final int SHOWN = 60;
-  private static final Pattern COLLECTION = Pattern.compile("[a-z0-9][a-z0-9_-]{0,62}");
+  private static final int NAME_BYTES_MAX = 255;
+  private static final Pattern COLLECTION = Pattern.compile("[^\\p{Cc}\\p{Cs}./\\\\:*?\"<>|]+");
   private static final Pattern REQUEST_ID = Pattern.compile("[A-Za-z0-9._:-]{1,128}");
   private static final Pattern HEADER = Pattern.compile("[ -~]+");
 
@@ -15,12 +16,13 @@ final class Checks {
 
   /** The name of a collection: no other text gets into a path. */
   static String collection(String name) {
-    if (!COLLECTION.matcher(name).matches()) {
+    if (!COLLECTION.matcher(name).matches()
+        || name.getBytes(StandardCharsets.UTF_8).length > NAME_BYTES_MAX) {
       throw Failure.invalid(
           "collection",
           shown(name)
-              + " is not a collection name: use 1 to 63 of a-z 0-9 _ -, beginning with a letter or"
-              + " digit");
+              + " is not a collection name: use 1 to 255 bytes of UTF-8 without control characters"
+              + " and . / \\ : * ? \" < > |");
     }
     return name;
   }

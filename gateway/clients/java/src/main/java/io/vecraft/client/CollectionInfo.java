@@ -9,12 +9,13 @@ import org.jspecify.annotations.Nullable;
  * A collection.
  *
  * @param name names it in every call
- * @param dimension the length of its vectors
+ * @param dimension the length of its default vectors; 0 if it has none
  * @param metric how they are compared
  * @param schema the indexed fields of the metadata
  * @param records the number of records
- * @param details everything that the server reports, the state of the shards included; it has the
- *     text of a metric or a field type that is {@code UNKNOWN}
+ * @param details everything that the server reports, the state of the shards, {@code text_fields},
+ *     {@code vectors} and {@code ttl} included; it has the text of a metric or a field type that is
+ *     {@code UNKNOWN}
  */
 public record CollectionInfo(
     String name,

@@ -1,7 +1,6 @@
 package io.vecraft.client;
 
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +37,14 @@ public final class CollectionSpec {
    */
   public static CollectionSpec ofTexts(Map<String, ?> embedding) {
     return changes().set("embedding", Fields.copy(embedding));
+  }
+
+  /**
+   * A collection without a default vector. Unless it gets a {@link #textField}, its records are
+   * searched by the words of their field {@code text}.
+   */
+  public static CollectionSpec withoutDimension() {
+    return changes();
   }
 
   /** Changes to an existing collection. The server refuses settings that cannot change. */
@@ -83,17 +90,76 @@ public final class CollectionSpec {
     return inner("index", setting, value);
   }
 
-  private CollectionSpec set(String name, Object value) {
+  /** Makes a field of the metadata searchable by its words. */
+  public CollectionSpec textField(String path) {
+    return inner("text_fields", path, textSettings(path));
+  }
+
+  /** A text field whose part of a score is multiplied; 1 without it. */
+  public CollectionSpec textWeight(String path, double weight) {
+    return inner("text_fields", path, Fields.with(textSettings(path), "weight", weight));
+  }
+
+  /** A text field with the stems and stop words of a language; {@code english} without it. */
+  public CollectionSpec textLanguage(String path, String language) {
+    return inner("text_fields", path, Fields.with(textSettings(path), "language", language));
+  }
+
+  private Map<String, @Nullable Object> textSettings(String path) {
+    return Fields.object(Fields.object(body, "text_fields"), path);
+  }
+
+  /** Defines a named vector with a number for each dimension. */
+  public CollectionSpec denseVector(String name, int dimension, Metric metric) {
+    return vector(name, "dense", dimension, metric);
+  }
+
+  /** Defines a named vector of several rows, each with this dimension. */
+  public CollectionSpec multiVector(String name, int dimension, Metric metric) {
+    return vector(name, "multi", dimension, metric);
+  }
+
+  private CollectionSpec vector(String name, String kind, int dimension, Metric metric) {
+    String known = WireNames.known(metric, Metric.UNKNOWN, "vectors." + name + ".metric");
+    return inner("vectors", name, Map.of("kind", kind, "dimension", dimension, "metric", known));
+  }
+
+  /**
+   * Defines a named sparse vector.
+   *
+   * @param idf whether rare indices count more
+   */
+  public CollectionSpec sparseVector(String name, boolean idf) {
+    return inner("vectors", name, Map.of("kind", "sparse", "weighting", idf ? "idf" : "none"));
+  }
+
+  /** Deletes each record once the time in this field of its metadata has passed. */
+  public CollectionSpec ttl(String field) {
+    return inner("ttl", "field", field);
+  }
+
+  /** The lifetime of a record that is written without the field of {@link #ttl}; zero for ever. */
+  public CollectionSpec ttlDefault(Duration lifetime) {
+    // Rounded up, because a part of a second must not become "for ever".
+    return inner("ttl", "default_s", lifetime.plusNanos(999_999_999).toSeconds());
+  }
+
+  /** Whether expiry is paused, as it is after a restore. */
+  public CollectionSpec ttlPaused(boolean paused) {
+    return inner("ttl", "paused", paused);
+  }
+
+  /** Ends the expiry of records. */
+  public CollectionSpec withoutTtl() {
+    return set("ttl", null);
+  }
+
+  private CollectionSpec set(String name, @Nullable Object value) {
     return new CollectionSpec(Fields.with(body, name, value));
   }
 
   private CollectionSpec inner(String name, String key, Object value) {
-    Map<Object, @Nullable Object> object = new LinkedHashMap<>();
-    if (body.get(name) instanceof Map<?, ?> before) {
-      object.putAll(before);
-    }
-    object.put(key, value);
-    return set(name, object);
+    return new CollectionSpec(Fields.within(body, name, key, value));
   }
 
   Map<String, @Nullable Object> body() {

@@ -61,6 +61,21 @@ final class Fields {
     return Collections.unmodifiableMap(more);
   }
 
+  /** The fields, where the object in one of them has one more, or another value of it. */
+  static Map<String, @Nullable Object> within(
+      Map<String, ?> fields, String name, String key, @Nullable Object value) {
+    return with(fields, name, with(object(fields, name), key, value));
+  }
+
+  /** The object in a field; empty if there is none. */
+  static Map<String, @Nullable Object> object(Map<String, ?> fields, String name) {
+    Map<String, @Nullable Object> object = new LinkedHashMap<>();
+    if (fields.get(name) instanceof Map<?, ?> present) {
+      present.forEach((key, value) -> object.put(String.valueOf(key), value));
+    }
+    return object;
+  }
+
   /** A copy, in the order of the items or sorted. */
   static List<?> list(Collection<?> items) {
     List<@Nullable Object> copy = new ArrayList<>(items.size());

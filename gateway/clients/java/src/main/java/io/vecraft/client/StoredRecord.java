@@ -12,17 +12,29 @@ import org.jspecify.annotations.Nullable;
  * @param version the timestamp of its last write
  * @param metadata texts, {@link Long}, {@link Double}, {@link Boolean}, null, lists and maps; whole
  *     numbers of more than 64 bits are {@link java.math.BigInteger}
- * @param vector not a copy; empty if the call asked for none
+ * @param vector not a copy; empty if the record has none or the call asked for none
+ * @param vectors the named ones, which come with the vector
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record StoredRecord(
-    String id, long version, Map<String, @Nullable Object> metadata, float[] vector) {
+    String id,
+    long version,
+    Map<String, @Nullable Object> metadata,
+    float[] vector,
+    Map<String, VectorValue> vectors) {
+  /** A record without named vectors. */
+  public StoredRecord(
+      String id, long version, Map<String, @Nullable Object> metadata, float[] vector) {
+    this(id, version, metadata, vector, Map.of());
+  }
+
   static StoredRecord of(JsonNode record) {
     return new StoredRecord(
         Answer.text(record, "id"),
         record.path("version").asLong(),
         Json.map(record.path("metadata")),
-        Json.vector(record.path("vector")));
+        Json.vector(record.path("vector")),
+        VectorValue.byName(record.path("vectors")));
   }
 
   @Override
@@ -31,7 +43,8 @@ public record StoredRecord(
         && id.equals(record.id)
         && version == record.version
         && metadata.equals(record.metadata)
-        && Arrays.equals(vector, record.vector);
+        && Arrays.equals(vector, record.vector)
+        && vectors.equals(record.vectors);
   }
 
   @Override

@@ -5,7 +5,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record to write. It replaces vector and metadata of a record with its id.
+ * A record to write. It replaces all vectors and the metadata of a record with its id.
  *
  * <pre>{@code
  * Upsert.of("dune", 0.9f, 0.1f, 0.3f).with("title", "Dune").with("year", 1965)
@@ -44,16 +44,34 @@ public final class Upsert {
   }
 
   /**
-   * A record whose vector the server computes, in a collection with an embedding. The text is kept
-   * as {@code text} in the metadata, unless that has such a field or no room.
+   * A record with a text, in a collection with text fields or with an embedding, which computes its
+   * vector. The text is kept as {@code text} in the metadata, unless that has such a field.
    */
   public static Upsert ofText(String id, String text) {
     return of(id, "text", text);
   }
 
-  /** A record as it was read with its vector, for example to copy it. */
+  /** A record without a default vector. */
+  public static Upsert withoutVector(String id) {
+    return of(id, "vectors", Map.of());
+  }
+
+  /**
+   * A record as it was read with its vectors, for example to copy it. One that was read without any
+   * is refused, so that it loses none: use {@link #withoutVector} for a record that has none.
+   */
   public static Upsert of(StoredRecord record) {
-    return of(record.id(), record.vector()).metadata(record.metadata());
+    boolean onlyNamed = record.vector().length == 0 && !record.vectors().isEmpty();
+    Upsert copy = onlyNamed ? withoutVector(record.id()) : of(record.id(), record.vector());
+    for (Map.Entry<String, VectorValue> named : record.vectors().entrySet()) {
+      copy = copy.vector(named.getKey(), named.getValue());
+    }
+    return copy.metadata(record.metadata());
+  }
+
+  /** Adds a named vector. */
+  public Upsert vector(String name, VectorValue value) {
+    return new Upsert(id, Fields.within(fields, "vectors", name, value.json()), metadata);
   }
 
   /** Adds a field to the metadata. */

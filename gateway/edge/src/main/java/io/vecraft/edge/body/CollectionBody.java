@@ -47,8 +47,7 @@ public final class CollectionBody {
 
   public static final Table<CollectionParams> TABLE =
       new Table<CollectionParams>("CollectionRequest")
-          .about("dimension, or an embedding that implies it, is needed")
-          .rule("anyOf", "[{\"required\": [\"dimension\"]}, {\"required\": [\"embedding\"]}]")
+          .about("Without a dimension or an embedding, records have no default vector")
           .example(
               """
               {"dimension": 4, "metric": "cosine", "shards": 2,
@@ -79,6 +78,26 @@ public final class CollectionBody {
           .changeable()
           .object("index", INDEX, "Settings of the vector index")
           .field("embedding", EMBEDDING, CollectionParams::embedding, "Computes vectors from texts")
+          .field(
+              "text_fields",
+              SearchSettings.TEXT_FIELDS,
+              CollectionParams::textFields,
+              "Fields of the metadata that are searched by their words; a change adds or changes"
+                  + " them. Without it, a collection with a local model or without a dimension gets"
+                  + " the field text")
+          .changeable()
+          .field(
+              "vectors",
+              SearchSettings.VECTORS,
+              CollectionParams::vectors,
+              "Further vectors of a record, by name; a change adds to them")
+          .changeable()
+          .field(
+              "ttl",
+              SearchSettings.TTL,
+              CollectionParams::ttl,
+              "Deletes records when their time has passed; null removes it")
+          .changeable()
           .field(
               "replicas",
               upTo(Limit.REPLICAS),

@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.CollectionParams;
 import io.vecraft.journal.api.AutoLayout;
+import io.vecraft.journal.api.TextFields;
 import io.vecraft.proto.journal.CollectionDefinition;
 import java.util.List;
 import java.util.Map;
@@ -107,7 +108,11 @@ public record DefinitionField(String group, Field<CollectionParams> row, FieldDe
     }
     // Released clients expect the fields up to this one in every description.
     boolean always = storedIn.getNumber() <= CollectionDefinition.QUANTIZATION_FIELD_NUMBER;
-    return always || definition.getAllFields().containsKey(storedIn)
+    // A copy that is created from the description must not get the default text field instead.
+    boolean noText =
+        storedIn.getNumber() == CollectionDefinition.TEXT_FIELDS_FIELD_NUMBER
+            && TextFields.areImplied(definition);
+    return always || noText || definition.getAllFields().containsKey(storedIn)
         ? Optional.of(definition.getField(storedIn))
         : Optional.empty();
   }

@@ -29,7 +29,7 @@ public final class KeyBody {
             "description",
             "read, write or admin, each alone or followed by :COLLECTION",
             "pattern",
-            "^(read|write|admin)(:[a-z0-9][a-z0-9_-]{0,62})?$");
+            "^(read|write|admin)(:.+)?$");
     private static final Type<List<String>> GRANTS =
         Type.of(Schemas.list(GRANT, MOST_GRANTS), (in, bodies) -> grants(in));
 

@@ -5,7 +5,7 @@ import static io.vecraft.edge.body.Types.BOOL;
 import static io.vecraft.edge.body.Types.COLLECTION;
 import static io.vecraft.edge.body.Types.ID;
 import static io.vecraft.edge.body.Types.METADATA;
-import static io.vecraft.edge.body.Types.TEXT;
+import static io.vecraft.edge.body.Types.STRING;
 import static io.vecraft.edge.body.Types.VECTOR;
 import static io.vecraft.edge.body.Types.VERSION;
 
@@ -15,6 +15,7 @@ import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.RecordParams;
 import io.vecraft.edge.json.JsonIn;
 import io.vecraft.edge.limits.Limit;
+import io.vecraft.proto.journal.NamedVector;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -25,6 +26,10 @@ public final class RecordBody {
   static final String ABOUT_ACK = "Answers once the journal has the write, or once it is applied";
   static final String ABOUT_IF_VERSION = "Only if the record has this version";
   private static final String ABOUT_PATCH = "The keys to set or remove";
+  private static final String ONE_CHANGE =
+      """
+      [{"required": ["metadata"]}, {"required": ["vector"]}, {"required": ["vectors"]}]
+      """;
 
   private final Bodies bodies;
 
@@ -48,8 +53,7 @@ public final class RecordBody {
   static final class Parts {
     static final Table<Parts> RECORD =
         new Table<Parts>("Record")
-            .about("Exactly one of vector and text; if_absent and if_version exclude each other")
-            .oneOf("vector", "text")
+            .about("Every vector is optional; if_absent and if_version exclude each other")
             .rule(
                 "not",
                 """
@@ -57,13 +61,22 @@ public final class RecordBody {
                  "properties": {"if_absent": {"const": true}}}
                 """)
             .field("id", ID, (p, v) -> p.id = v, "Without one, the server makes one")
-            .field("vector", VECTOR, (p, v) -> p.vector = Optional.of(v), "The record's vector")
+            .field(
+                "vector",
+                VECTOR,
+                (p, v) -> p.vector = Optional.of(v),
+                "The record's default vector")
+            .field(
+                "vectors",
+                VectorValues.BY_NAME,
+                (p, v) -> p.vectors = Optional.of(v),
+                "Its named vectors")
             .field(
                 "text",
-                TEXT,
-                (p, v) -> p.text = v,
-                "Embedded by the collection's provider; excludes vector. Kept in the metadata as"
-                    + " text, unless that has a field text or no room for it")
+                STRING,
+                (p, v) -> p.text = Optional.of(v),
+                "Kept in the metadata as text, and embedded unless the record has a vector. The"
+                    + " collection needs an embedding or text fields; with a vector, text fields")
             .field("metadata", METADATA, (p, v) -> p.metadata = v, "Stored with it, for filters")
             .field("if_absent", BOOL, (p, v) -> p.ifAbsent = v, "Only if no record has this id")
             .field("if_version", VERSION, (p, v) -> p.ifVersion = v, ABOUT_IF_VERSION);
@@ -106,29 +119,38 @@ public final class RecordBody {
             .about(
                 "Keys merge, null removes. A new text of a record whose vector was made of its text"
                     + " also makes a new vector")
+            .rule("anyOf", ONE_CHANGE)
             .field("metadata", METADATA, (p, v) -> p.metadata = v, ABOUT_PATCH)
+            .field(
+                "vector",
+                VectorValues.PATCHED,
+                (p, v) -> p.patchedVector = Optional.of(v),
+                "Replaces the default vector; null removes it")
+            .field(
+                "vectors",
+                VectorValues.BY_NAME,
+                (p, v) -> p.vectors = Optional.of(v),
+                "Replace the vectors of these names; null removes one")
             .field("if_version", VERSION, (p, v) -> p.ifVersion = v, ABOUT_IF_VERSION)
             .field("ack", ACK, (p, v) -> p.ack = v, ABOUT_ACK);
 
     static final Table<Parts> PATCH =
         PATCH_FIELDS
             .extended("PatchRequest")
-            .example("{\"metadata\": {\"year\": 2025, \"category\": null}}")
-            .needs("metadata");
+            .example("{\"metadata\": {\"year\": 2025, \"category\": null}}");
 
     static final Table<Parts> PATCH_ONE =
         PATCH_FIELDS
             .extended("PatchOneRequest")
             .example("{\"id\": \"..\", \"metadata\": {\"year\": 2025, \"category\": null}}")
             .field("id", ID, (p, v) -> p.id = v, "The record to change")
-            .needs("id")
-            .needs("metadata");
+            .needs("id");
 
     static final Table<Parts> TRANSACTION_PATCH =
         new Table<Parts>("TransactionPatch")
-            .take(PATCH_ONE, p -> p, "id", "metadata", "if_version")
-            .needs("id")
-            .needs("metadata");
+            .take(PATCH_ONE, p -> p, "id", "metadata", "vector", "vectors", "if_version")
+            .rule("anyOf", ONE_CHANGE)
+            .needs("id");
 
     static final Table<Parts> TRANSACTION_DELETE =
         new Table<Parts>("TransactionDelete")
@@ -138,7 +160,9 @@ public final class RecordBody {
 
     private String id = "";
     private Optional<float[]> vector = Optional.empty();
-    private String text = "";
+    private Optional<NamedVector> patchedVector = Optional.empty();
+    private Optional<List<NamedVector>> vectors = Optional.empty();
+    private Optional<String> text = Optional.empty();
     private byte[] metadata = new byte[0];
     private boolean ifAbsent;
     private long ifVersion;
@@ -148,12 +172,17 @@ public final class RecordBody {
 
     RecordParams record(Checks checks, String path) {
       return new RecordParams(
-              id, vector, text, metadata, checks.condition(ifAbsent, ifVersion, path))
-          .checked(path);
+          id, vector, vectors, text, metadata, checks.condition(ifAbsent, ifVersion, path));
     }
 
     WriteItem.Patch patch(Checks checks, String path) {
-      return new WriteItem.Patch(id, metadata, checks.condition(false, ifVersion, path));
+      var changed = new ArrayList<>(vectors.orElse(List.of()));
+      patchedVector.ifPresent(changed::add);
+      if (metadata.length == 0 && changed.isEmpty()) {
+        throw Checks.invalid(
+            "metadata, vector or vectors is needed", Checks.under(path, "metadata"));
+      }
+      return new WriteItem.Patch(id, metadata, checks.condition(false, ifVersion, path), changed);
     }
 
     WriteItem.Delete delete(Checks checks, String path) {

@@ -46,7 +46,7 @@ public final class TransactionBody {
                 "patch",
                 TRANSACTION_PATCH,
                 (in, bodies, p) -> p.patch(in, bodies),
-                "Changes a record's metadata")
+                "Changes a record's metadata or vectors")
             .custom(
                 "delete",
                 TRANSACTION_DELETE,

@@ -2,12 +2,14 @@ package io.vecraft.edge.call;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.write.CollectionAdmin;
 import io.vecraft.coordinator.write.Condition;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.limits.Limits;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.index.filter.FilterException;
 import io.vecraft.index.filter.FilterParser;
+import io.vecraft.journal.api.CollectionNames;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
@@ -24,7 +26,6 @@ public final class Checks {
   public static final int DEFAULT_K = 10;
   public static final int DEFAULT_LIMIT = 100;
   private static final int ID_BYTES = 512;
-  private static final int COLLECTION_CHARS = 63;
   private static final Pattern SNAPSHOT = Pattern.compile("(?!latest$)[a-zA-Z][a-zA-Z0-9_-]{0,62}");
 
   private final Limits limits;
@@ -37,16 +38,25 @@ public final class Checks {
     return limits;
   }
 
-  /** A name like {@code [a-z0-9][a-z0-9_-]{0,62}}. */
+  /** See {@link CollectionNames}. */
   public String collection(String name, String field) {
-    boolean good = !name.isEmpty() && name.length() <= COLLECTION_CHARS;
-    for (int i = 0; good && i < name.length(); i++) {
-      char c = name.charAt(i);
-      good = c >= 'a' && c <= 'z' || c >= '0' && c <= '9' || i > 0 && (c == '_' || c == '-');
+    return CollectionNames.check(name, field);
+  }
+
+  /**
+   * The name of a vector of a record.
+   *
+   * @param count how many the record has, at least
+   */
+  public String vectorName(String name, int count, String field) {
+    if (name.isEmpty()) {
+      throw invalid("a name is empty; the default vector belongs in the field vector", field);
     }
-    if (!good) {
-      throw invalid(
-          "a collection's name is 1 to 63 of a-z 0-9 _ -, the first a letter or a digit", field);
+    if (count > CollectionAdmin.VECTORS_MAX) {
+      throw new VecraftException(
+          ErrorCode.LIMIT_EXCEEDED,
+          "a record has at most " + CollectionAdmin.VECTORS_MAX + " named vectors",
+          field);
     }
     return name;
   }

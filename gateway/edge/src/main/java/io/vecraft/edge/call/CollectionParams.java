@@ -8,6 +8,9 @@ import io.vecraft.edge.embedding.EmbeddingProviders;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.journal.Expiry;
+import io.vecraft.proto.journal.TextField;
+import io.vecraft.proto.journal.VectorDefinition;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -64,6 +67,24 @@ public final class CollectionParams {
     set(field(CollectionDefinition.EMBEDDING_JSON_FIELD_NUMBER), json);
   }
 
+  /** The text fields; naming none differs from omitting them. */
+  public void textFields(Map<String, TextField> fields) {
+    values.putAllTextFields(fields);
+    given.add(field(CollectionDefinition.TEXT_FIELDS_FIELD_NUMBER));
+  }
+
+  /** Defines named vectors. */
+  public void vectors(Map<String, VectorDefinition> vectors) {
+    values.putAllVectors(vectors);
+    given.add(field(CollectionDefinition.VECTORS_FIELD_NUMBER));
+  }
+
+  /** The expiry of records; empty asks for none. */
+  public void ttl(Optional<Expiry> ttl) {
+    ttl.ifPresent(values::setTtl);
+    given.add(field(CollectionDefinition.TTL_FIELD_NUMBER));
+  }
+
   /** The layout of the index; its default has a value too, because no value means compact. */
   public void layout(String name) {
     set(field(CollectionDefinition.LAYOUT_FIELD_NUMBER), name);
@@ -87,9 +108,6 @@ public final class CollectionParams {
     int dimension = values.getDimension();
     String embedding = values.getEmbeddingJson();
     if (embedding.isEmpty()) {
-      if (dimension == 0) {
-        throw Checks.invalid("dimension, or an embedding that implies it, is needed", "dimension");
-      }
       return definition.build();
     }
     if (dimension != 0) {

@@ -11,6 +11,7 @@ import io.vecraft.edge.embedding.EmbeddingProvider.Purpose;
 import io.vecraft.edge.embedding.EmbeddingProviders;
 import io.vecraft.edge.limits.InFlight;
 import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.proto.journal.CollectionDefinition;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -98,12 +99,16 @@ public final class TextEmbedder {
   }
 
   private String settings(String collection) {
+    return definition(collection).getEmbeddingJson();
+  }
+
+  /** The definition that says what can be done with a text. May block. */
+  CollectionDefinition definition(String collection) {
     return catalog
         .get()
         .collection(collection)
         // Our catalog may be behind; the query processor asks the journal before it gives up.
         .orElseGet(() -> query.describe(collection, Deadline.afterMillis(LOOKUP_MS)).state())
-        .getDefinition()
-        .getEmbeddingJson();
+        .getDefinition();
   }
 }

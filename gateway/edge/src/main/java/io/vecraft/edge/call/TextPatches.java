@@ -103,6 +103,9 @@ final class TextPatches {
               wanted.add(old);
               wanted.add(changed.getOrDefault(id, old));
             }));
+    current.values().stream()
+        .filter(TextPatches::getsItsFirstText)
+        .forEach(record -> wanted.add(changed.getOrDefault(record.id(), "")));
     wanted.removeIf(String::isBlank);
     var vectors = new HashMap<String, float[]>();
     if (!wanted.isEmpty()) {
@@ -134,7 +137,8 @@ final class TextPatches {
     }
     RecordView record = current.get();
     float[] old = vectors.get(RecordText.in(record.metadata()).orElse(""));
-    if (old == null || !same(old, record.vector())) {
+    boolean first = getsItsFirstText(record) && !text.isBlank();
+    if (!first && (old == null || !same(old, record.vector()))) {
       return unchanged; // the vector is not that of the text
     }
     float[] vector = vectors.get(text);
@@ -157,6 +161,11 @@ final class TextPatches {
     } catch (MetadataException e) {
       return patch; // refused before it is written
     }
+  }
+
+  /** A record with neither a text nor a vector gets the vector of its first text. */
+  private static boolean getsItsFirstText(RecordView record) {
+    return record.vector().length == 0 && RecordText.in(record.metadata()).isEmpty();
   }
 
   private static boolean same(float[] a, float[] b) {

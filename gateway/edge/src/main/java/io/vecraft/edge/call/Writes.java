@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -26,12 +27,12 @@ public final class Writes {
   private static final Pattern STEP = Pattern.compile("operations\\[(\\d+)\\]\\.(.+)");
 
   private final WritePath writes;
-  private final TextEmbedder texts;
+  private final Upserts upserts;
   private final TextPatches patches;
 
-  public Writes(WritePath writes, TextEmbedder texts, QueryProcessor query) {
+  public Writes(WritePath writes, TextEmbedder texts, QueryProcessor query, Checks checks) {
     this.writes = writes;
-    this.texts = texts;
+    this.upserts = new Upserts(texts, query, checks);
     this.patches = new TextPatches(query, texts);
   }
 
@@ -48,9 +49,11 @@ public final class Writes {
 
   /** Writes one record; its fields are not inside of an array. */
   public Single one(Call call, String collection, RecordParams params, Ack ack) {
+    call.permit().check(collection);
     WriteAnswer answer;
     try {
-      answer = batch(call, collection, List.of(params), ack);
+      List<WriteItem.Upsert> items = upserts.of(call, collection, List.of(params), _ -> "");
+      answer = writes.upsert(call.writeContext(), collection, items, ack);
     } catch (VecraftException e) {
       throw withoutArray(e);
     }
@@ -59,11 +62,7 @@ public final class Writes {
 
   public WriteAnswer batch(Call call, String collection, List<RecordParams> batch, Ack ack) {
     call.permit().check(collection);
-    List<float[]> vectors = vectors(call, collection, batch, "vectors[%d].text");
-    var items = new ArrayList<WriteItem.Upsert>(batch.size());
-    for (int i = 0; i < batch.size(); i++) {
-      items.add(batch.get(i).upsert(vectors.get(i)));
-    }
+    List<WriteItem.Upsert> items = upserts.of(call, collection, batch, i -> "vectors[" + i + "]");
     return writes.upsert(call.writeContext(), collection, items, ack);
   }
 
@@ -122,9 +121,9 @@ public final class Writes {
 
   public WriteAnswer transaction(Call call, List<Step> steps, Ack ack) {
     call.permit().checkEach(steps.stream().map(Step::collection).toList());
-    var vectors = stepVectors(call, steps);
+    Map<Integer, WriteItem> records = upserts(call, steps);
     for (int attempt = 0; ; attempt++) {
-      List<TransactionOperation> operations = operations(call, steps, vectors);
+      List<TransactionOperation> operations = operations(call, steps, records);
       try {
         return writes.transaction(context(call, attempt), operations, ack);
       } catch (VecraftException e) {
@@ -144,19 +143,14 @@ public final class Writes {
   }
 
   private List<TransactionOperation> operations(
-      Call call, List<Step> steps, Map<Integer, float[]> vectors) {
+      Call call, List<Step> steps, Map<Integer, WriteItem> records) {
     Map<Integer, WriteItem> prepared = patches(call, steps);
     var operations = new ArrayList<TransactionOperation>(steps.size());
     for (int i = 0; i < steps.size(); i++) {
       operations.add(
           switch (steps.get(i)) {
-            case Step.Upsert(String collection, RecordParams params) ->
-                new TransactionOperation(
-                    collection,
-                    params.upsert(
-                        params.vector().isPresent()
-                            ? params.vector().get()
-                            : vectors.getOrDefault(i, new float[0])));
+            case Step.Upsert(String collection, RecordParams _) ->
+                new TransactionOperation(collection, Objects.requireNonNull(records.get(i)));
             case Step.Other(String collection, WriteItem item) ->
                 new TransactionOperation(collection, prepared.getOrDefault(i, item));
           });
@@ -189,50 +183,25 @@ public final class Writes {
     return prepared;
   }
 
-  /** Vectors of the steps with a text, by position; one call of the provider per collection. */
-  private Map<Integer, float[]> stepVectors(Call call, List<Step> steps) {
+  /** The upserts of a transaction, by position; one call of the provider per collection. */
+  private Map<Integer, WriteItem> upserts(Call call, List<Step> steps) {
     var positions = new LinkedHashMap<String, List<Integer>>();
-    var textOf = new LinkedHashMap<Integer, String>();
     for (int i = 0; i < steps.size(); i++) {
-      if (steps.get(i) instanceof Step.Upsert(String collection, RecordParams params)
-          && params.vector().isEmpty()) {
-        positions.computeIfAbsent(collection, c -> new ArrayList<>()).add(i);
-        textOf.put(i, params.text());
+      if (steps.get(i) instanceof Step.Upsert step) {
+        positions.computeIfAbsent(step.collection(), c -> new ArrayList<>()).add(i);
       }
     }
-    var vectors = new LinkedHashMap<Integer, float[]>();
+    var prepared = new LinkedHashMap<Integer, WriteItem>();
     positions.forEach((collection, at) -> {
-      List<String> wanted = at.stream().map(i -> textOf.getOrDefault(i, "")).toList();
-      float[][] made =
-          texts.embedDocuments(
-              call, collection, wanted, i -> "operations[%d].upsert.text".formatted(at.get(i)));
-      for (int i = 0; i < made.length; i++) {
-        vectors.put(at.get(i), made[i]);
+      List<RecordParams> records =
+          at.stream().map(i -> ((Step.Upsert) steps.get(i)).record()).toList();
+      List<WriteItem.Upsert> items =
+          upserts.of(call, collection, records, i -> "operations[" + at.get(i) + "].upsert");
+      for (int i = 0; i < items.size(); i++) {
+        prepared.put(at.get(i), items.get(i));
       }
     });
-    return vectors;
-  }
-
-  private List<float[]> vectors(
-      Call call, String collection, List<RecordParams> batch, String field) {
-    var wanted = new ArrayList<String>();
-    var at = new ArrayList<Integer>();
-    for (int i = 0; i < batch.size(); i++) {
-      if (batch.get(i).vector().isEmpty()) {
-        at.add(i);
-        wanted.add(batch.get(i).text());
-      }
-    }
-    float[][] made =
-        wanted.isEmpty()
-            ? new float[0][]
-            : texts.embedDocuments(call, collection, wanted, i -> field.formatted(at.get(i)));
-    var vectors = new ArrayList<float[]>(batch.size());
-    int next = 0;
-    for (RecordParams params : batch) {
-      vectors.add(params.vector().isPresent() ? params.vector().get() : made[next++]);
-    }
-    return vectors;
+    return prepared;
   }
 
   /**

@@ -6,6 +6,7 @@ import io.grpc.stub.StreamObserver;
 import io.vecraft.edge.body.CollectionBody;
 import io.vecraft.edge.body.DefinitionField;
 import io.vecraft.edge.body.MessageFields;
+import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.CollectionParams;
 import io.vecraft.edge.call.CollectionService;
 import io.vecraft.edge.call.Reads;
@@ -28,14 +29,25 @@ import io.vecraft.proto.api.SwapCollectionsRequest;
 import io.vecraft.proto.api.SwapCollectionsResponse;
 import io.vecraft.proto.journal.CollectionDefinition;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 
 /** {@code CollectionService}. */
 final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBase {
   private static final MessageFields<CollectionParams> CREATION =
       new MessageFields<>(
-          CollectionBody.TABLE, CreateCollectionRequest.getDescriptor(), "embedding");
+          CollectionBody.TABLE,
+          CreateCollectionRequest.getDescriptor(),
+          "embedding",
+          "text_fields",
+          "vectors",
+          "ttl");
   private static final MessageFields<CollectionParams> CHANGE =
-      new MessageFields<>(CollectionBody.CHANGES, AlterCollectionRequest.getDescriptor());
+      new MessageFields<>(
+          CollectionBody.CHANGES,
+          AlterCollectionRequest.getDescriptor(),
+          "text_fields",
+          "vectors",
+          "ttl");
 
   private final GrpcRunner runner;
   private final Convert convert;
@@ -62,9 +74,30 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
 
   private CollectionParams definition(CreateCollectionRequest request) {
     CollectionParams params = read(CREATION, request);
+    var settings = new SettingsMessages(convert.checks(), params);
+    settings.textFields(request.getTextFieldsMap());
+    settings.vectors(request.getVectorsMap());
+    if (request.hasTtl()) {
+      settings.ttl(request.getTtl());
+    }
     if (request.hasEmbedding()) {
       params.embedding(
           new String(Structs.json(request.getEmbedding(), "embedding"), StandardCharsets.UTF_8));
+    }
+    return params;
+  }
+
+  private CollectionParams change(AlterCollectionRequest request) {
+    CollectionParams params = read(CHANGE, request);
+    var settings = new SettingsMessages(convert.checks(), params);
+    settings.textFields(request.getTextFieldsMap());
+    settings.vectors(request.getVectorsMap());
+    if (request.hasTtl() && request.getRemoveTtl()) {
+      throw Checks.invalid("ttl and remove_ttl exclude each other", "remove_ttl");
+    } else if (request.hasTtl()) {
+      settings.ttl(request.getTtl());
+    } else if (request.getRemoveTtl()) {
+      params.ttl(Optional.empty());
     }
     return params;
   }
@@ -80,7 +113,7 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
         out,
         call -> {
           String name = convert.checks().collection(request.getName(), "name");
-          return changed(call, collections.alter(call.call(), name, read(CHANGE, request)));
+          return changed(call, collections.alter(call.call(), name, change(request)));
         });
   }
 
@@ -181,10 +214,11 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
             .setSchemaVersion(description.state().getSchemaStamp())
             .setRecords(description.records());
     for (DefinitionField field : DefinitionField.all()) {
-      if (!field.name().equals("schema")) {
+      if (field.storedIn().getJavaType() != FieldDescriptor.JavaType.MESSAGE) {
         field.described(definition).ifPresent(value -> set(message, field, value));
       }
     }
+    SettingsMessages.describe(definition, message);
     description.shards().forEach(shard -> message.addShardStates(shard(shard)));
     return message.build();
   }

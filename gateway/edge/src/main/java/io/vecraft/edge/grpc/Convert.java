@@ -142,19 +142,19 @@ final class Convert {
                 checks.vector(
                     floats(record.getVectorCount(), record::getVector),
                     Checks.under(path, "vector")));
-    String text =
-        record.getText().isEmpty() ? "" : checks.text(record.getText(), Checks.under(path, "text"));
     String id = record.getId().isEmpty() ? "" : checks.id(record.getId(), Checks.under(path, "id"));
     return new RecordParams(
-            id,
-            vector,
-            text,
-            metadata(record.hasMetadata(), record.getMetadata(), record.getMetadataJson(), path),
-            checks.condition(
-                record.getIfAbsent(),
-                stamp(record.getIfVersion(), Checks.under(path, "if_version")),
-                path))
-        .checked(path);
+        id,
+        vector,
+        record.getVectorsCount() == 0
+            ? Optional.empty()
+            : Optional.of(VectorMessages.read(record.getVectorsMap(), checks, path)),
+        record.getText().isEmpty() ? Optional.empty() : Optional.of(record.getText()),
+        metadata(record.hasMetadata(), record.getMetadata(), record.getMetadataJson(), path),
+        checks.condition(
+            record.getIfAbsent(),
+            stamp(record.getIfVersion(), Checks.under(path, "if_version")),
+            path));
   }
 
   /** Metadata in either form; empty where there is none. */
@@ -189,6 +189,7 @@ final class Convert {
       for (float value : view.vector()) {
         record.addVector(value);
       }
+      record.putAllVectors(VectorMessages.of(view.vectors()));
     }
     return record.build();
   }

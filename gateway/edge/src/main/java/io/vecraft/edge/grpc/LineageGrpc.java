@@ -212,10 +212,12 @@ final class LineageGrpc extends LineageServiceGrpc.LineageServiceImplBase {
     switch (operation.getKindCase()) {
       case UPSERT -> {
         message.setId(operation.getUpsert().getId());
+        operation.getUpsert().getNamedVectorsList().forEach(v -> message.addVectors(v.getName()));
         metadata(message, operation.getUpsert().getMetadata(), asJson);
       }
       case PATCH -> {
         message.setId(operation.getPatch().getId());
+        operation.getPatch().getVectorsList().forEach(v -> message.addVectors(v.getName()));
         metadata(message, operation.getPatch().getMetadata(), asJson);
       }
       case DELETE -> message.setId(operation.getDelete().getId());

@@ -107,7 +107,13 @@ final class RecordGrpc extends RecordServiceGrpc.RecordServiceImplBase {
                       request.getMetadata(),
                       request.getMetadataJson(),
                       ""),
-                  condition(request.getIfVersion()));
+                  condition(request.getIfVersion()),
+                  VectorMessages.patched(
+                      request.hasVector(),
+                      request.getVector(),
+                      request.getVectorsMap(),
+                      convert.checks(),
+                      ""));
           String collection = convert.collection(request.getCollection(), "collection");
           Ack ack = Convert.ack(request.getAck());
           return written(call, writes.patch(call.call(), collection, item, ack));

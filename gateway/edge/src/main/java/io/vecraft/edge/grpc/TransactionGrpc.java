@@ -87,7 +87,9 @@ final class TransactionGrpc extends TransactionServiceGrpc.TransactionServiceImp
                     patch.getMetadataJson(),
                     under),
                 checks.condition(
-                    false, Convert.stamp(patch.getIfVersion(), under + ".if_version"), under)));
+                    false, Convert.stamp(patch.getIfVersion(), under + ".if_version"), under),
+                VectorMessages.patched(
+                    patch.hasVector(), patch.getVector(), patch.getVectorsMap(), checks, under)));
       }
       case DELETE -> {
         var delete = operation.getDelete();

@@ -217,6 +217,22 @@ public final class JsonIn implements AutoCloseable {
     return parser.currentToken() == JsonToken.START_OBJECT;
   }
 
+  public boolean isNull() {
+    return parser.currentToken() == JsonToken.VALUE_NULL;
+  }
+
+  /** Whether the reader stands on an array whose first element is an array or a text. */
+  public boolean isArrayOfRows() {
+    if (parser.currentToken() != JsonToken.START_ARRAY) {
+      return false;
+    }
+    int at = (int) parser.currentTokenLocation().getByteOffset() + 1;
+    while (at < body.length && Character.isWhitespace(body[at])) {
+      at++;
+    }
+    return at < body.length && (body[at] == '[' || body[at] == '"');
+  }
+
   public boolean bool() {
     JsonToken token = parser.currentToken();
     if (token == JsonToken.VALUE_TRUE) {

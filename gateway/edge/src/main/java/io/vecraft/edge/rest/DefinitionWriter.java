@@ -1,11 +1,15 @@
 package io.vecraft.edge.rest;
 
+import com.google.protobuf.Message;
 import io.vecraft.edge.body.DefinitionField;
+import io.vecraft.edge.body.SearchSettings;
+import io.vecraft.edge.body.Table;
 import io.vecraft.edge.json.JsonOut;
 import io.vecraft.proto.journal.CollectionDefinition;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -27,12 +31,19 @@ final class DefinitionWriter {
       }
       enter(out, group, field.group());
       group = field.group();
-      if (field.name().equals("schema")) {
-        out.object("schema");
-        new TreeMap<>(definition.getSchemaMap()).forEach(out::text);
-        out.endObject();
-      } else {
-        value(out, field, value.get());
+      switch (field.name()) {
+        case "schema" -> {
+          out.object("schema");
+          new TreeMap<>(definition.getSchemaMap()).forEach(out::text);
+          out.endObject();
+        }
+        case "text_fields" ->
+            byName(out, field, SearchSettings.TEXT_FIELD, definition.getTextFieldsMap());
+        case "vectors" -> byName(out, field, SearchSettings.VECTOR, definition.getVectorsMap());
+        case "ttl" -> settings(out, field.name(), SearchSettings.EXPIRY, definition.getTtl());
+        case String name when field.isJson() ->
+            out.raw(name, value.get().toString().getBytes(StandardCharsets.UTF_8));
+        default -> value(out, field.name(), value.get());
       }
     }
     enter(out, group, "");
@@ -50,15 +61,27 @@ final class DefinitionWriter {
     }
   }
 
-  private static void value(JsonOut out, DefinitionField field, Object value) {
-    String name = field.name();
+  private static void byName(
+      JsonOut out, DefinitionField field, Table<?> table, Map<String, ? extends Message> entries) {
+    out.object(field.name());
+    new TreeMap<>(entries).forEach((name, stored) -> settings(out, name, table, stored));
+    out.endObject();
+  }
+
+  private static void settings(JsonOut out, String name, Table<?> table, Message stored) {
+    out.object(name);
+    SearchSettings.described(table, stored).forEach((setting, value) -> value(out, setting, value));
+    out.endObject();
+  }
+
+  private static void value(JsonOut out, String name, Object value) {
     switch (value) {
-      case String json when field.isJson() -> out.raw(name, json.getBytes(StandardCharsets.UTF_8));
       case String text -> out.text(name, text);
       case Boolean flag -> out.bool(name, flag);
+      case Float number when number == Math.rint(number) -> out.number(name, number.longValue());
       case Float number -> out.number(name, number.floatValue());
       case Number number -> out.number(name, number.longValue());
-      default -> throw new IllegalStateException(field.path() + " has no form in JSON");
+      default -> throw new IllegalStateException(name + " has no form in JSON");
     }
   }
 }

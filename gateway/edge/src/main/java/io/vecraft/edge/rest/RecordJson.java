@@ -5,9 +5,11 @@ import io.vecraft.coordinator.write.Lineage.DecidedRecord;
 import io.vecraft.edge.call.Journals;
 import io.vecraft.edge.json.JsonOut;
 import io.vecraft.journal.catalog.NodePool;
+import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Precondition;
 import io.vecraft.proto.journal.Record;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -45,11 +47,13 @@ final class RecordJson {
         out.text("id", upsert.getId())
             .number("dimension", upsert.getVector().size() / BYTES_OF_FLOAT)
             .raw("metadata", upsert.getMetadata().toByteArray());
+        vectorNames(out, upsert.getNamedVectorsList());
         precondition(out, upsert.getPrecondition());
       }
       case PATCH -> {
         var patch = operation.getPatch();
         out.text("id", patch.getId()).raw("metadata", patch.getMetadata().toByteArray());
+        vectorNames(out, patch.getVectorsList());
         precondition(out, patch.getPrecondition());
       }
       case DELETE -> {
@@ -106,6 +110,14 @@ final class RecordJson {
           KIND_NOT_SET -> {}
     }
     out.endObject();
+  }
+
+  private static void vectorNames(JsonOut out, List<NamedVector> vectors) {
+    if (!vectors.isEmpty()) {
+      out.array("vectors");
+      vectors.forEach(vector -> out.text(vector.getName()));
+      out.endArray();
+    }
   }
 
   private static void precondition(JsonOut out, Precondition precondition) {

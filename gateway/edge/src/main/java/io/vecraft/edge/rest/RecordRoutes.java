@@ -20,7 +20,6 @@ import io.vecraft.edge.body.QueryBody;
 import io.vecraft.edge.body.RecordBody;
 import io.vecraft.edge.body.TransactionBody;
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.call.ReadParams;
 import io.vecraft.edge.call.Reads;
 import io.vecraft.edge.call.StampText;
 import io.vecraft.edge.call.Writes;
@@ -107,12 +106,16 @@ final class RecordRoutes {
   }
 
   private Answer one(Exchange x, byte[] body) {
-    return one(x, collection(x), id(x), Include.ALL, x.read());
+    GetAnswer answer = reads.one(x.call(), collection(x), id(x), Include.ALL, x.read());
+    JsonOut out = new JsonOut(4_096).object();
+    if (answer.records().getFirst().vector().length == 0) {
+      // Released clients may rely on the field in this answer.
+      out.array("vector").endArray();
+    }
+    return one(out, answer, Include.ALL);
   }
 
-  private Answer one(Exchange x, String collection, String id, Include include, ReadParams read) {
-    GetAnswer answer = reads.one(x.call(), collection, id, include, read);
-    JsonOut out = new JsonOut(4_096).object();
+  private Answer one(JsonOut out, GetAnswer answer, Include include) {
     Writers.record(out, answer.records().getFirst(), include);
     Writers.consistency(out, answer.consistency());
     Writers.warnings(out, answer.warnings());
@@ -123,7 +126,14 @@ final class RecordRoutes {
     String collection = collection(x);
     QueryBody.Get params = bodies.query().get(body);
     if (params.single()) {
-      return one(x, collection, params.ids().getFirst(), params.include(), x.read(params.read()));
+      GetAnswer answer =
+          reads.one(
+              x.call(),
+              collection,
+              params.ids().getFirst(),
+              params.include(),
+              x.read(params.read()));
+      return one(new JsonOut(4_096).object(), answer, params.include());
     }
     GetAnswer answer =
         reads.get(x.call(), collection, params.ids(), params.include(), x.read(params.read()));

@@ -1,5 +1,6 @@
 package io.vecraft.edge.rest;
 
+import com.google.common.primitives.Floats;
 import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.read.ConsistencyInfo;
 import io.vecraft.coordinator.write.ItemResult;
@@ -9,8 +10,10 @@ import io.vecraft.edge.call.ReadParams;
 import io.vecraft.edge.call.SessionTokens;
 import io.vecraft.edge.json.JsonOut;
 import io.vecraft.journal.clock.Stamp;
+import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
+import io.vecraft.storage.rpc.WireBytes;
 import java.util.List;
 
 /** The parts that the bodies of several answers have. Safe for concurrent use. */
@@ -85,12 +88,40 @@ final class Writers {
   static void record(JsonOut out, RecordView record, Include include) {
     out.text("id", record.id());
     if (include.vector()) {
-      out.floats("vector", record.vector());
+      if (record.vector().length > 0) {
+        out.floats("vector", record.vector());
+      }
+      vectors(out, record.vectors());
     }
     if (include.metadata()) {
       out.raw("metadata", record.metadata());
     }
     out.stamp("version", record.version());
+  }
+
+  /** The field {@code vectors} of a record, where it has named ones. */
+  static void vectors(JsonOut out, List<NamedVector> vectors) {
+    if (vectors.isEmpty()) {
+      return;
+    }
+    out.object("vectors");
+    for (NamedVector vector : vectors) {
+      out.name(vector.getName());
+      if (vector.hasSparse()) {
+        out.object().array("indices");
+        vector.getSparse().getIndicesList().forEach(i -> out.number(Integer.toUnsignedLong(i)));
+        out.endArray()
+            .floats("values", Floats.toArray(vector.getSparse().getValuesList()))
+            .endObject();
+      } else if (vector.getMultiCount() > 0) {
+        out.array();
+        vector.getMultiList().forEach(row -> out.floats(WireBytes.floats(row)));
+        out.endArray();
+      } else {
+        out.floats(WireBytes.floats(vector.getDense()));
+      }
+    }
+    out.endObject();
   }
 
   /** The fields of an item's outcome, without braces. */

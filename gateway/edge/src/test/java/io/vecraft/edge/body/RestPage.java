@@ -18,7 +18,7 @@ public final class RestPage {
       [field tables](../gateway/edge/src/main/java/io/vecraft/edge/body); do not edit.
 
       A server describes the same calls, with their headers and responses, at `/openapi.json`.
-      Bodies are JSON. An unknown or repeated field is refused, and so is `null` as a field's value.
+      Bodies are JSON. An unknown or repeated field is refused, and so is `null` unless a field lists it.
       A flag such as `--max-k` stands for a [limit](limits.md) of the server.
       """;
 
@@ -28,6 +28,9 @@ public final class RestPage {
   private static final Map<String, String> FORMATS =
       Map.ofEntries(
           Map.entry("WrittenVector", "[vector](writing.md)"),
+          Map.entry("WrittenNamedVectors", "[vectors by name](writing.md#named-vectors)"),
+          Map.entry("TextFields", "[TextField](#textfield) by path"),
+          Map.entry("VectorDefinitions", "[VectorDefinition](#vectordefinition) by name"),
           Map.entry("Filter", "[filter](filters.md)"),
           Map.entry("RecordId", "[id](writing.md#upserts)"),
           Map.entry("CollectionName", "[name](collections.md)"),

@@ -1,0 +1,174 @@
+package io.vecraft.edge.call;
+
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.Warning;
+import io.vecraft.coordinator.read.QueryProcessor;
+import io.vecraft.coordinator.write.RecordText;
+import io.vecraft.coordinator.write.WriteItem;
+import io.vecraft.journal.api.TextFields;
+import io.vecraft.proto.journal.CollectionDefinition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
+
+/**
+ * Turns the records of a request into upserts. Safe for concurrent use.
+ *
+ * <ul>
+ *   <li>A record's text is the field {@code text} of its metadata. The collection's embedding also
+ *       makes a vector of it, unless the record brings one.
+ *   <li>A text that would be neither embedded nor searched is refused, as in the first releases.
+ *   <li>A record without the default vector of its collection gets a warning, unless it has the
+ *       field {@code vectors} and so states which vectors it has.
+ * </ul>
+ */
+final class Upserts {
+  private static final String NO_VECTOR = "no_vector";
+  private static final float[] NONE = {};
+
+  /** Stands for the default collection before its first vector has created it. */
+  private static final CollectionDefinition PLAIN =
+      CollectionDefinition.newBuilder().setDimension(1).build();
+
+  private final TextEmbedder texts;
+  private final QueryProcessor query;
+  private final Checks checks;
+
+  Upserts(TextEmbedder texts, QueryProcessor query, Checks checks) {
+    this.query = query;
+    this.texts = texts;
+    this.checks = checks;
+  }
+
+  /**
+   * The upserts for one collection, in the order of the records. Blocks.
+   *
+   * @param path of the record at a position, for messages
+   */
+  List<WriteItem.Upsert> of(
+      Call call, String collection, List<RecordParams> records, IntFunction<String> path) {
+    // Records that have a vector and no text are the same in every collection.
+    boolean plain = records.stream().allMatch(r -> r.vector().isPresent() && r.text().isEmpty());
+    CollectionDefinition definition = plain ? PLAIN : definition(call, collection, records);
+    var upserts = new ArrayList<WriteItem.Upsert>(records.size());
+    var embedded = new ArrayList<Integer>();
+    for (int i = 0; i < records.size(); i++) {
+      RecordParams record = records.get(i);
+      WriteItem.Upsert upsert =
+          plain
+              ? upsert(record, record.metadata(), "")
+              : checked(call, record, definition, path.apply(i));
+      if (!upsert.text().isEmpty()) {
+        embedded.add(i);
+      }
+      upserts.add(upsert);
+    }
+    if (!embedded.isEmpty()) {
+      List<String> wanted = embedded.stream().map(i -> upserts.get(i).text()).toList();
+      float[][] made =
+          texts.embedDocuments(
+              call, collection, wanted, i -> Checks.under(path.apply(embedded.get(i)), "text"));
+      for (int i = 0; i < made.length; i++) {
+        WriteItem.Upsert u = upserts.get(embedded.get(i));
+        upserts.set(
+            embedded.get(i),
+            new WriteItem.Upsert(
+                u.id(), made[i], u.metadata(), u.text(), u.condition(), u.vectors()));
+      }
+    }
+    return upserts;
+  }
+
+  private CollectionDefinition definition(
+      Call call, String collection, List<RecordParams> records) {
+    try {
+      CollectionDefinition known = texts.definition(collection);
+      // Another gateway may have added a text field a moment ago.
+      boolean refuses =
+          !keepsText(known)
+              && records.stream().anyMatch(r -> r.text().isPresent() && !embeds(known, r));
+      return refuses ? query.describe(collection, call.deadline()).state().getDefinition() : known;
+    } catch (VecraftException e) {
+      if (e.code() == ErrorCode.COLLECTION_NOT_FOUND
+          && collection.equals(Checks.DEFAULT_COLLECTION)) {
+        return PLAIN;
+      }
+      throw e;
+    }
+  }
+
+  private static boolean keepsText(CollectionDefinition definition) {
+    return definition.getTextFieldsCount() > 0 || definition.getDimension() == 0;
+  }
+
+  private static boolean embeds(CollectionDefinition definition, RecordParams record) {
+    return record.vector().isEmpty() && !definition.getEmbeddingJson().isEmpty();
+  }
+
+  /** The upsert; it has a text if its vector is still to be made of that. */
+  private WriteItem.Upsert checked(
+      Call call, RecordParams record, CollectionDefinition definition, String path) {
+    if (record.text().isEmpty()) {
+      checkVector(call, record, definition, path);
+      return upsert(record, record.metadata(), "");
+    }
+    String text = record.text().get();
+    String field = Checks.under(path, "text");
+    if (!keepsText(definition)) {
+      if (record.vector().isPresent()) {
+        throw Checks.invalid(
+            "vector and text exclude each other in a collection without text_fields: add those, or"
+                + " put the text into the metadata",
+            field);
+      }
+      // Without an embedding, the embedder refuses it.
+      return upsert(record, record.metadata(), checks.text(text, field));
+    }
+    Optional<byte[]> withText = RecordText.added(record.metadata(), text);
+    byte[] metadata = withText.map(json -> checks.metadata(json, field)).orElse(record.metadata());
+    if (embeds(definition, record)) {
+      return upsert(record, metadata, checks.text(text, field));
+    }
+    if (withText.isEmpty() && !RecordText.in(metadata).equals(record.text())) {
+      throw Checks.invalid(
+          "text is stored as metadata.%s, which has another value: give one of the two"
+              .formatted(TextFields.DEFAULT),
+          field);
+    }
+    checkVector(call, record, definition, path);
+    return upsert(record, metadata, "");
+  }
+
+  private static void checkVector(
+      Call call, RecordParams record, CollectionDefinition definition, String path) {
+    if (record.vector().isPresent()
+        || record.vectors().isPresent()
+        || definition.getDimension() == 0) {
+      return;
+    }
+    String field = Checks.under(path, "vector");
+    if (record.text().isEmpty() && record.metadata().length == 0) {
+      throw Checks.invalid(
+          "the record is empty: vector, vectors, text or metadata is needed", field);
+    }
+    call.warnings()
+        .add(
+            new Warning(
+                NO_VECTOR,
+                field,
+                "a record has no vector, so no search by vector finds it; if that is intended, give"
+                    + " it \"vectors\": {}"));
+  }
+
+  private static WriteItem.Upsert upsert(RecordParams record, byte[] metadata, String text) {
+    return new WriteItem.Upsert(
+        record.id(),
+        record.vector().orElse(NONE),
+        metadata,
+        text,
+        record.condition(),
+        record.vectors().orElse(List.of()));
+  }
+}
