@@ -21,6 +21,7 @@ from pathlib import Path
 from typing import Any
 
 import httpx
+import pytest
 
 from pages import Command, Reader, sections, text_of
 from program import HOME, Program, Server, until
@@ -385,6 +386,7 @@ def follow(page: str, session: Session) -> None:
         session.stop_others()
 
 
+@pytest.mark.long
 def test_recovery(program: Program) -> None:
     follow("recovery.md", Session(program))
 

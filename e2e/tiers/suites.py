@@ -48,11 +48,15 @@ SIMULATION_SEEDS = {Tier.QUICK: 500, Tier.DEFAULT: 2_000, Tier.ALL: 10_000}
 # The modules that check the API description, the charts, the architecture and the documents.
 CHECKS_FIRST = ("gateway/edge", "operator/kubernetes", "gateway/cli", "gateway/program")
 
+# Begun late, one of these would run alone at the end.
+LONGEST = ("kubernetes", "launcher", "ClusterFaultsTest")
+
 
 def suites(tier: Tier) -> list[Suite]:
-    """Returns the suites of a tier: the quick ones first, within a tier as they are listed."""
+    """Returns the suites of a tier: the quick ones first, within a tier the longest ones."""
     listed = [*_modules(), *_interfaces(), *_end_to_end(tier)]
-    return sorted((suite for suite in listed if suite.tier <= tier), key=lambda s: s.tier)
+    chosen = [suite for suite in listed if suite.tier <= tier]
+    return sorted(chosen, key=lambda suite: (suite.tier, suite.target not in LONGEST))
 
 
 def _modules() -> Iterator[Suite]:
@@ -65,7 +69,7 @@ def _modules() -> Iterator[Suite]:
 
 
 def _interfaces() -> Iterator[Suite]:
-    """The suites that use the program from outside. Long ones start early, to end with the rest."""
+    """The suites that use the program from outside."""
     engine, etcd = frozenset([Need.ENGINE]), frozenset([Need.ETCD])
     yield Suite("kubernetes", Tier.DEFAULT, engine)
     yield Suite("kubernetes", Tier.ALL, engine | {Need.MINIO}, long=True)
