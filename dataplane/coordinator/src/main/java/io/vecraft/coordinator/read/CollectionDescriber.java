@@ -32,10 +32,9 @@ final class CollectionDescriber {
   }
 
   CollectionDescription describe(String collection, Deadline deadline) {
-    Optional<CollectionState> known = cluster.catalogs().current().collection(collection);
+    Optional<CollectionState> known = cluster.catalogs().current().resolve(collection);
     return description(
-        known.orElseGet(() -> cluster.catalogs().refresh().requireCollection(collection)),
-        deadline);
+        known.orElseGet(() -> cluster.catalogs().refresh().requireResolved(collection)), deadline);
   }
 
   List<CollectionDescription> list(Deadline deadline) {

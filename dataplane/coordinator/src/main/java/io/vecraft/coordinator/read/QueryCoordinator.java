@@ -9,6 +9,7 @@ import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.read.ReadPlanner.ShardChoice;
 import io.vecraft.journal.catalog.ShardHash;
 import io.vecraft.journal.clock.Stamp;
+import io.vecraft.storage.read.LargeRecords;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.VersionView;
 import java.util.ArrayList;
@@ -110,10 +111,11 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
     }
     var records = new ArrayList<RecordView>(found.size());
     var missing = new ArrayList<String>();
+    var all = new LargeRecords();
     for (String id : request.ids()) {
       RecordView record = found.get(id);
       if (record != null) {
-        records.add(record);
+        records.add(all.admit(record, "ids"));
       } else if (asked.contains(id)) {
         missing.add(id);
       }
@@ -183,8 +185,13 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
           "id");
     }
     Optional<String> cursor = Optional.empty();
-    if (versions.size() > request.limit()) {
-      versions = versions.subList(0, request.limit());
+    var large = new LargeRecords();
+    int size = 0;
+    while (size < Math.min(versions.size(), request.limit()) && !large.fillPage()) {
+      large.add(versions.get(size++).metadata());
+    }
+    if (versions.size() > size) {
+      versions = versions.subList(0, size);
       cursor = Optional.of(Long.toString(versions.getLast().version()));
     }
     return new HistoryAnswer(

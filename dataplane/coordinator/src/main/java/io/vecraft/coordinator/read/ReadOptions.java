@@ -1,6 +1,7 @@
 package io.vecraft.coordinator.read;
 
 import io.vecraft.common.Deadline;
+import io.vecraft.coordinator.AliasGuard;
 import java.util.OptionalLong;
 
 /**
@@ -14,6 +15,7 @@ import java.util.OptionalLong;
  * @param asOf read at exactly this stamp; the other demands on freshness are then ignored
  * @param allowPartial answer from the shards that could be read instead of failing
  * @param deadline when the answer is due
+ * @param aliases what must hold if the collection is named by an alias
  */
 public record ReadOptions(
     ConsistencyLevel level,
@@ -22,7 +24,28 @@ public record ReadOptions(
     long sessionStamp,
     OptionalLong asOf,
     boolean allowPartial,
-    Deadline deadline) {
+    Deadline deadline,
+    AliasGuard aliases) {
+
+  /** For a caller that may read every collection. */
+  public ReadOptions(
+      ConsistencyLevel level,
+      long maxStalenessMs,
+      long minRequiredStamp,
+      long sessionStamp,
+      OptionalLong asOf,
+      boolean allowPartial,
+      Deadline deadline) {
+    this(
+        level,
+        maxStalenessMs,
+        minRequiredStamp,
+        sessionStamp,
+        asOf,
+        allowPartial,
+        deadline,
+        AliasGuard.NONE);
+  }
 
   /** A read at the level with no further demands. */
   public static ReadOptions of(ConsistencyLevel level, Deadline deadline) {
@@ -35,10 +58,23 @@ public record ReadOptions(
         ConsistencyLevel.EVENTUAL, 0, 0, 0, OptionalLong.of(stamp), false, deadline);
   }
 
+  /** A further part of the same caller's read, at exactly that stamp. */
+  public ReadOptions at(long stamp) {
+    return new ReadOptions(
+        ConsistencyLevel.EVENTUAL,
+        0,
+        0,
+        0,
+        OptionalLong.of(stamp),
+        allowPartial,
+        deadline,
+        aliases);
+  }
+
   /** The same within a session. */
   public ReadOptions inSession(long stamp) {
     return new ReadOptions(
-        level, maxStalenessMs, minRequiredStamp, stamp, asOf, allowPartial, deadline);
+        level, maxStalenessMs, minRequiredStamp, stamp, asOf, allowPartial, deadline, aliases);
   }
 
   /**
@@ -47,6 +83,6 @@ public record ReadOptions(
    */
   ReadOptions withAllShards() {
     return new ReadOptions(
-        level, maxStalenessMs, minRequiredStamp, sessionStamp, asOf, false, deadline);
+        level, maxStalenessMs, minRequiredStamp, sessionStamp, asOf, false, deadline, aliases);
   }
 }

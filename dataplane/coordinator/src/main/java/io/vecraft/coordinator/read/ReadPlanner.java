@@ -65,8 +65,11 @@ final class ReadPlanner {
     if (options.level() == ConsistencyLevel.STRONG && options.asOf().isEmpty()) {
       return Optional.empty();
     }
-    Optional<CollectionState> found = cluster.catalogs().current().collection(name);
-    if (found.isEmpty()) {
+    // Read before the catalog, which then has every change up to it.
+    long synced = barrierStamp.get();
+    Catalog catalog = cluster.catalogs().current();
+    Optional<CollectionState> found = catalog.resolve(name);
+    if (found.isEmpty() || !options.aliases().accepts(name, found.get())) {
       return Optional.empty();
     }
     CollectionState collection = found.get();
@@ -77,6 +80,12 @@ final class ReadPlanner {
     long enough = floor;
     if (bounded(options)) {
       enough = Math.max(floor, cluster.clock().samples().freshEnough(boundNanos(options), now));
+    }
+    // In a cluster, another process may have moved the alias before what this read must see.
+    if (cluster.startStamp() == 0
+        && enough > Math.max(synced, catalog.stamp())
+        && catalog.isAlias(name)) {
+      return Optional.empty();
     }
     for (ShardId shard : shards) {
       var reader = cluster.replicas().pick(shard, enough);
@@ -119,11 +128,11 @@ final class ReadPlanner {
     if (cluster.startStamp() == 0 || stamp != cluster.clock().latest()) {
       return Optional.empty();
     }
-    Optional<CollectionState> collection = cluster.catalogs().current().collection(name);
+    Optional<CollectionState> collection = cluster.catalogs().current().resolve(name);
     if (collection.isEmpty() || floor(collection.get(), options) > stamp) {
       return Optional.empty();
     }
-    return atOnce(name, ReadOptions.asOf(stamp, options.deadline()), ShardChoice.ALL, now)
+    return atOnce(name, options.at(stamp), ShardChoice.ALL, now)
         .map(p ->
             new ReadPlan(p.collection(), p.targets(), p.shardsTotal(), stamp, 0, true, List.of()));
   }
@@ -165,7 +174,7 @@ final class ReadPlanner {
       return synced(name, options, wanted, startedNanos);
     } catch (VecraftException e) {
       if (e.code() == ErrorCode.DEADLINE_EXCEEDED
-          && cluster.catalogs().current().collection(name).filter(this::isReplaying).isPresent()) {
+          && cluster.catalogs().current().resolve(name).filter(this::isReplaying).isPresent()) {
         throw new VecraftException(
             ErrorCode.NOT_READY,
             ("collection %s is still being replayed from the journal after the start of the server,"
@@ -223,7 +232,7 @@ final class ReadPlanner {
         cluster
             .catalogs()
             .current()
-            .collection(name)
+            .resolve(name)
             .map(known -> partitions(known, wanted))
             .orElse(Set.of());
     for (int attempt = 1; attempt <= ROUTE_ATTEMPTS; attempt++) {
@@ -235,7 +244,7 @@ final class ReadPlanner {
                   options.deadline());
       Catalog catalog = cluster.catalogAt(barrier);
       barrierStamp.accumulateAndGet(barrier.stamp(), Math::max);
-      CollectionState collection = catalog.requireCollection(name);
+      CollectionState collection = options.aliases().check(name, catalog.requireResolved(name));
       partitions = partitions(collection, wanted);
       if (barrier.closed().containsAll(partitions)) {
         return new Routed(collection, barrier);
@@ -263,7 +272,7 @@ final class ReadPlanner {
       this.wanted = wanted;
       this.known =
           options.level() == ConsistencyLevel.STRONG && options.asOf().isEmpty()
-              ? cluster.catalogs().current().collection(name)
+              ? cluster.catalogs().current().resolve(name)
               : Optional.empty();
     }
 

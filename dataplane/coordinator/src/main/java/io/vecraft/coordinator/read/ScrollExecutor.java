@@ -4,6 +4,8 @@ import io.vecraft.common.Deadline;
 import io.vecraft.coordinator.CheckedFilter;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.read.ReadPlanner.ShardChoice;
+import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.storage.read.LargeRecords;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.ShardReader;
 import java.util.ArrayList;
@@ -47,8 +49,8 @@ final class ScrollExecutor implements AutoCloseable {
   }
 
   private ScrollAnswer nextPage(ScrollRequestSpec request, ScrollCursor cursor) {
-    ReadOptions options = ReadOptions.asOf(cursor.asOf(), request.options().deadline());
-    ReadPlan plan = planner.plan(request.collection(), options, ShardChoice.ALL);
+    ReadOptions options = request.options().at(cursor.asOf()).withAllShards();
+    ReadPlan plan = planner.plan(collection(request, cursor), options, ShardChoice.ALL);
     if (plan.collection().getId() != cursor.collectionId()
         || cursor.filterDigest() != ScrollCursor.digest(request.filter())
         || cursor.shard() < 0
@@ -61,6 +63,17 @@ final class ScrollExecutor implements AutoCloseable {
             ? cursor.pins()
             : pins.open(replicas(plan, options.deadline()), plan.asOf());
     return page(request, checked, plan, cursor, name);
+  }
+
+  /** A scroll through an alias stays with the collection in which it began. */
+  private String collection(ScrollRequestSpec request, ScrollCursor cursor) {
+    Catalog catalog = cluster.catalogs().current();
+    String name = request.collection();
+    return catalog
+        .collection(cursor.collectionId())
+        .filter(began -> catalog.isAlias(name))
+        .map(began -> request.options().aliases().check(name, began).getDefinition().getName())
+        .orElse(name);
   }
 
   private List<List<ShardReader>> replicas(ReadPlan plan, Deadline deadline) {
@@ -88,8 +101,11 @@ final class ScrollExecutor implements AutoCloseable {
     var records = new ArrayList<RecordView>();
     int shard = from.shard();
     String after = from.afterId();
+    var large = new LargeRecords();
     try {
-      while (shard < plan.targets().size() && records.size() < request.limit()) {
+      while (shard < plan.targets().size()
+          && records.size() < request.limit()
+          && !large.fillPage()) {
         request.options().deadline().check("reading a page");
         int wanted = request.limit() - records.size();
         Optional<String> afterId = after.isEmpty() ? Optional.empty() : Optional.of(after);
@@ -101,7 +117,9 @@ final class ScrollExecutor implements AutoCloseable {
                 request.options().deadline(),
                 r -> r.scroll(checked.filter(), afterId, wanted, plan.asOf(), request.include()));
         records.addAll(page);
-        if (page.size() < wanted) {
+        page.forEach(large::add);
+        // A page that large records fill is short also before the end of its shard.
+        if (page.isEmpty() || (page.size() < wanted && !large.fillPage())) {
           shard++;
           after = "";
         } else {

@@ -1,7 +1,6 @@
 package io.vecraft.coordinator.read;
 
 import io.vecraft.common.error.VecraftException;
-import java.util.OptionalLong;
 
 /** A batch as single searches, for query processors of a release that has no call for batches. */
 public final class SingleSearches {
@@ -12,15 +11,7 @@ public final class SingleSearches {
     var rows = new SearchRows(request);
     ReadOptions asked = request.options();
     SearchAnswer first = search(query, request, 0, asked);
-    var then =
-        new ReadOptions(
-            ConsistencyLevel.EVENTUAL,
-            0,
-            0,
-            0,
-            OptionalLong.of(first.consistency().asOf()),
-            asked.allowPartial(),
-            asked.deadline());
+    ReadOptions then = asked.at(first.consistency().asOf());
     return rows.run(true, row -> row == 0 ? first : search(query, request, row, then));
   }
 

@@ -41,10 +41,16 @@ final class BatchWriter {
   private final Appender appender;
   private final CollectionRouter router;
   private final WriteLimits limits;
+  private final ItemOperations.Factory operations;
   private final OutcomeReader outcomes;
 
   BatchWriter(
-      ClusterAccess cluster, Appender appender, CollectionRouter router, WriteLimits limits) {
+      ClusterAccess cluster,
+      Appender appender,
+      CollectionRouter router,
+      WriteLimits limits,
+      ItemOperations.Factory operations) {
+    this.operations = operations;
     this.cluster = cluster;
     this.appender = appender;
     this.router = router;
@@ -56,6 +62,7 @@ final class BatchWriter {
    * One request.
    *
    * @param context who writes
+   * @param name of the collection, or an alias
    * @param items with ids
    * @param list name of the list in the request, for messages
    * @param digest of the request
@@ -63,6 +70,7 @@ final class BatchWriter {
    */
   record Request(
       WriteContext context,
+      String name,
       List<? extends WriteItem> items,
       String list,
       ByteString digest,
@@ -98,7 +106,11 @@ final class BatchWriter {
         if (attempt > 1) {
           collection =
               router.again(
-                  request.context(), collection, shards(request, collection, pending), attempt);
+                  request.context(),
+                  request.name(),
+                  collection,
+                  shards(request, collection, pending),
+                  attempt);
         }
         Routed routed = route(request, collection, pending, attempt > 1);
         collection = routed.collection();
@@ -153,19 +165,20 @@ final class BatchWriter {
       return grouped(request, known, pending, apart);
     } catch (VecraftException e) {
       // The definition that the items do not fit may be an old one.
-      return grouped(request, router.newer(known).orElseThrow(() -> e), pending, apart);
+      CollectionState newer =
+          router.newer(request.context(), request.name(), known).orElseThrow(() -> e);
+      return grouped(request, newer, pending, apart);
     }
   }
 
   /** By partition, or by shard if they are to stay apart. */
-  private static Routed grouped(
+  private Routed grouped(
       Request request, CollectionState collection, List<Integer> pending, boolean apart) {
-    var validation = new WriteValidation(collection.getDefinition());
+    ItemOperations made = operations.of(request.context(), collection);
     var groups = new TreeMap<Integer, Group>();
     for (int position : pending) {
       String field = request.list() + "[" + position + "]";
-      Operation operation =
-          Operations.of(collection, validation.checked(request.items().get(position), field));
+      Operation operation = made.alone(request.items().get(position), field);
       int partition = collection.getPlacements(operation.getShard()).getPartition();
       Group group =
           groups.computeIfAbsent(

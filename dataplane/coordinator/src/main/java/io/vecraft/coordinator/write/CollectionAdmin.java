@@ -2,12 +2,15 @@ package io.vecraft.coordinator.write;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.proto.journal.AliasAction;
 import io.vecraft.proto.journal.ApiKey;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 
 /**
  * Collections, keys, nodes that leave, and how many partitions there are: records of the SYSTEM
@@ -52,10 +55,19 @@ public interface CollectionAdmin {
   Changed alter(WriteContext context, Optional<String> owner, String name, Alteration alteration);
 
   /**
-   * Exchanges the names and owners of two collections, at one moment for all readers. Returns what
-   * the session's next token holds.
+   * Exchanges the names, aliases and owners of two collections, at one moment for all readers.
+   * Returns what the session's next token holds.
    */
   long swap(WriteContext context, String first, String second);
+
+  /**
+   * Sets and removes aliases, all or none. Acknowledged once no partition takes a write that was
+   * routed by their former meaning. Returns what the session's next token holds.
+   */
+  long changeAliases(WriteContext context, List<AliasAction> actions);
+
+  /** The aliases that are in force, each with the name of its collection. */
+  SortedMap<String, String> aliases();
 
   /**
    * Drops a collection. Acknowledged once no partition takes writes of it.

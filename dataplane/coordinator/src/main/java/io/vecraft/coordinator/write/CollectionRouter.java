@@ -18,26 +18,35 @@ final class CollectionRouter {
   private final ClusterAccess cluster;
   private final CollectionAdmin admin;
   private final ShardAnnouncer opener;
+  private final int metadataBytesMax;
 
-  CollectionRouter(ClusterAccess cluster, CollectionAdmin admin, ShardAnnouncer opener) {
+  CollectionRouter(
+      ClusterAccess cluster, CollectionAdmin admin, ShardAnnouncer opener, int metadataBytesMax) {
+    this.metadataBytesMax = metadataBytesMax;
     this.cluster = cluster;
     this.admin = admin;
     this.opener = opener;
   }
 
-  /** The collection as it is known; asked for once when it is not. */
-  CollectionState find(String name) {
+  /** The collection of a name or an alias as it is known; asked for once when it is not. */
+  CollectionState find(WriteContext context, String name) {
     return cluster
         .catalogs()
         .current()
-        .collection(name)
-        .orElseGet(() -> cluster.catalogs().refresh().requireCollection(name));
+        .resolve(name)
+        .filter(found -> context.aliases().accepts(name, found))
+        .orElseGet(() -> newest(context, name));
+  }
+
+  /** The collection of a name or an alias as it is now. */
+  CollectionState newest(WriteContext context, String name) {
+    return context.aliases().check(name, cluster.catalogs().refresh().requireResolved(name));
   }
 
   /** As {@link #find}, but the default collection is made for its first vector. */
   CollectionState findOrMake(WriteContext context, String name, List<? extends WriteItem> items) {
     try {
-      return find(name);
+      return find(context, name);
     } catch (VecraftException e) {
       boolean makes =
           e.code() == ErrorCode.COLLECTION_NOT_FOUND
@@ -59,7 +68,7 @@ final class CollectionRouter {
             .setDimension(dimension)
             .build();
     // A request that is refused must not leave a collection behind.
-    var validation = new WriteValidation(DefinitionRules.complete(definition));
+    var validation = new WriteValidation(DefinitionRules.complete(definition), metadataBytesMax);
     for (int i = 0; i < items.size(); i++) {
       var unused = validation.checked(items.get(i), "vectors[" + i + "]");
     }
@@ -69,7 +78,7 @@ final class CollectionRouter {
       if (e.code() != ErrorCode.COLLECTION_EXISTS) {
         throw e;
       }
-      return cluster.catalogs().refresh().requireCollection(definition.getName());
+      return newest(context, definition.getName());
     }
   }
 
@@ -78,13 +87,17 @@ final class CollectionRouter {
    * newer than what was used, its partitions have not been told of it: then they are, but of shards
    * that are on their way, which only control opens.
    *
+   * @param name as the request has it; it may stand for another collection by now
    * @param shards those that the answer was about
    */
   CollectionState again(
-      WriteContext context, CollectionState used, Collection<Integer> shards, int attempt) {
+      WriteContext context,
+      String name,
+      CollectionState used,
+      Collection<Integer> shards,
+      int attempt) {
     Appender.requireTime(context.deadline());
-    CollectionState now =
-        cluster.catalogs().refresh().requireCollection(used.getDefinition().getName());
+    CollectionState now = newest(context, name);
     if (now.equals(used)) {
       List<Integer> closed = shards.stream().filter(s -> !MovedRetry.isMoving(now, s)).toList();
       if (!closed.isEmpty()) {
@@ -107,11 +120,12 @@ final class CollectionRouter {
   }
 
   /** The collection as it is now, if that is newer than what was used. */
-  Optional<CollectionState> newer(CollectionState used) {
+  Optional<CollectionState> newer(WriteContext context, String name, CollectionState used) {
     return cluster
         .catalogs()
         .refresh()
-        .collection(used.getDefinition().getName())
+        .resolve(name)
+        .map(now -> context.aliases().check(name, now))
         .filter(now -> !now.equals(used));
   }
 }

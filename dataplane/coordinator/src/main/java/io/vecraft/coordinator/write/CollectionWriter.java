@@ -82,7 +82,8 @@ final class CollectionWriter {
     ByteString digest = DefinitionDigest.ofCreation(complete);
     Outcome outcome = system.append(context, create, digest);
     if (outcome instanceof Outcome.Failed(VecraftException error)) {
-      if (error.code() != ErrorCode.COLLECTION_EXISTS) {
+      if (error.code() != ErrorCode.COLLECTION_EXISTS
+          || cluster.catalogs().refresh().isAlias(complete.getName())) {
         throw error;
       }
       return existing(context, creation);
@@ -214,7 +215,8 @@ final class CollectionWriter {
               .toList();
     } else {
       // The first attempt may have ended between the SYSTEM record and the fences.
-      id = droppedBy(context).orElseThrow(() -> notFound(name));
+      // Otherwise the catalog says why the name is none of a collection.
+      id = droppedBy(context).orElseGet(() -> catalog.requireCollection(name).getId());
     }
     Operation drop =
         Operation.newBuilder()

@@ -2,11 +2,14 @@ package io.vecraft.coordinator.write;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.vecraft.coordinator.ClusterAccess;
+import io.vecraft.proto.journal.AliasAction;
 import io.vecraft.proto.journal.ApiKey;
 import io.vecraft.proto.journal.CollectionDefinition;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 
 /**
  * The administration of collections, keys and the cluster as SYSTEM records: {@link
@@ -16,6 +19,7 @@ public final class JournalCollectionAdmin implements CollectionAdmin {
   private final CollectionWriter collections;
   private final LevelRaiser levels;
   private final NameSwap names;
+  private final AliasWriter aliases;
   private final KeyWriter keys;
   private final ClusterWriter cluster;
 
@@ -24,6 +28,7 @@ public final class JournalCollectionAdmin implements CollectionAdmin {
     var system = new SystemAppender(access, guard, levels);
     this.collections = new CollectionWriter(access, system, levels);
     this.names = new NameSwap(access, system, collections);
+    this.aliases = new AliasWriter(access, system, collections);
     this.keys = new KeyWriter(access, system);
     this.cluster = new ClusterWriter(access, system);
   }
@@ -43,6 +48,16 @@ public final class JournalCollectionAdmin implements CollectionAdmin {
   @Override
   public long swap(WriteContext context, String first, String second) {
     return names.run(context, first, second);
+  }
+
+  @Override
+  public long changeAliases(WriteContext context, List<AliasAction> actions) {
+    return aliases.change(context, actions);
+  }
+
+  @Override
+  public SortedMap<String, String> aliases() {
+    return aliases.all();
   }
 
   @Override

@@ -4,32 +4,42 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.index.metadata.MetadataJson;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The write path over a journal: see {@link BatchWriter} and {@link TransactionWriter}. */
 public final class JournalWritePath implements WritePath {
   private final CollectionRouter router;
   private final BatchWriter batches;
   private final TransactionWriter transactions;
-  private final FilterDeleter filterDeletes;
+  private final FilterWriter filtered;
   private final RequestIdGuard guard;
 
   /**
    * A write path.
    *
    * @param versionsMax versions that a record may have in its time-travel window, at least 1
+   * @param metadataBytesMax of one record; a smaller limit than that of the first releases is the
+   *     caller's to check
    */
   public JournalWritePath(
-      ClusterAccess cluster, CollectionAdmin admin, RequestIdGuard guard, int versionsMax) {
+      ClusterAccess cluster,
+      CollectionAdmin admin,
+      RequestIdGuard guard,
+      int versionsMax,
+      int metadataBytesMax) {
     this.guard = guard;
     var limits =
         new WriteLimits(new VersionLimit(cluster, versionsMax), new CapacityLimit(cluster));
     var appender = new Appender(cluster.journal(), admin.levels());
-    this.router = new CollectionRouter(cluster, admin, new ShardAnnouncer(appender));
-    this.batches = new BatchWriter(cluster, appender, router, limits);
-    this.transactions = new TransactionWriter(cluster, appender, router, limits);
-    this.filterDeletes = new FilterDeleter(cluster, appender, router);
+    int bytesMax = Math.max(metadataBytesMax, MetadataJson.BYTES_MAX);
+    var operations = new ItemOperations.Factory(cluster, admin.levels(), bytesMax);
+    this.router = new CollectionRouter(cluster, admin, new ShardAnnouncer(appender), bytesMax);
+    this.batches = new BatchWriter(cluster, appender, router, limits, operations);
+    this.transactions = new TransactionWriter(cluster, appender, router, limits, operations);
+    this.filtered = new FilterWriter(cluster, appender, router, operations);
   }
 
   @Override
@@ -39,7 +49,7 @@ public final class JournalWritePath implements WritePath {
     WriteValidation.checkIds(items, "vectors");
     var digest = RequestDigest.ofItems("upsert", collection, items);
     List<WriteItem.Upsert> named = named(context, items);
-    var request = new BatchWriter.Request(context, named, "vectors", digest, ack);
+    var request = new BatchWriter.Request(context, collection, named, "vectors", digest, ack);
     return guard.guarded(
         context,
         digest,
@@ -61,8 +71,9 @@ public final class JournalWritePath implements WritePath {
     List<WriteItem> items = List.of(item);
     WriteValidation.checkIds(items, "vectors");
     var digest = RequestDigest.ofItems("patch", collection, items);
-    var request = new BatchWriter.Request(context, items, "vectors", digest, ack);
-    return guard.guarded(context, digest, () -> batches.write(request, router.find(collection)));
+    var request = new BatchWriter.Request(context, collection, items, "vectors", digest, ack);
+    return guard.guarded(
+        context, digest, () -> batches.write(request, router.find(context, collection)));
   }
 
   @Override
@@ -71,17 +82,26 @@ public final class JournalWritePath implements WritePath {
     requireSome(items.size(), "ids");
     WriteValidation.checkIds(items, "ids");
     var digest = RequestDigest.ofItems("delete", collection, items);
-    var request = new BatchWriter.Request(context, items, "ids", digest, ack);
-    return guard.guarded(context, digest, () -> batches.write(request, router.find(collection)));
+    var request = new BatchWriter.Request(context, collection, items, "ids", digest, ack);
+    return guard.guarded(
+        context, digest, () -> batches.write(request, router.find(context, collection)));
   }
 
   @Override
-  public DeleteByFilterAnswer deleteByFilter(
+  public FilterAnswer deleteByFilter(
       WriteContext context, String collection, Filter filter, Ack ack) {
-    return guard.guarded(
-        context,
-        FilterDeleter.digest(collection, filter),
-        () -> filterDeletes.delete(context, collection, filter, ack));
+    return write(new FilterWriter.Request(context, collection, filter, Optional.empty(), ack));
+  }
+
+  @Override
+  public FilterAnswer patchByFilter(
+      WriteContext context, String collection, FilterPatch patch, Ack ack) {
+    return write(
+        new FilterWriter.Request(context, collection, patch.filter(), Optional.of(patch), ack));
+  }
+
+  private FilterAnswer write(FilterWriter.Request request) {
+    return guard.guarded(request.context(), request.digest(), () -> filtered.write(request));
   }
 
   @Override

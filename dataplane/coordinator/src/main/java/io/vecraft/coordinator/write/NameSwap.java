@@ -1,18 +1,21 @@
 package io.vecraft.coordinator.write;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.write.Appender.Outcome;
+import io.vecraft.proto.journal.AliasAction;
 import io.vecraft.proto.journal.AlterCollection;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Operation;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
- * Exchanges the names of two collections, and their owners, who know them by name.
+ * Exchanges the names of two collections, and their owners and aliases, which know them by name.
  *
  * <p>One SYSTEM record has all changes. Names are unique after each of them, so the first one gives
  * a collection a name that no client can use.
@@ -42,10 +45,14 @@ final class NameSwap {
       CollectionState a = cluster.catalogs().refresh().requireCollection(first);
       CollectionState b = cluster.catalogs().current().requireCollection(second);
       List<Operation> changes =
-          List.of(
+          Lists.newArrayList(
               renamed(a, a.getDefinition().toBuilder().setName(first + PASSING)),
               renamed(b, named(b, a)),
               renamed(a, named(a, b)));
+      List<AliasAction> aliases = Stream.of(a, b).flatMap(NameSwap::aliases).toList();
+      if (!aliases.isEmpty()) {
+        changes.add(AliasWriter.operation(moves(aliases)));
+      }
       switch (system.append(context, changes, digest)) {
         case Outcome.Journaled j -> {
           return Math.max(j.stamp(), Math.max(open(context, first), open(context, second)));
@@ -66,6 +73,18 @@ final class NameSwap {
     return one.getDefinition().toBuilder()
         .setName(as.getDefinition().getName())
         .setOwner(as.getDefinition().getOwner());
+  }
+
+  private static Stream<AliasAction> aliases(CollectionState of) {
+    AliasAction.Builder set = AliasAction.newBuilder().setCollection(of.getDefinition().getName());
+    return of.getAliasesList().stream().map(alias -> set.setAlias(alias).build());
+  }
+
+  /** All are removed first, so that no collection has too many in between. */
+  private static List<AliasAction> moves(List<AliasAction> aliases) {
+    Stream<AliasAction> removals =
+        aliases.stream().map(a -> a.toBuilder().clearCollection().build());
+    return Stream.concat(removals, aliases.stream()).toList();
   }
 
   private static Operation renamed(CollectionState state, CollectionDefinition.Builder to) {

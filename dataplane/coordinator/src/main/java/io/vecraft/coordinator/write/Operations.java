@@ -7,6 +7,7 @@ import io.vecraft.proto.journal.Delete;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Patch;
 import io.vecraft.proto.journal.Upsert;
+import io.vecraft.storage.read.RecordView;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
@@ -57,6 +58,14 @@ final class Operations {
         operation.setDelete(delete);
       }
     }
+    return operation.build();
+  }
+
+  /** The delete of a record that was read; it holds while the record has that version. */
+  static Operation deleteOf(CollectionState collection, RecordView read) {
+    var item = new WriteItem.Delete(read.id(), Condition.ifVersion(read.version()));
+    Operation.Builder operation = of(collection, item).toBuilder();
+    operation.getDeleteBuilder().setVersionRead(true);
     return operation.build();
   }
 

@@ -60,15 +60,16 @@ public final class RecordText {
    *
    * @param metadata in canonical form
    */
-  static byte[] kept(byte[] metadata, String text, SchemaValidator schema) {
+  static byte[] kept(byte[] metadata, String text, SchemaValidator schema, int bytesMax) {
     if (text.isEmpty() || field(metadata).isPresent()) {
       return metadata;
     }
     try {
       byte[] added =
-          MetadataJson.canonical(JSON.writeValueAsBytes(JSON.createObjectNode().put(FIELD, text)));
+          MetadataJson.canonical(
+              JSON.writeValueAsBytes(JSON.createObjectNode().put(FIELD, text)), bytesMax);
       schema.check(added);
-      return MetadataJson.merge(metadata, added, MetadataJson.BYTES_MAX).orElse(metadata);
+      return MetadataJson.merge(metadata, added, bytesMax).orElse(metadata);
     } catch (MetadataException e) {
       return metadata;
     } catch (JsonProcessingException e) {

@@ -48,7 +48,14 @@ final class ResultList {
                   case CONFLICT, ABORTED -> Outcome.CONFLICT;
                 })
             .orElse(Outcome.OUTCOME_UNKNOWN);
-    set(position, ItemResult.of(items.get(position).id(), at, outcome));
+    WriteItem item = items.get(position);
+    // Without a condition, only its size can keep a patch from being applied.
+    String message =
+        outcome == Outcome.CONFLICT && !item.condition().conditional()
+            ? "the patch would make the metadata of record %s larger than --max-metadata-bytes"
+                .formatted(item.id())
+            : "";
+    set(position, new ItemResult(item.id(), at, outcome, message));
   }
 
   /** An item that is in the log, but what became of it could not be learned. */

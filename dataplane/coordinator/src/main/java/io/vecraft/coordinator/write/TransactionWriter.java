@@ -34,10 +34,16 @@ final class TransactionWriter {
   private final Appender appender;
   private final CollectionRouter router;
   private final WriteLimits limits;
+  private final ItemOperations.Factory items;
   private final OutcomeReader outcomes;
 
   TransactionWriter(
-      ClusterAccess cluster, Appender appender, CollectionRouter router, WriteLimits limits) {
+      ClusterAccess cluster,
+      Appender appender,
+      CollectionRouter router,
+      WriteLimits limits,
+      ItemOperations.Factory items) {
+    this.items = items;
     this.cluster = cluster;
     this.appender = appender;
     this.router = router;
@@ -82,9 +88,10 @@ final class TransactionWriter {
     var digest = RequestDigest.ofTransaction(operations);
     List<TransactionOperation> named = named(context, operations);
     Map<String, CollectionState> collections = new HashMap<>();
-    named.forEach(o -> collections.computeIfAbsent(o.collection(), router::find));
+    named.forEach(
+        o -> collections.computeIfAbsent(o.collection(), name -> router.find(context, name)));
     for (int attempt = 1; ; attempt++) {
-      List<Operation> resolved = resolve(named, collections);
+      List<Operation> resolved = resolve(context, named, collections);
       if (attempt == 1) {
         limits.check(context, resolved, i -> "operations[" + i + "]");
       }
@@ -116,7 +123,7 @@ final class TransactionWriter {
       }
       int again = attempt + 1;
       collections.replaceAll(
-          (name, used) -> router.again(context, used, ShardIds.numbers(used), again));
+          (name, used) -> router.again(context, name, used, ShardIds.numbers(used), again));
     }
   }
 
@@ -137,45 +144,48 @@ final class TransactionWriter {
       }
       WriteValidation.checkId(item.id(), field);
       if (!seen.add(List.of(operation.collection(), item.id()))) {
-        throw new VecraftException(
-            ErrorCode.DUPLICATE_ID,
-            "record %s of %s is in the transaction twice"
-                .formatted(item.id(), operation.collection()),
-            field);
+        throw twice(new TransactionOperation(operation.collection(), item), field);
       }
       named.add(new TransactionOperation(operation.collection(), item));
     }
     return named;
   }
 
+  /** The operations, with each record only once, by whichever name of its collection. */
   private List<Operation> resolve(
-      List<TransactionOperation> operations, Map<String, CollectionState> collections) {
+      WriteContext context,
+      List<TransactionOperation> operations,
+      Map<String, CollectionState> collections) {
     var resolved = new ArrayList<Operation>(operations.size());
-    Map<String, WriteValidation> validations = new HashMap<>();
+    Map<String, ItemOperations> made = new HashMap<>();
+    var seen = new HashSet<Map.Entry<Long, String>>();
     for (int i = 0; i < operations.size(); i++) {
       String name = operations.get(i).collection();
       WriteItem item = operations.get(i).item();
       String field = "operations[" + i + "]";
-      WriteItem checked;
+      CollectionState collection = state(collections, name);
       try {
-        checked = validation(validations, collections, name).checked(item, field);
+        resolved.add(
+            made.computeIfAbsent(name, n -> items.of(context, collection))
+                .inTransaction(item, field));
       } catch (VecraftException e) {
         // The definition that the item does not fit may be an old one.
-        CollectionState newer = router.newer(state(collections, name)).orElseThrow(() -> e);
-        collections.put(name, newer);
-        return resolve(operations, collections);
+        collections.put(name, router.newer(context, name, collection).orElseThrow(() -> e));
+        return resolve(context, operations, collections);
       }
-      resolved.add(Operations.of(state(collections, name), checked));
+      if (!seen.add(Map.entry(collection.getId(), item.id()))) {
+        throw twice(operations.get(i), field + ".id");
+      }
     }
     return resolved;
   }
 
-  private static WriteValidation validation(
-      Map<String, WriteValidation> validations,
-      Map<String, CollectionState> collections,
-      String name) {
-    return validations.computeIfAbsent(
-        name, n -> new WriteValidation(state(collections, n).getDefinition()));
+  private static VecraftException twice(TransactionOperation operation, String field) {
+    return new VecraftException(
+        ErrorCode.DUPLICATE_ID,
+        "record %s of %s is in the transaction twice"
+            .formatted(operation.item().id(), operation.collection()),
+        field);
   }
 
   private static CollectionState state(Map<String, CollectionState> collections, String name) {

@@ -1,6 +1,7 @@
 package io.vecraft.coordinator.write;
 
 import io.vecraft.common.Deadline;
+import io.vecraft.coordinator.AliasGuard;
 import io.vecraft.journal.api.RequestParts;
 
 /**
@@ -12,6 +13,7 @@ import io.vecraft.journal.api.RequestParts;
  * @param traceId W3C trace id of 32 hexadecimal digits, or empty
  * @param sessionStamp stamp of the session's token, 0 without one: the write comes after it
  * @param deadline when the answer is due
+ * @param aliases what must hold if a collection is named by an alias
  */
 public record WriteContext(
     String requestId,
@@ -19,17 +21,24 @@ public record WriteContext(
     String principal,
     String traceId,
     long sessionStamp,
-    Deadline deadline) {
+    Deadline deadline,
+    AliasGuard aliases) {
 
   /** Under an id that the client gave. */
   public WriteContext(
       String requestId, String principal, String traceId, long sessionStamp, Deadline deadline) {
-    this(requestId, true, principal, traceId, sessionStamp, deadline);
+    this(requestId, true, principal, traceId, sessionStamp, deadline, AliasGuard.NONE);
   }
 
   /** For a part of the request that is journaled with a body of its own. */
   public WriteContext part(int number) {
     return new WriteContext(
-        RequestParts.id(requestId, number), false, principal, traceId, sessionStamp, deadline);
+        RequestParts.id(requestId, number),
+        false,
+        principal,
+        traceId,
+        sessionStamp,
+        deadline,
+        aliases);
   }
 }

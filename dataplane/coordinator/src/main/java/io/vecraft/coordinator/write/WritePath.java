@@ -29,8 +29,10 @@ public interface WritePath {
       WriteContext context, String collection, List<WriteItem.Delete> items, Ack ack);
 
   /** Deletes what matches at one stamp, each skipped if changed since. */
-  DeleteByFilterAnswer deleteByFilter(
-      WriteContext context, String collection, Filter filter, Ack ack);
+  FilterAnswer deleteByFilter(WriteContext context, String collection, Filter filter, Ack ack);
+
+  /** Patches what matches at one stamp, each skipped if changed since. */
+  FilterAnswer patchByFilter(WriteContext context, String collection, FilterPatch patch, Ack ack);
 
   /**
    * All or nothing, visible at one instant. A failed condition is {@code conflict} with the

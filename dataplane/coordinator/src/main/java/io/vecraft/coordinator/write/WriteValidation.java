@@ -24,8 +24,10 @@ final class WriteValidation {
 
   private final CollectionDefinition definition;
   private final SchemaValidator schema;
+  private final int metadataBytesMax;
 
-  WriteValidation(CollectionDefinition definition) {
+  WriteValidation(CollectionDefinition definition, int metadataBytesMax) {
+    this.metadataBytesMax = metadataBytesMax;
     this.definition = definition;
     this.schema = SchemaValidator.of(MetadataSchema.of(definition.getSchemaMap()));
   }
@@ -77,7 +79,8 @@ final class WriteValidation {
           VectorChecks.check(u.vector(), definition, field + ".vector");
         }
         List<NamedVector> vectors = ofRecord(u.vectors(), field);
-        byte[] metadata = RecordText.kept(metadata(u.metadata(), field), u.text(), schema);
+        byte[] metadata =
+            RecordText.kept(metadata(u.metadata(), field), u.text(), schema, metadataBytesMax);
         yield new WriteItem.Upsert(u.id(), u.vector(), metadata, u.text(), u.condition(), vectors);
       }
       case WriteItem.Patch p ->
@@ -139,7 +142,7 @@ final class WriteValidation {
 
   private byte[] metadata(byte[] json, String field) {
     try {
-      byte[] canonical = MetadataJson.canonical(json);
+      byte[] canonical = MetadataJson.canonical(json, metadataBytesMax);
       schema.check(canonical);
       return canonical;
     } catch (MetadataException e) {

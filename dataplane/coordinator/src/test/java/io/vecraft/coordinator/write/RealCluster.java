@@ -114,7 +114,7 @@ final class RealCluster implements AutoCloseable {
     var guard = RequestIdGuard.with(access.journal());
     admin =
         new JournalCollectionAdmin(access, guard, (level, catalog) -> levels.below(level, catalog));
-    writes = new JournalWritePath(access, admin, guard, VERSIONS_MAX);
+    writes = new JournalWritePath(access, admin, guard, VERSIONS_MAX, 1 << 20);
     lineage = new JournalLineage(access);
   }
 

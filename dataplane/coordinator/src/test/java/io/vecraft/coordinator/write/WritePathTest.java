@@ -145,7 +145,8 @@ class WritePathTest {
   void aReusedRequestIdIsRefusedByTheShardsThatKnowIt() {
     var guard = RequestIdGuard.ofThisProcess();
     var gateway =
-        new JournalWritePath(cluster.access, cluster.admin, guard, RealCluster.VERSIONS_MAX);
+        new JournalWritePath(
+            cluster.access, cluster.admin, guard, RealCluster.VERSIONS_MAX, 1 << 20);
     String first = "r0";
     int shard = ShardHash.shardOf(first, 3);
     List<String> ids = IntStream.range(1, 100).mapToObj(i -> "r" + i).toList();
@@ -384,9 +385,8 @@ class WritePathTest {
     }
     cluster.writes.upsert(request("w"), "docs", items, Ack.JOURNAL);
     var filter = FilterParser.fromSql("year < 20");
-    DeleteByFilterAnswer answer =
-        cluster.writes.deleteByFilter(request("d"), "docs", filter, Ack.JOURNAL);
-    assertThat(answer.deleted()).isEqualTo(20);
+    FilterAnswer answer = cluster.writes.deleteByFilter(request("d"), "docs", filter, Ack.JOURNAL);
+    assertThat(answer.changed()).isEqualTo(20);
     assertThat(answer.skipped()).isZero();
     write("later", upsert("late", "{\"year\":1}", Condition.NONE));
     assertThat(cluster.writes.deleteByFilter(request("d"), "docs", filter, Ack.JOURNAL))
@@ -395,10 +395,10 @@ class WritePathTest {
     assertThat(
             cluster.query.count(new CountRequestSpec("docs", Optional.empty(), strong())).count())
         .isEqualTo(41);
-    DeleteByFilterAnswer nothing =
+    FilterAnswer nothing =
         cluster.writes.deleteByFilter(
             request("d2"), "docs", FilterParser.fromSql("year > 1000"), Ack.APPLIED);
-    assertThat(nothing.deleted()).isZero();
+    assertThat(nothing.changed()).isZero();
     assertThat(nothing.stamp()).isEqualTo(nothing.asOf());
   }
 

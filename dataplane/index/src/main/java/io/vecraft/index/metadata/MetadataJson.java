@@ -16,6 +16,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -27,7 +28,7 @@ import java.util.TreeMap;
  * numbers as in {@link JsonNumbers}.
  */
 public final class MetadataJson {
-  /** Most bytes of metadata, unless configured otherwise. */
+  /** The limit of a patch that carries none. Replay decides by it, so it never changes. */
   public static final int BYTES_MAX = 64 * 1024;
 
   private static final byte[] EMPTY = {'{', '}'};
@@ -106,6 +107,30 @@ public final class MetadataJson {
     write(fields, out);
     byte[] merged = encode(out);
     return merged.length <= bytesMax ? Optional.of(merged) : Optional.empty();
+  }
+
+  /**
+   * Canonical metadata with a text at a path. It stays as it is if the path has a value, also null,
+   * or leads through something that is no object.
+   */
+  public static byte[] withDefault(byte[] metadata, FieldPath path, String text) {
+    StringBuilder value = new StringBuilder();
+    quote(text, value);
+    String object = new String(metadata, StandardCharsets.UTF_8);
+    return withDefault(object, path.keys(), value.toString()).getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static String withDefault(String object, List<String> keys, String value) {
+    Map<String, String> fields = topLevel(object);
+    String present = fields.getOrDefault(keys.getFirst(), "{}");
+    if (keys.size() == 1) {
+      fields.putIfAbsent(keys.getFirst(), value);
+    } else if (present.startsWith("{")) {
+      fields.put(keys.getFirst(), withDefault(present, keys.subList(1, keys.size()), value));
+    }
+    StringBuilder out = new StringBuilder();
+    write(fields, out);
+    return out.toString();
   }
 
   /** The keys of an object in order, each with its value in canonical form. */

@@ -95,7 +95,10 @@ public interface ShardReader {
   /** The records among {@code ids} that exist at S, in the order of {@code ids}. */
   List<RecordView> get(List<String> ids, long asOf, Include include);
 
-  /** Records by ascending id (bytes of UTF-8) after {@code afterId}, at most {@code limit}. */
+  /**
+   * Records by ascending id (bytes of UTF-8) after {@code afterId}, at most {@code limit}; fewer
+   * also where {@link LargeRecords} fill the page.
+   */
   List<RecordView> scroll(
       Optional<Filter> filter, Optional<String> afterId, int limit, long asOf, Include include);
 
@@ -105,7 +108,10 @@ public interface ShardReader {
   /** How many records match. */
   long count(Optional<Filter> filter, long asOf);
 
-  /** Versions of a record, newest first, that begin below {@code beforeStamp}. */
+  /**
+   * Versions of a record, newest first, that begin below {@code beforeStamp}; at most one after
+   * {@link LargeRecords} have filled a page.
+   */
   List<VersionView> history(String id, long beforeStamp, int limit);
 
   /**

@@ -1,5 +1,6 @@
 package io.vecraft.storage.shard;
 
+import com.google.common.collect.AbstractIterator;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.vecraft.common.Deadline;
@@ -9,15 +10,18 @@ import io.vecraft.index.filter.Filter;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.storage.read.Include;
+import io.vecraft.storage.read.LargeRecords;
 import io.vecraft.storage.read.OperationOutcome;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.VersionPage;
 import io.vecraft.storage.read.VersionView;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.PeekableIntIterator;
 
 /**
@@ -58,10 +62,11 @@ public final class ShardReads {
   /** The records among {@code ids} that exist, in that order. */
   public List<RecordView> get(List<String> ids, long stamp, Include include) {
     List<RecordView> found = new ArrayList<>(ids.size());
+    var large = new LargeRecords();
     for (String id : ids) {
       int row = visibleRow(id.getBytes(StandardCharsets.UTF_8), stamp);
       if (row != NONE) {
-        found.add(view(row, include));
+        found.add(large.admit(view(row, include), "ids"));
       }
     }
     return found;
@@ -72,19 +77,36 @@ public final class ShardReads {
       Optional<Filter> filter, Optional<String> afterId, int limit, long stamp, Include include) {
     List<RecordView> found = new ArrayList<>();
     Optional<Narrowing> narrowing = filter.map(f -> narrowing(f, stamp));
-    IdOrder.Cursor cursor =
-        order.above(afterId.map(id -> id.getBytes(StandardCharsets.UTF_8)), rows.firstAbove(stamp));
-    while (found.size() < limit) {
-      Optional<IdOrder.Entry> entry = cursor.next();
-      if (entry.isEmpty()) {
-        break;
-      }
-      int row = visibleRow(entry.get().id(), stamp);
-      if (row != NONE && (narrowing.isEmpty() || narrowing.get().matches(row))) {
-        found.add(view(row, include));
-      }
+    Optional<byte[]> after = afterId.map(id -> id.getBytes(StandardCharsets.UTF_8));
+    Iterator<Integer> matches =
+        narrowing
+            .flatMap(n -> FewMatches.rows(state, n, after, limit, stamp))
+            .map(List::iterator)
+            .orElseGet(() -> walk(narrowing, after, stamp));
+    var large = new LargeRecords();
+    while (found.size() < limit && !large.fillPage() && matches.hasNext()) {
+      found.add(view(matches.next(), include));
+      large.add(found.getLast());
     }
     return found;
+  }
+
+  /** The visible rows that match, in the order of all ids. */
+  private Iterator<Integer> walk(
+      Optional<Narrowing> narrowing, Optional<byte[]> after, long stamp) {
+    IdOrder.Cursor cursor = order.above(after, rows.firstAbove(stamp));
+    return new AbstractIterator<>() {
+      @Override
+      protected @Nullable Integer computeNext() {
+        for (var entry = cursor.next(); entry.isPresent(); entry = cursor.next()) {
+          int row = visibleRow(entry.get().id(), stamp);
+          if (row != NONE && (narrowing.isEmpty() || narrowing.get().matches(row))) {
+            return row;
+          }
+        }
+        return endOfData();
+      }
+    };
   }
 
   /** Records by ascending version, those of one version in the order of their operations. */
@@ -144,8 +166,12 @@ public final class ShardReads {
   public List<VersionView> history(String id, long before, long stamp, int limit) {
     List<VersionView> versions = new ArrayList<>();
     int row = state.ids().find(id.getBytes(StandardCharsets.UTF_8));
-    while (row != NONE && versions.size() < limit) {
+    var large = new LargeRecords();
+    boolean ended = false;
+    while (row != NONE && versions.size() < limit && !ended) {
       if (rows.begin(row) < before && rows.begin(row) <= stamp) {
+        // One version beyond a full page shows that there is another page.
+        ended = large.fillPage();
         long payload = rows.payload(row);
         PayloadLog.Request request = payloads.request(payload);
         versions.add(
@@ -155,6 +181,7 @@ public final class ShardReads {
                 request.requestId(),
                 request.principal(),
                 payloads.metadata(payload)));
+        large.add(versions.getLast().metadata());
       }
       row = rows.previous(row);
     }

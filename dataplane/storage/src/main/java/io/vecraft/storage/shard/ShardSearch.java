@@ -9,6 +9,7 @@ import io.vecraft.index.vector.VectorIndex;
 import io.vecraft.index.vector.WalkLimit;
 import io.vecraft.proto.storage.SearchOptions;
 import io.vecraft.storage.read.Include;
+import io.vecraft.storage.read.LargeRecords;
 import io.vecraft.storage.read.SearchHits;
 import io.vecraft.storage.read.SearchSpec;
 import java.util.ArrayList;
@@ -215,9 +216,11 @@ public final class ShardSearch {
     SearchResult result = found.result();
     List<SearchHits.Hit> hits = new ArrayList<>(result.size());
     Include include = Include.of(options.getInclude());
+    var large = new LargeRecords();
     for (int i = 0; i < result.size(); i++) {
       int row = vectors.visibleRow(result.ordinals()[i], stamp);
-      hits.add(new SearchHits.Hit(reads.view(row, include), result.distances()[i]));
+      hits.add(
+          new SearchHits.Hit(large.admit(reads.view(row, include), "k"), result.distances()[i]));
     }
     return new SearchHits(hits, found.exact(), found.strategy(), found.visited());
   }

@@ -186,7 +186,7 @@ public final class ShardState implements AutoCloseable {
       byte[] recordId = recordId(operation);
       int newest = ids.find(recordId);
       switch (OperationEffect.decide(operation, version(newest))) {
-        case HOLDS -> write(position, operation, recordId, newest, ordinal, MetadataJson.BYTES_MAX);
+        case HOLDS -> write(position, operation, recordId, newest, ordinal, bytesMax(operation));
         case CONFLICT -> without(position, recordId, RowKind.CONFLICT);
         case NOT_FOUND -> without(position, recordId, RowKind.NOT_FOUND);
       }
@@ -235,6 +235,12 @@ public final class ShardState implements AutoCloseable {
       }
     }
     end(record, operations.size());
+  }
+
+  /** A patch of the first releases carries no limit, and has to be decided as it was then. */
+  private static int bytesMax(Operation operation) {
+    int carried = operation.getPatch().getMetadataBytesMax();
+    return carried == 0 ? MetadataJson.BYTES_MAX : carried;
   }
 
   private Verdict verdict(Operation operation) {

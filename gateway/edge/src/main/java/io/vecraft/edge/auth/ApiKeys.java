@@ -170,6 +170,11 @@ public final class ApiKeys {
     return known;
   }
 
+  /** The permit of a caller for one call. */
+  public Permit permit(Principal principal, Endpoint endpoint) {
+    return new Permit(principal, endpoint, catalog);
+  }
+
   private static Ring ring(Catalog catalog) {
     var byId = new HashMap<String, Entry>();
     for (ApiKey key : catalog.keys()) {

@@ -32,7 +32,8 @@ public enum Endpoint {
   COUNT(READ, COLLECTION, "vecraft.v1.RecordService/Count"),
   HISTORY(READ, COLLECTION, "vecraft.v1.LineageService/History"),
   UPSERT(WRITE, COLLECTION, "vecraft.v1.RecordService/Insert", "vecraft.v1.RecordService/Upsert"),
-  PATCH_RECORD(WRITE, COLLECTION, "vecraft.v1.RecordService/Patch"),
+  PATCH_RECORD(
+      WRITE, COLLECTION, "vecraft.v1.RecordService/Patch", "vecraft.v1.RecordService/PatchMany"),
   DELETE_RECORDS(
       WRITE, COLLECTION, "vecraft.v1.RecordService/Delete", "vecraft.v1.RecordService/DeleteMany"),
   TRANSACTION(WRITE, COLLECTIONS, "vecraft.v1.TransactionService/Commit"),
@@ -45,6 +46,8 @@ public enum Endpoint {
   DROP_COLLECTION(ADMIN, COLLECTION, "vecraft.v1.CollectionService/DropCollection"),
   COMPACT_COLLECTION(ADMIN, COLLECTION, "vecraft.v1.CollectionService/CompactCollection"),
   SWAP_COLLECTIONS(ADMIN, COLLECTIONS, "vecraft.v1.CollectionService/SwapCollections"),
+  CHANGE_ALIASES(ADMIN, COLLECTIONS, "vecraft.v1.CollectionService/ChangeAliases"),
+  LIST_ALIASES(READ, VISIBLE, "vecraft.v1.CollectionService/ListAliases"),
   WATCH_CATALOG(READ, CLUSTER, "vecraft.v1.MetaService/WatchCatalog"),
 
   GET_OPERATION(READ, VISIBLE, "vecraft.v1.LineageService/GetOperation"),
@@ -102,6 +105,22 @@ public enum Endpoint {
 
   public Scope scope() {
     return scope;
+  }
+
+  /** Whether an alias stands for its collection; the other calls are about the names themselves. */
+  boolean followsAliases() {
+    return switch (this) {
+      case CREATE_COLLECTION, DROP_COLLECTION, SWAP_COLLECTIONS, CHANGE_ALIASES -> false;
+      default -> true;
+    };
+  }
+
+  /** Whether the call may turn a text into a vector; a new row counts as one that does. */
+  boolean mayEmbed() {
+    return switch (this) {
+      case GET_RECORDS, SCROLL, COUNT, HISTORY, DELETE_RECORDS, GET_COLLECTION, CHECKSUMS -> false;
+      default -> true;
+    };
   }
 
   /** Whether the call needs no key. */

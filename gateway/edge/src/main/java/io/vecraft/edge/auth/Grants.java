@@ -2,10 +2,13 @@ package io.vecraft.edge.auth;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * What a caller may do: {@code read}, {@code write} or {@code admin}, each for everything or, as
@@ -20,10 +23,18 @@ public final class Grants {
 
   private final Optional<Action> everywhere;
   private final Map<String, Action> byCollection;
+  private final Map<Action, Set<String>> collections = new EnumMap<>(Action.class);
 
   private Grants(Optional<Action> everywhere, Map<String, Action> byCollection) {
     this.everywhere = everywhere;
     this.byCollection = byCollection;
+    for (Action action : Action.values()) {
+      collections.put(
+          action,
+          byCollection.keySet().stream()
+              .filter(name -> allow(action, name))
+              .collect(Collectors.toUnmodifiableSet()));
+    }
   }
 
   /**
@@ -67,6 +78,13 @@ public final class Grants {
   /** Whether the action is allowed on everything. */
   public boolean allow(Action action) {
     return everywhere.isPresent() && everywhere.get().compareTo(action) >= 0;
+  }
+
+  /** The only collections on which the action is allowed; empty if it is on everything. */
+  Optional<Set<String>> only(Action action) {
+    return allow(action)
+        ? Optional.empty()
+        : Optional.of(collections.getOrDefault(action, Set.of()));
   }
 
   /** Whether the action is allowed on the collection. */

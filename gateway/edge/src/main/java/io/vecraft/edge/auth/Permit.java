@@ -2,9 +2,18 @@ package io.vecraft.edge.auth;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.AliasGuard;
+import io.vecraft.journal.api.FeatureLevels;
+import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.proto.journal.CollectionDefinition;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,16 +25,30 @@ import org.slf4j.LoggerFactory;
  * table. Until that check has passed, the call has no deadline and no write context, which the
  * engine needs, and neither REST nor gRPC sends its answer.
  *
+ * <p>Grants apply to the collection behind an alias. The alias may change after the check, so the
+ * engine gets an {@link AliasGuard} with the request.
+ *
  * <p>Every refusal is {@code permission_denied}. Safe for concurrent use.
  */
 public final class Permit {
   private static final Logger LOG = LoggerFactory.getLogger(Permit.class);
+  private static final Catalog NO_COLLECTIONS = Catalog.empty(new Partitions(1));
 
   private final Principal principal;
   private final Endpoint endpoint;
+  private final Supplier<Catalog> catalog;
   private volatile boolean checked;
 
+  /** By alias, the embedding of its collection when it was first checked. */
+  private volatile Map<String, String> embeddings = Map.of();
+
+  /** For a database without aliases. */
   public Permit(Principal principal, Endpoint endpoint) {
+    this(principal, endpoint, () -> NO_COLLECTIONS);
+  }
+
+  public Permit(Principal principal, Endpoint endpoint, Supplier<Catalog> catalog) {
+    this.catalog = catalog;
     this.principal = principal;
     this.endpoint = endpoint;
     this.checked = endpoint.isPublic();
@@ -75,6 +98,16 @@ public final class Permit {
     return name -> name.isEmpty() ? grants.allow(action) : grants.allow(action, name);
   }
 
+  /** What must hold for the collections that the engine finds behind the checked names. */
+  public AliasGuard aliases() {
+    Optional<Set<String>> granted = principal.grants().only(endpoint.action());
+    // Below this level there are no aliases, and older processes refuse a read with a guard.
+    boolean needless =
+        (granted.isEmpty() && embeddings.isEmpty())
+            || catalog.get().featureLevel() < FeatureLevels.SEARCH;
+    return needless ? AliasGuard.NONE : new AliasGuard(granted, embeddings);
+  }
+
   /** Refuses a call whose check has not passed. */
   public void requireChecked() {
     if (!checked) {
@@ -110,9 +143,30 @@ public final class Permit {
     }
   }
 
-  private void requireOn(String collection) {
-    if (!principal.grants().allow(endpoint.action(), collection)) {
-      throw denied(noGrant() + " on collection " + collection);
+  private void requireOn(String name) {
+    Catalog known = catalog.get();
+    boolean granted = principal.grants().allow(endpoint.action(), name);
+    if (endpoint.followsAliases() && known.isAlias(name)) {
+      CollectionDefinition behind = known.requireResolved(name).getDefinition();
+      if (principal.grants().allow(endpoint.action(), behind.getName())) {
+        remember(name, behind);
+        return;
+      }
+      if (granted) {
+        throw denied(noGrant() + " on the collection behind the alias " + name);
+      }
+    }
+    if (!granted) {
+      throw denied(noGrant() + " on collection " + name);
+    }
+  }
+
+  /** A vector of one model is wrong, without any sign, in a collection of another. */
+  private synchronized void remember(String alias, CollectionDefinition behind) {
+    if (endpoint.mayEmbed() && !behind.getEmbeddingJson().isEmpty()) {
+      var more = new HashMap<>(embeddings);
+      more.putIfAbsent(alias, behind.getEmbeddingJson());
+      embeddings = Map.copyOf(more);
     }
   }
 

@@ -15,6 +15,7 @@ import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.RecordParams;
 import io.vecraft.edge.json.JsonIn;
 import io.vecraft.edge.limits.Limit;
+import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.journal.NamedVector;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -43,8 +44,8 @@ public final class RecordBody {
   /** Records for the collection of the path. */
   public record Batch(List<RecordParams> records, Ack ack) {}
 
-  /** Changes for one record. */
-  public record Patch(WriteItem.Patch item, Ack ack) {}
+  /** Changes for one record, or for all that match a filter; then the item has no id. */
+  public record Patch(WriteItem.Patch item, Optional<Filter> filter, Ack ack) {}
 
   /**
    * The fields, and their values while they are read. Errors of its methods are about fields below
@@ -143,8 +144,13 @@ public final class RecordBody {
         PATCH_FIELDS
             .extended("PatchOneRequest")
             .example("{\"id\": \"..\", \"metadata\": {\"year\": 2025, \"category\": null}}")
+            .oneOf("id", "filters")
             .field("id", ID, (p, v) -> p.id = v, "The record to change")
-            .needs("id");
+            .field(
+                "filters",
+                Types.FILTER,
+                (p, v) -> p.filter = Optional.of(v),
+                "Changes the metadata of all that match; excludes id, if_version and vectors");
 
     static final Table<Parts> TRANSACTION_PATCH =
         new Table<Parts>("TransactionPatch")
@@ -165,6 +171,7 @@ public final class RecordBody {
     private Optional<String> text = Optional.empty();
     private byte[] metadata = new byte[0];
     private boolean ifAbsent;
+    private Optional<Filter> filter = Optional.empty();
     private long ifVersion;
     private String collection = "";
     private Ack ack = Ack.JOURNAL;
@@ -204,13 +211,24 @@ public final class RecordBody {
   public Patch patch(byte[] body, String id) {
     Parts p = bodies.read(body, Parts.PATCH, new Parts());
     p.id = id;
-    return new Patch(p.patch(bodies.checks(), ""), p.ack);
+    return new Patch(p.patch(bodies.checks(), ""), Optional.empty(), p.ack);
   }
 
-  /** A patch that names its record itself. */
+  /** A patch that names its record itself, or has a filter. */
   public Patch patchOne(byte[] body) {
     Parts p = bodies.read(body, Parts.PATCH_ONE, new Parts());
-    return new Patch(p.patch(bodies.checks(), ""), p.ack);
+    if (p.id.isEmpty() == p.filter.isEmpty()) {
+      throw Checks.invalid("either id or filters is needed", "id");
+    }
+    WriteItem.Patch item = p.patch(bodies.checks(), "");
+    if (p.filter.isPresent() && p.ifVersion != 0) {
+      throw Checks.invalid("if_version needs id, the id of one record", "if_version");
+    }
+    if (p.filter.isPresent() && !item.vectors().isEmpty()) {
+      throw Checks.invalid(
+          "a patch by filter changes metadata only; vectors need an id", "filters");
+    }
+    return new Patch(item, p.filter, p.ack);
   }
 
   private static List<RecordParams> records(JsonIn in, Bodies bodies) {

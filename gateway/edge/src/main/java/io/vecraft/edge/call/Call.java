@@ -56,7 +56,7 @@ public record Call(
   public WriteContext writeContext() {
     permit.requireCheckedToWrite();
     return new WriteContext(
-        requestId, idGiven, principal().name(), traceId, sessionStamp, deadline);
+        requestId, idGiven, principal().name(), traceId, sessionStamp, deadline, permit.aliases());
   }
 
   /** The same call with a session of at least that stamp. */

@@ -131,7 +131,7 @@ public final class CallFactory {
     ReadParams.check(headers);
     long stamp = token == null ? 0 : tokens.decode(token, "X-Session-Token");
     boolean given = headers.contains(HeaderNames.REQUEST_ID);
-    var permit = new Permit(principal, endpoint);
+    Permit permit = keys.permit(principal, endpoint);
     return new Call(requestId, given, permit, traceId(headers), stamp, owner(headers), deadline);
   }
 

@@ -71,7 +71,13 @@ public final class CollectionService {
     return new Changed(describe(call, done.state()), done.created(), done.stamp());
   }
 
-  public Changed alter(Call call, String name, CollectionParams params) {
+  public AliasService aliases() {
+    return new AliasService(admin, checks);
+  }
+
+  public Changed alter(Call call, String given, CollectionParams params) {
+    call.permit().check(given);
+    String name = admin.aliases().getOrDefault(given, given);
     call.permit().check(name);
     requirePool(catalog.get(), name, params);
     CollectionAdmin.Changed done =
@@ -113,12 +119,9 @@ public final class CollectionService {
   public void compact(Call call, String name) {
     call.permit().check(name);
     // A description, which asks every replica, also finds what was created a moment ago.
-    long id =
-        catalog
-            .get()
-            .collection(name)
-            .orElseGet(() -> query.describe(name, call.deadline()).state())
-            .getId();
+    CollectionState found =
+        catalog.get().resolve(name).orElseGet(() -> query.describe(name, call.deadline()).state());
+    long id = call.permit().aliases().check(name, found).getId();
     var failures = new ArrayList<VecraftException>();
     for (StorageNodeView node : storage.get()) {
       try {

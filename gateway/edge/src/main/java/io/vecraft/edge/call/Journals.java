@@ -137,7 +137,10 @@ public final class Journals {
           }
         };
     try {
-      Lineage.Tail tail = lineage.tail(collection, afterStamp);
+      // A tail stays with the collection that an alias stands for now.
+      Optional<String> behind = collection.map(name -> admin.aliases().getOrDefault(name, name));
+      call.permit().checkCollectionOrCluster(behind);
+      Lineage.Tail tail = lineage.tail(behind, afterStamp);
       return new Guarded(tail, () -> keys.requireValid(call.principal()), leave);
     } catch (RuntimeException e) {
       leave.run();

@@ -91,7 +91,8 @@ public final class ReadParams {
         call.sessionStamp(),
         asOf,
         allowPartial,
-        call.deadline());
+        call.deadline(),
+        call.permit().aliases());
   }
 
   /** The name of a level in answers. */

@@ -84,7 +84,9 @@ public final class Reads {
 
   public CollectionDescription describe(Call call, String collection) {
     call.permit().check(collection);
-    return query.describe(collection, call.deadline());
+    CollectionDescription description = query.describe(collection, call.deadline());
+    var unused = call.permit().aliases().check(collection, description.state());
+    return description;
   }
 
   /** The collections that the caller may read. */

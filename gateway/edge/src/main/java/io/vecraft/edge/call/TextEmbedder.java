@@ -106,7 +106,7 @@ public final class TextEmbedder {
   CollectionDefinition definition(String collection) {
     return catalog
         .get()
-        .collection(collection)
+        .resolve(collection)
         // Our catalog may be behind; the query processor asks the journal before it gives up.
         .orElseGet(() -> query.describe(collection, Deadline.afterMillis(LOOKUP_MS)).state())
         .getDefinition();

@@ -33,8 +33,10 @@ final class TextPatches {
 
   private final QueryProcessor query;
   private final TextEmbedder texts;
+  private final int metadataBytesMax;
 
-  TextPatches(QueryProcessor query, TextEmbedder texts) {
+  TextPatches(QueryProcessor query, TextEmbedder texts, int metadataBytesMax) {
+    this.metadataBytesMax = Math.max(metadataBytesMax, MetadataJson.BYTES_MAX);
     this.query = query;
     this.texts = texts;
   }
@@ -118,7 +120,7 @@ final class TextPatches {
     return vectors;
   }
 
-  private static WriteItem item(
+  private WriteItem item(
       WriteItem.Patch patch,
       String text,
       Optional<RecordView> current,
@@ -136,6 +138,10 @@ final class TextPatches {
       return unchanged;
     }
     RecordView record = current.get();
+    Optional<byte[]> merged = merged(record, patch);
+    if (merged.isEmpty()) {
+      return patch; // refused as every such patch is, and not tried again
+    }
     float[] old = vectors.get(RecordText.in(record.metadata()).orElse(""));
     boolean first = getsItsFirstText(record) && !text.isBlank();
     if (!first && (old == null || !same(old, record.vector()))) {
@@ -149,17 +155,18 @@ final class TextPatches {
               + " is made of its text, which cannot be empty; use upsert with a vector",
           field + ".text");
     }
+    var named = NamedVectors.patched(record.vectors(), patch.vectors());
+    return new WriteItem.Pinned(
+        patch, new WriteItem.Upsert(patch.id(), vector, merged.get(), text, pinned, named));
+  }
+
+  /** The record's metadata after the patch; empty if that is too large, or the patch malformed. */
+  private Optional<byte[]> merged(RecordView record, WriteItem.Patch patch) {
     try {
-      byte[] changes = MetadataJson.canonical(patch.metadata());
-      var named = NamedVectors.patched(record.vectors(), patch.vectors());
-      return MetadataJson.merge(record.metadata(), changes, MetadataJson.BYTES_MAX)
-          .<WriteItem>map(merged ->
-              new WriteItem.Pinned(
-                  patch, new WriteItem.Upsert(patch.id(), vector, merged, text, pinned, named)))
-          // Too large: refused at its place, as every patch is.
-          .orElse(patch);
+      byte[] changes = MetadataJson.canonical(patch.metadata(), metadataBytesMax);
+      return MetadataJson.merge(record.metadata(), changes, metadataBytesMax);
     } catch (MetadataException e) {
-      return patch; // refused before it is written
+      return Optional.empty();
     }
   }
 

@@ -4,13 +4,15 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.write.Ack;
-import io.vecraft.coordinator.write.DeleteByFilterAnswer;
+import io.vecraft.coordinator.write.FilterAnswer;
+import io.vecraft.coordinator.write.FilterPatch;
 import io.vecraft.coordinator.write.ItemResult;
 import io.vecraft.coordinator.write.TransactionOperation;
 import io.vecraft.coordinator.write.WriteAnswer;
 import io.vecraft.coordinator.write.WriteContext;
 import io.vecraft.coordinator.write.WriteItem;
 import io.vecraft.coordinator.write.WritePath;
+import io.vecraft.edge.limits.Limit;
 import io.vecraft.index.filter.Filter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -33,7 +35,7 @@ public final class Writes {
   public Writes(WritePath writes, TextEmbedder texts, QueryProcessor query, Checks checks) {
     this.writes = writes;
     this.upserts = new Upserts(texts, query, checks);
-    this.patches = new TextPatches(query, texts);
+    this.patches = new TextPatches(query, texts, checks.limits().getInt(Limit.METADATA_BYTES));
   }
 
   /** One operation of a transaction before its texts are vectors. */
@@ -114,9 +116,23 @@ public final class Writes {
     return writes.delete(call.writeContext(), collection, items, ack);
   }
 
-  public DeleteByFilterAnswer deleteByFilter(Call call, String collection, Filter filter, Ack ack) {
+  public FilterAnswer deleteByFilter(Call call, String collection, Filter filter, Ack ack) {
     call.permit().check(collection);
     return writes.deleteByFilter(call.writeContext(), collection, filter, ack);
+  }
+
+  /** Patches the metadata of all records that match. */
+  public FilterAnswer patchByFilter(
+      Call call, String collection, Filter filter, byte[] metadata, Ack ack) {
+    call.permit().check(collection);
+    var patch =
+        new FilterPatch(
+            filter, metadata, (name, items) -> patches.prepare(call, name, items, i -> "metadata"));
+    try {
+      return writes.patchByFilter(call.writeContext(), collection, patch, ack);
+    } catch (VecraftException e) {
+      throw withoutArray(e);
+    }
   }
 
   public WriteAnswer transaction(Call call, List<Step> steps, Ack ack) {

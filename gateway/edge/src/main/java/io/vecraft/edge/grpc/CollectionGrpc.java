@@ -6,12 +6,15 @@ import io.grpc.stub.StreamObserver;
 import io.vecraft.edge.body.CollectionBody;
 import io.vecraft.edge.body.DefinitionField;
 import io.vecraft.edge.body.MessageFields;
+import io.vecraft.edge.call.AliasService;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.CollectionParams;
 import io.vecraft.edge.call.CollectionService;
 import io.vecraft.edge.call.Reads;
 import io.vecraft.journal.api.AutoLayout;
 import io.vecraft.proto.api.AlterCollectionRequest;
+import io.vecraft.proto.api.ChangeAliasesRequest;
+import io.vecraft.proto.api.ChangeAliasesResponse;
 import io.vecraft.proto.api.CollectionDescription;
 import io.vecraft.proto.api.CollectionResponse;
 import io.vecraft.proto.api.CollectionServiceGrpc;
@@ -21,6 +24,8 @@ import io.vecraft.proto.api.CreateCollectionRequest;
 import io.vecraft.proto.api.DropCollectionRequest;
 import io.vecraft.proto.api.DropCollectionResponse;
 import io.vecraft.proto.api.GetCollectionRequest;
+import io.vecraft.proto.api.ListAliasesRequest;
+import io.vecraft.proto.api.ListAliasesResponse;
 import io.vecraft.proto.api.ListCollectionsRequest;
 import io.vecraft.proto.api.ListCollectionsResponse;
 import io.vecraft.proto.api.ReplicaState;
@@ -29,6 +34,7 @@ import io.vecraft.proto.api.SwapCollectionsRequest;
 import io.vecraft.proto.api.SwapCollectionsResponse;
 import io.vecraft.proto.journal.CollectionDefinition;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 
 /** {@code CollectionService}. */
@@ -187,6 +193,46 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
   }
 
   @Override
+  public void changeAliases(
+      ChangeAliasesRequest request, StreamObserver<ChangeAliasesResponse> out) {
+    runner.write(
+        out,
+        call -> {
+          List<AliasService.Action> actions =
+              request.getActionsList().stream()
+                  .map(a ->
+                      new AliasService.Action(
+                          given(a.getSet()), given(a.getCollection()), given(a.getRemove())))
+                  .toList();
+          long stamp = collections.aliases().change(call.call(), actions);
+          return ChangeAliasesResponse.newBuilder()
+              .setHlc(stamp)
+              .setRequestId(call.call().requestId())
+              .setSessionToken(call.token(convert.tokens().encode(stamp)))
+              .build();
+        });
+  }
+
+  private static Optional<String> given(String name) {
+    return name.isEmpty() ? Optional.empty() : Optional.of(name);
+  }
+
+  @Override
+  public void listAliases(ListAliasesRequest request, StreamObserver<ListAliasesResponse> out) {
+    runner.read(
+        out,
+        call -> {
+          var response = ListAliasesResponse.newBuilder();
+          collections
+              .aliases()
+              .list(call.call())
+              .forEach((alias, name) ->
+                  response.addAliasesBuilder().setAlias(alias).setCollection(name));
+          return response.build();
+        });
+  }
+
+  @Override
   public void compactCollection(
       CompactCollectionRequest request, StreamObserver<CompactCollectionResponse> out) {
     runner.write(
@@ -209,6 +255,7 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
             .putAllSchema(definition.getSchemaMap())
             .setAutoLayout(AutoLayout.isChosen(definition))
             .setOwner(definition.getOwner())
+            .addAllAliases(description.state().getAliasesList())
             .addAllWarnings(Convert.warnings(description.warnings(), ""))
             .setCreated(description.state().getCreatedStamp())
             .setSchemaVersion(description.state().getSchemaStamp())

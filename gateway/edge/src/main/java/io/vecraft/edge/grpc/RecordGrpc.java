@@ -6,7 +6,7 @@ import io.vecraft.coordinator.read.GetAnswer;
 import io.vecraft.coordinator.read.ScrollAnswer;
 import io.vecraft.coordinator.write.Ack;
 import io.vecraft.coordinator.write.Condition;
-import io.vecraft.coordinator.write.DeleteByFilterAnswer;
+import io.vecraft.coordinator.write.FilterAnswer;
 import io.vecraft.coordinator.write.ItemResult.Outcome;
 import io.vecraft.coordinator.write.WriteAnswer;
 import io.vecraft.coordinator.write.WriteItem;
@@ -26,6 +26,8 @@ import io.vecraft.proto.api.DeleteRequest;
 import io.vecraft.proto.api.GetRequest;
 import io.vecraft.proto.api.GetResponse;
 import io.vecraft.proto.api.InsertRequest;
+import io.vecraft.proto.api.PatchManyRequest;
+import io.vecraft.proto.api.PatchManyResponse;
 import io.vecraft.proto.api.PatchRequest;
 import io.vecraft.proto.api.ReadOptions;
 import io.vecraft.proto.api.Record;
@@ -121,6 +123,41 @@ final class RecordGrpc extends RecordServiceGrpc.RecordServiceImplBase {
   }
 
   @Override
+  public void patchMany(PatchManyRequest request, StreamObserver<PatchManyResponse> out) {
+    runner.write(out, call -> patchMany(call, request));
+  }
+
+  private PatchManyResponse patchMany(GrpcCall call, PatchManyRequest request) {
+    String collection = convert.collection(request.getCollection(), "collection");
+    Ack ack = Convert.ack(request.getAck());
+    Optional<Filter> filter = convert.filter(request.getFilter(), request.getFiltersMap());
+    if (filter.isPresent() == request.getAll()) {
+      throw Checks.invalid("either a filter or all is needed", "filter");
+    }
+    if (!request.hasMetadata() && request.getMetadataJson().isEmpty()) {
+      throw Checks.invalid("metadata or metadata_json is needed", "metadata");
+    }
+    byte[] metadata =
+        convert.metadata(
+            request.hasMetadata(), request.getMetadata(), request.getMetadataJson(), "");
+    FilterAnswer answer =
+        Convert.filtered(
+            request.getFilter(),
+            () ->
+                writes.patchByFilter(
+                    call.call(), collection, filter.orElse(Filter.ALL), metadata, ack));
+    return PatchManyResponse.newBuilder()
+        .setAsOf(answer.asOf())
+        .setUpdated(answer.changed())
+        .setSkipped(answer.skipped())
+        .addAllWarnings(Convert.warnings(answer.warnings(), request.getFilter()))
+        .setHlc(answer.stamp())
+        .setRequestId(call.call().requestId())
+        .setSessionToken(call.token(convert.tokens().encode(answer.sessionStamp())))
+        .build();
+  }
+
+  @Override
   public void delete(DeleteRequest request, StreamObserver<WriteResult> out) {
     runner.write(
         out,
@@ -195,11 +232,11 @@ final class RecordGrpc extends RecordServiceGrpc.RecordServiceImplBase {
 
   private DeleteManyResponse deleteMatching(
       GrpcCall call, String collection, Filter filter, String sql, Ack ack) {
-    DeleteByFilterAnswer answer =
+    FilterAnswer answer =
         Convert.filtered(sql, () -> writes.deleteByFilter(call.call(), collection, filter, ack));
     return DeleteManyResponse.newBuilder()
         .setAsOf(answer.asOf())
-        .setDeleted(answer.deleted())
+        .setDeleted(answer.changed())
         .setSkipped(answer.skipped())
         .addAllWarnings(Convert.warnings(answer.warnings(), sql))
         .setHlc(answer.stamp())

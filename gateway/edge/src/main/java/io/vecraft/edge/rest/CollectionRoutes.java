@@ -190,6 +190,11 @@ final class CollectionRoutes {
   private static void description(JsonOut out, CollectionDescription description) {
     CollectionDefinition definition = description.state().getDefinition();
     out.text("name", definition.getName()).number("id", description.state().getId());
+    if (description.state().getAliasesCount() > 0) {
+      out.array("aliases");
+      description.state().getAliasesList().forEach(out::text);
+      out.endArray();
+    }
     DefinitionWriter.write(out, definition);
     out.bool("auto_layout", AutoLayout.isChosen(definition));
     if (!definition.getOwner().isEmpty()) {

@@ -5,6 +5,7 @@ import io.vecraft.coordinator.write.Lineage.DecidedRecord;
 import io.vecraft.edge.call.Journals;
 import io.vecraft.edge.json.JsonOut;
 import io.vecraft.journal.catalog.NodePool;
+import io.vecraft.proto.journal.AliasAction;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Precondition;
@@ -66,6 +67,18 @@ final class RecordJson {
             .bool("committed", outcome.getCommitted())
             .array("failed_operations");
         outcome.getFailedOperationsList().forEach(out::number);
+        out.endArray();
+      }
+      case CHANGE_ALIASES -> {
+        out.array("actions");
+        for (AliasAction action : operation.getChangeAliases().getActionsList()) {
+          if (action.getCollection().isEmpty()) {
+            out.object().text("remove", action.getAlias()).endObject();
+          } else {
+            out.object().text("set", action.getAlias());
+            out.text("collection", action.getCollection()).endObject();
+          }
+        }
         out.endArray();
       }
       case PUT_KEY -> out.text("key", operation.getPutKey().getKey().getId());

@@ -10,7 +10,7 @@ import io.vecraft.coordinator.read.GetAnswer;
 import io.vecraft.coordinator.read.HistoryAnswer;
 import io.vecraft.coordinator.read.ScrollAnswer;
 import io.vecraft.coordinator.write.Ack;
-import io.vecraft.coordinator.write.DeleteByFilterAnswer;
+import io.vecraft.coordinator.write.FilterAnswer;
 import io.vecraft.coordinator.write.ItemResult;
 import io.vecraft.coordinator.write.WriteAnswer;
 import io.vecraft.coordinator.write.WriteItem;
@@ -25,6 +25,7 @@ import io.vecraft.edge.call.StampText;
 import io.vecraft.edge.call.Writes;
 import io.vecraft.edge.json.JsonOut;
 import io.vecraft.edge.limits.Limit;
+import io.vecraft.index.filter.Filter;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.VersionView;
@@ -234,7 +235,24 @@ final class RecordRoutes {
   private Answer patchOne(Exchange x, byte[] body) {
     String collection = collection(x);
     RecordBody.Patch params = bodies.record().patchOne(body);
-    return single(x, writes.patch(x.call(), collection, params.item(), params.ack()));
+    if (params.filter().isEmpty()) {
+      return single(x, writes.patch(x.call(), collection, params.item(), params.ack()));
+    }
+    Filter filter = params.filter().get();
+    byte[] metadata = params.item().metadata();
+    return filtered(
+        x, "updated", writes.patchByFilter(x.call(), collection, filter, metadata, params.ack()));
+  }
+
+  private Answer filtered(Exchange x, String changed, FilterAnswer answer) {
+    JsonOut out =
+        new JsonOut()
+            .object()
+            .stamp("as_of", answer.asOf())
+            .number(changed, answer.changed())
+            .number("skipped", answer.skipped());
+    Writers.warnings(out, answer.warnings());
+    return writers.written(200, out, x.call(), answer.stamp(), answer.sessionStamp());
   }
 
   private Answer deleteOne(Exchange x, byte[] body) {
@@ -273,17 +291,8 @@ final class RecordRoutes {
         results(out, answer);
         yield writers.written(200, out, x.call(), answer.stamp(), answer.sessionStamp());
       }
-      case DeleteBody.Delete.Matching(var filter, var ack) -> {
-        DeleteByFilterAnswer answer = writes.deleteByFilter(x.call(), collection, filter, ack);
-        JsonOut out =
-            new JsonOut()
-                .object()
-                .stamp("as_of", answer.asOf())
-                .number("deleted", answer.deleted())
-                .number("skipped", answer.skipped());
-        Writers.warnings(out, answer.warnings());
-        yield writers.written(200, out, x.call(), answer.stamp(), answer.sessionStamp());
-      }
+      case DeleteBody.Delete.Matching(var filter, var ack) ->
+          filtered(x, "deleted", writes.deleteByFilter(x.call(), collection, filter, ack));
     };
   }
 

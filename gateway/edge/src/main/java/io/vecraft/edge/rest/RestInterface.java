@@ -1,5 +1,6 @@
 package io.vecraft.edge.rest;
 
+import io.vecraft.edge.body.AliasBody;
 import io.vecraft.edge.body.Bodies;
 import io.vecraft.edge.body.CollectionBody;
 import io.vecraft.edge.body.DeleteBody;
@@ -75,6 +76,7 @@ public final class RestInterface {
                 writers,
                 services.checks())
             .routes());
+    routes.addAll(new AliasRoutes(new AliasBody(bodies), services, writers).routes());
     routes.addAll(new ArchiveRoutes(services.archives(), new SnapshotBody(bodies)).routes());
     routes.addAll(
         new SystemRoutes(

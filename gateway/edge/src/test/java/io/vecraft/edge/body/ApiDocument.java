@@ -39,6 +39,8 @@ public final class ApiDocument {
           CollectionBody.TABLE,
           CollectionBody.CHANGES,
           SwapBody.Parts.TABLE,
+          AliasBody.Parts.TABLE,
+          AliasBody.Parts.ACTION,
           ShardBody.Parts.TABLE,
           KeyBody.Parts.TABLE,
           SnapshotBody.Parts.TABLE,

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
  * Derives from a row of {@link Endpoint} which keys a call must refuse and which it must serve, and
  * tries them, for REST and gRPC alike.
  *
- * <p>A request names the collection {@code first}, or {@code first} and {@code second}. Each has
- * the record {@code a}, and the request {@code both} has written to both.
+ * <p>A request names the collection {@code first}, or {@code first} and {@code second}. Each has an
+ * alias and the record {@code a}, and the request {@code both} has written to both.
  */
 final class AccessMatrix {
   private static final int OK = 200;
@@ -55,6 +55,10 @@ final class AccessMatrix {
     this.admin = "X-Api-Key: " + adminKey;
     createCollections();
     write("X-Request-Id: both");
+    for (String name : COLLECTIONS) {
+      String set = "{\"actions\":[{\"set\":\"of-%s\",\"collection\":\"%1$s\"}]}".formatted(name);
+      assertThat(http.send("POST", "/v1/aliases", set, admin).status()).isEqualTo(OK);
+    }
   }
 
   /** Enough for an interface to list its routes or methods; nothing can be called. */

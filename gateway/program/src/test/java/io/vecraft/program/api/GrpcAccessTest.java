@@ -72,6 +72,8 @@ class GrpcAccessTest {
           requests("GetCollection", "name: 'first'"),
           requests("DropCollection", "name: 'first'"),
           requests("CompactCollection", "name: 'first'"),
+          requests("PatchMany", FIRST + "all: true metadata_json: '{}'"),
+          requests("ChangeAliases", "actions { set: 'first' collection: 'second' }"),
           requests("SwapCollections", "a: 'first' b: 'second'"),
           requests("GetOperation", "request_id: 'both'"),
           requests("Tail", "from: 1", FIRST + "from: 1"),

@@ -47,7 +47,11 @@ class RestAccessTest {
           bodies("PATCH " + COLLECTION + "/vectors/{id}", "{'metadata':{}}"),
           bodies("POST " + COLLECTION + "/vectors/get", "{'ids':['a']}", "{'id':'a'}"),
           bodies("POST " + COLLECTION + "/vectors/history", "{'id':'a'}"),
-          bodies("POST " + COLLECTION + "/vectors/patch", "{'id':'a','metadata':{}}"),
+          bodies(
+              "POST " + COLLECTION + "/vectors/patch",
+              "{'id':'a','metadata':{}}",
+              "{'filters':{},'metadata':{}}"),
+          bodies("POST /v1/aliases", "{'actions':[{'set':'first','collection':'second'}]}"),
           bodies(
               "POST " + COLLECTION + "/vectors/delete",
               "{'id':'a'}",

@@ -3,6 +3,7 @@ package io.vecraft.program.assembly;
 import io.vecraft.common.rpc.Tracing;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.read.QueryProcessor;
+import io.vecraft.coordinator.write.ExpirySweeper;
 import io.vecraft.coordinator.write.JournalCollectionAdmin;
 import io.vecraft.coordinator.write.JournalLineage;
 import io.vecraft.coordinator.write.JournalWritePath;
@@ -58,6 +59,21 @@ public record GatewayAssembly(
         config(settings), parts(query, cluster.catalogs(), embeddings, limits, metrics, tracing));
   }
 
+  /** Starts to delete the records that expire. The caller closes it. */
+  public ExpirySweeper startExpiry(Metrics metrics) {
+    var admin = new JournalCollectionAdmin(cluster, requestIds, levels);
+    var sweeper = new ExpirySweeper(cluster, admin.levels());
+    metrics.counter(
+        "vecraft_gateway_expired_records_total",
+        "Records that this gateway has deleted because they expired",
+        sweeper::deleted);
+    metrics.counter(
+        "vecraft_gateway_expiry_failures_total",
+        "Attempts to delete the expired records of a shard that failed",
+        sweeper::failures);
+    return sweeper.start();
+  }
+
   /**
    * Starts a gateway for this process alone: on a free port of the loopback address, for one
    * connection and one key, without metrics that can be read elsewhere, traces or a log.
@@ -96,7 +112,11 @@ public record GatewayAssembly(
     return new GatewayParts(
         reads,
         new JournalWritePath(
-            cluster, collections, requestIds, limits.getInt(Limit.RECORD_VERSIONS)),
+            cluster,
+            collections,
+            requestIds,
+            limits.getInt(Limit.RECORD_VERSIONS),
+            limits.getInt(Limit.METADATA_BYTES)),
         collections,
         new JournalLineage(cluster),
         archive,

@@ -17,6 +17,7 @@ import io.vecraft.journal.log.server.JournalConfig;
 import io.vecraft.journal.log.server.JournalRestore;
 import io.vecraft.journal.log.server.ReplicaConfig;
 import io.vecraft.program.assembly.ArchiveSettings;
+import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.PartitionStatus;
 import io.vecraft.proto.journal.PullRequest;
@@ -108,6 +109,25 @@ public final class DatabaseRestore {
   /** Names of the collections. */
   public List<String> collections() {
     return journal.catalog().collections().stream().map(c -> c.getDefinition().getName()).toList();
+  }
+
+  /** Says so if collections have an expiry, which is paused in the restored database. */
+  public Optional<String> pausedExpiry() {
+    List<String> names =
+        journal.catalog().collections().stream()
+            .map(CollectionState::getDefinition)
+            .filter(CollectionDefinition::hasTtl)
+            .map(CollectionDefinition::getName)
+            .toList();
+    return names.isEmpty() ? Optional.empty() : Optional.of(pausedExpiry(names));
+  }
+
+  /** Says that the expiry of collections is paused, and how it is resumed. */
+  public static String pausedExpiry(List<String> collections) {
+    return "the expiry of records is paused in %s. Resume it with: vecraft collection alter %s --ttl paused=false"
+        .formatted(
+            String.join(", ", collections),
+            collections.size() == 1 ? collections.getFirst() : "NAME");
   }
 
   /** How many records the journal has. */

@@ -62,6 +62,7 @@ public final class GatewayProcess implements AutoCloseable {
             storage::now,
             List.of(readable(queries)));
     GatewayServer gateway = node.add(assembly.start(settings, node.metrics(), node.tracing()));
+    node.add(assembly.startExpiry(node.metrics()));
     node.serveOps(List.of(readable(queries)));
     node.register(new HostAndPort(settings.host(), gateway.port()));
     return new GatewayProcess(node, gateway);

@@ -86,6 +86,7 @@ final class RestoredCluster {
     restore.writeReplicas(config, replica, new Progress(restore.records()));
     UnfinishedRestore.remove(settings.directory());
     LOG.info("the journal is restored");
+    restore.pausedExpiry().ifPresent(LOG::warn);
   }
 
   /** Reports how far it is, now and then. */

@@ -158,6 +158,7 @@ public final class Standalone implements AutoCloseable {
     served.serving(nodes);
     if (config.past().isEmpty()) {
       nodes.forEach(StorageNode::checkpointAtClose);
+      opened.add(assembly.startExpiry(metrics));
     }
     Optional<Warming> warming = Optional.empty();
     if (config.warmUp().isPositive()) {

@@ -127,7 +127,7 @@ public final class ArchivedJournal implements JournalApi {
   /**
    * The same without API keys that are not valid at a later moment: a key that was revoked since
    * must not be valid again, and one that was created since never existed. No key is valid if
-   * revocations may be in a gap.
+   * revocations may be in a gap. This is the journal of another database, so expiry is paused.
    */
   public ArchivedJournal withKeysOf(ArchivedJournal later) {
     Set<String> valid =
@@ -135,7 +135,7 @@ public final class ArchivedJournal implements JournalApi {
             ? Set.of()
             : later.catalog().keys().stream().map(ApiKey::getId).collect(Collectors.toSet());
     return new ArchivedJournal(
-        point, end, partitions, new PortableOperations(valid::contains), written);
+        point, end, partitions, new PortableOperations(valid::contains, true), written);
   }
 
   /**

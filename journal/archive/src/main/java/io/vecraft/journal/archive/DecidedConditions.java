@@ -29,12 +29,12 @@ import java.util.function.BiConsumer;
  * it is written without a condition; those on shards that were in another partition; and those of
  * requests that may be repeated, whose outcome has to be found again.
  *
+ * <p>A delete whose version was read from the record proves that the write with that timestamp took
+ * effect. If no other write follows it, the record is gone after the delete.
+ *
  * <p>Not thread-safe.
  */
 final class DecidedConditions {
-  /** Stands for a version that is not known. */
-  private static final long UNKNOWN = -1;
-
   private final LogToCondense log;
   private final NeededMoments moments;
   private final Catalog catalog;
@@ -132,7 +132,7 @@ final class DecidedConditions {
   private static void forget(Record transaction, RecordStamps versions) {
     for (Operation operation : transaction.getOperationsList()) {
       if (writesRecord(operation) && versions.takes(Key.of(operation))) {
-        versions.put(Key.of(operation), UNKNOWN, 0);
+        versions.put(Key.of(operation), unknownAfter(transaction), 0);
       }
     }
   }
@@ -148,8 +148,16 @@ final class DecidedConditions {
     }
     long version = versions.stamp(key);
     boolean conditional = isConditional(operation);
-    if (conditional && version == UNKNOWN) {
-      return;
+    if (conditional && version < 0) {
+      if (!operation.getDelete().getVersionRead()
+          || operation.getDelete().getPrecondition().getIfVersion() != -version) {
+        // An undecided delete makes no version: the last write stays the only one that can be read.
+        if (!operation.hasDelete()) {
+          versions.put(key, unknownAfter(record), 0);
+        }
+        return;
+      }
+      version = -version;
     }
     OptionalLong before =
         version == RecordStamps.NONE ? OptionalLong.empty() : OptionalLong.of(version);
@@ -160,11 +168,16 @@ final class DecidedConditions {
     switch (OperationEffect.of(operation).change()) {
       case REPLACES -> versions.put(key, record.getStamp(), 0);
       case DELETES -> versions.remove(key);
-      default -> versions.put(key, UNKNOWN, 0);
+      default -> versions.put(key, unknownAfter(record), 0);
     }
     if (conditional && OperationEffect.replacesRecord(operation)) {
       decide(holding, record, object, position);
     }
+  }
+
+  /** Stands for a version that is not known: the negative timestamp of the record's last write. */
+  private static long unknownAfter(Record lastWrite) {
+    return -lastWrite.getStamp();
   }
 
   private void decide(List<BitSet> decisions, Record record, int object, int position) {

@@ -1,7 +1,9 @@
 package io.vecraft.journal.archive;
 
+import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Record;
+import java.util.List;
 import java.util.function.Predicate;
 
 /**
@@ -9,19 +11,33 @@ import java.util.function.Predicate;
  * marks are left out, and so are API keys that must not be valid there.
  *
  * @param keys accepts the ids of keys that are valid
+ * @param pausesExpiry whether definitions get their expiry paused: time has passed since the
+ *     moment, so the records that are wanted back might be deleted at once
  */
-record PortableOperations(Predicate<String> keys) {
-  static final PortableOperations WITH_ALL_KEYS = new PortableOperations(id -> true);
+record PortableOperations(Predicate<String> keys, boolean pausesExpiry) {
+  static final PortableOperations WITH_ALL_KEYS = new PortableOperations(id -> true, false);
 
   /** The record without other operations; it keeps its offset and its stamp. */
   Record of(Record record) {
-    if (record.getOperationsList().stream().allMatch(this::isPortable)) {
-      return record;
+    List<Operation> portable =
+        record.getOperationsList().stream().filter(this::isPortable).map(this::paused).toList();
+    return portable.equals(record.getOperationsList())
+        ? record
+        : record.toBuilder().clearOperations().addAllOperations(portable).build();
+  }
+
+  private Operation paused(Operation operation) {
+    boolean creates = operation.getCreateCollection().getDefinition().hasTtl();
+    if (!pausesExpiry || !(creates || operation.getAlterCollection().getDefinition().hasTtl())) {
+      return operation;
     }
-    return record.toBuilder()
-        .clearOperations()
-        .addAllOperations(record.getOperationsList().stream().filter(this::isPortable).toList())
-        .build();
+    Operation.Builder changed = operation.toBuilder();
+    CollectionDefinition.Builder definition =
+        creates
+            ? changed.getCreateCollectionBuilder().getDefinitionBuilder()
+            : changed.getAlterCollectionBuilder().getDefinitionBuilder();
+    definition.getTtlBuilder().setPaused(true);
+    return changed.build();
   }
 
   private boolean isPortable(Operation operation) {
@@ -41,6 +57,7 @@ record PortableOperations(Predicate<String> keys) {
           CREATE_COLLECTION,
           ALTER_COLLECTION,
           DROP_COLLECTION,
+          CHANGE_ALIASES,
           BEGIN_CONTROL,
           WANT_DATA_PARTITIONS,
           OPEN_DATA_PARTITIONS,

@@ -1,7 +1,9 @@
 package io.vecraft.journal.archive;
 
+import io.vecraft.proto.journal.AliasAction;
 import io.vecraft.proto.journal.ApiKey;
 import io.vecraft.proto.journal.BeginControl;
+import io.vecraft.proto.journal.ChangeAliases;
 import io.vecraft.proto.journal.DropCollection;
 import io.vecraft.proto.journal.FenceCollection;
 import io.vecraft.proto.journal.JournalGroup;
@@ -42,6 +44,15 @@ final class AdministrativeOperations {
     journal.system(
         operation().setPutKey(PutKey.newBuilder().setKey(ApiKey.newBuilder().setId("k"))));
     journal.system(operation().setRevokeKey(RevokeKey.newBuilder().setKeyId("k")));
+    journal.create();
+    journal.system(
+        operation()
+            .setChangeAliases(
+                ChangeAliases.newBuilder()
+                    .addActions(
+                        AliasAction.newBuilder()
+                            .setAlias("live")
+                            .setCollection(journal.newest()))));
     changeNodes(journal);
     moveShard(journal, journal.create());
   }

@@ -14,6 +14,7 @@ import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.BeginControl;
 import io.vecraft.proto.journal.Delete;
 import io.vecraft.proto.journal.Operation;
+import io.vecraft.proto.journal.Patch;
 import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.RehomeShard;
@@ -35,6 +36,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** An archive that is condensed and cleaned shows the same as one that never is. */
 @Tag("slow")
@@ -384,6 +387,34 @@ class ArchiveRetentionTest {
       assertThat(kept)
           .singleElement()
           .satisfies(r -> assertThat(r.getOperationsList()).containsExactly(first));
+    }
+  }
+
+  /** A sweeper that lost against the renewal is followed by one that deletes the record. */
+  @ParameterizedTest
+  @CsvSource({"true, 0", "false, 4"})
+  void aRenewedRecordThatExpiresLeavesTheArchive(boolean versionRead, int kept) {
+    try (var journal = new RandomJournal(new Random(2))) {
+      int partition = journal.shard(1, 0).getPartition();
+      journal.append(partition, List.of(upsert(0, id(0))));
+      long written = journal.stamps().getLast();
+      Operation.Builder renewal = Operation.newBuilder().setCollectionId(1);
+      journal.append(partition, List.of(renewal.setPatch(Patch.newBuilder().setId(id(0))).build()));
+      for (long version : new long[] {written, journal.stamps().getLast()}) {
+        Operation.Builder expiry = delete(0, id(0)).toBuilder();
+        expiry.getDeleteBuilder().setVersionRead(versionRead);
+        expiry.getDeleteBuilder().getPreconditionBuilder().setIfVersion(version);
+        journal.append(partition, List.of(expiry.build()));
+      }
+      journal.archive(List.of(cluster(store)));
+      for (int i = 0; i < 200; i++) {
+        journal.append(partition, List.of(upsert(0, "another")));
+      }
+      journal.archive(List.of(cluster(store)));
+
+      assertThat(base(journal, partition).stream().flatMap(r -> r.getOperationsList().stream()))
+          .filteredOn(operation -> OperationEffect.id(operation).equals(id(0)))
+          .hasSize(kept);
     }
   }
 

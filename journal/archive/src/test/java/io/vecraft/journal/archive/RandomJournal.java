@@ -46,6 +46,7 @@ final class RandomJournal implements AutoCloseable {
   private final Map<Integer, Long> archived = new HashMap<>();
   private final Map<Integer, Long> skipped = new HashMap<>();
   private final List<Long> stamps = new ArrayList<>();
+  private final Map<String, List<Long>> seen = new HashMap<>();
   private final Random random;
   private final Replay state = new Replay(PARTITIONS);
   private Catalog catalog = Catalog.empty(PARTITIONS);
@@ -131,6 +132,11 @@ final class RandomJournal implements AutoCloseable {
     return id;
   }
 
+  /** The name of the collection that was created last. */
+  String newest() {
+    return List.copyOf(catalog.collections()).getLast().getDefinition().getName();
+  }
+
   private CollectionDefinition definition(String name) {
     return CollectionDefinition.newBuilder()
         .setName(name)
@@ -195,10 +201,28 @@ final class RandomJournal implements AutoCloseable {
   private Operation operation(CollectionState collection, int position) {
     String id = "r" + (position + 4 * random.nextInt(IDS));
     var precondition = Precondition.newBuilder();
+    long current = version(collection.getId(), id);
+    // A sweeper may have read its version before the last writes.
+    List<Long> read = seen.computeIfAbsent(collection.getId() + id, key -> new ArrayList<>());
+    if (current != 1) {
+      read.add(current);
+    }
+    if (!read.isEmpty() && random.nextInt(8) == 0) {
+      long version = read.get(Math.max(0, read.size() - 1 - random.nextInt(2)));
+      return placed(
+          Operation.newBuilder()
+              .setCollectionId(collection.getId())
+              .setShardEpoch(1)
+              .setDelete(
+                  Delete.newBuilder()
+                      .setId(id)
+                      .setVersionRead(true)
+                      .setPrecondition(precondition.setIfVersion(version))));
+    }
     switch (random.nextInt(9)) {
       case 0 -> precondition.setIfAbsent(true);
       case 1 -> precondition.setIfPresent(true);
-      case 2 -> precondition.setIfVersion(version(collection.getId(), id));
+      case 2 -> precondition.setIfVersion(current);
       default -> {
         // None.
       }
@@ -221,6 +245,10 @@ final class RandomJournal implements AutoCloseable {
                   .setVector(ByteString.copyFrom(new byte[] {0, 0, (byte) random.nextInt(9), 64}))
                   .setMetadata(metadata));
     }
+    return placed(operation);
+  }
+
+  private Operation placed(Operation.Builder operation) {
     ShardId shard = Transactions.shardOf(operation.build(), catalog).orElseThrow();
     return operation.setShard(shard.shard()).build();
   }

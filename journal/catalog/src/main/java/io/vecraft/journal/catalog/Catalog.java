@@ -9,6 +9,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.proto.journal.ApiKey;
+import io.vecraft.proto.journal.ChangeAliases;
 import io.vecraft.proto.journal.ClusterState;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
@@ -30,11 +31,11 @@ import java.util.function.UnaryOperator;
  * change placements. Immutable; {@link #apply} is a pure function, so all replicas have the same
  * catalog at the same stamp.
  *
- * <p>Invariants: names are unique among the collections that exist; ids are dense from 1 and never
- * used again; every shard of a collection has a placement ({@link ReplicaMap}). The number of
- * partitions never decreases, and a shard stays in one until it is wanted in another ({@link
- * ShardHomes}). The control epoch grows with each controller that takes over, and only the newest
- * one changes replicas.
+ * <p>Invariants: names are unique among the collections that exist and their aliases; ids are dense
+ * from 1 and never used again; every shard of a collection has a placement ({@link ReplicaMap}).
+ * The number of partitions never decreases, and a shard stays in one until it is wanted in another
+ * ({@link ShardHomes}). The control epoch grows with each controller that takes over, and only the
+ * newest one changes replicas.
  */
 public final class Catalog {
   private final Partitions made;
@@ -42,6 +43,7 @@ public final class Catalog {
   private final long nextId;
   private final ImmutableMap<Long, CollectionState> byId;
   private final ImmutableMap<String, Long> byName;
+  private final ImmutableMap<String, Long> byAlias;
   private final ImmutableMap<String, ApiKey> keys;
   private final ClusterState cluster;
 
@@ -61,6 +63,9 @@ public final class Catalog {
     var names = ImmutableMap.<String, Long>builder();
     byId.forEach((id, c) -> names.put(c.getDefinition().getName(), id));
     this.byName = names.buildOrThrow();
+    var aliases = ImmutableMap.<String, Long>builder();
+    byId.forEach((id, c) -> c.getAliasesList().forEach(alias -> aliases.put(alias, id)));
+    this.byAlias = aliases.buildOrThrow();
     assert byId.isEmpty() || byId.keySet().asList().getLast() < nextId
         : "collection id " + nextId + " would be used again";
   }
@@ -121,6 +126,7 @@ public final class Catalog {
               operation.getAlterCollection().getDefinition(),
               at);
       case DROP_COLLECTION -> drop(operation.getDropCollection().getCollectionId());
+      case CHANGE_ALIASES -> changeAliases(operation.getChangeAliases(), at);
       case PUT_KEY -> putKey(operation.getPutKey().getKey());
       case REVOKE_KEY -> revokeKey(operation.getRevokeKey().getKeyId());
       case PLACE_REPLICAS -> placeReplicas(operation.getPlaceReplicas(), at);
@@ -154,6 +160,12 @@ public final class Catalog {
       throw new VecraftException(
           COLLECTION_EXISTS, "collection " + definition.getName() + " exists", "name");
     }
+    if (byAlias.containsKey(definition.getName())) {
+      throw new VecraftException(
+          COLLECTION_EXISTS,
+          definition.getName() + " is an alias; aliases and collections share their names",
+          "name");
+    }
     var state =
         CollectionState.newBuilder()
             .setId(nextId)
@@ -184,6 +196,12 @@ public final class Catalog {
     require(id);
     var next = new TreeMap<>(byId);
     next.remove(id);
+    return new Catalog(made, stamp, nextId, ImmutableMap.copyOf(next), keys, cluster);
+  }
+
+  private Catalog changeAliases(ChangeAliases change, long at) {
+    var next = new TreeMap<>(byId);
+    Aliases.changed(this, change, at).forEach(state -> next.put(state.getId(), state));
     return new Catalog(made, stamp, nextId, ImmutableMap.copyOf(next), keys, cluster);
   }
 
@@ -316,13 +334,39 @@ public final class Catalog {
     return Optional.ofNullable(byId.get(id));
   }
 
+  /** The collection whose own name it is. */
   public Optional<CollectionState> collection(String name) {
     return Optional.ofNullable(byName.get(name)).map(byId::get);
   }
 
-  /** The collection of that name, or {@code collection_not_found}. */
+  /** The collection of that name, or the one behind that alias. */
+  public Optional<CollectionState> resolve(String name) {
+    Long id = byName.get(name);
+    return Optional.ofNullable(id != null ? id : byAlias.get(name)).map(byId::get);
+  }
+
+  public boolean isAlias(String name) {
+    return byAlias.containsKey(name);
+  }
+
+  /**
+   * The collection whose own name it is.
+   *
+   * @throws VecraftException {@code collection_not_found}; {@code invalid_argument} for an alias
+   */
   public CollectionState requireCollection(String name) {
-    return collection(name)
+    if (isAlias(name)) {
+      throw new VecraftException(
+          ErrorCode.INVALID_ARGUMENT,
+          name + " is an alias: name the collection itself",
+          "collection");
+    }
+    return requireResolved(name);
+  }
+
+  /** As {@link #resolve}, or {@code collection_not_found}. */
+  public CollectionState requireResolved(String name) {
+    return resolve(name)
         .orElseThrow(() ->
             new VecraftException(
                 ErrorCode.COLLECTION_NOT_FOUND, "no collection " + name, "collection"));

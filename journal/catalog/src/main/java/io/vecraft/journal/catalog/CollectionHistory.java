@@ -24,8 +24,8 @@ public final class CollectionHistory {
   /**
    * What a record did to one collection.
    *
-   * @param kind {@code create_collection}, {@code alter_collection}, {@code swap_collections} or
-   *     {@code drop_collection}
+   * @param kind {@code create_collection}, {@code alter_collection}, {@code swap_collections},
+   *     {@code change_aliases} or {@code drop_collection}
    * @param detail the settings that were changed, or the names; may be empty
    */
   public record Event(long collection, String kind, String detail) {}
@@ -34,7 +34,11 @@ public final class CollectionHistory {
   public List<Event> add(Record record) {
     List<Operation> operations =
         record.getOperationsList().stream()
-            .filter(o -> o.hasCreateCollection() || o.hasAlterCollection() || o.hasDropCollection())
+            .filter(o ->
+                o.hasCreateCollection()
+                    || o.hasAlterCollection()
+                    || o.hasDropCollection()
+                    || o.hasChangeAliases())
             .toList();
     if (operations.isEmpty()) {
       return List.of();
@@ -56,11 +60,20 @@ public final class CollectionHistory {
         events.add(
             before
                 .collection(now.getId())
-                .map(old -> altered(now.getId(), old.getDefinition(), now.getDefinition()))
+                .map(old -> changed(old, now, operations.getFirst()))
                 .orElseGet(() -> new Event(now.getId(), "create_collection", "")));
       }
     }
     return events;
+  }
+
+  private static Event changed(CollectionState old, CollectionState now, Operation first) {
+    if (!first.hasChangeAliases()) {
+      return altered(now.getId(), old.getDefinition(), now.getDefinition());
+    }
+    String aliases = String.join(", ", now.getAliasesList());
+    return new Event(
+        now.getId(), "change_aliases", aliases.isEmpty() ? "has no alias" : "has " + aliases);
   }
 
   private static Event altered(long id, CollectionDefinition old, CollectionDefinition now) {

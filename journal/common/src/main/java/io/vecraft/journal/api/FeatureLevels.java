@@ -114,6 +114,7 @@ public final class FeatureLevels {
     return switch (operation.getKindCase()) {
       case CREATE_COLLECTION -> ofFields(operation.getCreateCollection().getDefinition());
       case ALTER_COLLECTION -> ofFields(operation.getAlterCollection().getDefinition());
+      case CHANGE_ALIASES -> new Need(SEARCH, "an alias", "actions");
       case UPSERT -> ofFields(operation.getUpsert());
       case PATCH -> ofFields(operation.getPatch());
       case DELETE ->

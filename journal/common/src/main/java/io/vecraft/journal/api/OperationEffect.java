@@ -76,6 +76,7 @@ public enum OperationEffect {
           REMEMBER_REQUESTS,
           WANT_PARTITION_IN,
           SET_PARTITION_GROUP,
+          CHANGE_ALIASES,
           KIND_NOT_SET ->
           NONE;
     };
@@ -135,7 +136,9 @@ public enum OperationEffect {
           changed.setUpsert(operation.getUpsert().toBuilder().clearPrecondition()).build();
       case PATCH -> changed.setPatch(operation.getPatch().toBuilder().clearPrecondition()).build();
       case DELETE ->
-          changed.setDelete(operation.getDelete().toBuilder().clearPrecondition()).build();
+          changed
+              .setDelete(operation.getDelete().toBuilder().clearPrecondition().clearVersionRead())
+              .build();
       case NONE -> operation;
     };
   }

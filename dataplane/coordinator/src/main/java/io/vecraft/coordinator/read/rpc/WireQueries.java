@@ -3,6 +3,7 @@ package io.vecraft.coordinator.read.rpc;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.AliasGuard;
 import io.vecraft.coordinator.read.ConsistencyLevel;
 import io.vecraft.coordinator.read.CountRequestSpec;
 import io.vecraft.coordinator.read.GetRequestSpec;
@@ -28,6 +29,7 @@ import io.vecraft.storage.read.WireFilters;
 import io.vecraft.storage.rpc.WireSearches;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /** Requests of reads as messages. The deadline is the call's, not a field. */
 final class WireQueries {
@@ -63,6 +65,11 @@ final class WireQueries {
             .setSessionStamp(options.sessionStamp())
             .setAllowPartial(options.allowPartial());
     options.asOf().ifPresent(wire::setAsOf);
+    options
+        .aliases()
+        .granted()
+        .ifPresent(names -> wire.getGrantedBuilder().addAllCollections(names));
+    wire.putAllEmbeddings(options.aliases().embeddings());
     return wire.build();
   }
 
@@ -84,7 +91,12 @@ final class WireQueries {
         options.getSessionStamp(),
         options.hasAsOf() ? OptionalLong.of(options.getAsOf()) : OptionalLong.empty(),
         options.getAllowPartial(),
-        deadline);
+        deadline,
+        new AliasGuard(
+            options.hasGranted()
+                ? Optional.of(Set.copyOf(options.getGranted().getCollectionsList()))
+                : Optional.empty(),
+            options.getEmbeddingsMap()));
   }
 
   static CollectionSearch toWire(SearchRequestSpec request) {

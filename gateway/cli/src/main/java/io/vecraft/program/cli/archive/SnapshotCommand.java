@@ -141,6 +141,7 @@ public final class SnapshotCommand implements Runnable {
       out.line("Moment: %s (the archive goes up to %s)", restore.moment(), restore.newest());
       out.line("Collections: %s", String.join(", ", restore.collections()));
       restore.fork().ifPresent(fork -> out.line("Note: %s", fork.describe()));
+      restore.pausedExpiry().ifPresent(paused -> out.line("Note: %s", paused));
       restore.lostEnd().ifPresent(lost -> spec.commandLine().getErr().println("warning: " + lost));
       return restore;
     }

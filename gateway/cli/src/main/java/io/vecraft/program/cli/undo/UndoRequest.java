@@ -206,6 +206,8 @@ record UndoRequest(String id, List<Write> writes) {
     Write first = writes.getFirst();
     List<String> names =
         writes.stream()
+            // A swap also moves the aliases of both names.
+            .filter(write -> first.collection() == 0 || write.collection() != 0)
             .collect(Collectors.toMap(Write::collection, Write::name, (one, same) -> one))
             .values()
             .stream()

@@ -353,6 +353,7 @@ public final class PartitionState {
       case CREATE_COLLECTION,
           ALTER_COLLECTION,
           DROP_COLLECTION,
+          CHANGE_ALIASES,
           PUT_KEY,
           REVOKE_KEY,
           PLACE_REPLICAS,

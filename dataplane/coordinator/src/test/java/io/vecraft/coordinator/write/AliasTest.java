@@ -1,0 +1,259 @@
+package io.vecraft.coordinator.write;
+
+import static io.vecraft.coordinator.write.RealCluster.request;
+import static io.vecraft.coordinator.write.RealCluster.strong;
+import static io.vecraft.coordinator.write.WritesFixture.assertRefused;
+import static io.vecraft.coordinator.write.WritesFixture.definition;
+import static io.vecraft.coordinator.write.WritesFixture.record;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.coordinator.AliasGuard;
+import io.vecraft.coordinator.ClusterAccess;
+import io.vecraft.coordinator.read.ConsistencyLevel;
+import io.vecraft.coordinator.read.CountRequestSpec;
+import io.vecraft.coordinator.read.QueryConfig;
+import io.vecraft.coordinator.read.QueryCoordinator;
+import io.vecraft.coordinator.read.ReadOptions;
+import io.vecraft.coordinator.read.ScrollAnswer;
+import io.vecraft.coordinator.read.ScrollRequestSpec;
+import io.vecraft.index.filter.Filter;
+import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.journal.catalog.CatalogSource;
+import io.vecraft.proto.journal.AliasAction;
+import io.vecraft.storage.read.Include;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class AliasTest {
+  @TempDir static Path directory;
+  private static WritesFixture f;
+
+  @BeforeAll
+  static void start() {
+    f = new WritesFixture(directory);
+  }
+
+  @AfterAll
+  static void stop() {
+    f.close();
+  }
+
+  private static AliasAction set(String alias, String collection) {
+    return AliasAction.newBuilder().setAlias(alias).setCollection(collection).build();
+  }
+
+  private static long change(AliasAction... actions) {
+    return f.cluster.admin.changeAliases(f.next(), List.of(actions));
+  }
+
+  /** Creates NAME-1 with the alias NAME, and NAME-2. */
+  private static void pair(String name) {
+    f.create(definition(name + "-1", 3));
+    f.create(definition(name + "-2", 2));
+    change(set(name, name + "-1"));
+  }
+
+  /** Another gateway, which learns of changes only when it asks. */
+  private static ClusterAccess lagging() {
+    CatalogSource newest = f.cluster.access.catalogs();
+    var known = new AtomicReference<>(newest.refresh());
+    var source =
+        new CatalogSource() {
+          @Override
+          public Catalog current() {
+            return known.get();
+          }
+
+          @Override
+          public Catalog refresh() {
+            return known.updateAndGet(old -> newest.refresh());
+          }
+        };
+    return new ClusterAccess(f.cluster.journal, f.cluster.clock, source, () -> f.cluster.nodes);
+  }
+
+  private static WritePath writes(ClusterAccess access) {
+    return new JournalWritePath(
+        access, f.cluster.admin, RequestIdGuard.ofThisProcess(), 100, 1 << 20);
+  }
+
+  @Test
+  void noWriteReachesTheFormerCollectionThroughAGatewayThatLags() {
+    pair("live");
+    f.upsert("live", record("before", "{}"));
+    List<WritePath> gateways = Stream.generate(() -> writes(lagging())).limit(3).toList();
+
+    change(set("live", "live-2"));
+
+    gateways.get(0).upsert(f.next(), "live", List.of(record("a", "{}")), Ack.JOURNAL);
+    var inTransaction = new TransactionOperation("live", record("b", "{}"));
+    gateways.get(1).transaction(f.next(), List.of(inTransaction), Ack.JOURNAL);
+    assertThat(f.all("live")).containsOnlyKeys("a", "b");
+    gateways.get(2).deleteByFilter(f.next(), "live", Filter.ALL, Ack.JOURNAL);
+    assertThat(f.all("live-2")).isEmpty();
+    assertThat(f.all("live-1")).containsOnlyKeys("before");
+  }
+
+  @Test
+  void aDeleteByFilterThatTheChangeOvertakesBeginsAgain() {
+    pair("overtaken");
+    f.upsert("overtaken-1", record("old", "{}"));
+    f.upsert("overtaken-2", record("new", "{}"));
+    f.before(a -> a.getOperations(0).hasDelete(), () -> change(set("overtaken", "overtaken-2")));
+
+    FilterAnswer answer =
+        f.cluster.writes.deleteByFilter(f.next(), "overtaken", Filter.ALL, Ack.JOURNAL);
+
+    assertThat(answer.changed()).isEqualTo(1);
+    assertThat(f.all("overtaken-1")).containsOnlyKeys("old");
+    assertThat(f.all("overtaken-2")).isEmpty();
+  }
+
+  @Test
+  void theSessionOfAChangeReadsTheNewCollectionThroughAProcessThatLags() {
+    pair("session");
+    f.upsert("session-1", record("old", "{}"));
+    try (var query = new QueryCoordinator(QueryConfig.defaults(), lagging())) {
+      long token = change(set("session", "session-2"));
+      // The replicas of the former collection reach the token, too.
+      assertThat(f.all("session-1")).hasSize(1);
+      var read =
+          ReadOptions.of(ConsistencyLevel.READ_YOUR_WRITES, RealCluster.soon()).inSession(token);
+
+      assertThat(query.count(new CountRequestSpec("session", Optional.empty(), read)).count())
+          .isZero();
+    }
+  }
+
+  @Test
+  void aRequestIsNotCarriedToACollectionThatItWasNotCheckedFor() {
+    pair("guarded");
+    WritePath gateway = writes(lagging());
+    change(set("guarded", "guarded-2"));
+    var granted = new AliasGuard(Optional.of(Set.of("guarded-1", "guarded")), Map.of());
+    var embedded = new AliasGuard(Optional.empty(), Map.of("guarded", "{}"));
+
+    Map.of(granted, ErrorCode.PERMISSION_DENIED, embedded, ErrorCode.UNAVAILABLE)
+        .forEach((guard, code) -> {
+          var context = new WriteContext("g", false, "p", "", 0, RealCluster.soon(), guard);
+          assertRefused(
+              code,
+              "",
+              () -> gateway.upsert(context, "guarded", List.of(record("a", "{}")), Ack.JOURNAL));
+          var read =
+              new ReadOptions(
+                  ConsistencyLevel.EVENTUAL,
+                  0,
+                  0,
+                  0,
+                  OptionalLong.empty(),
+                  false,
+                  RealCluster.soon(),
+                  guard);
+          assertRefused(code, "", () -> f.all("guarded", read));
+        });
+    assertThat(f.all("guarded-1")).isEmpty();
+    assertThat(f.all("guarded-2")).isEmpty();
+  }
+
+  @Test
+  void aScrollStaysWithTheCollectionInWhichItBegan() {
+    pair("scrolled");
+    f.upsert("scrolled", record("a", "{}"), record("b", "{}"), record("c", "{}"));
+    Function<Optional<String>, ScrollAnswer> page =
+        cursor ->
+            f.cluster.query.scroll(
+                new ScrollRequestSpec(
+                    "scrolled", Optional.empty(), 2, cursor, Include.NOTHING, strong()));
+    ScrollAnswer first = page.apply(Optional.empty());
+
+    change(set("scrolled", "scrolled-2"));
+
+    assertThat(page.apply(first.cursor()).records()).hasSize(1);
+  }
+
+  @Test
+  void aliasesAndCollectionsShareTheirNames() {
+    pair("shared");
+    Map<String, String> before = f.cluster.admin.aliases();
+    AliasAction good = set("shared", "shared-2");
+
+    assertRefused(
+        ErrorCode.COLLECTION_EXISTS,
+        "actions[1].set",
+        () -> change(good, set("shared-1", "shared-2")));
+    assertRefused(
+        ErrorCode.INVALID_ARGUMENT,
+        "actions[1].collection",
+        () -> change(good, set("x", "shared")));
+    assertRefused(
+        ErrorCode.COLLECTION_NOT_FOUND,
+        "actions[1].collection",
+        () -> change(good, set("x", "none")));
+    assertRefused(ErrorCode.NOT_FOUND, "actions[1].remove", () -> change(good, set("none", "")));
+    assertRefused(ErrorCode.COLLECTION_EXISTS, "name", () -> f.create(definition("shared", 3)));
+    assertRefused(
+        ErrorCode.INVALID_ARGUMENT,
+        "collection",
+        () -> f.cluster.admin.drop(f.next(), Optional.empty(), "shared"));
+    assertRefused(
+        ErrorCode.INVALID_ARGUMENT,
+        "collection",
+        () -> f.cluster.admin.swap(f.next(), "shared", "shared-2"));
+    AliasAction[] many =
+        IntStream.range(0, 1_000)
+            .mapToObj(i -> set("n" + i, "shared-2"))
+            .toArray(AliasAction[]::new);
+    assertRefused(ErrorCode.LIMIT_EXCEEDED, "actions[100].set", () -> change(many));
+    List<TransactionOperation> twice =
+        Stream.of("shared", "shared-1")
+            .map(name -> new TransactionOperation(name, record("a", "{}")))
+            .toList();
+    assertRefused(
+        ErrorCode.DUPLICATE_ID,
+        "operations[1].id",
+        () -> f.cluster.writes.transaction(f.next(), twice, Ack.JOURNAL));
+    assertThat(f.cluster.admin.aliases()).isEqualTo(before);
+  }
+
+  @Test
+  void anAliasKeepsItsNameThroughASwapAndEndsWithItsCollection() {
+    pair("swapped");
+    f.upsert("swapped-2", record("second", "{}"));
+
+    WriteContext once = f.next();
+    f.cluster.admin.swap(once, "swapped-1", "swapped-2");
+    f.cluster.admin.swap(once, "swapped-1", "swapped-2");
+
+    assertThat(f.cluster.admin.aliases()).containsEntry("swapped", "swapped-1");
+    assertThat(f.all("swapped")).containsOnlyKeys("second");
+    f.cluster.admin.drop(f.next(), Optional.empty(), "swapped-1");
+    assertThat(f.cluster.admin.aliases()).doesNotContainKey("swapped");
+    f.create(definition("swapped", 1));
+  }
+
+  @Test
+  void aRetryChangesNothingAgain() {
+    pair("retried");
+    List<AliasAction> remove = List.of(set("retried", ""));
+    f.cluster.admin.changeAliases(request("remove"), remove);
+    change(set("retried", "retried-2"));
+
+    f.cluster.admin.changeAliases(request("remove"), remove);
+
+    assertThat(f.cluster.admin.aliases()).containsEntry("retried", "retried-2");
+  }
+}

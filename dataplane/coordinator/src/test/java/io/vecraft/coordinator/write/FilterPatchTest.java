@@ -1,0 +1,95 @@
+package io.vecraft.coordinator.write;
+
+import static io.vecraft.coordinator.write.RealCluster.request;
+import static io.vecraft.coordinator.write.WritesFixture.assertRefused;
+import static io.vecraft.coordinator.write.WritesFixture.definition;
+import static io.vecraft.coordinator.write.WritesFixture.json;
+import static io.vecraft.coordinator.write.WritesFixture.record;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.index.filter.Filter;
+import io.vecraft.index.filter.FilterParser;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class FilterPatchTest {
+  @TempDir static Path directory;
+  private static WritesFixture f;
+
+  @BeforeAll
+  static void start() {
+    f = new WritesFixture(directory);
+  }
+
+  @AfterAll
+  static void stop() {
+    f.close();
+  }
+
+  private static FilterAnswer patch(WriteContext context, String name, String filter, String json) {
+    Filter parsed = FilterParser.fromSql(filter);
+    var patch = new FilterPatch(parsed, json(json), (collection, patches) -> List.copyOf(patches));
+    return f.cluster.writes.patchByFilter(context, name, patch, Ack.JOURNAL);
+  }
+
+  @Test
+  void whatChangedMeanwhileIsSkippedAndARetryCountsTheSame() {
+    f.create(definition("raced", 1).putSchema("n", "integer"));
+    f.upsert("raced", record("a", "{'n':1,'x':1}"), record("b", "{'n':1}"), record("c", "{'n':2}"));
+    f.before(
+        append -> append.getOperations(0).hasPatch(),
+        () -> f.upsert("raced", record("b", "{'n':3}")));
+
+    FilterAnswer first = patch(request("once"), "raced", "n = 1", "{'n':9,'x':null}");
+    f.upsert("raced", record("d", "{'n':1}"));
+    FilterAnswer retry = patch(request("once"), "raced", "n = 1", "{'n':9,'x':null}");
+
+    assertThat(List.of(first.changed(), first.skipped())).containsExactly(1L, 1L);
+    assertThat(retry).isEqualTo(first);
+    assertThat(f.all("raced"))
+        .isEqualTo(Map.of("a", "{'n':9}", "b", "{'n':3}", "c", "{'n':2}", "d", "{'n':1}"));
+    assertRefused(
+        ErrorCode.REQUEST_ID_REUSED,
+        "request_id",
+        () -> patch(request("once"), "raced", "n = 1", "{}"));
+  }
+
+  @Test
+  void aLargePatchIsWrittenInSeveralRecordsAndSkipsWhatWouldBeTooLarge() {
+    f.create(definition("large", 2));
+    String half = "x".repeat(600_000);
+    f.upsert(
+        "large",
+        IntStream.range(0, 16)
+            .mapToObj(i -> record("r" + i, i == 0 ? "{'n':1,'own':'" + half + "'}" : "{'n':1}"))
+            .toArray(WriteItem.Upsert[]::new));
+    long before = f.journalRecords();
+
+    FilterAnswer answer = patch(f.next(), "large", "n = 1", "{'added':'" + half + "'}");
+
+    assertThat(List.of(answer.changed(), answer.skipped())).containsExactly(15L, 1L);
+    assertThat(f.journalRecords() - before).isGreaterThan(3);
+    assertThat(f.all("large").values().stream().filter(m -> m.startsWith("{'added'")).count())
+        .isEqualTo(15);
+  }
+
+  @Test
+  void aBadPatchWritesNothingEvenWithoutAMatch() {
+    f.create(definition("bad", 1).putSchema("n", "integer"));
+    long before = f.journalRecords();
+
+    assertRefused(
+        ErrorCode.SCHEMA_VIOLATION,
+        "vectors[0].metadata.n",
+        () -> patch(f.next(), "bad", "n = 1", "{'n':'a'}"));
+
+    assertThat(f.journalRecords()).isEqualTo(before);
+  }
+}

@@ -1,0 +1,139 @@
+package io.vecraft.coordinator.write;
+
+import static io.vecraft.coordinator.write.RealCluster.request;
+import static io.vecraft.coordinator.write.RealCluster.strong;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.read.ReadOptions;
+import io.vecraft.coordinator.read.ScrollAnswer;
+import io.vecraft.coordinator.read.ScrollRequestSpec;
+import io.vecraft.journal.api.ForwardingJournal;
+import io.vecraft.proto.journal.Append;
+import io.vecraft.proto.journal.AppendBatchRequest;
+import io.vecraft.proto.journal.AppendBatchResponse;
+import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.journal.PartitionStatus;
+import io.vecraft.storage.read.Include;
+import io.vecraft.storage.read.RecordView;
+import io.vecraft.storage.replay.ReplayGate;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+
+/** A cluster in which a test can act between the preparation of an append and its arrival. */
+final class WritesFixture implements AutoCloseable {
+  final RealCluster cluster;
+  private final AtomicInteger requests = new AtomicInteger();
+  private volatile Predicate<Append> awaited = append -> false;
+  private volatile Runnable meanwhile = () -> {};
+
+  WritesFixture(Path directory) {
+    cluster =
+        new RealCluster(
+            directory,
+            1,
+            node -> ReplayGate.OPEN,
+            journal ->
+                new ForwardingJournal(journal) {
+                  @Override
+                  public CompletableFuture<AppendBatchResponse> appendBatch(
+                      AppendBatchRequest batch) {
+                    if (awaited.test(batch.getAppends(0))) {
+                      awaited = append -> false;
+                      meanwhile.run();
+                    }
+                    return super.appendBatch(batch);
+                  }
+                });
+  }
+
+  /** Runs the action once, just before the next append that matches. */
+  void before(Predicate<Append> append, Runnable action) {
+    meanwhile = action;
+    awaited = append;
+  }
+
+  WriteContext next() {
+    return request("request-" + requests.incrementAndGet());
+  }
+
+  static CollectionDefinition.Builder definition(String name, int shards) {
+    return CollectionDefinition.newBuilder().setName(name).setDimension(2).setShards(shards);
+  }
+
+  void create(CollectionDefinition.Builder definition) {
+    cluster.admin.create(next(), definition.build());
+  }
+
+  /** JSON with ' for ". */
+  static byte[] json(String text) {
+    return text.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+  }
+
+  static WriteItem.Upsert record(String id, String metadata) {
+    return new WriteItem.Upsert(id, new float[] {1, 2}, json(metadata), "", Condition.NONE);
+  }
+
+  WriteAnswer upsert(String collection, WriteItem.Upsert... records) {
+    return cluster.writes.upsert(next(), collection, List.of(records), Ack.APPLIED);
+  }
+
+  ItemResult patch(String collection, String id, String metadata) {
+    var patch = new WriteItem.Patch(id, json(metadata), Condition.NONE);
+    return cluster.writes.patch(next(), collection, patch, Ack.APPLIED).results().getFirst();
+  }
+
+  /** The metadata of all records by id, with ' for ". */
+  Map<String, String> all(String collection) {
+    return all(collection, strong());
+  }
+
+  Map<String, String> all(String collection, ReadOptions options) {
+    var all = new TreeMap<String, String>();
+    Optional<String> cursor = Optional.empty();
+    do {
+      ScrollAnswer page =
+          cluster.query.scroll(
+              new ScrollRequestSpec(
+                  collection, Optional.empty(), 1_000, cursor, Include.METADATA, options));
+      for (RecordView record : page.records()) {
+        String metadata = new String(record.metadata(), StandardCharsets.UTF_8);
+        assertThat(all.put(record.id(), metadata.replace('"', '\''))).isNull();
+      }
+      cursor = page.cursor();
+    } while (cursor.isPresent());
+    return all;
+  }
+
+  /** Records in all partitions. */
+  long journalRecords() {
+    return cluster.journal.status().getPartitionsList().stream()
+        .mapToLong(PartitionStatus::getLastOffset)
+        .sum();
+  }
+
+  static void assertRefused(ErrorCode code, String field, ThrowingCallable call) {
+    assertThatThrownBy(call)
+        .isInstanceOfSatisfying(
+            VecraftException.class,
+            e -> {
+              assertThat(e.code()).as(e.reason()).isEqualTo(code);
+              assertThat(e.field().orElse("")).isEqualTo(field);
+            });
+  }
+
+  @Override
+  public void close() {
+    cluster.close();
+  }
+}
