@@ -93,7 +93,7 @@
                   <arg>/opt/vecraft/lib/vecraft-program.jar</arg>
                 </entrypoint>
                 <args><arg>--help</arg></args>
-                <environment><LANG>C.UTF-8</LANG><LC_ALL>C.UTF-8</LC_ALL></environment>
+                <environment><LANG>C.UTF-8</LANG><LC_ALL>C.UTF-8</LC_ALL><HF_HOME>/tmp/huggingface</HF_HOME></environment>
                 <user>65532:65532</user>
                 <workingDirectory>/</workingDirectory>
                 <creationTime>EPOCH</creationTime>

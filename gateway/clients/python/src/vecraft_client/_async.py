@@ -12,6 +12,7 @@ from typing import Any, TypeVar, overload
 from . import _batches, _call, _calls, _values, _writes, models
 from ._async_connections import AsyncConnections
 from ._call import Call
+from ._embedding import Embedding
 from ._endpoint import endpoint_of, no_connection
 from ._lazy import httpx
 from ._many import SearchMany, SearchManyResponse
@@ -379,7 +380,7 @@ class AsyncOperations:
         dimension: int | None = None,
         metric: str | None = None,
         schema: Mapping[str, str] | None = None,
-        embedding: Mapping[str, Any] | None = None,
+        embedding: Embedding | None = None,
         **options: Unpack[CollectionOptions],
     ) -> models.Collection:
         """Creates a collection; one that exists is returned, if it matches what is given."""

@@ -13,6 +13,7 @@ from urllib.parse import quote
 
 from . import _values, models
 from ._call import Answer, Call
+from ._embedding import Embedding, settings_of
 from ._types import Filter, Json, Moment, NamedVectors, RecordId, Vector
 from ._writes import changes_of, content_of, operation_json, record_json
 from .models import ConsistencyLevel
@@ -365,14 +366,14 @@ def create_collection(
     dimension: int | None,
     metric: str | None,
     schema: Mapping[str, str] | None,
-    embedding: Mapping[str, Any] | None,
+    embedding: Embedding | None,
     options: CollectionOptions,
 ) -> Call[models.Collection]:
     body = _given(
         dimension=_whole(dimension, "dimension"),
         metric=metric,
         schema=_object(schema, "schema"),
-        embedding=_object(embedding, "embedding"),
+        embedding=_object(settings_of(embedding), "embedding"),
     )
     return _define("PUT", name, body | fields_of(CollectionOptions, options, "create_collection"))
 

@@ -5,20 +5,22 @@ from __future__ import annotations
 import contextlib
 import os
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from pathlib import Path
 from types import TracebackType
-from typing import Any
 
 from vecraft_client import (
     AuthenticationError,
+    InvalidValueError,
     NotFoundError,
     PermissionDeniedError,
     VecraftClient,
     VecraftError,
 )
+from vecraft_client._embedding import Embedding, model_name, settings_of
 from vecraft_client.options import CollectionOptions, Unpack
 
+from . import _models
 from ._collection import Collection
 from ._folder import folder_of
 from ._transport import FolderTransport
@@ -32,6 +34,7 @@ def connect(
     api_key: str | None = None,
     timeout_seconds: float = 30.0,
     start_timeout_seconds: float = 300.0,
+    models: Iterable[str | os.PathLike[str]] = (),
 ) -> Database:
     """Opens the database in a folder, or that of a server.
 
@@ -43,11 +46,22 @@ def connect(
         api_key: of a server; without one, that of the environment's VECRAFT_API_KEY.
         timeout_seconds: of one request.
         start_timeout_seconds: how long a server may take to start. In a checkout it is built first.
+        models: local models to allow for a folder, in the forms of ``--model``. Those that
+            ``create_collection`` names are allowed anyway. The folder remembers both.
     """
+    names = [model_name(m) for m in ([models] if isinstance(models, str | os.PathLike) else models)]
     if isinstance(target, str) and _ADDRESS.fullmatch(target):
+        if names:
+            raise InvalidValueError(
+                "models applies to a folder: a server at an address allows them with --model",
+                code="invalid_argument",
+                field="models",
+            )
         client = VecraftClient(target, api_key=api_key, timeout_seconds=timeout_seconds)
         return Database(client, None)
     folder = folder_of(target)
+    for name in names:
+        _models.allow(folder.path, name)
     was_running = folder.attach(start_timeout_seconds)
     transport = FolderTransport(folder.path, start_timeout_seconds, folder)
     try:
@@ -99,7 +113,7 @@ class Database:
         dimension: int | None = None,
         metric: str | None = None,
         schema: Mapping[str, str] | None = None,
-        embedding: str | Mapping[str, Any] | None = None,
+        embedding: Embedding | None = None,
         **options: Unpack[CollectionOptions],
     ) -> Collection:
         """Creates a collection; one that exists is returned, unless it differs in what is given.
@@ -111,12 +125,18 @@ class Database:
             metric: ``cosine`` (the default), ``dot`` or ``l2``.
             schema: types of metadata fields to index, such as ``{"year": "integer"}``. Filters work
                 on all others too, only slower.
-            embedding: makes vectors of texts in the server: ``"hashing"``, which needs no model, or
-                the settings of a provider.
+            embedding: makes vectors of texts in the server: a local model such as
+                ``"Xenova/all-MiniLM-L6-v2"`` or its folder, ``"hashing"``, which needs no model, or
+                the settings of a provider. For a folder's database the model is downloaded now.
             options: the other keywords of ``VecraftClient.create_collection``, such as
                 ``text_fields``, ``vectors``, ``ttl`` and ``shards``.
         """
-        provider = {"provider": embedding} if isinstance(embedding, str) else embedding
+        provider = settings_of(embedding)
+        if self._folder and isinstance(provider, Mapping) and provider.get("provider") == "onnx":
+            model = provider.get("model")
+            if isinstance(model, str):
+                _models.allow(self._folder, model)
+                provider = {**provider, "model": _models.name_of(model)}
         created = self.client.create_collection(
             name, dimension=dimension, metric=metric, schema=schema, embedding=provider, **options
         )

@@ -67,6 +67,7 @@ spec:
         - "--embedding-url=https://embeddings.example.org/v1"
         - "--embedding-url=http://models.data.svc:8080"
         - "--embedding-key-dir=/etc/vecraft/embedding"
+        - "--model=Xenova/all-MiniLM-L6-v2"
         env:
         - name: "POD_NAME"
           valueFrom:

@@ -9,3 +9,4 @@ spec:
     embedding:
       allowedUrls: ["https://embeddings.example.org/v1", "http://models.data.svc:8080"]
       secret: embedding-keys
+    models: [Xenova/all-MiniLM-L6-v2]

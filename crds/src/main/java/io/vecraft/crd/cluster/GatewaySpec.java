@@ -5,7 +5,10 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.generator.annotation.Default;
 import io.fabric8.generator.annotation.Max;
 import io.fabric8.generator.annotation.Min;
+import io.fabric8.generator.annotation.Size;
+import io.fabric8.generator.annotation.ValidationRule;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +21,14 @@ import org.jspecify.annotations.Nullable;
  * @param embedding embedding services that they may call; absent: none
  * @param resources of each
  * @param pods settings of the gateways, in addition to those of the cluster
+ * @param models local models that collections may name; absent: none
  */
+@ValidationRule(
+    value =
+        "!has(self.models) || self.models.all(m, m.matches('^[A-Za-z0-9/][A-Za-z0-9._/@=-]*$'))",
+    message =
+        "each of models is OWNER/NAME or OWNER/NAME@REVISION of Hugging Face, or an absolute path"
+            + " in the image")
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record GatewaySpec(
     @Default("2") @Min(1) @Max(256) @JsonPropertyDescription("Gateways.") int replicas,
@@ -31,7 +41,12 @@ public record GatewaySpec(
     @JsonPropertyDescription("Requests and limits of each gateway.")
         @Nullable ResourceRequirements resources,
     @JsonPropertyDescription("Settings of the gateways, in addition to spec.pods of the cluster.")
-        @Nullable PodSettings pods) {
+        @Nullable PodSettings pods,
+    @Size(max = 16)
+        @JsonPropertyDescription(
+            "Local models that collections may name, such as Xenova/all-MiniLM-L6-v2. Each gateway"
+                + " downloads them from Hugging Face at its start.")
+        @Nullable List<@Size(min = 1, max = 256) String> models) {
   private static final int REPLICAS = 2;
 
   /** Two of them, reached inside the Kubernetes cluster. */
@@ -41,6 +56,22 @@ public record GatewaySpec(
   public GatewaySpec {
     replicas = replicas == 0 ? REPLICAS : replicas;
     service = service == null ? GatewayServiceSpec.DEFAULT : service;
+  }
+
+  /** Gateways without local models. */
+  public GatewaySpec(
+      int replicas,
+      GatewayServiceSpec service,
+      @Nullable GatewayTlsSpec tls,
+      @Nullable GatewayEmbeddingSpec embedding,
+      @Nullable ResourceRequirements resources,
+      @Nullable PodSettings pods) {
+    this(replicas, service, tls, embedding, resources, pods, null);
+  }
+
+  /** The local models, in the forms of {@code --model}. */
+  public List<String> localModels() {
+    return models == null ? List.of() : models;
   }
 
   /** HTTPS, where it is configured. */

@@ -9,7 +9,10 @@ public enum EmbeddingProvider {
   HASHING("hashing"),
   /** A service with the API of OpenAI. */
   @JsonProperty("OpenAI")
-  OPEN_AI("openai");
+  OPEN_AI("openai"),
+  /** A model that runs in the gateways. */
+  @JsonProperty("ONNX")
+  ONNX("onnx");
 
   private final String text;
 

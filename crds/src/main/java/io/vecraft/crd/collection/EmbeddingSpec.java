@@ -13,12 +13,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts texts to vectors, which have the dimension of the collection.
  *
- * @param provider {@code OpenAI} needs url and model, {@code Hashing} has neither
+ * @param provider {@code OpenAI} needs url and model, {@code ONNX} a model, {@code Hashing} neither
  * @param url of the service, at or below one that the cluster's gateways allow
- * @param model name that the service knows it by
+ * @param model name that the service or the gateways know it by
  * @param apiKey name of an entry of the Secret with the gateways' keys, never a key; absent: none
  *     is sent
  * @param sendDimension whether requests name the dimension
+ * @param options of a local model; absent: those of its files
  */
 @ValidationRule(
     value = "self.provider != 'OpenAI' || (has(self.url) && has(self.model))",
@@ -30,6 +31,15 @@ import org.jspecify.annotations.Nullable;
     message =
         "the provider Hashing is built in and calls no service: omit url, model, apiKey and"
             + " sendDimension, or use OpenAI")
+@ValidationRule(
+    value =
+        "self.provider != 'ONNX' ||"
+            + " (has(self.model) && !(has(self.url) || has(self.apiKey) || self.sendDimension))",
+    message =
+        "the provider ONNX needs model, and calls no service: omit url, apiKey and sendDimension")
+@ValidationRule(
+    value = "self.provider == 'ONNX' || !has(self.options)",
+    message = "only the provider ONNX has options")
 @ValidationRule(
     value = "!has(self.url) || [self.url].all(u, " + ProviderUrl.RULE + ")",
     message = "url is " + ProviderUrl.WORDS)
@@ -43,15 +53,17 @@ import org.jspecify.annotations.Nullable;
 public record EmbeddingSpec(
     @Required
         @JsonPropertyDescription(
-            "Hashing, which is built in and compares words and parts of words, or OpenAI: a service"
-                + " with the OpenAI API.")
+            "Hashing, which is built in and compares words and parts of words; OpenAI, a service"
+                + " with the OpenAI API; or ONNX, a model that runs in the gateways.")
         EmbeddingProvider provider,
     @Size(min = 1, max = ProviderUrl.CHARS_MAX)
         @JsonPropertyDescription(
             "URL of the service, at or below one of spec.gateway.embedding.allowedUrls of the"
                 + " cluster. The path /embeddings may be omitted: https://HOST, https://HOST/v1.")
         @Nullable String url,
-    @Size(min = 1, max = 256) @JsonPropertyDescription("Name of the model at the service.")
+    @Size(min = 1, max = 256)
+        @JsonPropertyDescription(
+            "Name of the model at the service, or one of spec.gateway.models of the cluster.")
         @Nullable String model,
     // Shorter than most API keys, so that a key entered by mistake is rejected.
     @Size(min = 1, max = 63)
@@ -63,14 +75,26 @@ public record EmbeddingSpec(
     @Default("false")
         @JsonPropertyDescription(
             "Whether requests name the dimension, for models that can shorten their vectors.")
-        boolean sendDimension) {
+        boolean sendDimension,
+    @JsonPropertyDescription("Settings of an ONNX model in place of those of its files.")
+        @Nullable ModelOptionsSpec options) {
+
+  /** An embedding without options of a local model. */
+  public EmbeddingSpec(
+      EmbeddingProvider provider,
+      @Nullable String url,
+      @Nullable String model,
+      @Nullable String apiKey,
+      boolean sendDimension) {
+    this(provider, url, model, apiKey, sendDimension, null);
+  }
 
   /** The URL of the service, where one is called. */
   public Optional<String> service() {
     return Optional.ofNullable(url);
   }
 
-  /** The model, where a service is called. */
+  /** The model, unless the provider has none. */
   public Optional<String> modelName() {
     return Optional.ofNullable(model);
   }

@@ -120,7 +120,8 @@ public final class ClusterSetup {
             FREE_PORTS,
             heap,
             electionTimeoutMs,
-            namespaces);
+            namespaces,
+            List.of());
     var command = new ArrayList<String>();
     if (!environment.isEmpty()) {
       command.add("env");

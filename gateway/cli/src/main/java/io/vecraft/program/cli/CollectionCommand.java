@@ -5,11 +5,14 @@ import static io.vecraft.program.rest.RestClient.path;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.edge.model.ModelSource;
 import io.vecraft.program.cli.connection.ClientCommand;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.rest.RestClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -149,7 +152,7 @@ final class CollectionCommand implements Runnable {
   }
 
   /**
-   * {@code hashing} or a whole definition in JSON.
+   * {@code hashing}, a local model, or a whole definition in JSON.
    *
    * @param dimension of the vectors, where the definition does not have it
    */
@@ -157,6 +160,9 @@ final class CollectionCommand implements Runnable {
     ObjectNode embedding;
     if (!text.startsWith("{")) {
       embedding = RestClient.object().put("provider", text);
+      if (!text.equals("hashing") && (text.contains("/") || Files.isDirectory(Path.of(text)))) {
+        embedding.put("provider", "onnx").put("model", ModelSource.parse(text).text());
+      }
     } else {
       try {
         embedding = (ObjectNode) RestClient.JSON.readTree(text);
@@ -187,7 +193,10 @@ final class CollectionCommand implements Runnable {
     @Option(
         names = "--embedding",
         paramLabel = "PROVIDER",
-        description = "Makes vectors of texts: hashing (built in), or a definition in JSON.")
+        description =
+            "Makes vectors of texts: a local model such as "
+                + ModelSource.EXAMPLE
+                + " or its folder, hashing (built in), or a definition in JSON.")
     Optional<String> embedding = Optional.empty();
 
     @Mixin Changeable changeable = new Changeable();

@@ -43,7 +43,8 @@ final class NewCollectionOptions implements WantedCollection {
   @Option(
       names = "--embedding",
       paramLabel = "PROVIDER",
-      description = "Of a new collection of texts. Default: hashing (built in).")
+      description =
+          "Of a new collection of texts: a local model, or a definition in JSON. Default: hashing (built in).")
   Optional<String> embedding = Optional.empty();
 
   /**

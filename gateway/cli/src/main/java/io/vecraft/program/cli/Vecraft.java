@@ -75,6 +75,7 @@ public final class Vecraft implements Runnable {
           SnapshotCommand.class,
           ArchiveCommand.class,
           KeyCommand.class,
+          ModelCommand.class,
           NodeCommand.class,
           BenchCommand.class,
           CompletionCommand.class,

@@ -183,6 +183,7 @@ final class ClusterLayout {
       arguments.addAll(
           List.of("--admin-key-file", directory.resolve(LocalCluster.ADMIN_KEY).toString()));
     }
+    shape.models().forEach(model -> arguments.add("--model=" + model));
     String endpoint = "http://" + host + ":" + open;
     endpoints.add(endpoint);
     add(name, "gateway", host, endpoint + "/readyz", running(arguments));

@@ -1,5 +1,10 @@
 package io.vecraft.program.local;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import java.util.List;
+
 /**
  * How many processes of each role, and what each may use.
  *
@@ -16,6 +21,7 @@ package io.vecraft.program.local;
  * @param heap of each process, as {@code -Xmx} takes it
  * @param electionTimeoutMs after so long without a leader a partition elects one
  * @param namespaces whether each process gets a network of its own, which can be cut; needs root
+ * @param models what the gateways get as {@code --model}
  */
 public record ClusterShape(
     int journals,
@@ -29,7 +35,9 @@ public record ClusterShape(
     int firstPort,
     String heap,
     int electionTimeoutMs,
-    boolean namespaces) {
+    boolean namespaces,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        List<String> models) {
   private static final int MAX = 9;
 
   public ClusterShape {

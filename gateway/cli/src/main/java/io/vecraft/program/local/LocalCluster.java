@@ -114,6 +114,11 @@ public final class LocalCluster {
         : Optional.empty();
   }
 
+  /** What the gateways get as {@code --model}. */
+  public List<String> models() {
+    return saved.shape().models();
+  }
+
   /** Where the cluster's files are. */
   public Path directory() {
     return directory;

@@ -19,7 +19,7 @@ class LocalClusterTest {
 
   @Test
   void aProcessThatStartsLaterGetsTheArchiveOfTheLastUp() throws IOException {
-    var shape = new ClusterShape(1, 1, 1, 1, 0, 1, 0, 1, 0, "64m", 1_000, false);
+    var shape = new ClusterShape(1, 1, 1, 1, 0, 1, 0, 1, 0, "64m", 1_000, false, List.of());
     LocalCluster.create(directory, shape, PRINTS_ITS_VARIABLES, Path.of("etcd"))
         .keepArchiveOf(
             Map.of("VECRAFT_ARCHIVE", "/a", "VECRAFT_ARCHIVE_INTERVAL_S", "2", "OTHER_KEY", "k"));
@@ -39,7 +39,7 @@ class LocalClusterTest {
 
   @Test
   void onFewCoresOnlyStorageNodesHaveTheOptimizingCompiler() throws IOException {
-    var shape = new ClusterShape(3, 3, 2, 2, 1, 1, 0, 1, 0, "64m", 1_000, false);
+    var shape = new ClusterShape(3, 3, 2, 2, 1, 1, 0, 1, 0, "64m", 1_000, false, List.of());
     var cluster = LocalCluster.create(directory, shape, PRINTS_ITS_VARIABLES, Path.of("etcd"));
 
     assertThat(options(cluster, "journal-1", 2)).isEqualTo("-XX:TieredStopAtLevel=1 -Dmine");

@@ -47,6 +47,16 @@ public final class CollectionSpec {
     return changes();
   }
 
+  /**
+   * A collection whose texts the server embeds with a local model.
+   *
+   * @param model a name that the server's {@code --model} allows, such as {@code
+   *     Xenova/all-MiniLM-L6-v2}, or the absolute path of such a folder
+   */
+  public static CollectionSpec ofModel(String model) {
+    return ofTexts(Map.of("provider", "onnx", "model", model));
+  }
+
   /** Changes to an existing collection. The server refuses settings that cannot change. */
   public static CollectionSpec changes() {
     return new CollectionSpec(Map.of());

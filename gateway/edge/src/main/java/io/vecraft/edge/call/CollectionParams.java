@@ -1,8 +1,10 @@
 package io.vecraft.edge.call;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.write.CollectionAdmin.Alteration;
 import io.vecraft.edge.embedding.EmbeddingProviders;
 import io.vecraft.edge.limits.Limit;
@@ -12,6 +14,7 @@ import io.vecraft.proto.journal.Expiry;
 import io.vecraft.proto.journal.TextField;
 import io.vecraft.proto.journal.VectorDefinition;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -100,6 +103,26 @@ public final class CollectionParams {
     return given.contains(POOL)
         ? Optional.of(NodePool.orShared(values.getPool()))
         : Optional.empty();
+  }
+
+  /**
+   * Adds to the settings of a local model what its files say. Blocks while the model is loaded.
+   *
+   * @param present the embedding of the collection of that name; empty if there is none
+   * @return the warnings about settings that were guessed
+   */
+  List<Warning> completeEmbedding(
+      EmbeddingProviders embeddings, String present, Deadline deadline) {
+    EmbeddingProviders.Completed completed;
+    try {
+      completed = embeddings.complete(values.getEmbeddingJson(), present, deadline);
+    } catch (VecraftException e) {
+      throw e.under("embedding");
+    }
+    values.setEmbeddingJson(completed.json());
+    return completed.warning().stream()
+        .map(message -> new Warning("pooling_guessed", "embedding.pooling", message))
+        .toList();
   }
 
   /** The definition; what was not set is left to its default. */

@@ -2,6 +2,7 @@ package io.vecraft.edge.call;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.read.CollectionDescription;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.write.CollectionAdmin;
@@ -22,6 +23,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Collections and keys, for REST and gRPC alike. Calls block. Safe for concurrent use. */
 public final class CollectionService {
@@ -65,10 +67,18 @@ public final class CollectionService {
       checks.limits().check(Limit.COLLECTIONS, known.collections().size() + 1L, "");
     }
     requirePool(known, name, params);
+    String present =
+        known.collection(name).map(c -> c.getDefinition().getEmbeddingJson()).orElse("");
+    List<Warning> guesses = params.completeEmbedding(embeddings, present, call.deadline());
     CollectionDefinition definition =
         params.definition(name, embeddings).toBuilder().setOwner(call.owner().orElse("")).build();
     CollectionAdmin.Created done = admin.create(call.writeContext(), definition, params.named());
-    return new Changed(describe(call, done.state()), done.created(), done.stamp());
+    CollectionDescription is = describe(call, done.state());
+    List<Warning> warnings = Stream.concat(guesses.stream(), is.warnings().stream()).toList();
+    return new Changed(
+        new CollectionDescription(is.state(), is.records(), is.shards(), warnings),
+        done.created(),
+        done.stamp());
   }
 
   public AliasService aliases() {

@@ -1,6 +1,9 @@
 package io.vecraft.edge.embedding;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Suppliers;
+import io.vecraft.common.Deadline;
+import io.vecraft.edge.model.LocalModels;
 import java.net.http.HttpClient;
 import java.util.Map;
 import java.util.Optional;
@@ -13,12 +16,55 @@ public final class EmbeddingProviders {
   private static final int PROVIDERS_MAX = 1_024;
 
   private final EmbeddingPolicy policy;
+  private final LocalModels models;
   private final Supplier<HttpClient> client;
   private final Map<String, EmbeddingProvider> providers = new ConcurrentHashMap<>();
 
+  /** Providers without local models. */
   public EmbeddingProviders(EmbeddingPolicy policy) {
+    this(policy, LocalModels.none());
+  }
+
+  public EmbeddingProviders(EmbeddingPolicy policy, LocalModels models) {
     this.policy = policy;
+    this.models = models;
     this.client = Suppliers.memoize(() -> OpenAiEmbeddingProvider.client(policy));
+  }
+
+  /**
+   * Settings as a definition stores them.
+   *
+   * @param warning about a setting that had to be guessed
+   */
+  public record Completed(String json, Optional<String> warning) {}
+
+  /**
+   * Adds to the settings of a local model what its files say; others stay as they are. Blocks while
+   * the model is loaded.
+   *
+   * @param presentJson the settings of the collection of that name; empty if there are none
+   * @throws io.vecraft.common.error.VecraftException with the field
+   */
+  public Completed complete(String embeddingJson, String presentJson, Deadline deadline) {
+    if (!isLocal(embeddingJson)) {
+      return new Completed(embeddingJson, Optional.empty());
+    }
+    return OnnxSettings.complete(
+        (ObjectNode) EmbeddingSettings.Reader.read(embeddingJson),
+        Optional.of(presentJson)
+            .filter(EmbeddingProviders::isLocal)
+            .map(json -> OnnxSettings.read(EmbeddingSettings.Reader.read(json))),
+        models,
+        deadline);
+  }
+
+  /** Whether the settings, which may be empty, name a local model. */
+  public static boolean isLocal(String embeddingJson) {
+    return !embeddingJson.isEmpty()
+        && EmbeddingSettings.Reader.read(embeddingJson)
+            .path("provider")
+            .asText()
+            .equals(OnnxSettings.PROVIDER);
   }
 
   /**
@@ -59,6 +105,7 @@ public final class EmbeddingProviders {
       case EmbeddingSettings.Hashing(int dimension) -> new HashingEmbedder(dimension);
       case EmbeddingSettings.OpenAi settings ->
           new OpenAiEmbeddingProvider(settings, policy, client.get());
+      case OnnxSettings settings -> new OnnxEmbeddingProvider(settings, models);
     };
   }
 }

@@ -15,7 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Checked settings of a provider, as a collection's definition holds them. */
-sealed interface EmbeddingSettings {
+sealed interface EmbeddingSettings
+    permits EmbeddingSettings.Hashing, EmbeddingSettings.OpenAi, OnnxSettings {
   int dimension();
 
   /** The built-in provider. */
@@ -58,7 +59,11 @@ sealed interface EmbeddingSettings {
                 : Optional.empty(),
             Reader.flag(node, "send_dimension"));
       }
-      default -> throw Reader.invalid("provider", "unknown provider, known are hashing and openai");
+      case OnnxSettings.PROVIDER -> OnnxSettings.read(node);
+      default ->
+          throw Reader.invalid(
+              "provider",
+              "unknown provider, known are hashing, openai and onnx; the name of a model has the form OWNER/NAME");
     };
   }
 

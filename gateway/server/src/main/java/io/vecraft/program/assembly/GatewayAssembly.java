@@ -54,7 +54,10 @@ public record GatewayAssembly(
   /** Starts the gateway; returns once its port is open. The caller closes it. */
   public GatewayServer start(GatewaySettings settings, Metrics metrics, Tracing tracing) {
     Limits limits = settings.limits();
-    var embeddings = EmbeddingPolicy.of(settings.embeddingUrls(), settings.embeddingKeys(), limits);
+    var embeddings =
+        new EmbeddingProviders(
+            EmbeddingPolicy.of(settings.embeddingUrls(), settings.embeddingKeys(), limits),
+            settings.models());
     return GatewayServer.start(
         config(settings), parts(query, cluster.catalogs(), embeddings, limits, metrics, tracing));
   }
@@ -94,7 +97,8 @@ public record GatewayAssembly(
             return empty;
           }
         };
-    var embeddings = EmbeddingPolicy.of(List.of(), Optional.empty(), limits);
+    var embeddings =
+        new EmbeddingProviders(EmbeddingPolicy.of(List.of(), Optional.empty(), limits));
     return GatewayServer.startUnlogged(
         new GatewayConfig(
             "127.0.0.1", 0, true, List.of(), Optional.empty(), () -> Optional.of(key), limits, 0),
@@ -104,7 +108,7 @@ public record GatewayAssembly(
   private GatewayParts parts(
       QueryProcessor reads,
       CatalogSource catalogs,
-      EmbeddingPolicy embeddings,
+      EmbeddingProviders embeddings,
       Limits limits,
       Metrics metrics,
       Tracing tracing) {
@@ -120,7 +124,7 @@ public record GatewayAssembly(
         collections,
         new JournalLineage(cluster),
         archive,
-        new EmbeddingProviders(embeddings),
+        embeddings,
         catalogs,
         cluster.clock(),
         identity.clusterId(),

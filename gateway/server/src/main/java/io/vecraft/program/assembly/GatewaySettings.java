@@ -2,6 +2,7 @@ package io.vecraft.program.assembly;
 
 import io.vecraft.edge.TlsFiles;
 import io.vecraft.edge.limits.Limits;
+import io.vecraft.edge.model.LocalModels;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.Optional;
  * @param adminKey file of the first key; the same for all gateways of a cluster
  * @param embeddingUrls URLs that embedding providers may be at or below
  * @param embeddingKeys directory of their keys; empty allows any file
+ * @param models the local models that collections may name
  * @param limits what is refused
  * @param drainMs how long it keeps answering after the signal to end
  */
@@ -30,5 +32,6 @@ public record GatewaySettings(
     Optional<Path> adminKey,
     List<URI> embeddingUrls,
     Optional<Path> embeddingKeys,
+    LocalModels models,
     Limits limits,
     long drainMs) {}

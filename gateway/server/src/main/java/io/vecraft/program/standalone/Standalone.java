@@ -153,6 +153,7 @@ public final class Standalone implements AutoCloseable {
             readiness(journal));
     preloaded.join();
     var telemetry = opened.add(Telemetry.ofEnvironment("standalone", "standalone"));
+    opened.add(config.models());
     GatewayServer gateway =
         opened.add(assembly.start(gatewaySettings(config), metrics, telemetry.tracing()));
     served.serving(nodes);
@@ -191,6 +192,7 @@ public final class Standalone implements AutoCloseable {
         config.requireKeys() || Files.exists(keyFile) ? Optional.of(keyFile) : Optional.empty(),
         config.embeddingUrls(),
         config.embeddingKeys(),
+        config.models(),
         config.limits(),
         0);
   }

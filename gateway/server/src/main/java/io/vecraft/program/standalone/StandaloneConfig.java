@@ -2,6 +2,7 @@ package io.vecraft.program.standalone;
 
 import io.vecraft.edge.TlsFiles;
 import io.vecraft.edge.limits.Limits;
+import io.vecraft.edge.model.LocalModels;
 import io.vecraft.journal.clock.MachineTime;
 import io.vecraft.program.assembly.ArchiveSettings;
 import io.vecraft.program.assembly.EngineLimit;
@@ -32,6 +33,7 @@ import java.util.function.Function;
  *     send requests from while no key is required
  * @param embeddingUrls URLs that embedding providers may be at or below
  * @param embeddingKeys directory of their keys; empty allows any file
+ * @param models the local models; the server closes them
  * @param limits what the gateway refuses
  * @param engineLimits what the parts behind the gateway hold; every limit has a value
  * @param journalBytesMax all segments of the journal; above it writes get {@code back_pressure}
@@ -59,6 +61,7 @@ public record StandaloneConfig(
     List<String> allowedHosts,
     List<URI> embeddingUrls,
     Optional<Path> embeddingKeys,
+    LocalModels models,
     Limits limits,
     Map<EngineLimit, Long> engineLimits,
     long journalBytesMax,
@@ -155,6 +158,7 @@ public record StandaloneConfig(
     private List<String> allowedHosts = List.of();
     private List<URI> embeddingUrls = List.of();
     private Optional<Path> embeddingKeys = Optional.empty();
+    private Optional<LocalModels> models = Optional.empty();
     private Limits limits = Limits.defaults();
     private Map<EngineLimit, Long> engineLimits = Map.of();
     private long journalBytesMax = 1L << 40;
@@ -215,6 +219,11 @@ public record StandaloneConfig(
 
     public Builder embeddingUrls(List<URI> value) {
       embeddingUrls = value;
+      return this;
+    }
+
+    public Builder models(LocalModels value) {
+      models = Optional.of(value);
       return this;
     }
 
@@ -296,6 +305,7 @@ public record StandaloneConfig(
           allowedHosts,
           embeddingUrls,
           embeddingKeys,
+          models.orElseGet(LocalModels::none),
           limits,
           engineLimits,
           journalBytesMax,

@@ -391,6 +391,7 @@ final class ClusterObjects {
           // Also without keys: collections must not name other files of a gateway.
           all.add("--embedding-key-dir=" + EmbeddingKeys.DIRECTORY);
         });
+    spec.gateway().localModels().forEach(model -> all.add("--model=" + model));
     return List.copyOf(all);
   }
 

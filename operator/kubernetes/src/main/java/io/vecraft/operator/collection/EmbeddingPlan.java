@@ -6,12 +6,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.crd.cluster.GatewayEmbeddingSpec;
 import io.vecraft.crd.cluster.GatewaySpec;
 import io.vecraft.crd.collection.EmbeddingSpec;
+import io.vecraft.crd.collection.ModelOptionsSpec;
 import io.vecraft.operator.engine.EmbeddingKeys;
 import java.util.Optional;
 
 /**
  * Converts the embedding of a collection to the gateways' format and compares both. Gateways return
- * embeddings unchanged.
+ * embeddings unchanged, except that they complete those of local models.
  */
 final class EmbeddingPlan {
   private EmbeddingPlan() {}
@@ -30,7 +31,22 @@ final class EmbeddingPlan {
     if (spec.sendDimension()) {
       definition.put("send_dimension", true);
     }
-    return definition;
+    return definition.setAll(options(spec));
+  }
+
+  private static ObjectNode options(EmbeddingSpec spec) {
+    ObjectNode named = JsonNodeFactory.instance.objectNode();
+    ModelOptionsSpec options = spec.options();
+    if (options != null) {
+      named
+          .put("pooling", options.pooling())
+          .put("normalize", options.normalize())
+          .put("max_tokens", options.maxTokens())
+          .put("query_prefix", options.queryPrefix())
+          .put("document_prefix", options.documentPrefix())
+          .removeNulls();
+    }
+    return named;
   }
 
   /** Which field of the cluster is missing; empty when there is none. */
@@ -65,6 +81,9 @@ final class EmbeddingPlan {
     }
     if (!text(is, "api_key_ref").equals(wanted.keyEntry().map(EmbeddingKeys::reference))) {
       return Optional.of("embedding.apiKey");
+    }
+    if (options(wanted).propertyStream().anyMatch(o -> !o.getValue().equals(is.path(o.getKey())))) {
+      return Optional.of("embedding.options");
     }
     return is.path("send_dimension").asBoolean(false) == wanted.sendDimension()
         ? Optional.empty()

@@ -240,6 +240,26 @@ class CollectionPlanTest {
   }
 
   @Test
+  void aLocalModelMatchesWhateverTheGatewaysAddFromItsFiles() throws Exception {
+    String wanted = ", embedding: {provider: ONNX, model: a/b, options: {queryPrefix: 'q: '%s}}";
+    assertThat(CollectionPlan.of(spec(wanted.formatted("")), OWNER, "shared", Optional.empty()))
+        .asString()
+        .contains(
+            """
+            "embedding":{"provider":"onnx","dimension":3,"model":"a/b","query_prefix":"q: "}\
+            """);
+    String completed =
+        present(
+            """
+            "provider":"onnx","model":"a/b","dimension":3,"digest":"sha256:0","pooling":"mean",
+            "normalize":true,"max_tokens":256,"query_prefix":"q: ","document_prefix":""
+            """);
+    assertThat(plan(wanted.formatted(", maxTokens: 256"), completed))
+        .isEqualTo(new CollectionPlan.Nothing());
+    assertConflict(plan(wanted.formatted(", maxTokens: 128"), completed), "embedding.options");
+  }
+
+  @Test
   void aKeyWaitsForTheClusterToHaveKeys() {
     var with = spec(OPEN_AI.formatted(", apiKey: big.one")).texts();
     var urls = List.of("https://models.example.org");

@@ -1,6 +1,9 @@
 package io.vecraft.program.cli.cluster;
 
+import io.vecraft.edge.model.ModelSource;
+import io.vecraft.program.cli.arguments.ModelArgument;
 import io.vecraft.program.cli.output.ExitCodes;
+import io.vecraft.program.cli.output.ModelDownloads;
 import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.local.ClusterShape;
@@ -192,6 +195,13 @@ public final class ClusterCommand implements Runnable {
         description = "Give each process a separate network, which can be cut; needs root.")
     boolean namespaces;
 
+    @Option(
+        names = "--model",
+        paramLabel = "MODEL",
+        converter = ModelArgument.class,
+        description = "Allow a local model on the gateways of a new cluster; may be repeated.")
+    List<ModelSource> models = List.of();
+
     @Override
     public Integer call() throws IOException {
       Output out = new Output(spec.commandLine().getOut());
@@ -211,8 +221,18 @@ public final class ClusterCommand implements Runnable {
 
     private LocalCluster findOrCreate() throws IOException {
       Optional<LocalCluster> found = LocalCluster.find(place.directory);
+      List<String> wanted = models.stream().map(ModelSource::text).toList();
       if (found.isPresent()) {
+        if (!found.get().models().containsAll(wanted)) {
+          throw new UsageException(
+              "--model: the cluster in %s was created with the models %s; name another --directory"
+                  .formatted(place.directory, found.get().models()));
+        }
         return found.get();
+      }
+      // Once for all gateways, and where the user sees the progress.
+      for (ModelSource model : models) {
+        ModelDownloads.download(model);
       }
       try {
         var shape =
@@ -228,7 +248,8 @@ public final class ClusterCommand implements Runnable {
                 port,
                 heap,
                 electionTimeoutMs,
-                namespaces);
+                namespaces,
+                wanted);
         return LocalCluster.create(place.directory, shape, List.of(launcher().toString()), etcd());
       } catch (IllegalArgumentException e) {
         throw new UsageException(Optional.ofNullable(e.getMessage()).orElse("wrong argument"));

@@ -1,5 +1,10 @@
 package io.vecraft.program.cli.serve;
 
+import io.vecraft.edge.model.AllowedModels;
+import io.vecraft.edge.model.LocalModels;
+import io.vecraft.edge.model.ModelSource;
+import io.vecraft.program.cli.arguments.ModelArgument;
+import io.vecraft.program.cli.output.ModelDownloads;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.standalone.StandaloneConfig;
 import java.net.URI;
@@ -10,6 +15,8 @@ import picocli.CommandLine.Option;
 
 /** The options of a process with a public port. */
 final class EdgeOptions {
+  private static final int MODEL_THREADS_MAX = 1_024;
+
   @Option(
       names = "--host",
       paramLabel = "ADDRESS",
@@ -55,6 +62,24 @@ final class EdgeOptions {
   Optional<Path> embeddingKeys = Optional.empty();
 
   @Option(
+      names = "--model",
+      paramLabel = "MODEL",
+      converter = ModelArgument.class,
+      description =
+          "Allow a local model, which is downloaded and loaded at the start: "
+              + ModelArgument.FORMS
+              + "; may be repeated.")
+  List<ModelSource> models = List.of();
+
+  @Option(
+      names = "--model-threads",
+      paramLabel = "N",
+      description =
+          "Threads on which local models embed documents; queries have as many. Default: the"
+              + " number of cores.")
+  Optional<Integer> modelThreads = Optional.empty();
+
+  @Option(
       names = "--tls-cert",
       paramLabel = "FILE",
       description = "Certificate chain in PEM, with --tls-key; read again when it changes.")
@@ -71,6 +96,24 @@ final class EdgeOptions {
       throw new UsageException("--tls-cert and --tls-key go together");
     }
     return certificate.map(c -> new StandaloneConfig.Tls(c, key.orElseThrow()));
+  }
+
+  /**
+   * Downloads and loads the models; the caller closes them.
+   *
+   * @param listed allows further models
+   */
+  LocalModels loadModels(Optional<AllowedModels> listed) {
+    int threads = modelThreads.orElse(Runtime.getRuntime().availableProcessors());
+    if (threads < 1 || threads > MODEL_THREADS_MAX) {
+      throw new UsageException("--model-threads " + threads + " is not in 1.." + MODEL_THREADS_MAX);
+    }
+    var loaded = new LocalModels(models, listed, threads, System.getenv());
+    for (ModelSource model : models) {
+      ModelDownloads.download(model);
+    }
+    loaded.loadNamed();
+    return loaded;
   }
 
   boolean keysRequired() {

@@ -1,5 +1,6 @@
 package io.vecraft.program.cli.serve;
 
+import io.vecraft.edge.model.LocalModels;
 import io.vecraft.program.assembly.GatewaySettings;
 import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.failure.UsageException;
@@ -54,6 +55,7 @@ public final class GatewayCommand implements Callable<Integer> {
     if (drainMs < 0 || drainMs > DRAIN_MS_MAX) {
       throw new UsageException("--drain-ms " + drainMs + " is not in 0.." + DRAIN_MS_MAX);
     }
+    LocalModels models = edge.loadModels(Optional.empty());
     GatewayProcess process =
         GatewayProcess.start(
             node.settings(),
@@ -66,9 +68,15 @@ public final class GatewayCommand implements Callable<Integer> {
                 adminKey,
                 edge.embeddingUrls,
                 edge.embeddingKeys,
+                models,
                 LimitOptions.edge(spec),
                 drainMs));
-    Running running = Running.closing(process);
+    Running running =
+        Running.closing(() -> {
+          try (models) {
+            process.close();
+          }
+        });
     new Output(spec.commandLine().getOut())
         .line("Vecraft is ready at %s", edge.endpoint(process.port()));
     return running.await();

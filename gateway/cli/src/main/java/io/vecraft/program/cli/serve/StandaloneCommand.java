@@ -1,5 +1,6 @@
 package io.vecraft.program.cli.serve;
 
+import io.vecraft.edge.model.AllowedModels;
 import io.vecraft.journal.clock.MachineTime;
 import io.vecraft.program.assembly.ArchiveSettings;
 import io.vecraft.program.assembly.MovedClock;
@@ -146,6 +147,7 @@ public final class StandaloneCommand implements Callable<Integer> {
               .allowedHosts(edge.allowedHosts)
               .embeddingUrls(edge.embeddingUrls)
               .embeddingKeys(edge.embeddingKeys)
+              .models(edge.loadModels(Optional.of(new AllowedModels(data))))
               .limits(LimitOptions.edge(spec))
               .engineLimits(LimitOptions.engine(spec))
               .journalBytesMax(journalBytesMax)

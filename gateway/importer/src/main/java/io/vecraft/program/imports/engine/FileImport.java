@@ -239,6 +239,9 @@ public final class FileImport {
     var run =
         new ImportRun(
             api, display, target.name(), settings.batch(), settings.concurrency(), file.limit());
+    if (target.hasLocalModel()) {
+      run.sendFewTexts();
+    }
     long records;
     try {
       records = run.run(source, state);

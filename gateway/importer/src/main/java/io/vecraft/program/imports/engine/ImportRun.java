@@ -21,6 +21,8 @@ final class ImportRun {
   /** A batch is cut here whatever its number of records, well below what the server takes. */
   private static final int BATCH_BYTES = 8 << 20;
 
+  private static final int LOCAL_MODEL_TEXTS = 64;
+
   /** A part of a refused request: {@code vectors[12].metadata.year}. */
   private static final Pattern ITEM = Pattern.compile("vectors\\[([0-9]{1,9})\\]\\.?(.*)");
 
@@ -31,6 +33,7 @@ final class ImportRun {
   private final int concurrency;
   private final long limit;
   private final AtomicLong stored = new AtomicLong();
+  private int textsMax = Integer.MAX_VALUE;
   private DuplicateIds.Report duplicates = new DuplicateIds.Report(0, List.of());
 
   ImportRun(
@@ -46,6 +49,11 @@ final class ImportRun {
     this.batch = batch;
     this.concurrency = concurrency;
     this.limit = limit;
+  }
+
+  /** A local model must embed all batches in flight before their deadline. */
+  void sendFewTexts() {
+    textsMax = LOCAL_MODEL_TEXTS;
   }
 
   /** A record of a batch that is being put together. */
@@ -134,14 +142,20 @@ final class ImportRun {
     // A later record takes the place of an earlier one with its id.
     Map<String, Item> items = new LinkedHashMap<>();
     int records = 0;
+    int texts = 0;
     long bytes = 0;
-    while (records < batch && start + records < limit && bytes < BATCH_BYTES && source.hasNext()) {
+    while (records < batch
+        && texts < textsMax
+        && start + records < limit
+        && bytes < BATCH_BYTES
+        && source.hasNext()) {
       ImportRecord record = source.next();
       ids.add(record.id(), record.place().number());
       Item item = new Item(record, UpsertBody.packed(record));
       items.put(record.id(), item);
       bytes += item.json().length;
       records++;
+      texts += record.vector().isEmpty() ? 1 : 0;
     }
     rows.set(start + records);
     List<ImportRecord> kept = items.values().stream().map(Item::record).toList();

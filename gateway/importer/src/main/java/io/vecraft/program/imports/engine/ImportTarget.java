@@ -91,6 +91,11 @@ public final class ImportTarget {
     return types;
   }
 
+  /** Whether the server itself runs a model for its texts. */
+  boolean hasLocalModel() {
+    return description.filter(d -> d.at("/embedding/provider").asText().equals("onnx")).isPresent();
+  }
+
   /** What fields of stored records hold: {@code KEYWORD} is any text, {@code FLOAT} any number. */
   Map<String, FieldType> storedTypes() {
     Map<String, FieldType> types = new HashMap<>();

@@ -1,0 +1,24 @@
+package io.vecraft.crd.collection;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.fabric8.generator.annotation.Min;
+import io.fabric8.generator.annotation.Pattern;
+import io.fabric8.generator.annotation.Size;
+import org.jspecify.annotations.Nullable;
+
+/** Settings of a local model. What is absent comes from the model's files. */
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record ModelOptionsSpec(
+    @Pattern("^(mean|cls|max|last|model)$")
+        @Size(max = 8)
+        @JsonPropertyDescription(
+            "How the vectors of tokens become one: mean, cls, max, last or model.")
+        @Nullable String pooling,
+    @JsonPropertyDescription("Whether vectors get the length 1.") @Nullable Boolean normalize,
+    @Min(1) @JsonPropertyDescription("Tokens after which a text is cut.")
+        @Nullable Integer maxTokens,
+    @Size(max = 2_048) @JsonPropertyDescription("Is put before each query.")
+        @Nullable String queryPrefix,
+    @Size(max = 2_048) @JsonPropertyDescription("Is put before the text of each record.")
+        @Nullable String documentPrefix) {}

@@ -1,0 +1,36 @@
+"""The forms in which a caller names the embedding of a collection."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Mapping
+from typing import Any, TypeAlias
+
+#: A local model by its name or folder, ``"hashing"``, or the settings of a provider.
+Embedding: TypeAlias = str | os.PathLike[str] | Mapping[str, Any]
+
+
+def settings_of(embedding: Embedding | None) -> Mapping[str, Any] | None:
+    """The embedding as the server takes it."""
+    if isinstance(embedding, str) and (
+        embedding == "hashing" or not ("/" in embedding or os.path.isdir(embedding))
+    ):
+        return {"provider": embedding}
+    if isinstance(embedding, str | os.PathLike):
+        return {"provider": "onnx", "model": model_name(embedding)}
+    if isinstance(embedding, Mapping) and embedding.get("provider") == "onnx":
+        model = embedding.get("model")
+        if isinstance(model, str | os.PathLike):
+            return {**embedding, "model": model_name(model)}
+    return embedding
+
+
+def model_name(model: str | os.PathLike[str]) -> str:
+    """A server knows the model in a folder by its absolute path."""
+    if (
+        isinstance(model, str)
+        and not model.startswith(("/", ".", "~"))
+        and not os.path.isdir(model)
+    ):
+        return model
+    return os.path.abspath(os.path.expanduser(model))

@@ -1,0 +1,49 @@
+package io.vecraft.edge.embedding;
+
+import io.vecraft.common.Deadline;
+import io.vecraft.edge.model.LocalModels;
+import io.vecraft.edge.model.SentenceModel;
+import java.util.List;
+
+/**
+ * Embeds with a local model. The model is needed only for texts, so a collection serves vectors on
+ * a server that lacks it.
+ */
+record OnnxEmbeddingProvider(OnnxSettings settings, LocalModels models)
+    implements EmbeddingProvider {
+
+  @Override
+  public int dimension() {
+    return settings.dimension();
+  }
+
+  @Override
+  public boolean mayWait(Purpose purpose) {
+    return purpose == Purpose.DOCUMENT;
+  }
+
+  @Override
+  public float[][] embed(List<String> texts, Deadline deadline) {
+    return embed(texts, Purpose.DOCUMENT, deadline).vectors();
+  }
+
+  @Override
+  public Embedded embed(List<String> texts, Purpose purpose, Deadline deadline) {
+    SentenceModel model = models.get(settings.model(), deadline);
+    settings.requireSame(model);
+    boolean query = purpose == Purpose.QUERY;
+    SentenceModel.Vectors made = model.embed(texts, settings.options(), query, deadline);
+    return new Embedded(
+        made.vectors(),
+        made.firstCut().stream().mapToObj(first -> new Cut(first, cutMessage(query))).findFirst());
+  }
+
+  private String cutMessage(boolean query) {
+    return "model %s reads %d tokens, so the vector of a longer %s stands for its beginning%s"
+        .formatted(
+            settings.model(),
+            settings.options().maxTokens(),
+            query ? "query" : "text",
+            query ? "" : "; the text is stored whole. Split long texts into passages");
+  }
+}

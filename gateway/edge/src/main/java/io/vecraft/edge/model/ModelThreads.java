@@ -1,0 +1,109 @@
+package io.vecraft.edge.model;
+
+import com.google.common.base.Throwables;
+import io.vecraft.common.Deadline;
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.PriorityBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The threads that run models. Queries have threads of their own, so they never wait for an import.
+ * On the others small writes come first, then calls in the order of their arrival: taking turns
+ * would let all of them miss their deadlines together. Safe for many threads.
+ */
+final class ModelThreads implements AutoCloseable {
+  /** Up to so many texts a call is small. */
+  static final int FEW_TEXTS = 8;
+
+  private static final long IDLE_SECONDS = 60;
+
+  private final ThreadPoolExecutor queries;
+  private final ThreadPoolExecutor documents;
+  private final AtomicLong calls = new AtomicLong();
+
+  /** Starts at most that many threads for queries, and as many for documents. */
+  ModelThreads(int threads) {
+    queries = pool("model-query-", threads);
+    documents = pool("model-", threads);
+  }
+
+  private static ThreadPoolExecutor pool(String name, int threads) {
+    var queue =
+        new PriorityBlockingQueue<Runnable>(
+            16, Comparator.comparingLong(task -> ((Task) task).rank));
+    var pool =
+        new ThreadPoolExecutor(
+            threads,
+            threads,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            queue,
+            Thread.ofPlatform().daemon().name(name, 1).factory());
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
+  }
+
+  private static final class Task extends FutureTask<Boolean> {
+    private final long rank;
+
+    Task(Runnable work, long rank) {
+      super(work, true);
+      this.rank = rank;
+    }
+  }
+
+  /** The place of one call, which all its steps keep. */
+  Turn turn(boolean query, int texts, Deadline deadline) {
+    boolean small = texts <= FEW_TEXTS;
+    long rank = calls.incrementAndGet() + (small ? Long.MIN_VALUE : 0);
+    return new Turn(query && small ? queries : documents, rank, texts, deadline);
+  }
+
+  record Turn(ThreadPoolExecutor pool, long rank, int texts, Deadline deadline) {
+    /** Runs the parts of a step in parallel and waits; at a failure the others are dropped. */
+    void run(List<Runnable> parts) {
+      var tasks = new ArrayList<Task>(parts.size());
+      try {
+        for (Runnable part : parts) {
+          tasks.add(new Task(part, rank));
+          pool.execute(tasks.getLast());
+        }
+        for (Task task : tasks) {
+          task.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
+        }
+      } catch (TimeoutException e) {
+        throw new VecraftException(
+            ErrorCode.DEADLINE_EXCEEDED,
+            "the deadline passed while the model embedded %d texts: send fewer at a time, or allow more time"
+                .formatted(texts));
+      } catch (ExecutionException e) {
+        Throwables.throwIfUnchecked(Throwables.getRootCause(e));
+        throw new IllegalStateException(e);
+      } catch (RejectedExecutionException e) {
+        throw ModelException.temporary("the server is stopping");
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw ModelException.temporary("the server is stopping");
+      } finally {
+        tasks.forEach(task -> task.cancel(false));
+      }
+    }
+  }
+
+  /** Waits for the batches that have begun, because they use native memory. */
+  @Override
+  public void close() {
+    queries.close();
+    documents.close();
+  }
+}

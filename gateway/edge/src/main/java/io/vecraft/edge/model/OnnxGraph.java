@@ -1,0 +1,125 @@
+package io.vecraft.edge.model;
+
+import ai.onnxruntime.NodeInfo;
+import ai.onnxruntime.OnnxTensor;
+import ai.onnxruntime.OrtEnvironment;
+import ai.onnxruntime.OrtException;
+import ai.onnxruntime.OrtLoggingLevel;
+import ai.onnxruntime.OrtSession;
+import ai.onnxruntime.TensorInfo;
+import java.nio.FloatBuffer;
+import java.nio.LongBuffer;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The network of a model in ONNX Runtime. A run uses the calling thread alone: batches in parallel
+ * keep the cores busier than the parts of one batch do. Safe for many threads.
+ */
+final class OnnxGraph implements AutoCloseable {
+  private static final String SENTENCES = "sentence_embedding";
+  private static final String IDS = "input_ids";
+  private static final String MASK = "attention_mask";
+  private static final String POSITIONS = "position_ids";
+  private static final Set<String> INPUTS = Set.of(IDS, MASK, POSITIONS, "token_type_ids");
+
+  private final OrtEnvironment environment =
+      OrtEnvironment.getEnvironment(OrtLoggingLevel.ORT_LOGGING_LEVEL_FATAL, "vecraft");
+  private final OrtSession session;
+  private final Optional<String> tokenOutput;
+
+  OnnxGraph(Path file) {
+    try (var options = new OrtSession.SessionOptions()) {
+      options.setIntraOpNumThreads(1);
+      // A plan of the memory is kept for each shape of the input, and texts have all lengths.
+      options.setMemoryPatternOptimization(false);
+      session = environment.createSession(file.toString(), options);
+      tokenOutput =
+          session.getOutputInfo().values().stream()
+              .filter(
+                  output -> output.getInfo() instanceof TensorInfo t && t.getShape().length == 3)
+              .map(NodeInfo::getName)
+              .filter(name -> !name.equals("logits"))
+              .findFirst();
+    } catch (OrtException e) {
+      throw new ModelException(file + " is not an ONNX model that can run: " + e.getMessage());
+    }
+    Set<String> inputs = session.getInputNames();
+    Set<String> outputs = session.getOutputNames();
+    if (!INPUTS.containsAll(inputs)
+        || !inputs.containsAll(Set.of(IDS, MASK))
+        || !(supports(Pooling.MEAN) || supports(Pooling.MODEL))) {
+      close();
+      throw new ModelException(
+          "%s is not a model that embeds texts: its inputs are %s, its outputs %s"
+              .formatted(file, inputs, outputs));
+    }
+  }
+
+  boolean supports(Pooling pooling) {
+    return pooling == Pooling.MODEL
+        ? session.getOutputNames().contains(SENTENCES)
+        : tokenOutput.isPresent();
+  }
+
+  /** One vector for each sequence of tokens. */
+  float[][] run(List<long[]> texts, Pooling pooling) {
+    int width = Math.max(1, texts.stream().mapToInt(ids -> ids.length).max().orElse(0));
+    String output = pooling == Pooling.MODEL ? SENTENCES : tokenOutput.orElseThrow();
+    Map<String, OnnxTensor> inputs = new HashMap<>();
+    try {
+      for (String name : session.getInputNames()) {
+        LongBuffer values = LongBuffer.wrap(input(name, texts, width));
+        inputs.put(
+            name, OnnxTensor.createTensor(environment, values, new long[] {texts.size(), width}));
+      }
+      try (OrtSession.Result result = session.run(inputs, Set.of(output))) {
+        OnnxTensor tensor = (OnnxTensor) result.get(0);
+        long[] shape = tensor.getInfo().getShape();
+        int dimension = (int) shape[shape.length - 1];
+        FloatBuffer rows = tensor.getFloatBuffer();
+        int each = rows.remaining() / texts.size();
+        float[][] vectors = new float[texts.size()][];
+        for (int i = 0; i < vectors.length; i++) {
+          vectors[i] = pooling.apply(rows, i * each, Math.max(1, texts.get(i).length), dimension);
+        }
+        return vectors;
+      }
+    } catch (OrtException e) {
+      throw new ModelException("ONNX Runtime failed: " + e.getMessage());
+    } finally {
+      inputs.values().forEach(OnnxTensor::close);
+    }
+  }
+
+  /** Padding is 0 in every input; the mask hides it, whichever token that is. */
+  private static long[] input(String name, List<long[]> texts, int width) {
+    long[] values = new long[texts.size() * width];
+    for (int row = 0; row < texts.size(); row++) {
+      long[] ids = texts.get(row);
+      for (int i = 0; i < ids.length; i++) {
+        values[row * width + i] =
+            switch (name) {
+              case IDS -> ids[i];
+              case MASK -> 1;
+              case POSITIONS -> i;
+              default -> 0;
+            };
+      }
+    }
+    return values;
+  }
+
+  @Override
+  public void close() {
+    try {
+      session.close();
+    } catch (OrtException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+}

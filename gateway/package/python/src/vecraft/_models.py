@@ -1,0 +1,63 @@
+"""Allows the server of a folder to run a local model.
+
+The server reads ``models.txt`` of its folder when a collection needs a model, so the permission
+holds for a server that runs already, and for later ones. The program writes that file.
+"""
+
+from __future__ import annotations
+
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+from vecraft_client import VecraftError
+
+from . import _program
+
+
+def allow(folder: Path, model: str) -> None:
+    """Downloads the model if necessary, with progress on standard error, and allows it."""
+    if _is_allowed(folder, model):
+        return
+    command = [*_program.command(), "model", "allow", f"--data={folder}", "--", model]
+    problem = ""
+    with subprocess.Popen(
+        command,
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.DEVNULL,
+        stderr=subprocess.PIPE,
+        encoding="utf-8",
+        errors="replace",
+    ) as program:
+        assert program.stderr
+        try:
+            for line in program.stderr:
+                if line.startswith(("error: ", "Invalid value")):
+                    problem = line.partition(": ")[2].strip()
+                elif not problem:
+                    # A notebook shows only what is written through Python.
+                    sys.stderr.write(line)
+        except BaseException:
+            program.terminate()
+            raise
+    if program.returncode != 0:
+        raise VecraftError(
+            problem or f"model {model} cannot be prepared: exit code {program.returncode}",
+            code="model_unavailable",
+        )
+
+
+def _is_allowed(folder: Path, model: str) -> bool:
+    """A bare name keeps the revision or folder that it was allowed with."""
+    try:
+        lines = (folder / "models.txt").read_text(encoding="utf-8").splitlines()
+    except FileNotFoundError:
+        return False
+    known = [line for line in lines if name_of(line) == name_of(model)]
+    return bool(known) and model in (known[-1], name_of(model))
+
+
+def name_of(model: str) -> str:
+    """The name in a collection: without ``@REVISION`` or ``=DIR``."""
+    return model if model.startswith("/") else re.split("[@=]", model)[0]
