@@ -35,19 +35,24 @@ def rest(document: dict[str, Any]) -> Iterator[str]:
             schema = {**target, **{k: v for k, v in schema.items() if k != "$ref"}}
         return schema
 
-    def fields(schema: Any, path: str, answer: bool) -> Iterator[str]:
+    def fields(schema: Any, path: str, answer: bool, outer: tuple[Any, ...] = ()) -> Iterator[str]:
         schema = resolved(schema)
         if not isinstance(schema, dict):
             return
+        if "properties" in schema:
+            # The nodes of a query contain nodes.
+            if any(schema["properties"] is seen for seen in outer):
+                return
+            outer = (*outer, schema["properties"])
         yield path
         for value in schema.get("enum", []):
             yield f"{path} = {value}"
         for variant in ("oneOf", "anyOf", "allOf"):
             for part in schema.get(variant, []):
                 if "required" not in part:
-                    yield from fields(part, path, answer)
+                    yield from fields(part, path, answer, outer)
         if "items" in schema:
-            yield from fields(schema["items"], path + "[]", answer)
+            yield from fields(schema["items"], path + "[]", answer, outer)
         required = schema.get("required", [])
         for name, value in schema.get("properties", {}).items():
             if value is False:  # It is refused by name.
@@ -56,7 +61,7 @@ def rest(document: dict[str, Any]) -> Iterator[str]:
             if name in required:
                 # An answer's field that is always there must stay so; a request's must not become so.
                 yield f"{at} always" if answer else f"{REQUIRED}{path} needs {name}"
-            yield from fields(value, at, answer)
+            yield from fields(value, at, answer, outer)
 
     for path, methods in document["paths"].items():
         for method, operation in methods.items():

@@ -56,7 +56,7 @@ def test_collections_writing_search_and_consistency(
     assert ids(printed["Upserts"]) == ["dune", "emma"]
     assert matching(shared_server, BOOKS) == {"dune": {"year": 1965}, "solaris": {}}
 
-    assert ids(follow("search.md", reader)["Search"]) == ["dune", "solaris"]
+    assert ids(follow("vector-search.md", reader)["Vector search"]) == ["dune", "solaris"]
     assert shared_server.call("GET", BOOKS)["index"]["layout"] == "fast"
 
     printed = follow("consistency.md", reader)

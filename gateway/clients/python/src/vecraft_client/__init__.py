@@ -48,6 +48,7 @@ from .models import (
     VersionEntry,
     WriteResult,
 )
+from .pages import Analysis, Facet, FacetValue, Passage, Token
 from .retries import RetryPolicy
 
 if TYPE_CHECKING:
@@ -67,6 +68,7 @@ else:
 
 
 __all__ = [
+    "Analysis",
     "ApiKey",
     "AsyncSession",
     "AsyncVecraftClient",
@@ -80,10 +82,13 @@ __all__ = [
     "DeadlineExceededError",
     "Delete",
     "DeleteResult",
+    "Facet",
+    "FacetValue",
     "InvalidArgumentError",
     "ItemResult",
     "NotFoundError",
     "OutcomeUnknownError",
+    "Passage",
     "Patch",
     "PermissionDeniedError",
     "RateLimitedError",
@@ -99,6 +104,7 @@ __all__ = [
     "Session",
     "Snapshot",
     "SnapshotExpiredError",
+    "Token",
     "TransactionResult",
     "UnavailableError",
     "UploadResult",

@@ -9,7 +9,7 @@ from collections.abc import AsyncIterator, Iterable, Mapping, Sequence
 from types import TracebackType
 from typing import Any, TypeVar, overload
 
-from . import _batches, _call, _calls, _values, _writes, models
+from . import _batches, _call, _calls, _trees, _values, _writes, models
 from ._async_connections import AsyncConnections
 from ._call import Call
 from ._embedding import Embedding
@@ -25,7 +25,15 @@ from ._wire import Locator, Response, Target
 from ._writes import Records
 from .errors import ConnectionFailedError, ResponseTimeoutError, VecraftError
 from .models import ConsistencyLevel
-from .options import CollectionChanges, CollectionOptions, SearchOptions, Unpack, lists
+from .options import (
+    CollectionChanges,
+    CollectionOptions,
+    QueryOptions,
+    SearchOptions,
+    Unpack,
+    lists,
+)
+from .pages import Analysis
 from .retries import Pauses, RetryPolicy, passing
 
 T = TypeVar("T")
@@ -46,7 +54,7 @@ class AsyncOperations:
     @overload
     async def vector_search(
         self,
-        vector: Vector | None = None,
+        vector: Vector | Mapping[str, Any] | None = None,
         *,
         text: str | None = None,
         k: int = 10,
@@ -68,16 +76,17 @@ class AsyncOperations:
     @lists(SearchOptions)
     async def vector_search(
         self,
-        vector: Vector | Sequence[Vector] | None = None,
+        vector: Vector | Mapping[str, Any] | Sequence[Vector] | None = None,
         *,
         text: str | Sequence[str] | None = None,
         k: int = 10,
         collection: str | None = None,
         **options: Unpack[SearchOptions],
     ) -> models.SearchResponse | SearchManyResponse:
-        """Finds the ``k`` records nearest to a vector, or to a text in a collection of texts.
+        """Finds the ``k`` best records for a vector, for a text, or for both.
 
-        ``include`` names what hits carry: ``metadata`` (the default) and ``vector``.
+        A text is searched by what the collection has: text fields, an embedding, or both. With
+        ``using``, the vector may be a sparse one: ``{"indices": [...], "values": [...]}``.
 
         With several vectors, or a list of texts, it is ``search_many``. A matrix of one row is one
         vector.
@@ -111,6 +120,40 @@ class AsyncOperations:
         All queries see the same state of the collection, also where they need several requests.
         """
         return await self._many(SearchMany(Queries(queries), k, collection, options))
+
+    @lists(QueryOptions)
+    async def query(
+        self,
+        collection: str,
+        query: Mapping[str, Any],
+        *,
+        k: int | None = None,
+        **options: Unpack[QueryOptions],
+    ) -> models.SearchResponse:
+        """Runs a query tree: the body of the REST call, or its node alone.
+
+        ``{"fuse": [{"text": "red shoes"}, {"nearest": {"vector": array}}]}`` is such a node.
+        Keywords replace the fields of their names.
+        """
+        return await self._run(_trees.query(collection, query, k, options))
+
+    @lists(QueryOptions)
+    async def query_many(
+        self,
+        collection: str,
+        queries: Iterable[Mapping[str, Any]],
+        *,
+        k: int | None = None,
+        **options: Unpack[QueryOptions],
+    ) -> list[models.SearchResponse]:
+        """Runs up to 100 query trees in one request; all see the same state of the collection."""
+        return await self._run(_trees.query_many(collection, queries, k, options))
+
+    async def analyze(
+        self, collection: str, text: str, *, field: str | None = None, language: str | None = None
+    ) -> Analysis:
+        """The terms that a text field, or a language, makes of a text."""
+        return await self._run(_trees.analyze(collection, text, field, language))
 
     async def _many(self, search: SearchMany) -> SearchManyResponse:
         while (call := search.next_call()) is not None:

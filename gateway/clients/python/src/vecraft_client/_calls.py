@@ -8,13 +8,14 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, cast
 from urllib.parse import quote
 
 from . import _values, models
 from ._call import Answer, Call
 from ._embedding import Embedding, settings_of
 from ._types import Filter, Json, Moment, NamedVectors, RecordId, Vector
+from ._vectors import sparse_vector
 from ._writes import changes_of, content_of, operation_json, record_json
 from .models import ConsistencyLevel
 from .options import CollectionChanges, CollectionOptions, SearchOptions, fields_of
@@ -90,7 +91,7 @@ def _read_fields(filters: Filter | None, as_of: Moment | None) -> Json:
 
 def vector_search(
     *,
-    vector: Vector | None,
+    vector: Vector | Mapping[str, Any] | None,
     text: str | None,
     k: int,
     collection: str | None,
@@ -104,11 +105,13 @@ def vector_search(
         text=None if text is None else _values.text_of(text, "text"),
         collection=None if collection is None else _values.collection_name(collection),
     )
+    if "using" in fields and (sparse := sparse_vector(vector, "vector")):
+        body["vector"], vector = sparse, None
     return Call(
         "POST",
         "/v1/vectors/search",
         lambda answer: models.SearchResponse.from_json(answer.body, answer.token),
-        body=record_json(body | fields, vector, write=_values.packed_json),
+        body=record_json(body | fields, cast("Vector | None", vector), write=_values.packed_json),
         level=level,
         # A read of the past has its moment; an additional level would contradict it.
         is_read="as_of" not in fields,

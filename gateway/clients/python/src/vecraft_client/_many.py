@@ -12,10 +12,12 @@ from . import _show, _values
 from ._call import Answer, Call
 from ._queries import Queries
 from ._types import Json
+from ._vectors import read_vectors
 from ._warn import warn
 from .errors import InvalidValueError, VecraftError
 from .models import ConsistencyInfo, ResponseWarning, SearchInfo, SearchResponse, SearchResult
 from .options import SearchOptions, fields_of
+from .pages import Facet, facets_of, highlights_of
 
 #: Of one request: its queries, their hits by the server's default limit, and its body.
 PART_QUERIES = 2_000
@@ -27,6 +29,7 @@ FIRST_SCANS = 64
 PART_MICROS = 5_000_000
 
 _FRESHNESS = ("consistency_level", "max_staleness_ms", "min_required_offset")
+_SLOW = frozenset({"exact", "filters", "facets", "order_by", "group_by"})
 _ROW = re.compile(r"^(vectors|texts)\[(\d+)\]")
 _SINGLE = re.compile(r"^(vector|text)\b")
 _QUERIES_SHOWN = 10
@@ -44,6 +47,8 @@ class SearchManyResponse(Sequence[list[SearchResult]]):
     search_info: SearchInfo
     session_token: str | None = None
     warnings: list[ResponseWarning] = field(default_factory=list)
+    #: Those of each query, if facets were asked for.
+    facets: list[dict[str, Facet]] = field(default_factory=list)
 
     def __len__(self) -> int:
         return len(self.results)
@@ -94,6 +99,10 @@ def _hits(row: Json) -> list[SearchResult]:
             map(int, row["versions"]),
             row.get("metadata") or [{} for _ in ids],
             row.get("vectors") or repeat(None),
+            map(read_vectors, row["named_vectors"]) if "named_vectors" in row else repeat(None),
+            row.get("source_scores") or repeat(None),
+            map(highlights_of, row["highlights"]) if "highlights" in row else repeat(None),
+            row.get("groups") or repeat(None),
         )
     )
 
@@ -108,6 +117,7 @@ def _of_batch(answer: Answer, queries: int) -> SearchManyResponse:
         SearchInfo.from_json(body["search_info"]),
         answer.token,
         ResponseWarning.list_of(body),
+        [facets_of(row) for row in body["results"] if "facets" in row],
     )
 
 
@@ -138,7 +148,7 @@ class SearchMany:
         self._as_of: int | None = None
         self._batches = True
         self._most = max(1, min(PART_QUERIES, PART_HITS // max(1, self._fields["k"])))
-        scans = "exact" in self._fields or "filters" in self._fields
+        scans = not _SLOW.isdisjoint(self._fields)
         self._size = min(self._most, FIRST_SCANS) if scans else self._most
 
     def next_call(self) -> Call[SearchManyResponse] | None:
@@ -233,4 +243,5 @@ class SearchMany:
             ),
             parts[0].session_token if parts else None,
             list(dict.fromkeys(warning for part in parts for warning in part.warnings)),
+            [facets for part in parts for facets in part.facets],
         )

@@ -185,6 +185,14 @@ def metadata_of(value: Mapping[str, Any] | None, field: str = "metadata") -> dic
     return {} if value is None else _nested(_METADATA, value, field)
 
 
+def json_of(value: Any, field: str) -> Any:
+    """Any value as JSON has it."""
+    try:
+        return _METADATA.convert(value, field)
+    except RecursionError:
+        raise refused("the value is nested too deeply, or contains itself", field) from None
+
+
 def filter_of(value: Mapping[str, Any] | str, field: str = "filters") -> dict[str, Any] | str:
     """A filter as the API takes it; a time compares as one."""
     return text_of(value, field) if isinstance(value, str) else _nested(_FILTER, value, field)

@@ -18,7 +18,7 @@ _SPARSE = frozenset({"indices", "values"})
 
 def named_vector(value: Any, where: str) -> Any:
     """One value as the API takes it."""
-    if (sparse := _sparse(value, where)) is not None:
+    if (sparse := sparse_vector(value, where)) is not None:
         return sparse
     if hasattr(value, "detach"):
         value = value.detach().cpu().float().numpy()
@@ -81,7 +81,7 @@ def _packed(row: Any, where: str) -> str:
     return _values.packed_json(floats)[1:-1].decode()
 
 
-def _sparse(value: Any, where: str) -> Json | None:
+def sparse_vector(value: Any, where: str) -> Json | None:
     """Of a row of SciPy, of indices with values, or of a dictionary from index to value."""
     if hasattr(value, "tocoo"):
         if len(value.shape) > 1 and value.shape[0] != 1:

@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
+import math
 from collections import Counter
 from dataclasses import dataclass, field
 from enum import Enum
-from typing import cast
+from typing import Any, cast
 
 from . import _show, _values
 from ._types import Filter, Json, Moment, NamedVectors, RecordId, SupportsToList, Vector
 from ._vectors import read_vectors
 from ._writes import Delete, Patch, Upsert, plain_vector
+from .pages import Facet, Passage, facets_of, highlights_of
 
 __all__ = [
     "ApiKey",
@@ -167,14 +169,23 @@ class ResponseWarning:
 
 @dataclass(frozen=True, init=False)
 class SearchResult:
-    """One hit. A larger score is nearer."""
+    """One hit. A larger score is better; it is NaN in a query that ranks nothing."""
 
     id: str
     score: float
+    #: To the vector of a search; None if the search or the record has none, and in a query.
     distance: float | None
     version: int
     metadata: Json
     vector: list[float] | None = None
+    #: The named vectors, if vectors are included.
+    vectors: Json = field(default_factory=dict)
+    #: The score in each source that found it; empty in a plain search by vector.
+    scores: dict[str, float] = field(default_factory=dict)
+    #: The passages in which the words occur, by field.
+    highlights: dict[str, list[Passage]] = field(default_factory=dict)
+    #: Its value of the field of ``group_by``.
+    group: Any = None
 
     def __init__(
         self,
@@ -184,6 +195,10 @@ class SearchResult:
         version: int,
         metadata: Json,
         vector: list[float] | None = None,
+        vectors: Json | None = None,
+        scores: dict[str, float] | None = None,
+        highlights: dict[str, list[Passage]] | None = None,
+        group: Any = None,
     ) -> None:
         # The constructor of a frozen dataclass takes twice as long, and answers have many hits.
         fields = self.__dict__
@@ -193,38 +208,70 @@ class SearchResult:
         fields["version"] = version
         fields["metadata"] = metadata
         fields["vector"] = vector
+        if vectors:
+            fields["vectors"] = vectors
+        if scores:
+            fields["scores"] = scores
+        if highlights:
+            fields["highlights"] = highlights
+        if group is not None:
+            fields["group"] = group
 
     @classmethod
     def from_json(cls, body: Json) -> SearchResult:
         return cls(
             body["id"],
-            float(body["score"]),
+            float(body.get("score", math.nan)),
             body.get("distance"),
             int(body.get("version") or 0),
             body.get("metadata") or {},
             body.get("vector"),
+            read_vectors(body["vectors"]) if "vectors" in body else None,
+            body.get("scores"),
+            highlights_of(body["highlights"]) if "highlights" in body else None,
+            body.get("group"),
         )
 
     def __repr__(self) -> str:
-        more = {} if self.vector is None else {"vector": _show.vector(self.vector)}
+        more = {
+            name: _show.short(value)
+            for name in ("group", "highlights", "vectors")
+            if (value := getattr(self, name)) not in (None, {})
+        }
+        if self.vector is not None:
+            more["vector"] = _show.vector(self.vector)
+        sources = ", ".join(f"{name!r}: {score:.4f}" for name, score in self.scores.items())
         return _show.fields(
             self,
             id=repr(self.id),
             score=f"{self.score:.4f}",
+            **({"scores": "{" + sources + "}"} if sources else {}),
             metadata=_show.short(self.metadata),
             **more,
         )
 
 
+class _Empty:
+    """The value of a dictionary that a hit does not store, which spares most hits three of them."""
+
+    def __get__(self, instance: object, owner: type | None = None) -> Json:
+        return {}
+
+
+for _name in ("vectors", "scores", "highlights"):
+    setattr(SearchResult, _name, _Empty())
+
+
 @dataclass(frozen=True)
 class SearchResponse:
-    """The hits, nearest first, and what is to be known about them."""
+    """The hits, the best first, and what is to be known about them."""
 
     results: list[SearchResult]
     consistency_info: ConsistencyInfo
     search_info: SearchInfo
     session_token: str | None = None
     warnings: list[ResponseWarning] = field(default_factory=list)
+    facets: dict[str, Facet] = field(default_factory=dict)
 
     @classmethod
     def from_json(cls, body: Json, token: str | None) -> SearchResponse:
@@ -234,6 +281,7 @@ class SearchResponse:
             search_info=SearchInfo.from_json(body.get("search_info", {})),
             session_token=token,
             warnings=ResponseWarning.list_of(body),
+            facets=facets_of(body),
         )
 
     def __repr__(self) -> str:
@@ -244,13 +292,17 @@ class SearchResponse:
         lines = [
             f"{count}, {info.level_achieved.value},"
             f" {info.staleness_ms} ms old, found in {self.search_info.took_us / 1000:.1f} ms",
-            *(
-                f"  {_show.line(hit.id):{width}}  {hit.score:.4f}  {_show.short(hit.metadata)}"
-                for hit in shown
-            ),
         ]
+        for hit in shown:
+            score = "" if math.isnan(hit.score) else f"  {hit.score:.4f}"
+            lines.append(f"  {_show.line(hit.id):{width}}{score}  {_show.short(hit.metadata)}")
+            lines += [
+                f"  {'':{width}}    {_show.line(name)}: {_show.line(passages[0].marked())}"
+                for name, passages in hit.highlights.items()
+            ]
         if len(self.results) > _ROWS:
             lines.append(f"  ... {len(self.results) - _ROWS} more")
+        lines += [f"  {_show.line(name)}: {facet}" for name, facet in self.facets.items()]
         return "\n".join(lines + [f"  warning: {w.message}" for w in self.warnings])
 
 

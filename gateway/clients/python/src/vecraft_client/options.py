@@ -6,12 +6,23 @@ that checks and converts a value; None leaves the field out.
 
 import inspect
 import sys
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cache
 from typing import Annotated, Any, Literal, TypedDict, TypeVar, get_args, get_type_hints
 
 from ._types import Filter, Json, Moment
-from ._values import filter_of, metadata_of, moment_of, number, refused, shown, texts, whole
+from ._values import (
+    filter_of,
+    json_of,
+    metadata_of,
+    moment_of,
+    number,
+    refused,
+    shown,
+    text_of,
+    texts,
+    whole,
+)
 from .models import ConsistencyLevel, level_of
 
 if sys.version_info >= (3, 11):
@@ -19,7 +30,14 @@ if sys.version_info >= (3, 11):
 else:
     from typing_extensions import Unpack
 
-__all__ = ["CollectionChanges", "CollectionOptions", "SearchOptions", "Unpack"]
+__all__ = [
+    "CollectionChanges",
+    "CollectionOptions",
+    "QueryOptions",
+    "ReadOptions",
+    "SearchOptions",
+    "Unpack",
+]
 
 F = TypeVar("F", bound=Callable[..., Any])
 
@@ -52,8 +70,16 @@ def _ttl(value: Any, field: str) -> Any:
     return _NULL if value is False else metadata_of(value, field)
 
 
-class SearchOptions(TypedDict, total=False):
-    """How to search."""
+def _facets(value: Any, field: str) -> Any:
+    return json_of(value, field) if isinstance(value, Mapping) else texts(value, field)
+
+
+def _highlight(value: Any, field: str) -> Any:
+    return None if value is False else json_of(value, field)
+
+
+class ReadOptions(TypedDict, total=False):
+    """Which state of a collection a search or a query reads."""
 
     consistency_level: Annotated[ConsistencyLevel | str | None, _level]
     """How fresh the answer must be."""
@@ -61,20 +87,46 @@ class SearchOptions(TypedDict, total=False):
     """The bound of the level ``bounded``."""
     min_required_offset: Annotated[int | None, whole]
     """Waits until the write with this version is visible."""
-    filters: Annotated[Filter | None, filter_of]
-    """Only records that match."""
     as_of: Annotated[Moment | None, moment_of]
     """Searches the state of a past moment."""
+    allow_partial: Annotated[bool, _flag]
+    """Answers from the shards that can be reached, where not all can."""
+
+
+class QueryOptions(ReadOptions, total=False):
+    """Which records a search or a query considers, and what its page has."""
+
+    filters: Annotated[Filter | None, filter_of]
+    """Only records that match."""
+    include: Annotated[Iterable[str] | str | None, texts]
+    """What hits carry: ``metadata`` (the default) and ``vector``."""
+    fields: Annotated[Iterable[str] | str | None, texts]
+    """Hits carry only these fields of their metadata."""
+    offset: Annotated[int | None, whole]
+    """Hits to skip. Later pages should pass the ``as_of`` of the first."""
+    facets: Annotated[Iterable[str] | str | Mapping[str, Any] | None, _facets]
+    """Fields whose values are counted: ``["tag"]`` or ``{"tag": {"limit": 20}}``."""
+    order_by: Annotated[str | Mapping[str, str] | Sequence[str | Mapping[str, str]] | None, json_of]
+    """Sorts by fields: ``"year"`` or ``{"field": "year", "direction": "desc"}``, or a list."""
+    group_by: Annotated[str | Mapping[str, Any] | None, json_of]
+    """The best hits for each value: ``"product"`` or ``{"field": "product", "size": 2}``."""
+    highlight: Annotated[bool | Mapping[str, Any] | None, _highlight]
+    """Adds the passages in which the words occur: True, or ``{"fields": ["text"]}``."""
+
+
+class SearchOptions(QueryOptions, total=False):
+    """How to search."""
+
+    mode: Annotated[Literal["text", "vector", "hybrid"] | None, text_of]
+    """What to rank by; without it, all that the search and the collection have."""
+    using: Annotated[str | None, text_of]
+    """The name of the vector to compare with."""
     exact: Annotated[bool, _flag]
     """Compares all vectors instead of walking the graph."""
     ef: Annotated[int | None, whole]
     """Candidates kept in the graph: more find more of the nearest and take longer."""
-    include: Annotated[Iterable[str] | str | None, texts]
-    """What hits carry: ``metadata`` (the default) and ``vector``."""
     score_threshold: Annotated[float | None, number]
-    """Leaves out hits with a lower score."""
-    allow_partial: Annotated[bool, _flag]
-    """Answers from the shards that can be reached, where not all can."""
+    """The vector finds no records with a lower score."""
 
 
 class CollectionChanges(TypedDict, total=False):

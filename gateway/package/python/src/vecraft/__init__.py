@@ -8,6 +8,9 @@
 """
 
 from vecraft_client import (
+    Analysis,
+    Facet,
+    Passage,
     Record,
     RejectedRow,
     SearchResult,
@@ -24,10 +27,13 @@ from ._database import Database, connect
 from ._folder import ServerStartError
 
 __all__ = [
+    "Analysis",
     "Collection",
     "Database",
+    "Facet",
     "HitLists",
     "Hits",
+    "Passage",
     "Record",
     "Records",
     "RejectedRow",

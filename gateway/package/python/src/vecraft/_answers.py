@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import html
 import json
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from itertools import islice
+from types import MappingProxyType
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from vecraft_client import Record, SearchManyResponse, SearchResponse, SearchResult
+from vecraft_client import Facet, Record, SearchManyResponse, SearchResponse, SearchResult
 
 from . import _frames
 
@@ -51,6 +52,7 @@ class _Rows(list[T]):
         named = [getattr(item, "vectors", None) or {} for item in self]
         for name in dict.fromkeys(name for vectors in named for name in vectors):
             columns[f"vectors.{name}"] = [vectors.get(name) for vectors in named]
+        columns |= self._more_columns()
         own = tuple(columns)
         fields = dict.fromkeys(field for item in self for field in item.metadata)
         for field in fields:
@@ -59,6 +61,9 @@ class _Rows(list[T]):
                 name = f"metadata.{name}"
             columns[name] = [item.metadata.get(field) for item in self]
         return columns
+
+    def _more_columns(self) -> dict[str, list[Any]]:
+        return {}
 
     def _repr_html_(self) -> str:
         shown = type(self)(self[:_ROWS_SHOWN])
@@ -70,19 +75,41 @@ class Records(_Rows[Record]):
 
 
 class Hits(_Rows[SearchResult]):
-    """What a search found, nearest first: a list, and a table on request."""
+    """What a search found, the best first: a list, and a table on request."""
 
     _fields = ("id", "score")
 
     #: How fresh the answer is, how it was found, and warnings.
     response: SearchResponse | None = None
+    #: The counts of values, by field.
+    facets: Mapping[str, Facet] = MappingProxyType({})
 
     @classmethod
     def of(cls, response: SearchResponse) -> Hits:
         """The results of a response."""
         hits = cls(response.results)
         hits.response = response
+        hits.facets = response.facets
         return hits
+
+    def _more_columns(self) -> dict[str, list[Any]]:
+        """The scores of several sources, the group, and the passages as one marked text."""
+        columns: dict[str, list[Any]] = {}
+        sources = dict.fromkeys(name for hit in self for name in hit.scores)
+        for name in sources if len(sources) > 1 else ():
+            columns[f"scores.{name}"] = [hit.scores.get(name) for hit in self]
+        if any(hit.group is not None for hit in self):
+            columns["group"] = [hit.group for hit in self]
+        for name in dict.fromkeys(name for hit in self for name in hit.highlights):
+            columns[f"highlights.{name}"] = [
+                " ... ".join(p.marked() for p in hit.highlights.get(name, ())) or None
+                for hit in self
+            ]
+        return columns
+
+    def _repr_html_(self) -> str:
+        lines = (html.escape(f"{name}: {facet}") for name, facet in self.facets.items())
+        return super()._repr_html_() + "".join(f"<p>{line}</p>" for line in lines)
 
     def __repr__(self) -> str:
         return repr(self.response) if self.response else super().__repr__()
@@ -102,6 +129,8 @@ class HitLists(list[Hits]):
         """The results of a response."""
         lists = cls(map(Hits, response))
         lists.response = response
+        for hits, facets in zip(lists, response.facets, strict=False):
+            hits.facets = facets
         return lists
 
     def to_pandas(self) -> pandas.DataFrame:

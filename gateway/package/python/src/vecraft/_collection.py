@@ -7,6 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, overload
 
 from vecraft_client import (
+    Analysis,
     BatchResult,
     Record,
     UploadResult,
@@ -17,7 +18,8 @@ from vecraft_client import (
     upload,
 )
 from vecraft_client._queries import is_several, is_texts
-from vecraft_client.options import CollectionChanges, SearchOptions, Unpack, lists
+from vecraft_client._values import refused
+from vecraft_client.options import CollectionChanges, QueryOptions, SearchOptions, Unpack, lists
 
 from ._answers import HitLists, Hits, Records, Scroll
 
@@ -127,7 +129,12 @@ class Collection:
     # The type of an array does not say how many rows it has; search_many is typed for those.
     @overload
     def search(  # type: ignore[overload-overlap]
-        self, query: models.Vector | str, k: int = 10, **options: Unpack[SearchOptions]
+        self,
+        query: models.Vector | Mapping[str, Any] | str | None = None,
+        k: int = 10,
+        *,
+        vector: models.Vector | Mapping[str, Any] | None = None,
+        **options: Unpack[SearchOptions],
     ) -> Hits: ...
 
     @overload
@@ -139,22 +146,31 @@ class Collection:
     ) -> HitLists: ...
 
     @lists(SearchOptions)
-    def search(self, query: Any, k: int = 10, **options: Unpack[SearchOptions]) -> Hits | HitLists:
-        """The ``k`` records nearest to a vector, or to a text in a collection with an embedding.
+    def search(
+        self,
+        query: Any = None,
+        k: int = 10,
+        *,
+        vector: Any = None,
+        **options: Unpack[SearchOptions],
+    ) -> Hits | HitLists:
+        """The ``k`` best records for a text or a vector.
+
+        A text is searched by what the collection has: text fields, an embedding, or both.
+        ``search("words", vector=v)`` fuses the words with a vector of your own model.
 
         For a matrix, a table, or a list of vectors or of texts it returns the hits of each, as
         ``search_many`` does. A matrix of one row is one vector.
         """
-        if is_several(query) or is_texts(query, self.dimension):
-            return self.search_many(query, k, **options)
+        text = query if isinstance(query, str) else None
+        if text is None:
+            if query is not None and vector is not None:
+                raise refused("it goes with one text; query() takes several such pairs", "vector")
+            vector = vector if query is None else query
+            if is_several(vector) or is_texts(vector, self.dimension):
+                return self.search_many(vector, k, **options)
         return Hits.of(
-            self._client.vector_search(
-                vector=None if isinstance(query, str) else query,
-                text=query if isinstance(query, str) else None,
-                k=k,
-                collection=self.name,
-                **options,
-            )
+            self._client.vector_search(vector, text=text, k=k, collection=self.name, **options)
         )
 
     @lists(SearchOptions)
@@ -164,6 +180,43 @@ class Collection:
         All queries see the same state of the collection, and the server uses all its cores.
         """
         return HitLists.of(self._client.search_many(queries, k=k, collection=self.name, **options))
+
+    @overload
+    def query(
+        self, query: Mapping[str, Any], k: int | None = None, **options: Unpack[QueryOptions]
+    ) -> Hits: ...
+
+    @overload
+    def query(
+        self,
+        query: Sequence[Mapping[str, Any]],
+        k: int | None = None,
+        **options: Unpack[QueryOptions],
+    ) -> HitLists: ...
+
+    @lists(QueryOptions)
+    def query(
+        self, query: Any, k: int | None = None, **options: Unpack[QueryOptions]
+    ) -> Hits | HitLists:
+        """Runs a query tree: the body of the REST call, or its node alone.
+
+        ``{"fuse": [{"text": "red shoes"}, {"nearest": {"vector": array}}]}`` is such a node.
+        Keywords replace the fields of their names. For a list of trees, or a body with
+        ``queries``, it returns the hits of each; all see the same state of the collection.
+        """
+        if isinstance(query, Mapping) and "queries" in query:
+            given: Any = {name: query[name] for name in query if name != "queries"} | options
+            own = given.pop("k", None)
+            return self.query(query["queries"], own if k is None else k, **given)
+        if isinstance(query, (str, Mapping)):
+            return Hits.of(self._client.query(self.name, query, k=k, **options))  # type: ignore[arg-type]
+        return HitLists(map(Hits.of, self._client.query_many(self.name, query, k=k, **options)))
+
+    def analyze(
+        self, text: str, *, field: str | None = None, language: str | None = None
+    ) -> Analysis:
+        """The terms that a text field, or a language, makes of a text."""
+        return self._client.analyze(self.name, text, field=field, language=language)
 
     # One text is an iterable of texts, too.
     @overload

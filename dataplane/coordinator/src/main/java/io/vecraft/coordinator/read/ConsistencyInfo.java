@@ -53,4 +53,20 @@ public record ConsistencyInfo(
         answered,
         plan.shardsTotal());
   }
+
+  /** Of a read in several parts: that of the first, with the shards of the part that had fewest. */
+  public ConsistencyInfo withShardsOf(ConsistencyInfo leastWhole) {
+    return new ConsistencyInfo(
+        levelRequested,
+        levelAchieved,
+        asOf,
+        sessionStamp,
+        stalenessMs,
+        maxAllowedStalenessMs,
+        leastWhole.indexVersion,
+        false,
+        syncPerformed,
+        leastWhole.shardsAnswered,
+        leastWhole.shardsTotal);
+  }
 }

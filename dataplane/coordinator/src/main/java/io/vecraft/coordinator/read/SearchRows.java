@@ -131,24 +131,8 @@ final class SearchRows {
     long micros = TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - startedNanos);
     return new SearchManyAnswer(
         rows,
-        withShardsOf(leastWhole, answers[0].consistency()),
+        answers[0].consistency().withShardsOf(leastWhole),
         new SearchInfo(exact, String.join("+", strategies), visited, micros),
         List.copyOf(warnings));
-  }
-
-  /** The first row has decided the stamp, so it says how fresh all are. */
-  private static ConsistencyInfo withShardsOf(ConsistencyInfo leastWhole, ConsistencyInfo first) {
-    return new ConsistencyInfo(
-        first.levelRequested(),
-        first.levelAchieved(),
-        first.asOf(),
-        first.sessionStamp(),
-        first.stalenessMs(),
-        first.maxAllowedStalenessMs(),
-        leastWhole.indexVersion(),
-        false,
-        first.syncPerformed(),
-        leastWhole.shardsAnswered(),
-        leastWhole.shardsTotal());
   }
 }

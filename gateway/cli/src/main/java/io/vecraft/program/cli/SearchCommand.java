@@ -9,11 +9,13 @@ import io.vecraft.program.cli.connection.ConsistencyOptions;
 import io.vecraft.program.cli.connection.RecordCalls;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.output.Output;
+import io.vecraft.program.cli.output.PageText;
 import io.vecraft.program.cli.output.ResultTable;
 import io.vecraft.program.cli.output.TerminalText;
 import io.vecraft.program.cli.output.TextFormatter;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.rest.RestClient;
+import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
@@ -24,12 +26,24 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Finds the nearest records. */
+/** Finds records by words, by a vector, or by a query tree. */
 @Command(
     name = "search",
     sortOptions = false,
-    description = "Find the records of a collection that are nearest to a text or a vector.")
+    description = "Find the records of a collection by words, by a vector, or by both.")
 final class SearchCommand extends ClientCommand {
+  /** What a search ranks by. */
+  enum Mode {
+    TEXT,
+    VECTOR,
+    HYBRID;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
   @Parameters(index = "0", paramLabel = "COLLECTION", description = "Where to search.")
   String collection = "";
 
@@ -37,13 +51,14 @@ final class SearchCommand extends ClientCommand {
       index = "1",
       arity = "0..1",
       paramLabel = "TEXT",
-      description = "What to search for, in a collection with an embedding.")
+      description =
+          "What to search for, in the text fields and by the embedding of the collection.")
   Optional<String> text = Optional.empty();
 
   @Option(
       names = "--vector",
       paramLabel = "NUMBERS",
-      description = "Search for this vector: 0.1,0.2,... or a JSON array.")
+      description = "Search for this vector: 0.1,0.2,... or JSON, also of a sparse one.")
   Optional<String> vector = Optional.empty();
 
   @Option(
@@ -51,6 +66,21 @@ final class SearchCommand extends ClientCommand {
       paramLabel = "ID",
       description = "Search for the vector of this record of the collection.")
   Optional<String> like = Optional.empty();
+
+  @Option(
+      names = "--query",
+      paramLabel = "TREE",
+      description = "Run a query tree: JSON, a file with it, or - for standard input.")
+  Optional<String> query = Optional.empty();
+
+  @Option(
+      names = "--mode",
+      paramLabel = "MODE",
+      description = "Rank by: ${COMPLETION-CANDIDATES}. Default: all that the collection has.")
+  Optional<Mode> mode = Optional.empty();
+
+  @Option(names = "--using", paramLabel = "NAME", description = "Compare with this named vector.")
+  Optional<String> using = Optional.empty();
 
   @Option(
       names = "-k",
@@ -65,6 +95,8 @@ final class SearchCommand extends ClientCommand {
       description = "Only what matches: \"year >= 2020 AND category = 'a'\", or a JSON filter.")
   Optional<String> filter = Optional.empty();
 
+  @Mixin PageOptions page = new PageOptions();
+
   @Mixin ConsistencyOptions read = new ConsistencyOptions();
 
   @Option(names = "--exact", description = "Compare with every record, without the index.")
@@ -76,7 +108,7 @@ final class SearchCommand extends ClientCommand {
   @Option(
       names = "--score-threshold",
       paramLabel = "SCORE",
-      description = "Leave out what scores less.")
+      description = "Leave out what the vector finds with a lower score.")
   Optional<Double> scoreThreshold = Optional.empty();
 
   @Option(names = "--with-vectors", description = "Include vectors in the JSON answer.")
@@ -95,28 +127,16 @@ final class SearchCommand extends ClientCommand {
   boolean verbose;
 
   @Override
-  protected int run(RestClient api, Output out) {
-    if (Stream.of(text, vector, like).filter(Optional::isPresent).count() != 1) {
-      throw new UsageException("give one of TEXT, --vector and --like to search for");
-    }
-    ObjectNode body = RestClient.object();
-    text.ifPresent(t -> body.put("text", t));
-    vector.ifPresent(v -> body.set("vector", vector(v)));
-    like.ifPresent(id -> body.set("vector", vectorOf(api, id)));
-    body.put("k", k);
+  protected int run(RestClient api, Output out) throws IOException {
+    ObjectNode body = query.isPresent() ? tree(query.get()) : search(api);
     filter.ifPresent(f -> body.set("filters", filter(f)));
+    page.addTo(body);
     read.body(body);
-    if (exact) {
-      body.put("exact", true);
-    }
-    ef.ifPresent(n -> body.put("ef", n));
-    scoreThreshold.ifPresent(s -> body.put("score_threshold", s));
     if (withVectors) {
       body.putArray("include").add("metadata").add("vector");
     }
-    RestClient.Call call =
-        RestClient.Call.of("POST", RestClient.path(collection) + "/search").body(body);
-    JsonNode answer = api.send(read.headers(call)).body();
+    String path = RestClient.path(collection) + (query.isPresent() ? "/query" : "/search");
+    JsonNode answer = api.send(read.headers(RestClient.Call.of("POST", path).body(body))).body();
     if (connection.json) {
       out.json(answer);
     } else {
@@ -125,28 +145,82 @@ final class SearchCommand extends ClientCommand {
     return ExitCodes.OK;
   }
 
-  private JsonNode vectorOf(RestClient api, String id) {
-    return api.send(RecordCalls.get(collection, id, read)).body().path("vector");
+  private ObjectNode search(RestClient api) {
+    if (Stream.of(text, vector, like).noneMatch(Optional::isPresent)) {
+      throw new UsageException("give one of TEXT, --vector and --like to search for, or --query");
+    }
+    if (vector.isPresent() && like.isPresent()) {
+      throw new UsageException("--vector and --like exclude each other");
+    }
+    ObjectNode body = RestClient.object();
+    text.ifPresent(t -> body.put("text", t));
+    vector.ifPresent(v -> body.set("vector", vector(v)));
+    like.ifPresent(id -> body.set("vector", vectorOf(api, id)));
+    body.put("k", k);
+    mode.ifPresent(m -> body.put("mode", m.toString()));
+    using.ifPresent(name -> body.put("using", name));
+    if (exact) {
+      body.put("exact", true);
+    }
+    ef.ifPresent(n -> body.put("ef", n));
+    scoreThreshold.ifPresent(s -> body.put("score_threshold", s));
+    return body;
   }
 
-  /** Prints results as a table, and how many there are. */
+  /** The options that are given replace the fields of the tree. */
+  private ObjectNode tree(String argument) throws IOException {
+    if (exact
+        || Stream.of(text, vector, like, mode, using, ef, scoreThreshold)
+            .anyMatch(Optional::isPresent)) {
+      throw new UsageException(
+          "--query excludes TEXT, --vector, --like, --mode, --using, --exact, --ef and"
+              + " --score-threshold; the nodes of the tree have these");
+    }
+    ObjectNode body = TreeArgument.body(argument);
+    return commandLine().getParseResult().hasMatchedOption("-k") ? body.put("k", k) : body;
+  }
+
+  private JsonNode vectorOf(RestClient api, String id) {
+    JsonNode record = api.send(RecordCalls.get(collection, id, read)).body();
+    String name = using.orElse("");
+    JsonNode found = name.isEmpty() ? record.path("vector") : record.path("vectors").path(name);
+    if (found.isEmpty()) {
+      throw new UsageException(
+          "--like: record " + id + " has no vector" + (name.isEmpty() ? "" : " " + name));
+    }
+    return found;
+  }
+
   private void print(JsonNode answer, Output out) {
-    JsonNode results = answer.path("results");
-    if (results.isEmpty()) {
-      out.line("No results.");
-    } else {
-      ResultTable table = new ResultTable(results, fields, TerminalText.width());
-      table.print(out);
-      out.line("");
-      out.line(summary(answer, table.omitted()));
+    JsonNode pages = answer.path("queries");
+    if (pages.isMissingNode()) {
+      print(answer, answer, out);
+    }
+    for (int i = 0; i < pages.size(); i++) {
+      out.line((i == 0 ? "" : "\n") + "Query " + (i + 1));
+      print(pages.get(i), answer, out);
     }
     if (verbose) {
       out.line(freshness(answer));
     }
   }
 
-  private static String summary(JsonNode answer, List<String> omitted) {
-    int count = answer.path("results").size();
+  /** Prints the results of a page as a table, and how many there are. */
+  private void print(JsonNode found, JsonNode answer, Output out) {
+    JsonNode results = found.path("results");
+    if (results.isEmpty()) {
+      out.line("No results.");
+      PageText.print(found, out);
+    } else {
+      ResultTable table = new ResultTable(results, fields, TerminalText.width());
+      table.print(out);
+      PageText.print(found, out);
+      out.line("");
+      out.line(summary(results.size(), answer, table.omitted()));
+    }
+  }
+
+  private static String summary(int count, JsonNode answer, List<String> omitted) {
     double ms = answer.path("search_info").path("took_us").asLong() / 1000.0;
     return String.format(
             Locale.ROOT,
@@ -178,19 +252,25 @@ final class SearchCommand extends ClientCommand {
 
   /** A filter as the API takes it: an object when it looks like JSON, else a text. */
   static JsonNode filter(String text) {
-    if (!text.strip().startsWith("{")) {
-      return RestClient.JSON.getNodeFactory().textNode(text);
-    }
+    return text.strip().startsWith("{")
+        ? json(text, "--filter")
+        : RestClient.JSON.getNodeFactory().textNode(text);
+  }
+
+  private static JsonNode json(String text, String option) {
     try {
       return RestClient.JSON.readTree(text);
     } catch (JsonProcessingException e) {
-      throw new UsageException("--filter is not JSON: " + e.getOriginalMessage());
+      throw new UsageException(option + " is not JSON: " + e.getOriginalMessage());
     }
   }
 
-  /** Numbers separated by commas or by blanks, in brackets or without. */
+  /** Numbers separated by commas or by blanks, in brackets or without; or a JSON object. */
   static JsonNode vector(String text) {
     String numbers = text.strip();
+    if (numbers.startsWith("{")) {
+      return json(numbers, "--vector");
+    }
     if (numbers.startsWith("[") && numbers.endsWith("]")) {
       numbers = numbers.substring(1, numbers.length() - 1).strip();
     }

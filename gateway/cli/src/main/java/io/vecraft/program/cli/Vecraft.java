@@ -67,6 +67,7 @@ public final class Vecraft implements Runnable {
           ImportCommand.class,
           ExportCommand.class,
           SearchCommand.class,
+          AnalyzeCommand.class,
           GetCommand.class,
           DeleteCommand.class,
           HistoryCommand.class,

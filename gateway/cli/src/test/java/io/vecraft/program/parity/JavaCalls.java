@@ -2,6 +2,8 @@ package io.vecraft.program.parity;
 
 import io.vecraft.client.Filter;
 import io.vecraft.client.Operations;
+import io.vecraft.client.PageOptions;
+import io.vecraft.client.QueryNode;
 import io.vecraft.client.VecraftClient;
 import io.vecraft.client.VecraftException;
 import io.vecraft.client.VectorValue;
@@ -42,9 +44,31 @@ final class JavaCalls {
           Map.entry(Instant.class, List.of(Instant.EPOCH)),
           Map.entry(Map.class, List.of(Map.of(Recorder.TEXT, Recorder.TEXT))),
           Map.entry(VectorValue.class, List.of(VectorValue.dense(0.5f))),
+          Map.entry(QueryNode.class, nodes()),
           Map.entry(Filter.class, List.of(Filter.eq("a", 1))));
 
   private JavaCalls() {}
+
+  /** Nodes contain nodes, so their methods cannot be combined as those of other builders are. */
+  private static List<QueryNode> nodes() {
+    String text = Recorder.TEXT;
+    QueryNode words = QueryNode.text(text).inFields(text).matchAll();
+    List<QueryNode> nearest =
+        Stream.of(
+                QueryNode.nearest(0.5f),
+                QueryNode.nearestToText(text),
+                QueryNode.nearestToRecord(text))
+            .map(node -> node.using(text).ef(7).exact())
+            .toList();
+    List<QueryNode> all = new ArrayList<>(nearest);
+    nearest.forEach(node -> all.add(words.rescore(node)));
+    all.add(words.filter(Filter.eq("a", 1)).candidates(7).name(text).minScore(0.5));
+    all.add(QueryNode.fuse(words).weights(0.5).rrf(7));
+    all.add(QueryNode.fuse(words).dbsf());
+    all.add(words.mmr(0.5).using(text));
+    all.add(QueryNode.recommend(List.of(text), List.of(text)).using(text));
+    return all;
+  }
 
   static void makeAll(VecraftClient client) throws ReflectiveOperationException {
     for (Method call : Operations.class.getDeclaredMethods()) {
@@ -89,7 +113,10 @@ final class JavaCalls {
     }
     List<Method> steps = new ArrayList<>();
     for (Method method : type.getMethods()) {
-      if (method.getReturnType() != type || List.of(method.getParameterTypes()).contains(type)) {
+      // The methods that searches and queries share return their base class.
+      boolean builds =
+          method.getReturnType() == type || method.getReturnType() == PageOptions.class;
+      if (!builds || List.of(method.getParameterTypes()).contains(type)) {
         continue;
       }
       if (Modifier.isStatic(method.getModifiers())) {

@@ -162,7 +162,11 @@ class ParityTest {
           }
         }
         case MESSAGE -> {
-          if (!proto.isMapField() && proto.getMessageType().getFullName().startsWith("vecraft.")) {
+          boolean nodeInNode =
+              proto.getMessageType().getName().equals("QueryNode") && path.contains(".query.");
+          if (!proto.isMapField()
+              && !nodeInNode
+              && proto.getMessageType().getFullName().startsWith("vecraft.")) {
             addMessage(form, path, proto.getMessageType());
           }
         }

@@ -40,6 +40,13 @@ final class Tables {
 
   private void add(String path, JsonNode schema) {
     Field.at(fields, path).read(schema);
+    String target = schema.path(schema.has("items") ? "items" : "$ref").toString();
+    boolean isNode = target.contains("/QueryNode\"");
+    if (isNode && path.contains(".query.")) {
+      // A node in a node has the fields of the outer one.
+      Field.at(fields, path).read(schema.has("items") ? schema : referenced(schema));
+      return;
+    }
     if (schema.has("$ref")) {
       add(path, referenced(schema));
     }

@@ -98,7 +98,7 @@ public final class AsyncOperations {
     }
     if (search.like().isPresent()) {
       return get(collection, search.like().get(), search.consistency())
-          .thenCompose(record -> search(collection, search.vector(record.vector())));
+          .thenCompose(record -> search(collection, search.vectorOf(record)));
     }
     return send(() ->
         Call.read(
@@ -124,6 +124,42 @@ public final class AsyncOperations {
     // Cancelling a dependent future would not end the request.
     var unused = explained.whenComplete((response, failure) -> sent.cancel(true));
     return explained;
+  }
+
+  /** See {@link Operations#query}. */
+  public CompletableFuture<SearchResponse> query(String collection, Query query) {
+    return send(() -> queryCall(collection, query, SearchResponse::of));
+  }
+
+  /** See {@link Operations#queryMany}. */
+  public CompletableFuture<List<SearchResponse>> queryMany(String collection, List<Query> queries) {
+    return send(() -> queryCall(collection, Query.joined(queries), SearchResponse::ofEach));
+  }
+
+  private static <T> Call<T> queryCall(String collection, Query query, Function<Answer, T> parse) {
+    Consistency level = query.consistency();
+    return Call.read(post(collection, "/query", query.body(), level), level, parse);
+  }
+
+  /** See {@link Operations#analyze}. */
+  public CompletableFuture<Analysis> analyze(String collection, String text) {
+    return analyzed(collection, Map.of("text", text));
+  }
+
+  /** See {@link Operations#analyzeField}. */
+  public CompletableFuture<Analysis> analyzeField(String collection, String field, String text) {
+    return analyzed(collection, Map.of("text", text, "field", field));
+  }
+
+  /** See {@link Operations#analyzeAs}. */
+  public CompletableFuture<Analysis> analyzeAs(String collection, String language, String text) {
+    return analyzed(collection, Map.of("text", text, "language", language));
+  }
+
+  private CompletableFuture<Analysis> analyzed(String collection, Map<String, ?> body) {
+    return send(() ->
+        Call.of(
+            Call.Kind.INFO, post(collection, "/analyze", body, Consistency.DEFAULT), Analysis::of));
   }
 
   /** See {@link Operations#get(String, String)}. */

@@ -62,7 +62,7 @@ public abstract class Operations {
 
   // --- reads ---
 
-  /** Finds the nearest records to a vector, a text or another record. */
+  /** Finds the best records for words, a vector, both, or another record. */
   public SearchResponse search(String collection, Search search) {
     return await(async.blocking().search(collection, search));
   }
@@ -74,6 +74,31 @@ public abstract class Operations {
    */
   public SearchManyResponse searchMany(String collection, Search search) {
     return await(async.searchMany(collection, search));
+  }
+
+  /** Runs a query tree. */
+  public SearchResponse query(String collection, Query query) {
+    return await(async.query(collection, query));
+  }
+
+  /** Runs up to 100 query trees in one request; all see the same state of the collection. */
+  public List<SearchResponse> queryMany(String collection, List<Query> queries) {
+    return await(async.queryMany(collection, queries));
+  }
+
+  /** The terms that the text fields of a collection make of a text, if they have one language. */
+  public Analysis analyze(String collection, String text) {
+    return await(async.analyze(collection, text));
+  }
+
+  /** The terms that one text field makes of a text. */
+  public Analysis analyzeField(String collection, String field, String text) {
+    return await(async.analyzeField(collection, field, text));
+  }
+
+  /** The terms that a text field of this language would make of a text. */
+  public Analysis analyzeAs(String collection, String language, String text) {
+    return await(async.analyzeAs(collection, language, text));
   }
 
   /**

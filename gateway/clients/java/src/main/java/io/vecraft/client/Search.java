@@ -1,6 +1,7 @@
 package io.vecraft.client;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Search.nearest(0.9f, 0.1f, 0.2f).k(5).filter("year < 1970").consistency(Consistency.STRONG)
  * }</pre>
  */
-public final class Search {
+public final class Search extends PageOptions<Search> {
   private final Optional<String> like;
   private final Map<String, @Nullable Object> body;
   private final Consistency consistency;
@@ -38,9 +39,19 @@ public final class Search {
     return nearest(Fields.floats(vector));
   }
 
-  /** The records nearest to a text, in a collection with an embedding. */
+  /** The records nearest to a dense or a sparse vector; {@link #using} names it. */
+  public static Search nearest(VectorValue vector) {
+    return of(Map.of("vector", vector.json()));
+  }
+
+  /** The best records for a text, by what the collection has: words, an embedding, or both. */
   public static Search text(String text) {
     return of(Map.of("text", text));
+  }
+
+  /** The best records by words and by a vector of the caller's own model. */
+  public static Search hybrid(String words, float... vector) {
+    return of(Map.of("text", words, "vector", vector));
   }
 
   /** The nearest records to each of these vectors, for {@link Operations#searchMany}. */
@@ -83,6 +94,16 @@ public final class Search {
     return new Search(like, body, level);
   }
 
+  /** Chooses what to rank by; without it, all that the search and the collection have. */
+  public Search mode(SearchMode mode) {
+    return with("mode", mode.name().toLowerCase(Locale.ROOT));
+  }
+
+  /** Compares with the vector of this name. */
+  public Search using(String vector) {
+    return with("using", vector);
+  }
+
   /** Compares all vectors, instead of walking a graph that may miss some of the nearest. */
   public Search exact() {
     return with("exact", true);
@@ -93,7 +114,7 @@ public final class Search {
     return with("ef", candidates);
   }
 
-  /** Leaves out results with a smaller score. */
+  /** The vector finds no records with a smaller score. */
   public Search scoreThreshold(double score) {
     return with("score_threshold", score);
   }
@@ -118,7 +139,8 @@ public final class Search {
     return with("allow_partial", true);
   }
 
-  private Search with(String name, Object value) {
+  @Override
+  Search with(String name, Object value) {
     return new Search(like, Fields.with(body, name, value), consistency);
   }
 
@@ -132,11 +154,18 @@ public final class Search {
     return like;
   }
 
-  /** The same search for a vector that was read. */
-  Search vector(float[] vector) {
-    return new Search(Optional.empty(), Fields.with(body, "vector", vector), consistency);
+  /** The same search for the vector of a record that was read. */
+  Search vectorOf(StoredRecord record) {
+    String name = String.valueOf(body.getOrDefault("using", ""));
+    VectorValue vector =
+        name.isEmpty() ? VectorValue.dense(record.vector()) : record.vectors().get(name);
+    if (vector == null || (name.isEmpty() && record.vector().length == 0)) {
+      throw Failure.invalid("like", ("record " + record.id() + " has no vector " + name).strip());
+    }
+    return new Search(Optional.empty(), Fields.with(body, "vector", vector.json()), consistency);
   }
 
+  @Override
   Map<String, @Nullable Object> body() {
     return body;
   }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The result of a search for several queries.
@@ -16,6 +17,7 @@ import java.util.List;
  * @param took the time in the server
  * @param warnings why the result is probably not what was meant
  * @param sessionToken continues this read in another session
+ * @param facets those of each query, by field
  */
 public record SearchManyResponse(
     List<List<SearchHit>> hits,
@@ -23,8 +25,27 @@ public record SearchManyResponse(
     boolean isExact,
     Duration took,
     List<ResponseWarning> warnings,
-    String sessionToken)
+    String sessionToken,
+    List<Map<String, Facet>> facets)
     implements Iterable<List<SearchHit>> {
+  /** A result without facets. */
+  public SearchManyResponse(
+      List<List<SearchHit>> hits,
+      ConsistencyInfo consistency,
+      boolean isExact,
+      Duration took,
+      List<ResponseWarning> warnings,
+      String sessionToken) {
+    this(
+        hits,
+        consistency,
+        isExact,
+        took,
+        warnings,
+        sessionToken,
+        Collections.nCopies(hits.size(), Map.of()));
+  }
+
   static SearchManyResponse of(Answer answer) {
     JsonNode info = answer.body().path("search_info");
     return new SearchManyResponse(
@@ -33,7 +54,8 @@ public record SearchManyResponse(
         info.path("exact").asBoolean(),
         Duration.ofNanos(info.path("took_us").asLong() * 1_000),
         ResponseWarning.of(answer.body()),
-        answer.token().orElse(""));
+        answer.token().orElse(""),
+        answer.list("results", Facet::of));
   }
 
   private static List<SearchHit> ofColumns(JsonNode row) {
@@ -45,12 +67,16 @@ public record SearchManyResponse(
               ids.path(i).asText(),
               row.path("versions").path(i).asLong(),
               Json.map(row.path("metadata").path(i)),
-              Json.vector(row.path("vectors").path(i)));
+              Json.vector(row.path("vectors").path(i)),
+              VectorValue.byName(row.path("named_vectors").path(i)));
       hits.add(
-          new SearchHit(
+          SearchHit.of(
               record,
-              row.path("scores").path(i).asDouble(),
-              row.path("distances").path(i).asDouble()));
+              row.path("scores").path(i),
+              row.path("distances").path(i),
+              row.path("source_scores").path(i),
+              row.path("highlights").path(i),
+              row.path("groups").path(i)));
     }
     return Collections.unmodifiableList(hits);
   }

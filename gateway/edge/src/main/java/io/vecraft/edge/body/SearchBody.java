@@ -11,6 +11,7 @@ import static io.vecraft.edge.body.Types.upTo;
 
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.SearchParams;
+import io.vecraft.edge.json.JsonIn;
 import io.vecraft.edge.limits.Limit;
 import java.util.List;
 
@@ -18,14 +19,18 @@ import java.util.List;
 public final class SearchBody {
   public static final Table<SearchParams> TABLE =
       new Table<SearchParams>("SearchRequest")
-          .about("Exactly one of vector and text")
-          .oneOf("vector", "text")
+          .about("At least one of vector and text; both need a collection with text fields")
+          .rule("anyOf", "[{\"required\": [\"vector\"]}, {\"required\": [\"text\"]}]")
           .example(
               """
               {"vector": [0.1, 0.2, 0.3, 0.4], "k": 10, "consistency_level": "bounded",
                "max_staleness_ms": 500, "filters": {"category": "documents"}}
               """)
-          .field("vector", VECTOR, SearchParams::vector, "The query")
+          .custom(
+              "vector",
+              Shapes.anyForm(VECTOR.schema(), Schemas.ref("SparseVector")),
+              SearchBody::vector,
+              "The query; a sparse one needs using")
           .field(
               "k",
               upTo(Limit.K).orElse(Checks.DEFAULT_K),
@@ -43,7 +48,11 @@ public final class SearchBody {
               COLLECTION,
               SearchParams::collection,
               "Where to search; when absent, the collection of the path, or else default")
-          .field("text", TEXT, SearchParams::text, "The query, for the collection's embedding")
+          .field(
+              "text",
+              TEXT,
+              SearchParams::text,
+              "The query, for the collection's text fields and its embedding")
           .take(ReadFields.TABLE, p -> p.read, "as_of")
           .field(
               "exact",
@@ -65,13 +74,32 @@ public final class SearchBody {
               "score_threshold",
               number("threshold"),
               (p, v) -> p.options().setScoreThreshold(v),
-              "Leaves out results with a lower score")
-          .take(ReadFields.TABLE, p -> p.read);
+              "The vector finds no records with a lower score")
+          .take(ReadFields.TABLE, p -> p.read)
+          .field(
+              "mode",
+              Types.choice("text", "vector", "hybrid"),
+              SearchParams::mode,
+              "What to rank by; when absent, all that the request and the collection have")
+          .field(
+              "using",
+              Types.STRING,
+              SearchParams::using,
+              "The name of the vector to compare with; when absent, the default one")
+          .take(PageFields.TABLE, SearchParams::page);
 
   private final Bodies bodies;
 
   public SearchBody(Bodies bodies) {
     this.bodies = bodies;
+  }
+
+  private static void vector(JsonIn in, Bodies bodies, SearchParams params) {
+    if (in.isObject()) {
+      params.sparse(VectorValues.ONE.json().read(in, bodies));
+    } else {
+      params.vector(bodies.vector(in));
+    }
   }
 
   public SearchParams read(byte[] body) {

@@ -26,7 +26,7 @@ public final class SearchManyBody {
                 "texts",
                 listOf(Types.TEXT),
                 SearchManyParams::texts,
-                "The queries, for the collection's embedding")
+                "The queries, for the collection's text fields and its embedding")
             .takeAllBut(SearchBody.TABLE, p -> p.search, "vector", "text", "collection");
 
     private Parts() {}

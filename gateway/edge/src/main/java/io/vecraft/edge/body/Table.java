@@ -71,8 +71,13 @@ public final class Table<P> {
 
   /** Adds an object of that table, whose reading depends on the fields before it. */
   Table<P> custom(String field, Table<?> table, Field.Reader<P> reader, String description) {
-    var binding = new Field.Custom<>(Schemas.ref(table), reader);
-    return add(new Field<>(field, description, false, binding));
+    return custom(field, Schemas.ref(table), reader, description);
+  }
+
+  /** Adds a value of that schema, whose reading depends on the parameters. */
+  Table<P> custom(
+      String field, Map<String, Object> schema, Field.Reader<P> reader, String description) {
+    return add(new Field<>(field, description, false, new Field.Custom<>(schema, reader)));
   }
 
   /**

@@ -4,11 +4,13 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.SearchManyAnswer;
 import io.vecraft.coordinator.read.SearchManySpec;
-import io.vecraft.edge.limits.Limit;
+import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.storage.SearchOptions;
 import io.vecraft.storage.read.SearchSpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.IntFunction;
 
 /** Several searches in one call, for REST and gRPC alike. Safe for concurrent use. */
 public final class BatchSearches {
@@ -17,62 +19,69 @@ public final class BatchSearches {
 
   private final QueryProcessor query;
   private final TextEmbedder texts;
-  private final CallFactory calls;
-  private final Checks checks;
+  private final BatchLimits limits;
 
-  BatchSearches(QueryProcessor query, TextEmbedder texts, CallFactory calls, Checks checks) {
+  BatchSearches(QueryProcessor query, TextEmbedder texts, BatchLimits limits) {
     this.query = query;
     this.texts = texts;
-    this.calls = calls;
-    this.checks = checks;
+    this.limits = limits;
   }
 
-  /** Searches for each vector or text. Blocks. */
-  public SearchManyAnswer search(Call call, SearchManyParams params) {
-    if (params.vectors.isPresent() && params.texts.isPresent()) {
+  /**
+   * Searches for each vector or text, and returns what one of the functions makes of the answer, as
+   * {@link Searches.Prepared#run} does. Blocks.
+   */
+  public <R> R search(
+      Call call,
+      SearchManyParams params,
+      Function<SearchManyAnswer, R> plain,
+      Function<Pages, R> paged) {
+    boolean ofTexts = params.texts.isPresent();
+    if (params.vectors.isPresent() && ofTexts) {
       throw Checks.invalid("vectors and texts exclude each other", TEXTS);
     }
-    if (params.vectors.isPresent()) {
-      admit(call, params.search, params.vectors.get().size(), VECTORS);
-      return search(call, params.search, params.vectors.get());
+    if (params.vectors.isEmpty() && !ofTexts) {
+      throw Checks.invalid("vectors or texts is needed", VECTORS);
     }
-    List<String> given =
-        params.texts.orElseThrow(() -> Checks.invalid("vectors or texts is needed", VECTORS));
-    admit(call, params.search, given.size(), TEXTS);
-    float[][] vectors = texts.embedQueries(call, params.search.collection, given, TEXTS);
-    try {
-      return search(call, params.search, List.of(vectors));
-    } catch (VecraftException e) {
-      String field = e.field().orElse("");
-      throw field.startsWith(VECTORS) ? e.about(TEXTS + field.substring(VECTORS.length())) : e;
+    SearchParams shared = params.search;
+    String field = ofTexts ? TEXTS : VECTORS;
+    List<String> words = params.texts.orElse(List.of());
+    int queries = params.vectors.map(List::size).orElse(words.size());
+    limits.admit(call, shared.collection, queries, queries * shared.hits(), field);
+    SearchSources sources =
+        SearchSources.of(
+            shared, ofTexts, !ofTexts, () -> texts.definition(shared.collection), TEXTS);
+    List<float[]> vectors =
+        ofTexts && sources != SearchSources.TEXT
+            ? List.of(texts.embedQueries(call, shared.collection, words, TEXTS))
+            : params.vectors.orElse(List.of());
+    if (sources == SearchSources.VECTOR && !shared.needsTree()) {
+      return plain.apply(search(call, shared, vectors, field));
     }
+    var trees = new TreeSearches(query, shared, sources);
+    for (int i = 0; i < queries; i++) {
+      trees.add(
+          ofTexts ? words.get(i) : "",
+          vectors.isEmpty() ? NamedVector.getDefaultInstance() : Queries.dense(vectors.get(i)));
+    }
+    IntFunction<String> row = i -> field + "[" + i + "]";
+    return paged.apply(trees.run(shared.read.options(call), row, row));
   }
 
-  private SearchManyAnswer search(Call call, SearchParams shared, List<float[]> vectors) {
+  /** Errors about a vector name {@code field}, which it was made of. */
+  private SearchManyAnswer search(
+      Call call, SearchParams shared, List<float[]> vectors, String field) {
     SearchOptions options = shared.options().build();
     var searches = new ArrayList<SearchSpec>(vectors.size());
     for (float[] vector : vectors) {
       searches.add(new SearchSpec(vector, shared.filter, options));
     }
-    return query.searchMany(
-        new SearchManySpec(shared.collection, searches, shared.read.options(call)));
-  }
-
-  /** Checks the limits and the grants, and counts each query as a request of the caller. */
-  private void admit(Call call, SearchParams shared, int queries, String field) {
-    checks.items(queries, field);
-    int k = shared.options().getK();
-    long hits = (long) queries * k;
-    if (hits > checks.limits().get(Limit.BATCH_HITS)) {
-      String value = "%d (%d queries with k %d)".formatted(hits, queries, k);
-      throw checks.limits().exceeded(Limit.BATCH_HITS, value, field);
+    try {
+      return query.searchMany(
+          new SearchManySpec(shared.collection, searches, shared.read.options(call)));
+    } catch (VecraftException e) {
+      String about = e.field().orElse("");
+      throw about.startsWith(VECTORS) ? e.about(field + about.substring(VECTORS.length())) : e;
     }
-    if (queries > checks.limits().get(Limit.REQUESTS_PER_SECOND)) {
-      // Not rate_limited: waiting would never help.
-      String value = "%d (each query counts as a request)".formatted(queries);
-      throw checks.limits().exceeded(Limit.REQUESTS_PER_SECOND, value, field);
-    }
-    call.permit().check(shared.collection);
-    calls.countAs(call, queries);
   }
 }

@@ -1,9 +1,12 @@
 package io.vecraft.edge.call;
 
 import io.vecraft.index.filter.Filter;
+import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.proto.query.QueryTree;
 import io.vecraft.proto.storage.SearchOptions;
 import io.vecraft.storage.read.Include;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** A search as a client asks for it. For one thread. */
 public final class SearchParams {
@@ -21,7 +24,11 @@ public final class SearchParams {
   Optional<float[]> vector = Optional.empty();
   Optional<String> text = Optional.empty();
   Optional<Filter> filter = Optional.empty();
+  Optional<NamedVector> sparse = Optional.empty();
+  String mode = "";
+  String using = "";
   private final SearchOptions.Builder options = DEFAULTS.toBuilder();
+  private QueryTree.@Nullable Builder page;
 
   /** The collection asked for, else the default one. */
   public String collection() {
@@ -41,6 +48,36 @@ public final class SearchParams {
   /** The options, which reach query processor and shards as they are set here. */
   public SearchOptions.Builder options() {
     return options;
+  }
+
+  /** The options of the page. A search that asks for them is answered by a query tree. */
+  public QueryTree.Builder page() {
+    if (page == null) {
+      page = QueryTree.newBuilder();
+    }
+    return page;
+  }
+
+  /** Whether the search has something that only a query tree can do, apart from its words. */
+  boolean needsTree() {
+    return page != null || sparse.isPresent() || !using.isEmpty();
+  }
+
+  /** The most hits of one query. */
+  long hits() {
+    return page == null ? options.getK() : BatchLimits.hits(options.getK(), page);
+  }
+
+  public void mode(String name) {
+    mode = name;
+  }
+
+  public void using(String name) {
+    using = name;
+  }
+
+  public void sparse(NamedVector value) {
+    sparse = Optional.of(value);
   }
 
   public SearchParams collection(String name) {

@@ -6,10 +6,13 @@ import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.ReadOptions;
 import io.vecraft.coordinator.read.SearchAnswer;
 import io.vecraft.coordinator.read.SearchRequestSpec;
+import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.storage.SearchOptions;
 import io.vecraft.storage.read.SearchSpec;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Searches, for REST and gRPC alike. Safe for concurrent use. */
@@ -23,8 +26,13 @@ public final class Searches {
   }
 
   /** Several searches in one call, of the same engine. */
-  BatchSearches batches(CallFactory calls, Checks checks) {
-    return new BatchSearches(query, texts, calls, checks);
+  BatchSearches batches(BatchLimits limits) {
+    return new BatchSearches(query, texts, limits);
+  }
+
+  /** Query trees, of the same engine. */
+  Queries queries(BatchLimits limits) {
+    return new Queries(query, texts, limits);
   }
 
   /** A search that was checked and may be run. */
@@ -44,17 +52,65 @@ public final class Searches {
 
     /** Whether it is short and waits for nothing, so that it may run on any thread. */
     public boolean atOnce() {
-      if (params.vector.isPresent() && params.filter.isEmpty() && isShort(options)) {
+      if (isPlainVector() && params.filter.isEmpty() && isShort(options)) {
         // The plan is kept: a second one might have to wait.
-        planned = query.searchAtOnce(request(params.vector.get()));
+        planned = query.searchAtOnce(request(params.vector.orElseThrow()));
       }
       return planned.isPresent();
     }
 
-    public SearchAnswer run() {
-      return planned.isPresent()
-          ? planned.get().get()
-          : query.search(request(params.vector.orElseGet(this::embedded)));
+    private boolean isPlainVector() {
+      return params.vector.isPresent()
+          && params.text.isEmpty()
+          && params.mode.isEmpty()
+          && !params.needsTree();
+    }
+
+    /**
+     * Runs it, and returns what one of the functions makes of the answer.
+     *
+     * @param plain for a search by the default vector alone, without options of the page
+     * @param paged for every other one
+     */
+    public <R> R run(Function<SearchAnswer, R> plain, Function<Pages, R> paged) {
+      if (planned.isPresent()) {
+        return plain.apply(planned.get().get());
+      }
+      boolean hasVector = params.vector.isPresent() || params.sparse.isPresent();
+      SearchSources sources =
+          SearchSources.of(params, params.text.isPresent(), hasVector, this::definition, "text");
+      if (sources == SearchSources.VECTOR && !params.needsTree()) {
+        return plain.apply(query.search(request(dense())));
+      }
+      NamedVector vector =
+          sources == SearchSources.TEXT
+              ? NamedVector.getDefaultInstance()
+              : params.sparse.orElseGet(() -> Queries.dense(dense()));
+      return paged.apply(
+          new TreeSearches(query, params, sources)
+              .add(params.text.orElse(""), vector)
+              .run(read, _ -> "text", _ -> hasVector ? "vector" : "text"));
+    }
+
+    private float[] dense() {
+      return params.vector.orElseGet(this::embedded);
+    }
+
+    private CollectionDefinition definition() {
+      try {
+        return texts.definition(params.collection);
+      } catch (VecraftException e) {
+        if (isMissingDefault(e)) {
+          return CollectionDefinition.getDefaultInstance();
+        }
+        throw e;
+      }
+    }
+
+    /** The query processor answers for that collection, as it does for a search by vector. */
+    private boolean isMissingDefault(VecraftException e) {
+      return e.code() == ErrorCode.COLLECTION_NOT_FOUND
+          && params.collection.equals(Checks.DEFAULT_COLLECTION);
     }
 
     private SearchRequestSpec request(float[] vector) {
@@ -67,9 +123,7 @@ public final class Searches {
         List<String> text = List.of(params.text.orElseThrow());
         return texts.embedQueries(call, params.collection, text, "text")[0];
       } catch (VecraftException e) {
-        if (e.code() == ErrorCode.COLLECTION_NOT_FOUND
-            && params.collection.equals(Checks.DEFAULT_COLLECTION)) {
-          // The query processor answers for it, as it does for a search by vector.
+        if (isMissingDefault(e)) {
           return new float[0];
         }
         throw e;
@@ -85,10 +139,7 @@ public final class Searches {
 
   /** Checks what concerns more than one field, and whether the caller may. */
   public Prepared prepare(Call call, SearchParams params) {
-    if (params.vector.isPresent() && params.text.isPresent()) {
-      throw Checks.invalid("vector and text exclude each other", "text");
-    }
-    if (params.vector.isEmpty() && params.text.isEmpty()) {
+    if (params.vector.isEmpty() && params.sparse.isEmpty() && params.text.isEmpty()) {
       throw new VecraftException(ErrorCode.INVALID_ARGUMENT, "vector or text is needed", "vector");
     }
     call.permit().check(params.collection);

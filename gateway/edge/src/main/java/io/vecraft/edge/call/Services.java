@@ -24,6 +24,14 @@ public record Services(
 
   /** Several searches in one call. */
   public BatchSearches batchSearches() {
-    return searches.batches(calls, checks);
+    return searches.batches(new BatchLimits(calls, checks));
+  }
+
+  public Queries queries() {
+    return searches.queries(new BatchLimits(calls, checks));
+  }
+
+  public Analyses analyses() {
+    return new Analyses(reads);
   }
 }

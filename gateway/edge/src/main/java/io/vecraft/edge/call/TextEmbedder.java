@@ -66,6 +66,12 @@ public final class TextEmbedder {
     return embed(call, collection, texts, Purpose.QUERY, _ -> field);
   }
 
+  /** The same for texts that stand in different fields. */
+  float[][] embedQueries(
+      Call call, String collection, List<String> texts, IntFunction<String> field) {
+    return embed(call, collection, texts, Purpose.QUERY, field);
+  }
+
   private float[][] embed(
       Call call,
       String collection,

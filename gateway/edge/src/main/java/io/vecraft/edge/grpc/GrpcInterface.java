@@ -44,6 +44,7 @@ public final class GrpcInterface {
         List.of(
             new SearchGrpc(
                 runner, convert, services.searches(), new SearchManyGrpc(convert, services)),
+            new QueryGrpc(runner, convert, services),
             new RecordGrpc(runner, convert, services.writes(), services.reads()),
             new TransactionGrpc(runner, convert, services.writes()),
             new CollectionGrpc(runner, convert, services.collections(), services.reads()),

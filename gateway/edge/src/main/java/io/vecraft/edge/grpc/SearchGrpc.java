@@ -3,8 +3,13 @@ package io.vecraft.edge.grpc;
 import static io.vecraft.edge.body.SearchBody.TABLE;
 
 import io.grpc.stub.StreamObserver;
+import io.vecraft.coordinator.Warning;
+import io.vecraft.coordinator.read.ConsistencyInfo;
 import io.vecraft.coordinator.read.SearchAnswer;
+import io.vecraft.edge.body.Bodies;
+import io.vecraft.edge.body.PageFields;
 import io.vecraft.edge.call.Checks;
+import io.vecraft.edge.call.Pages;
 import io.vecraft.edge.call.SearchParams;
 import io.vecraft.edge.call.Searches;
 import io.vecraft.proto.api.ScoredVector;
@@ -14,7 +19,11 @@ import io.vecraft.proto.api.SearchManyResponse;
 import io.vecraft.proto.api.SearchRequest;
 import io.vecraft.proto.api.SearchResponse;
 import io.vecraft.proto.api.VectorSearchServiceGrpc;
+import io.vecraft.proto.api.VectorValue;
+import io.vecraft.proto.query.QueryPage;
 import io.vecraft.storage.read.Include;
+import io.vecraft.storage.read.RecordView;
+import java.util.List;
 
 /** {@code VectorSearchService}. */
 final class SearchGrpc extends VectorSearchServiceGrpc.VectorSearchServiceImplBase {
@@ -53,9 +62,39 @@ final class SearchGrpc extends VectorSearchServiceGrpc.VectorSearchServiceImplBa
 
       @Override
       public SearchResponse run() {
-        SearchAnswer answer = Convert.filtered(request.getFilter(), prepared::run);
-        String token = convert.tokens().encode(answer.consistency().sessionStamp());
-        return response(answer, request).setSessionToken(call.token(token)).build();
+        return Convert.filtered(request.getFilter(), () -> prepared.run(this::plain, this::paged));
+      }
+
+      private SearchResponse plain(SearchAnswer answer) {
+        SearchResponse.Builder response = SearchResponse.newBuilder();
+        for (SearchAnswer.ScoredHit hit : answer.hits()) {
+          response.addResults(scored(hit, params.include(), request));
+        }
+        return end(response, answer.consistency(), answer.info(), answer.warnings());
+      }
+
+      private SearchResponse paged(Pages answer) {
+        QueryPage page = answer.pages().getFirst();
+        SearchResponse.Builder response =
+            SearchResponse.newBuilder()
+                .addAllResults(
+                    PageMessages.hits(page, params.include(), request.getMetadataAsJson()))
+                .putAllFacets(PageMessages.facets(page));
+        return end(response, answer.consistency(), answer.info(), answer.warnings());
+      }
+
+      private SearchResponse end(
+          SearchResponse.Builder response,
+          ConsistencyInfo consistency,
+          io.vecraft.coordinator.read.SearchInfo info,
+          List<Warning> warnings) {
+        List<Warning> all = call.call().warnings().and(warnings);
+        return response
+            .setConsistencyInfo(Convert.consistency(consistency))
+            .addAllWarnings(Convert.warnings(all, request.getFilter()))
+            .setSearchInfo(info(info))
+            .setSessionToken(call.token(convert.tokens().encode(consistency.sessionStamp())))
+            .build();
       }
     };
   }
@@ -94,36 +133,54 @@ final class SearchGrpc extends VectorSearchServiceGrpc.VectorSearchServiceImplBa
     if (request.hasScoreThreshold()) {
       TABLE.set("score_threshold", request.getScoreThreshold(), checks, params);
     }
+    if (!request.getMode().isEmpty()) {
+      TABLE.set("mode", request.getMode(), checks, params);
+    }
+    params.using(request.getUsing());
+    if (request.hasSparseVector()) {
+      if (request.getVectorCount() > 0) {
+        throw Checks.invalid("vector and sparse_vector exclude each other", "sparse_vector");
+      }
+      var value = VectorValue.newBuilder().setSparse(request.getSparseVector()).build();
+      params.sparse(VectorMessages.read(value, checks, "sparse_vector"));
+    }
+    if (hasPageField(request)) {
+      byte[] json = MessageJson.of(request, PageFields::has);
+      PageFields.read(new Bodies(checks), json, params.page());
+    }
     return params;
   }
 
-  private static SearchResponse.Builder response(SearchAnswer answer, SearchRequest request) {
-    SearchResponse.Builder response = SearchResponse.newBuilder();
-    for (SearchAnswer.ScoredHit hit : answer.hits()) {
-      response.addResults(scored(hit, request));
-    }
-    return response
-        .setConsistencyInfo(Convert.consistency(answer.consistency()))
-        .addAllWarnings(Convert.warnings(answer.warnings(), request.getFilter()))
-        .setSearchInfo(info(answer.info()));
+  private static boolean hasPageField(SearchRequest request) {
+    return request.hasOffset()
+        || request.getFieldsCount() > 0
+        || request.getFacetsCount() > 0
+        || request.getOrderByCount() > 0
+        || request.hasGroupBy()
+        || request.hasHighlight();
   }
 
-  static ScoredVector.Builder scored(SearchAnswer.ScoredHit hit, SearchRequest request) {
+  static ScoredVector.Builder scored(
+      SearchAnswer.ScoredHit hit, Include include, SearchRequest request) {
+    return record(hit.record(), include, request.getMetadataAsJson())
+        .setScore(hit.score())
+        .setDistance(hit.distance());
+  }
+
+  /** A hit without its scores. */
+  static ScoredVector.Builder record(RecordView record, Include include, boolean metadataAsJson) {
     ScoredVector.Builder scored =
-        ScoredVector.newBuilder()
-            .setId(hit.record().id())
-            .setScore(hit.score())
-            .setDistance(hit.distance())
-            .setVersion(hit.record().version());
-    if (request.getMetadataAsJson()) {
-      scored.setMetadataJsonBytes(Convert.json(hit.record().metadata()));
-    } else {
-      scored.setMetadata(Structs.struct(hit.record().metadata()));
+        ScoredVector.newBuilder().setId(record.id()).setVersion(record.version());
+    if (include.metadata() && metadataAsJson) {
+      scored.setMetadataJsonBytes(Convert.json(record.metadata()));
+    } else if (include.metadata()) {
+      scored.setMetadata(Structs.struct(record.metadata()));
     }
-    if (request.getIncludeVector()) {
-      for (float value : hit.record().vector()) {
+    if (include.vector()) {
+      for (float value : record.vector()) {
         scored.addVector(value);
       }
+      scored.putAllVectors(VectorMessages.of(record.vectors()));
     }
     return scored;
   }

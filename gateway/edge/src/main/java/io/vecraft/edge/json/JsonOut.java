@@ -102,6 +102,10 @@ public final class JsonOut {
     });
   }
 
+  public JsonOut number(float value) {
+    return write(g -> g.writeNumber(value));
+  }
+
   public JsonOut number(double value) {
     return write(g -> g.writeNumber(value));
   }

@@ -43,6 +43,7 @@ public final class RestInterface {
         new SearchRoutes(new SearchBody(bodies), services.searches(), services.checks(), writers)
             .routes());
     routes.addAll(new SearchManyRoutes(new SearchManyBody(bodies), services, writers).routes());
+    routes.addAll(new QueryRoutes(bodies, services, writers).routes());
     routes.addAll(
         new RecordRoutes(
                 new RecordRoutes.Bodies(

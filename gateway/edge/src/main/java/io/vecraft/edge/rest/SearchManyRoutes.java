@@ -5,6 +5,8 @@ import io.vecraft.coordinator.read.SearchAnswer.ScoredHit;
 import io.vecraft.coordinator.read.SearchManyAnswer;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.body.SearchManyBody;
+import io.vecraft.edge.call.Call;
+import io.vecraft.edge.call.Pages;
 import io.vecraft.edge.call.SearchManyParams;
 import io.vecraft.edge.call.Services;
 import io.vecraft.edge.json.JsonOut;
@@ -44,18 +46,33 @@ final class SearchManyRoutes {
     String collection = services.checks().collection(x.parameter(0), "collection");
     SearchManyParams params = bodies.read(body);
     x.read(params.search.collection(collection).read);
-    SearchManyAnswer answer = services.batchSearches().search(x.call(), params);
     Include include = params.search.include();
+    return services
+        .batchSearches()
+        .search(
+            x.call(),
+            params,
+            plain -> plain(x.call(), plain, include),
+            paged -> paged(x.call(), paged, include));
+  }
+
+  private Answer paged(Call call, Pages answer, Include include) {
+    JsonOut out = PageJson.buffer(answer.pages()).object().array("results");
+    answer.pages().forEach(page -> PageJson.columns(out, page, include));
+    out.endArray();
+    return SearchRoutes.end(
+        writers, out, call, answer.consistency(), answer.info(), answer.warnings());
+  }
+
+  private Answer plain(Call call, SearchManyAnswer answer, Include include) {
     var out = new JsonOut(size(answer));
     out.object().array("results");
     for (List<ScoredHit> hits : answer.rows()) {
       row(out, hits, include);
     }
     out.endArray();
-    Writers.consistency(out, answer.consistency());
-    SearchRoutes.info(out, answer.info());
-    Writers.warnings(out, answer.warnings());
-    return writers.read(out.endObject(), answer.consistency());
+    return SearchRoutes.end(
+        writers, out, call, answer.consistency(), answer.info(), answer.warnings());
   }
 
   /** A buffer that has to grow would hold a large answer three times. */
@@ -99,6 +116,7 @@ final class SearchManyRoutes {
         out.floats(hit.record().vector());
       }
       out.endArray();
+      PageJson.namedVectors(out, hits.stream().map(hit -> hit.record().vectors()).toList());
     }
     out.endObject();
   }

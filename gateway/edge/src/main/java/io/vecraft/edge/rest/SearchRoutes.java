@@ -1,11 +1,15 @@
 package io.vecraft.edge.rest;
 
 import com.linecorp.armeria.common.HttpMethod;
+import io.vecraft.coordinator.Warning;
+import io.vecraft.coordinator.read.ConsistencyInfo;
 import io.vecraft.coordinator.read.SearchAnswer;
 import io.vecraft.coordinator.read.SearchInfo;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.body.SearchBody;
+import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.Checks;
+import io.vecraft.edge.call.Pages;
 import io.vecraft.edge.call.SearchParams;
 import io.vecraft.edge.call.Searches;
 import io.vecraft.edge.json.JsonOut;
@@ -68,13 +72,20 @@ final class SearchRoutes {
 
       @Override
       public Answer run() {
-        SearchAnswer answer = prepared.run();
-        return writers.read(write(answer, params.include()), answer.consistency());
+        return prepared.run(
+            plain -> plain(x.call(), plain, params.include()),
+            paged -> paged(x.call(), paged, params.include()));
       }
     };
   }
 
-  private static JsonOut write(SearchAnswer answer, Include include) {
+  private Answer paged(Call call, Pages answer, Include include) {
+    JsonOut out = PageJson.buffer(answer.pages()).object();
+    PageJson.page(out, answer.pages().getFirst(), include, true);
+    return end(writers, out, call, answer.consistency(), answer.info(), answer.warnings());
+  }
+
+  private Answer plain(Call call, SearchAnswer answer, Include include) {
     int vectorBytes =
         include.vector() && !answer.hits().isEmpty()
             ? FLOAT_CHARS * answer.hits().getFirst().record().vector().length
@@ -89,22 +100,30 @@ final class SearchRoutes {
       }
       if (include.vector()) {
         out.floats("vector", hit.record().vector());
+        Writers.vectors(out, hit.record().vectors());
       }
       out.endObject();
     }
     out.endArray();
-    Writers.consistency(out, answer.consistency());
-    info(out, answer.info());
-    Writers.warnings(out, answer.warnings());
-    return out.endObject();
+    return end(writers, out, call, answer.consistency(), answer.info(), answer.warnings());
   }
 
-  static void info(JsonOut out, SearchInfo info) {
+  /** Ends the body with the fields that all searches and queries have. */
+  static Answer end(
+      Writers writers,
+      JsonOut out,
+      Call call,
+      ConsistencyInfo consistency,
+      SearchInfo info,
+      List<Warning> warnings) {
+    Writers.consistency(out, consistency);
     out.object("search_info")
         .bool("exact", info.exact())
         .text("strategy", info.strategy())
         .number("visited", info.visited())
         .number("took_us", info.tookMicros())
         .endObject();
+    Writers.warnings(out, call.warnings().and(warnings));
+    return writers.read(out.endObject(), consistency);
   }
 }

@@ -101,10 +101,13 @@ final class Writers {
 
   /** The field {@code vectors} of a record, where it has named ones. */
   static void vectors(JsonOut out, List<NamedVector> vectors) {
-    if (vectors.isEmpty()) {
-      return;
+    if (!vectors.isEmpty()) {
+      vectorsByName(out.name("vectors"), vectors);
     }
-    out.object("vectors");
+  }
+
+  static void vectorsByName(JsonOut out, List<NamedVector> vectors) {
+    out.object();
     for (NamedVector vector : vectors) {
       out.name(vector.getName());
       if (vector.hasSparse()) {

@@ -26,6 +26,8 @@ public final class ApiDocument {
       List.of(
           SearchBody.TABLE,
           SearchManyBody.Parts.TABLE,
+          TreeBody.Parts.TABLE,
+          AnalyzeBody.Parts.TABLE,
           RecordBody.Parts.SINGLE,
           RecordBody.Parts.BATCH,
           RecordBody.Parts.PATCH,

@@ -15,6 +15,7 @@ import io.vecraft.edge.call.SearchParams;
 import io.vecraft.edge.call.SessionTokens;
 import io.vecraft.edge.limits.Limits;
 import io.vecraft.proto.api.SearchRequest;
+import io.vecraft.proto.query.QueryTree;
 import io.vecraft.proto.storage.SearchOptions;
 import io.vecraft.storage.read.Include;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.assertj.core.api.RecursiveComparisonAssert;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -48,6 +50,11 @@ class SearchFieldsTest {
   private static final Map<String, Sample> SAMPLES =
       Map.ofEntries(
           Map.entry("vector", Sample.of("vector", "[1, 2]")),
+          Map.entry("fields", Sample.of("fields", "['a']")),
+          Map.entry("facets", Sample.of("facets", "{'a': {'limit': 3, 'scope': 'filter'}}")),
+          Map.entry("order_by", Sample.of("order_by", "[{'field': 'a', 'direction': 'desc'}]")),
+          Map.entry("group_by", Sample.of("group_by", "{'field': 'a', 'size': 2}")),
+          Map.entry("highlight", Sample.of("highlight", "{'passages': 1}")),
           Map.entry("collection", Sample.of("collection", "'books'")),
           Map.entry("as_of", Sample.of("as_of", "'7'")),
           Map.entry("min_required_offset", Sample.of("min_required_offset", 7)),
@@ -166,6 +173,10 @@ class SearchFieldsTest {
     return SearchGrpc.params(request.build(), CONVERT);
   }
 
+  private static Optional<QueryTree> built(QueryTree.Builder page) {
+    return Optional.ofNullable(page).map(QueryTree.Builder::build);
+  }
+
   private static String json(String members) {
     return "{" + members.replace('\'', '"') + "}";
   }
@@ -175,6 +186,7 @@ class SearchFieldsTest {
         .usingRecursiveComparison()
         // Only REST has a path whose collection the body may contradict.
         .ignoringFields("named")
+        .withEqualsForType((a, b) -> built(a).equals(built(b)), QueryTree.Builder.class)
         .withEqualsForType((a, b) -> a.build().equals(b.build()), SearchOptions.Builder.class);
   }
 }

@@ -56,6 +56,8 @@ class GrpcAccessTest {
       Map.ofEntries(
           requests("Search", FIRST + "vector: [1, 2]"),
           requests("SearchMany", "search {" + FIRST + "} vectors: 'AAAABBBB'"),
+          requests("Query", FIRST + "queries {}"),
+          requests("Analyze", FIRST + "text: 'a'"),
           requests("Insert", FIRST + "record {vector: [1, 2]}"),
           requests("Upsert", FIRST + "records {vector: [1, 2]}"),
           requests("Get", FIRST + "ids: 'a'"),

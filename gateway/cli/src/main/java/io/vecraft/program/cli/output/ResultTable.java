@@ -58,7 +58,8 @@ public final class ResultTable {
     this.results = results;
     int idWidth = Math.max(36, width / 3);
     for (JsonNode result : results) {
-      scores.add(String.format(Locale.ROOT, "%.4f", result.path("score").asDouble()));
+      JsonNode score = result.path("score");
+      scores.add(score.isNumber() ? String.format(Locale.ROOT, "%.4f", score.asDouble()) : "-");
       ids.add(TerminalText.cut(TerminalText.printable(result.path("id").asText()), idWidth));
     }
     int left = width - widest("SCORE", scores) - GAP - widest("ID", ids);

@@ -15,7 +15,8 @@ import picocli.CommandLine.Spec;
     name = "query",
     mixinStandardHelpOptions = true,
     sortOptions = false,
-    description = "Run a query processor of a cluster: asks the storage nodes and merges.")
+    description = "Run a query processor of a cluster: asks the storage nodes and merges.",
+    footer = "To send a query tree: vecraft search COLLECTION --query TREE")
 public final class QueryCommand implements Callable<Integer> {
   /** The limits that this process keeps. */
   public static final Set<EngineLimit> LIMITS =

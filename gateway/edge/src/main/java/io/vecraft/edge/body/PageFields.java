@@ -1,0 +1,236 @@
+package io.vecraft.edge.body;
+
+import static io.vecraft.coordinator.query.QueryLimits.CANDIDATES_MAX;
+import static io.vecraft.coordinator.query.QueryLimits.FACETS_MAX;
+import static io.vecraft.coordinator.query.QueryLimits.FACET_VALUES_MAX;
+import static io.vecraft.coordinator.query.QueryLimits.FIELDS_MAX;
+import static io.vecraft.coordinator.query.QueryLimits.GROUP_SIZE_MAX;
+import static io.vecraft.coordinator.query.QueryLimits.PASSAGES_MAX;
+import static io.vecraft.coordinator.query.QueryLimits.PASSAGE_LENGTH_MAX;
+import static io.vecraft.coordinator.query.QueryLimits.SORT_KEYS_MAX;
+import static io.vecraft.edge.body.Schemas.ref;
+import static io.vecraft.edge.body.Shapes.anyForm;
+import static io.vecraft.edge.body.Types.choice;
+import static io.vecraft.edge.body.Types.whole;
+
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.coordinator.query.QueryLimits;
+import io.vecraft.edge.call.Checks;
+import io.vecraft.edge.json.JsonIn;
+import io.vecraft.index.filter.FieldPath;
+import io.vecraft.proto.query.FacetRequest;
+import io.vecraft.proto.query.GroupBy;
+import io.vecraft.proto.query.Highlight;
+import io.vecraft.proto.query.QueryTree;
+import io.vecraft.proto.storage.SortKey;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+
+/** The fields that shape a page of results; searches and queries share them. */
+public final class PageFields {
+  private static final int PATH_CHARS = 512;
+
+  /** A path in the metadata, in its text form. */
+  static final Type<String> PATH =
+      Type.ofText(Schemas.text(PATH_CHARS), (text, checks, at) -> path(text, at));
+
+  private static final Type<List<String>> PATHS = Shapes.list(PATH, FIELDS_MAX, "fields");
+
+  private static final Table<FacetRequest.Builder> FACET =
+      new Table<FacetRequest.Builder>("Facet")
+          .field(
+              "limit",
+              whole(1, FACET_VALUES_MAX).orElse(QueryLimits.FACET_VALUES_DEFAULT),
+              FacetRequest.Builder::setLimit,
+              "The most frequent values that are listed")
+          .field(
+              "scope",
+              choice("matches", "filter").documentedDefault("matches"),
+              (facet, scope) ->
+                  facet.setScope(
+                      scope.equals("filter")
+                          ? FacetRequest.Scope.FILTER
+                          : FacetRequest.Scope.MATCHES),
+              "Counts what the query matches, or all records that pass the filter");
+
+  private static final Table<SortKey.Builder> SORT_KEY =
+      new Table<SortKey.Builder>("SortKey")
+          .field("field", PATH, PageFields::sortBy, "A path in the metadata")
+          .needs("field")
+          .field(
+              "direction",
+              choice("asc", "desc").documentedDefault("asc"),
+              (key, direction) -> key.setDescending(direction.equals("desc")),
+              "Records without a value come last in both");
+
+  private static final Table<GroupBy.Builder> GROUP_BY =
+      new Table<GroupBy.Builder>("GroupBy")
+          .field("field", PATH, GroupBy.Builder::setField, "A path in the metadata")
+          .needs("field")
+          .field(
+              "size",
+              whole(1, GROUP_SIZE_MAX).orElse(1),
+              GroupBy.Builder::setSize,
+              "Hits of each group");
+
+  private static final Table<Highlight.Builder> HIGHLIGHT =
+      new Table<Highlight.Builder>("Highlight")
+          .field(
+              "fields",
+              PATHS,
+              Highlight.Builder::addAllFields,
+              "Where to look; when absent, in the fields that were searched")
+          .field(
+              "passages",
+              whole(1, PASSAGES_MAX).documentedDefault(QueryLimits.PASSAGES_DEFAULT),
+              Highlight.Builder::setPassages,
+              "Passages of each field")
+          .field(
+              "length",
+              whole(1, PASSAGE_LENGTH_MAX).documentedDefault(QueryLimits.PASSAGE_LENGTH_DEFAULT),
+              Highlight.Builder::setLength,
+              "Approximate characters of a passage");
+
+  static final Table<QueryTree.Builder> TABLE =
+      new Table<QueryTree.Builder>("Page")
+          .field(
+              "offset",
+              whole(0, CANDIDATES_MAX).documentedDefault(0),
+              QueryTree.Builder::setOffset,
+              "Results to skip; with group_by, groups")
+          .field(
+              "fields",
+              Type.of(Schemas.list(PATH.schema(), FIELDS_MAX), PageFields::selected),
+              QueryTree.Builder::addAllFields,
+              "The paths of the metadata that results carry; when absent, all")
+          .field(
+              "facets",
+              Type.of(
+                  anyForm(
+                      Shapes.array(PATH.schema(), FACETS_MAX),
+                      Shapes.byName(ref(FACET), FACETS_MAX)),
+                  PageFields::facets),
+              QueryTree.Builder::addAllFacets,
+              "Fields whose values are counted")
+          .field(
+              "order_by",
+              Type.of(
+                  anyForm(
+                      PATH.schema(),
+                      ref(SORT_KEY),
+                      Shapes.array(anyForm(PATH.schema(), ref(SORT_KEY)), SORT_KEYS_MAX)),
+                  PageFields::order),
+              QueryTree.Builder::addAllOrderBy,
+              "Sorts by fields in place of the score")
+          .field(
+              "group_by",
+              Type.of(anyForm(PATH.schema(), ref(GROUP_BY)), PageFields::groupBy),
+              QueryTree.Builder::setGroupBy,
+              "Keeps the best hits for each value of a field; k counts groups")
+          .field(
+              "highlight",
+              Type.of(anyForm(Types.BOOL.schema(), ref(HIGHLIGHT)), PageFields::highlight),
+              (tree, highlight) -> highlight.ifPresent(tree::setHighlight),
+              "Adds the passages in which the words occur");
+
+  private PageFields() {}
+
+  /** Whether a field of that name is one of these. */
+  public static boolean has(String name) {
+    return TABLE.fields().stream().anyMatch(field -> field.name().equals(name));
+  }
+
+  /** Reads a JSON object that has only these fields. */
+  public static void read(Bodies bodies, byte[] json, QueryTree.Builder tree) {
+    bodies.read(json, TABLE, tree);
+  }
+
+  /** The text of a path, if it is one. */
+  static String path(String text, String at) {
+    if (text.isEmpty() || text.length() > PATH_CHARS) {
+      throw Checks.invalid("a field's name has 1 to " + PATH_CHARS + " characters", at);
+    }
+    try {
+      var unused = FieldPath.inFilter(text);
+    } catch (IllegalArgumentException e) {
+      throw Checks.invalid(String.valueOf(e.getMessage()), at);
+    }
+    return text;
+  }
+
+  private static List<String> selected(JsonIn in, Bodies bodies) {
+    List<String> fields = PATHS.json().read(in, bodies);
+    if (fields.isEmpty()) {
+      throw in.error(
+          ErrorCode.INVALID_ARGUMENT,
+          "at least one field is needed; an empty include leaves out all metadata");
+    }
+    return fields;
+  }
+
+  private static List<FacetRequest> facets(JsonIn in, Bodies bodies) {
+    var facets = new LinkedHashMap<String, FacetRequest>();
+    boolean withOptions = in.isObject();
+    Runnable one =
+        () -> {
+          String at = in.path();
+          var facet = FacetRequest.newBuilder();
+          facet.setField(path(withOptions ? in.currentName() : in.text(), at));
+          if (withOptions) {
+            FACET.read(in, bodies, facet);
+          } else {
+            FACET.setDefaults(facet);
+          }
+          if (facets.put(facet.getField(), facet.build()) != null) {
+            throw Checks.invalid("the facet appears more than once", at);
+          }
+        };
+    if (withOptions) {
+      Shapes.eachMember(in, FACETS_MAX, "facets", one);
+    } else {
+      Shapes.each(in, FACETS_MAX, "facets", one);
+    }
+    return List.copyOf(facets.values());
+  }
+
+  private static List<SortKey> order(JsonIn in, Bodies bodies) {
+    if (in.isText() || in.isObject()) {
+      return List.of(sortKey(in, bodies));
+    }
+    var keys = new ArrayList<SortKey>();
+    Shapes.each(in, SORT_KEYS_MAX, "sort keys", () -> keys.add(sortKey(in, bodies)));
+    return keys;
+  }
+
+  private static SortKey sortKey(JsonIn in, Bodies bodies) {
+    var key = SortKey.newBuilder();
+    if (in.isText()) {
+      sortBy(key, PATH.json().read(in, bodies));
+    } else {
+      SORT_KEY.read(in, bodies, key);
+    }
+    return key.build();
+  }
+
+  private static void sortBy(SortKey.Builder key, String path) {
+    key.addAllField(FieldPath.inFilter(path).keys());
+  }
+
+  private static GroupBy groupBy(JsonIn in, Bodies bodies) {
+    var groups = GroupBy.newBuilder();
+    if (in.isText()) {
+      GROUP_BY.setDefaults(groups);
+      return groups.setField(PATH.json().read(in, bodies)).build();
+    }
+    return GROUP_BY.read(in, bodies, groups).build();
+  }
+
+  private static Optional<Highlight> highlight(JsonIn in, Bodies bodies) {
+    if (in.isObject()) {
+      return Optional.of(HIGHLIGHT.read(in, bodies, Highlight.newBuilder()).build());
+    }
+    return in.bool() ? Optional.of(Highlight.getDefaultInstance()) : Optional.empty();
+  }
+}

@@ -1,0 +1,70 @@
+package io.vecraft.edge.call;
+
+import io.vecraft.coordinator.read.QueryProcessor;
+import io.vecraft.coordinator.read.QuerySpec;
+import io.vecraft.edge.call.QueryParams.Unembedded;
+import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.proto.query.QueryTree;
+import io.vecraft.storage.rpc.WireBytes;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Query trees, for REST and gRPC alike. Safe for concurrent use. */
+public final class Queries {
+  private static final Pattern OF_A_TREE =
+      Pattern.compile("(query|filters|k|offset|fields|facets|order_by|group_by|highlight)\\b.*");
+
+  private final QueryProcessor query;
+  private final TextEmbedder texts;
+  private final BatchLimits limits;
+
+  Queries(QueryProcessor query, TextEmbedder texts, BatchLimits limits) {
+    this.query = query;
+    this.texts = texts;
+    this.limits = limits;
+  }
+
+  /** Embeds the texts of the trees and runs them at one timestamp. Blocks. */
+  public Pages run(Call call, String collection, QueryParams params, ReadParams read) {
+    long hits = 0;
+    for (QueryTree.Builder tree : params.trees) {
+      hits += BatchLimits.hits(tree.getK(), tree);
+    }
+    limits.admit(call, collection, params.trees.size(), hits, params.isList() ? "queries" : "k");
+    embed(call, collection, params.unembedded);
+    List<QueryTree> trees = params.trees.stream().map(QueryTree.Builder::build).toList();
+    var spec = new QuerySpec(collection, trees, read.options(call));
+    return TreeRuns.run(query, spec, "query", place -> field(place, params));
+  }
+
+  private void embed(Call call, String collection, List<Unembedded> missing) {
+    if (missing.isEmpty()) {
+      return;
+    }
+    float[][] vectors =
+        texts.embedQueries(
+            call,
+            collection,
+            missing.stream().map(Unembedded::text).toList(),
+            i -> missing.get(i).path() + ".text");
+    for (int i = 0; i < vectors.length; i++) {
+      missing.get(i).source().setVector(dense(vectors[i]));
+    }
+  }
+
+  static NamedVector dense(float[] vector) {
+    return NamedVector.newBuilder().setDense(WireBytes.of(vector)).build();
+  }
+
+  /** The coordinator numbers only several trees, and sees a vector where the client sent a text. */
+  private static String field(String place, QueryParams params) {
+    boolean unnumbered = params.isList() && OF_A_TREE.matcher(place).matches();
+    String field = unnumbered ? "queries[0]." + place : place;
+    for (Unembedded text : params.unembedded) {
+      if (field.equals(text.path() + ".vector")) {
+        return text.path() + ".text";
+      }
+    }
+    return field;
+  }
+}

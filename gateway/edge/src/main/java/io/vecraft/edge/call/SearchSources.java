@@ -1,0 +1,69 @@
+package io.vecraft.edge.call;
+
+import io.vecraft.proto.journal.CollectionDefinition;
+import java.util.function.Supplier;
+
+/** What a search ranks by. */
+enum SearchSources {
+  VECTOR("vector"),
+  TEXT("text"),
+  HYBRID("hybrid");
+
+  private final String mode;
+
+  SearchSources(String mode) {
+    this.mode = mode;
+  }
+
+  /** Its name in requests and answers. */
+  String mode() {
+    return mode;
+  }
+
+  /**
+   * The sources that the mode names, or else all that the request and the collection have.
+   *
+   * @param definition is not asked for unless the search has a text
+   * @param textField the field of the request that has the text, or would have it
+   */
+  static SearchSources of(
+      SearchParams search,
+      boolean hasText,
+      boolean hasVector,
+      Supplier<CollectionDefinition> definition,
+      String textField) {
+    if (search.mode.equals(VECTOR.mode) || (search.mode.isEmpty() && !hasText)) {
+      return VECTOR;
+    }
+    if (!hasText) {
+      throw Checks.invalid("the mode " + search.mode + " needs a text", textField);
+    }
+    CollectionDefinition collection = definition.get();
+    if (collection.getTextFieldsCount() == 0) {
+      if (search.mode.isEmpty() && !hasVector) {
+        return VECTOR;
+      }
+      throw Checks.invalid(
+          "collection %s has no text fields, so %s; add text_fields to its definition"
+              .formatted(
+                  search.collection,
+                  search.mode.isEmpty()
+                      ? "vector and text exclude each other"
+                      : "the mode " + search.mode + " has no words to search"),
+          search.mode.isEmpty() ? textField : "mode");
+    }
+    boolean vectorKnown = hasVector || !collection.getEmbeddingJson().isEmpty();
+    if (search.mode.equals(HYBRID.mode) || (search.mode.isEmpty() && vectorKnown)) {
+      return HYBRID;
+    }
+    if (search.options().hasScoreThreshold()) {
+      throw Checks.invalid(
+          "it refers to the vector, and this search has only words; a query has min_score for them",
+          "score_threshold");
+    }
+    if (!search.using.isEmpty() && !vectorKnown) {
+      throw Checks.invalid("it names a vector, and this search has only words", "using");
+    }
+    return TEXT;
+  }
+}

@@ -1,0 +1,87 @@
+package io.vecraft.edge.grpc;
+
+import io.vecraft.index.filter.Filter;
+import io.vecraft.proto.api.FacetResult;
+import io.vecraft.proto.api.FieldValue;
+import io.vecraft.proto.api.Passage;
+import io.vecraft.proto.api.ScoredVector;
+import io.vecraft.proto.query.QueryHit;
+import io.vecraft.proto.query.QueryPage;
+import io.vecraft.proto.storage.FacetCounts;
+import io.vecraft.proto.storage.FilterValue;
+import io.vecraft.storage.read.Include;
+import io.vecraft.storage.read.WireFilters;
+import io.vecraft.storage.rpc.WireReads;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** The page of a query tree as messages of the API. */
+final class PageMessages {
+  private PageMessages() {}
+
+  static List<ScoredVector> hits(QueryPage page, Include include, boolean metadataAsJson) {
+    return page.getHitsList().stream().map(hit -> hit(hit, include, metadataAsJson)).toList();
+  }
+
+  private static ScoredVector hit(QueryHit hit, Include include, boolean metadataAsJson) {
+    ScoredVector.Builder scored =
+        SearchGrpc.record(WireReads.fromWire(hit.getRecord()), include, metadataAsJson)
+            .setScore(hit.hasScore() ? hit.getScore() : Float.NaN)
+            .setDistance(hit.hasDistance() ? hit.getDistance() : Float.NaN);
+    hit.getScoresList().forEach(score -> scored.putScores(score.getSource(), score.getScore()));
+    hit.getHighlightsList().forEach(passage -> scored.addHighlights(passage(passage)));
+    if (hit.hasGroup()) {
+      scored.setGroup(value(hit.getGroup()));
+    }
+    return scored.build();
+  }
+
+  private static Passage.Builder passage(io.vecraft.proto.query.Passage found) {
+    Passage.Builder passage =
+        Passage.newBuilder()
+            .setField(found.getField())
+            .setText(found.getText())
+            .setStart(found.getStart());
+    for (int i = 0; i < found.getRangesCount(); i += 2) {
+      passage.addRangesBuilder().setStart(found.getRanges(i)).setEnd(found.getRanges(i + 1));
+    }
+    return found.hasElement() ? passage.setElement(found.getElement()) : passage;
+  }
+
+  static Map<String, FacetResult> facets(QueryPage page) {
+    var facets = new LinkedHashMap<String, FacetResult>();
+    for (io.vecraft.proto.query.FacetResult found : page.getFacetsList()) {
+      FacetCounts counts = found.getCounts();
+      FacetResult.Builder facet =
+          FacetResult.newBuilder()
+              .setScope(found.getScope().name().toLowerCase(Locale.ROOT))
+              .setExact(counts.getExact());
+      for (int i = 0; i < counts.getValuesCount(); i++) {
+        facet.addValuesBuilder().setValue(value(counts.getValues(i))).setCount(counts.getCounts(i));
+      }
+      facets.put(found.getField(), facet.build());
+    }
+    return facets;
+  }
+
+  private static FieldValue.Builder value(FilterValue wire) {
+    FieldValue.Builder value = FieldValue.newBuilder();
+    return switch (WireFilters.fromWire(wire)) {
+      case Filter.Value.Text(String text) -> value.setText(text);
+      case Filter.Value.Time(String text, Instant _) -> value.setText(text);
+      case Filter.Value.Moment(Instant instant) -> value.setText(instant.toString());
+      case Filter.Value.Bool(boolean bool) -> value.setBool(bool);
+      case Filter.Value.Num(BigDecimal number) -> {
+        try {
+          yield value.setInteger(number.longValueExact());
+        } catch (ArithmeticException e) {
+          yield value.setNumber(number.doubleValue());
+        }
+      }
+    };
+  }
+}

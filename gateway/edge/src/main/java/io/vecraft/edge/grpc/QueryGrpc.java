@@ -1,0 +1,115 @@
+package io.vecraft.edge.grpc;
+
+import io.grpc.stub.StreamObserver;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.Warning;
+import io.vecraft.edge.body.AnalyzeBody;
+import io.vecraft.edge.body.Bodies;
+import io.vecraft.edge.body.TreeBody;
+import io.vecraft.edge.call.Analyses;
+import io.vecraft.edge.call.Call;
+import io.vecraft.edge.call.Checks;
+import io.vecraft.edge.call.Pages;
+import io.vecraft.edge.call.QueryParams;
+import io.vecraft.edge.call.ReadParams;
+import io.vecraft.edge.call.Services;
+import io.vecraft.index.text.Token;
+import io.vecraft.proto.api.AnalyzeRequest;
+import io.vecraft.proto.api.AnalyzeResponse;
+import io.vecraft.proto.api.QueryRequest;
+import io.vecraft.proto.api.QueryResponse;
+import io.vecraft.proto.api.QueryServiceGrpc;
+import io.vecraft.proto.query.QueryPage;
+
+/** {@code QueryService}. */
+final class QueryGrpc extends QueryServiceGrpc.QueryServiceImplBase {
+  private final GrpcRunner runner;
+  private final Convert convert;
+  private final Services services;
+
+  QueryGrpc(GrpcRunner runner, Convert convert, Services services) {
+    this.runner = runner;
+    this.convert = convert;
+    this.services = services;
+  }
+
+  @Override
+  public void query(QueryRequest request, StreamObserver<QueryResponse> out) {
+    runner.read(
+        out,
+        call -> {
+          try {
+            return query(call, request);
+          } catch (VecraftException e) {
+            throw e.field().isPresent() ? e.about(inMessage(e.field().get())) : e;
+          }
+        });
+  }
+
+  private QueryResponse query(GrpcCall grpc, QueryRequest request) {
+    String collection = convert.collection(request.getCollection(), "collection");
+    if (request.getQueriesCount() == 0) {
+      throw Checks.invalid("at least one query is needed", "queries");
+    }
+    QueryParams params = new TreeBody(bodies()).read(MessageJson.of(request, "queries"::equals));
+    ReadParams read = convert.read(request.getRead(), grpc.headers());
+    Call call = grpc.call().inSession(convert.token(request.getRead().getSessionToken()));
+    Pages answer = services.queries().run(call, collection, params, read);
+    QueryResponse.Builder response = QueryResponse.newBuilder();
+    for (int i = 0; i < answer.pages().size(); i++) {
+      QueryPage page = answer.pages().get(i);
+      response
+          .addQueriesBuilder()
+          .addAllResults(PageMessages.hits(page, params.include(i), request.getMetadataAsJson()))
+          .putAllFacets(PageMessages.facets(page));
+    }
+    for (Warning warning : call.warnings().and(answer.warnings())) {
+      response
+          .addWarningsBuilder()
+          .setCode(warning.code())
+          .setField(inMessage(warning.field()))
+          .setMessage(warning.message());
+    }
+    return response
+        .setConsistencyInfo(Convert.consistency(answer.consistency()))
+        .setSearchInfo(SearchGrpc.info(answer.info()))
+        .setSessionToken(grpc.token(convert.tokens().encode(answer.consistency().sessionStamp())))
+        .build();
+  }
+
+  private static String inMessage(String field) {
+    return field.replaceFirst("\\.filters$", ".filter");
+  }
+
+  @Override
+  public void analyze(AnalyzeRequest request, StreamObserver<AnalyzeResponse> out) {
+    runner.read(out, call -> analyze(call, request));
+  }
+
+  private AnalyzeResponse analyze(GrpcCall call, AnalyzeRequest request) {
+    String collection = convert.collection(request.getCollection(), "collection");
+    AnalyzeBody.Request given =
+        new AnalyzeBody(bodies()).read(MessageJson.of(request, name -> !name.equals("collection")));
+    Analyses.Terms terms =
+        services
+            .analyses()
+            .analyze(call.call(), collection, given.text(), given.field(), given.language());
+    AnalyzeResponse.Builder response =
+        AnalyzeResponse.newBuilder()
+            .setLanguage(terms.language())
+            .addAllQueryTerms(terms.queryTerms());
+    for (Token token : terms.tokens()) {
+      response
+          .addTokensBuilder()
+          .setTerm(token.term())
+          .setPosition(token.position())
+          .setStart(token.start())
+          .setEnd(token.end());
+    }
+    return response.build();
+  }
+
+  private Bodies bodies() {
+    return new Bodies(convert.checks());
+  }
+}

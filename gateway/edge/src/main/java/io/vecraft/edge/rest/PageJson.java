@@ -1,0 +1,218 @@
+package io.vecraft.edge.rest;
+
+import io.vecraft.edge.json.JsonOut;
+import io.vecraft.index.filter.Filter;
+import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.proto.query.FacetResult;
+import io.vecraft.proto.query.Passage;
+import io.vecraft.proto.query.QueryHit;
+import io.vecraft.proto.query.QueryPage;
+import io.vecraft.proto.query.SourceScore;
+import io.vecraft.proto.storage.FacetCounts;
+import io.vecraft.proto.storage.FilterValue;
+import io.vecraft.proto.storage.StoredRecord;
+import io.vecraft.storage.read.Include;
+import io.vecraft.storage.read.WireFilters;
+import io.vecraft.storage.rpc.WireBytes;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+
+/** The page of a query tree as JSON. */
+final class PageJson {
+  private static final int ANSWER_BYTES = 768;
+  private static final int HIT_BYTES = 128;
+
+  /** A number with more digits than these keeps its exponent. */
+  private static final int PLAIN_DIGITS = 40;
+
+  private PageJson() {}
+
+  /** A buffer of about the size that the pages need. */
+  static JsonOut buffer(List<QueryPage> pages) {
+    long size = ANSWER_BYTES;
+    for (QueryPage page : pages) {
+      for (QueryHit hit : page.getHitsList()) {
+        StoredRecord record = hit.getRecord();
+        size += HIT_BYTES + record.getMetadata().size() + 3L * record.getVector().size();
+      }
+    }
+    return new JsonOut(Math.toIntExact(size));
+  }
+
+  /**
+   * The fields {@code results} and {@code facets}.
+   *
+   * @param distances whether each hit has the field {@code distance}, as those of a search have
+   */
+  static void page(JsonOut out, QueryPage page, Include include, boolean distances) {
+    out.array("results");
+    for (QueryHit hit : page.getHitsList()) {
+      StoredRecord record = hit.getRecord();
+      out.object().text("id", record.getId());
+      if (hit.hasScore()) {
+        out.number("score", hit.getScore());
+      }
+      if (distances) {
+        distance(out.name("distance"), hit);
+      }
+      scores(out.name("scores"), hit);
+      out.stamp("version", record.getVersion());
+      if (hit.hasGroup()) {
+        value(out.name("group"), hit.getGroup());
+      }
+      if (include.metadata()) {
+        out.raw("metadata", record.getMetadata().toByteArray());
+      }
+      if (hit.getHighlightsCount() > 0) {
+        highlights(out.name("highlights"), hit);
+      }
+      if (include.vector()) {
+        if (!record.getVector().isEmpty()) {
+          out.floats("vector", WireBytes.floats(record.getVector()));
+        }
+        Writers.vectors(out, record.getVectorsList());
+      }
+      out.endObject();
+    }
+    out.endArray();
+    facets(out, page);
+  }
+
+  /** The page as an object with a list for each field of its hits, as a batch has it. */
+  static void columns(JsonOut out, QueryPage page, Include include) {
+    List<QueryHit> hits = page.getHitsList();
+    out.object();
+    column(out, "ids", hits, hit -> out.text(hit.getRecord().getId()));
+    column(out, "scores", hits, hit -> out.number(hit.getScore()));
+    column(out, "distances", hits, hit -> distance(out, hit));
+    column(out, "source_scores", hits, hit -> scores(out, hit));
+    column(
+        out,
+        "versions",
+        hits,
+        hit -> out.text(Long.toUnsignedString(hit.getRecord().getVersion())));
+    if (hits.stream().anyMatch(QueryHit::hasGroup)) {
+      column(out, "groups", hits, hit -> value(out, hit.getGroup()));
+    }
+    if (include.metadata()) {
+      column(out, "metadata", hits, hit -> out.raw(hit.getRecord().getMetadata().toByteArray()));
+    }
+    if (hits.stream().anyMatch(hit -> hit.getHighlightsCount() > 0)) {
+      column(out, "highlights", hits, hit -> highlights(out, hit));
+    }
+    if (include.vector()) {
+      column(out, "vectors", hits, hit -> vector(out, hit.getRecord()));
+      namedVectors(out, hits.stream().map(hit -> hit.getRecord().getVectorsList()).toList());
+    }
+    facets(out, page);
+    out.endObject();
+  }
+
+  /** The column of a batch with the named vectors of each hit, if any hit has some. */
+  static void namedVectors(JsonOut out, List<List<NamedVector>> ofHits) {
+    if (ofHits.stream().allMatch(List::isEmpty)) {
+      return;
+    }
+    out.array("named_vectors");
+    ofHits.forEach(vectors -> Writers.vectorsByName(out, vectors));
+    out.endArray();
+  }
+
+  private static void vector(JsonOut out, StoredRecord record) {
+    if (record.getVector().isEmpty()) {
+      out.nothing();
+    } else {
+      out.floats(WireBytes.floats(record.getVector()));
+    }
+  }
+
+  private static void column(
+      JsonOut out, String name, List<QueryHit> hits, Consumer<QueryHit> cell) {
+    out.array(name);
+    hits.forEach(cell);
+    out.endArray();
+  }
+
+  private static void distance(JsonOut out, QueryHit hit) {
+    if (hit.hasDistance()) {
+      out.number(hit.getDistance());
+    } else {
+      out.nothing();
+    }
+  }
+
+  private static void scores(JsonOut out, QueryHit hit) {
+    out.object();
+    for (SourceScore score : hit.getScoresList()) {
+      out.number(score.getSource(), score.getScore());
+    }
+    out.endObject();
+  }
+
+  /** The passages of one field follow each other. */
+  private static void highlights(JsonOut out, QueryHit hit) {
+    out.object();
+    List<Passage> passages = hit.getHighlightsList();
+    for (int i = 0; i < passages.size(); ) {
+      String field = passages.get(i).getField();
+      out.array(field);
+      for (; i < passages.size() && passages.get(i).getField().equals(field); i++) {
+        passage(out, passages.get(i));
+      }
+      out.endArray();
+    }
+    out.endObject();
+  }
+
+  private static void passage(JsonOut out, Passage passage) {
+    out.object().text("text", passage.getText()).array("ranges");
+    for (int i = 0; i < passage.getRangesCount(); i += 2) {
+      out.array().number(passage.getRanges(i)).number(passage.getRanges(i + 1)).endArray();
+    }
+    out.endArray().number("start", passage.getStart());
+    if (passage.hasElement()) {
+      out.number("element", passage.getElement());
+    }
+    out.endObject();
+  }
+
+  private static void facets(JsonOut out, QueryPage page) {
+    if (page.getFacetsCount() == 0) {
+      return;
+    }
+    out.object("facets");
+    for (FacetResult facet : page.getFacetsList()) {
+      FacetCounts counts = facet.getCounts();
+      out.object(facet.getField()).array("values");
+      for (int i = 0; i < counts.getValuesCount(); i++) {
+        value(out.object().name("value"), counts.getValues(i));
+        out.number("count", counts.getCounts(i)).endObject();
+      }
+      out.endArray().text("scope", facet.getScope().name().toLowerCase(Locale.ROOT));
+      out.bool("exact", counts.getExact()).endObject();
+    }
+    out.endObject();
+  }
+
+  private static void value(JsonOut out, FilterValue value) {
+    if (value.getValueCase() == FilterValue.ValueCase.VALUE_NOT_SET) {
+      out.nothing();
+      return;
+    }
+    switch (WireFilters.fromWire(value)) {
+      case Filter.Value.Text(String text) -> out.text(text);
+      case Filter.Value.Time(String text, Instant _) -> out.text(text);
+      case Filter.Value.Moment(Instant instant) -> out.text(instant.toString());
+      case Filter.Value.Bool(boolean bool) -> out.bool(bool);
+      case Filter.Value.Num(BigDecimal number) -> {
+        boolean plain = Math.abs(number.scale()) <= PLAIN_DIGITS;
+        String digits = plain ? number.toPlainString() : number.toString();
+        out.raw(digits.getBytes(StandardCharsets.US_ASCII));
+      }
+    }
+  }
+}

@@ -1,0 +1,74 @@
+package io.vecraft.edge.rest;
+
+import com.linecorp.armeria.common.HttpMethod;
+import io.vecraft.edge.auth.Endpoint;
+import io.vecraft.edge.body.AnalyzeBody;
+import io.vecraft.edge.body.Bodies;
+import io.vecraft.edge.body.TreeBody;
+import io.vecraft.edge.call.Analyses;
+import io.vecraft.edge.call.Pages;
+import io.vecraft.edge.call.QueryParams;
+import io.vecraft.edge.call.Services;
+import io.vecraft.edge.json.JsonOut;
+import io.vecraft.index.text.Token;
+import java.util.List;
+
+/** Query trees, and the terms of a text. */
+final class QueryRoutes {
+  private final Bodies bodies;
+  private final Services services;
+  private final Writers writers;
+
+  QueryRoutes(Bodies bodies, Services services, Writers writers) {
+    this.bodies = bodies;
+    this.services = services;
+    this.writers = writers;
+  }
+
+  List<Route> routes() {
+    return List.of(
+        Route.of(
+            HttpMethod.POST, "/v1/collections/{collection}/query", Endpoint.SEARCH, this::query),
+        Route.of(
+            HttpMethod.POST,
+            "/v1/collections/{collection}/analyze",
+            Endpoint.SEARCH,
+            this::analyze));
+  }
+
+  private Answer query(Exchange x, byte[] body) {
+    String collection = services.checks().collection(x.parameter(0), "collection");
+    QueryParams params = new TreeBody(bodies).read(body);
+    Pages answer = services.queries().run(x.call(), collection, params, x.read(params.read));
+    JsonOut out = PageJson.buffer(answer.pages()).object();
+    if (params.isList()) {
+      out.array("queries");
+      for (int i = 0; i < answer.pages().size(); i++) {
+        PageJson.page(out.object(), answer.pages().get(i), params.include(i), false);
+        out.endObject();
+      }
+      out.endArray();
+    } else {
+      PageJson.page(out, answer.pages().getFirst(), params.include(0), false);
+    }
+    return SearchRoutes.end(
+        writers, out, x.call(), answer.consistency(), answer.info(), answer.warnings());
+  }
+
+  private Answer analyze(Exchange x, byte[] body) {
+    String collection = services.checks().collection(x.parameter(0), "collection");
+    AnalyzeBody.Request request = new AnalyzeBody(bodies).read(body);
+    Analyses.Terms terms =
+        services
+            .analyses()
+            .analyze(x.call(), collection, request.text(), request.field(), request.language());
+    JsonOut out = new JsonOut().object().text("language", terms.language()).array("tokens");
+    for (Token token : terms.tokens()) {
+      out.object().text("term", token.term()).number("position", token.position());
+      out.number("start", token.start()).number("end", token.end()).endObject();
+    }
+    out.endArray().array("query_terms");
+    terms.queryTerms().forEach(out::text);
+    return Answer.json(200, out.endArray().endObject());
+  }
+}
