@@ -1,25 +1,39 @@
 package io.vecraft.coordinator;
 
+import com.google.common.base.Ascii;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.index.filter.Declarations;
+import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.filter.FieldType;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.index.filter.FilterException;
 import io.vecraft.index.filter.TypedFilter;
+import io.vecraft.index.text.Analysis;
+import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.TextField;
+import io.vecraft.storage.read.FilterWords;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
- * A filter as the schema of its collection reads it. Made once for each request, before the filter
- * goes to the shards, so that every replica evaluates the same one.
+ * A filter as the definition of its collection reads it. Made once for each request, before the
+ * filter goes to the shards, so that every replica evaluates the same one.
  *
  * @param filter what the shards are asked
- * @param warnings operands of another type than their field's
+ * @param warnings operands of another type than their field's, and words in fields without an index
  */
 public record CheckedFilter(Optional<Filter> filter, List<Warning> warnings) {
   /** The field of requests that has the filter. */
   public static final String FIELD = "filters";
+
+  /** The most terms of one condition on words. */
+  private static final int TERMS_MAX = 1_024;
 
   private static final CheckedFilter NONE = new CheckedFilter(Optional.empty(), List.of());
 
@@ -27,26 +41,92 @@ public record CheckedFilter(Optional<Filter> filter, List<Warning> warnings) {
    * Reads a filter.
    *
    * @throws VecraftException {@code invalid_filter} when a datetime field is compared with a text
-   *     that is no time
+   *     that is no time, a condition has too many terms, or a vector is not defined
    */
   public static CheckedFilter of(Optional<Filter> filter, CollectionState collection) {
     if (filter.isEmpty()) {
       return NONE;
     }
-    var schema = collection.getDefinition().getSchemaMap();
+    var declared = new Declared(collection.getDefinition());
     try {
-      // A schema has each field in its one text form.
-      TypedFilter typed =
-          TypedFilter.of(
-              filter.get(),
-              field -> Optional.ofNullable(schema.get(field.toString())).flatMap(FieldType::of));
+      TypedFilter typed = TypedFilter.of(filter.get(), declared);
       return new CheckedFilter(
           Optional.of(typed.filter()),
-          typed.remarks().stream()
-              .map(remark -> new Warning(Warning.OPERAND_TYPE, FIELD, remark))
+          Stream.concat(
+                  typed.remarks().stream()
+                      .map(remark -> new Warning(Warning.OPERAND_TYPE, FIELD, remark)),
+                  declared.unindexed.stream()
+                      .limit(TypedFilter.REMARKS_MAX)
+                      .map(CheckedFilter::notIndexed))
               .toList());
     } catch (FilterException e) {
       throw new VecraftException(ErrorCode.INVALID_FILTER, e.reason(), FIELD);
+    }
+  }
+
+  private static Warning notIndexed(FieldPath field) {
+    return new Warning(
+        Warning.FIELD_NOT_INDEXED,
+        FIELD,
+        ("field %s is no text field, so the filter analyses the text of each record: add it to the"
+                + " text_fields of the collection")
+            .formatted(shortened(field.toString())));
+  }
+
+  private static String shortened(String name) {
+    return Ascii.truncate(name, 64, "...");
+  }
+
+  /** Reads a definition, which has each field in its one text form. */
+  private static final class Declared implements Declarations {
+    private final CollectionDefinition definition;
+    private final Set<FieldPath> unindexed = new LinkedHashSet<>();
+
+    Declared(CollectionDefinition definition) {
+      this.definition = definition;
+    }
+
+    @Override
+    public Optional<FieldType> type(FieldPath field) {
+      return Optional.ofNullable(definition.getSchemaMap().get(field.toString()))
+          .flatMap(FieldType::of);
+    }
+
+    @Override
+    public Filter.Words analysed(Filter.Words words, boolean ofRecord) {
+      FieldPath field = words.field();
+      TextField text = ofRecord ? definition.getTextFieldsMap().get(field.toString()) : null;
+      if (text == null && ofRecord) {
+        unindexed.add(field);
+      }
+      var analysed =
+          new Filter.Words(
+              field,
+              words.match(),
+              words.words(),
+              text == null ? "" : text.getLanguage(),
+              text == null ? Analysis.REVISION : text.getRevision());
+      int terms = FilterWords.of(analysed).size();
+      if (terms > TERMS_MAX) {
+        throw new FilterException(
+            "the words for field %s have %d terms, at most %d are allowed"
+                .formatted(shortened(field.toString()), terms, TERMS_MAX),
+            "");
+      }
+      return analysed;
+    }
+
+    @Override
+    public void checkVector(String name) {
+      if (!name.isEmpty() && !definition.containsVectors(name)) {
+        throw new FilterException(
+            "collection %s has no vector named \"%s\"; its named vectors are %s"
+                .formatted(
+                    definition.getName(),
+                    shortened(name),
+                    new TreeSet<>(definition.getVectorsMap().keySet())),
+            "");
+      }
     }
   }
 }

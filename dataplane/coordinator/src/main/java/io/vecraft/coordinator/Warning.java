@@ -17,6 +17,9 @@ public record Warning(String code, String field, String message) {
   /** An operand of a filter has another type than its field is declared with. */
   public static final String OPERAND_TYPE = "operand_type";
 
+  /** A filter looks for words in a field that is no text field. */
+  public static final String FIELD_NOT_INDEXED = "field_not_indexed";
+
   /** The answer comes from a replica that is starting or being rebuilt. */
   public static final String REPLICA_CATCHING_UP = "replica_catching_up";
 

@@ -27,6 +27,11 @@ sealed interface FieldPredicate {
     return false;
   }
 
+  /** An object, or an array within an array. */
+  default boolean other() {
+    return false;
+  }
+
   /** The test of a comparison; {@code datetime} says that the field is declared so. */
   static FieldPredicate of(Operator operator, Value operand, boolean datetime) {
     return switch (operand) {
@@ -86,6 +91,41 @@ sealed interface FieldPredicate {
     @Override
     public boolean bool(boolean value) {
       return operator.accepts(Boolean.compare(value, operand));
+    }
+  }
+
+  record LikeTest(LikePattern pattern) implements FieldPredicate {
+    @Override
+    public boolean text(String value) {
+      return pattern.matches(value);
+    }
+  }
+
+  /** Any value that fails a test. */
+  record OtherThan(FieldPredicate test) implements FieldPredicate {
+    @Override
+    public boolean text(String value) {
+      return !test.text(value);
+    }
+
+    @Override
+    public boolean integer(long value) {
+      return !test.integer(value);
+    }
+
+    @Override
+    public boolean decimal(BigDecimal value) {
+      return !test.decimal(value);
+    }
+
+    @Override
+    public boolean bool(boolean value) {
+      return !test.bool(value);
+    }
+
+    @Override
+    public boolean other() {
+      return !test.other();
     }
   }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * safe for many threads.
  */
 public final class FieldWalker {
-  private static final JsonFactory JSON =
+  static final JsonFactory JSON =
       JsonFactory.builder()
           .configure(JsonFactory.Feature.INTERN_FIELD_NAMES, false)
           .recyclerPool(JsonRecyclerPools.newConcurrentDequePool())

@@ -44,6 +44,78 @@ public sealed interface Filter {
   /** The field is present and not null. */
   record Exists(FieldPath field) implements Filter {}
 
+  /** At least {@code count} of the parts match. */
+  record AtLeast(int count, List<Filter> parts) implements Filter {
+    public AtLeast {
+      parts = List.copyOf(parts);
+    }
+  }
+
+  /** The field has a value that is not null and equals none of these. */
+  record Except(FieldPath field, List<Value> values) implements Filter {
+    public Except {
+      values = List.copyOf(values);
+    }
+  }
+
+  /** A text of the field matches a {@link LikePattern}; prefixes and substrings are patterns. */
+  record Like(FieldPath field, String pattern) implements Filter {}
+
+  /**
+   * The texts of the field have words. The tree names the analysis, so that the result does not
+   * depend on the definition that a replica knows.
+   *
+   * @param language empty for the default analysis
+   * @param revision of the analysis; 0 until {@link TypedFilter} has chosen it
+   */
+  record Words(FieldPath field, Match match, String words, String language, int revision)
+      implements Filter {
+    /** How many of the words a record needs. */
+    public enum Match {
+      ALL,
+      ANY,
+      PHRASE
+    }
+
+    /** A condition whose analysis is not chosen yet. */
+    public Words(FieldPath field, Match match, String words) {
+      this(field, match, words, "", 0);
+    }
+  }
+
+  /** The field is present and null, or an array that has a null. */
+  record Null(FieldPath field) implements Filter {}
+
+  /** Compares the length of an array; null and a missing field count as 0, any other value as 1. */
+  record Size(FieldPath field, Operator operator, int size) implements Filter {}
+
+  /**
+   * One element of the field matches the whole part; a value that is no array is one element.
+   *
+   * @param ofValues whether the part names the field itself, which then stands for the element.
+   *     Otherwise the element is an object, and the part names its keys.
+   */
+  record ElemMatch(FieldPath field, Filter part, boolean ofValues) implements Filter {}
+
+  /** The field is a point in the area, or an array that has one. */
+  record Geo(FieldPath field, GeoArea area) implements Filter {}
+
+  /** The record has one of the ids. */
+  record Ids(List<String> ids) implements Filter {
+    public Ids {
+      ids = List.copyOf(ids);
+    }
+
+    /** Digests of requests are made of this text, so different lists must differ in it. */
+    @Override
+    public String toString() {
+      return "Ids" + ids.stream().map(id -> id.length() + ":" + id).toList();
+    }
+  }
+
+  /** The record has the vector of that name; the default one has the empty name. */
+  record HasVector(String name) implements Filter {}
+
   /** Comparisons; not-equal is {@code Not(Compare(EQ))}. */
   enum Operator {
     EQ,

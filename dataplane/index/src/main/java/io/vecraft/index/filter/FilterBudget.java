@@ -9,9 +9,16 @@ final class FilterBudget {
   static final int CONDITIONS_MAX = 1_000;
   static final int IN_VALUES_MAX = 10_000;
   static final int TEXT_CHARS_MAX = 1 << 20;
+  static final int POINTS_MAX = 10_000;
+  static final int WORDS_CHARS_MAX = 1 << 16;
+
+  /** Keeps a short number with a large exponent from becoming a long id. */
+  private static final int ID_DIGITS_MAX = 64;
 
   private int conditions;
   private long chars;
+  private long wordsChars;
+  private long points;
 
   /** Checks the depth of a node, 1 for the root; what only joins conditions is not counted. */
   void level(int depth, String position) {
@@ -49,6 +56,62 @@ final class FilterBudget {
       throw new FilterException("the text has a half surrogate pair", position);
     }
     return new Filter.Value.Text(text);
+  }
+
+  /** Counts the corners of a polygon. */
+  void points(int count, String position) {
+    points += count;
+    if (points > POINTS_MAX) {
+      throw new FilterException(
+          "the polygons of the filter have more than " + POINTS_MAX + " points", position);
+    }
+  }
+
+  Filter words(FieldPath field, Filter.Words.Match match, String words, String position) {
+    wordsChars += words.length();
+    if (wordsChars > WORDS_CHARS_MAX) {
+      throw new FilterException(
+          "the words of the filter have more than " + WORDS_CHARS_MAX + " characters", position);
+    }
+    return new Filter.Words(field, match, text(words, position).text());
+  }
+
+  Filter like(FieldPath field, String pattern, int escape, String position) {
+    try {
+      return new Filter.Like(field, LikePattern.canonical(text(pattern, position).text(), escape));
+    } catch (IllegalArgumentException e) {
+      throw new FilterException(String.valueOf(e.getMessage()), position);
+    }
+  }
+
+  Filter prefix(FieldPath field, String text, String position) {
+    return like(field, LikePattern.literal(text) + "%", '\\', position);
+  }
+
+  Filter contains(FieldPath field, String text, String position) {
+    return like(field, "%" + LikePattern.literal(text) + "%", '\\', position);
+  }
+
+  /** An id is a text, or a whole number that stands for its digits. */
+  static String id(Filter.Value value, String position) {
+    return switch (value) {
+      case Filter.Value.Text(String text) -> text;
+      case Filter.Value.Num(BigDecimal number)
+          when number.scale() <= 0 && number.precision() - number.scale() <= ID_DIGITS_MAX ->
+          number.toPlainString();
+      default -> throw new FilterException("an id is a text or a whole number", position);
+    };
+  }
+
+  /** A number of elements or conditions. */
+  static int count(Filter.Value value, String position) {
+    if (value instanceof Filter.Value.Num(BigDecimal number)
+        && number.scale() <= 0
+        && number.signum() >= 0
+        && number.compareTo(BigDecimal.valueOf(Integer.MAX_VALUE)) <= 0) {
+      return number.intValue();
+    }
+    throw new FilterException("it needs a whole number from 0 to " + Integer.MAX_VALUE, position);
   }
 
   static Filter.Value.Num number(String text, String position) {

@@ -1,14 +1,16 @@
 package io.vecraft.index.filter;
 
+import io.vecraft.index.filter.MatcherCompiler.Leaf;
+import io.vecraft.index.filter.MatcherCompiler.Node;
 import java.math.BigDecimal;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a record matches a filter, from its metadata alone.
+ * Decides whether a record matches a filter, from its metadata and a {@link FilterContext}.
  *
  * <ul>
  *   <li>A field that is missing or null satisfies no comparison and no {@code In}; {@code Not} is
@@ -22,8 +24,8 @@ import java.util.Optional;
  *       only a caller sends that has not made a {@link TypedFilter}.
  * </ul>
  *
- * <p>Immutable and safe for many threads; one pass over the bytes, and only the fields in question
- * are decoded.
+ * <p>Immutable and safe for many threads; comparisons take one pass over the bytes, and only the
+ * fields in question are decoded.
  */
 public final class FilterMatcher {
   private final FieldWalker walker;
@@ -40,12 +42,17 @@ public final class FilterMatcher {
 
   /** Compiles a filter; the schema matters for datetime fields only. */
   public static FilterMatcher of(Filter filter, MetadataSchema schema) {
-    Compiler compiler = new Compiler(schema);
+    return of(filter, schema, FilterContext.NONE);
+  }
+
+  /** Compiles a filter that may have conditions on ids, vectors and words. */
+  public static FilterMatcher of(Filter filter, MetadataSchema schema, FilterContext context) {
+    var compiler = new MatcherCompiler(schema, context);
     Node root = compiler.node(filter);
     return new FilterMatcher(
-        new FieldWalker(List.copyOf(compiler.fields.keySet())),
-        compiler.fields.values().stream().map(Slot::of).toArray(Slot[]::new),
-        compiler.leaves,
+        new FieldWalker(List.copyOf(compiler.fields().keySet())),
+        compiler.fields().values().stream().map(Slot::of).toArray(Slot[]::new),
+        compiler.leaves(),
         root);
   }
 
@@ -55,100 +62,65 @@ public final class FilterMatcher {
    * @param metadataJson a JSON object in UTF-8; empty means {@code {}}
    */
   public boolean matches(byte[] metadataJson) {
-    boolean[] hits = new boolean[leaves];
-    walker.walk(metadataJson, new Run(slots, hits));
-    return root.test(hits);
+    return matches(metadataJson, -1);
+  }
+
+  /** Whether the record in a row of the context's shard matches. */
+  public boolean matches(byte[] metadataJson, int row) {
+    var run = new Run(slots, leaves, metadataJson, row);
+    walker.walk(metadataJson, run);
+    return root.test(run);
+  }
+
+  /** Whether the metadata matters at all. */
+  public boolean readsMetadata() {
+    return leaves > 0 || root.isCostly();
   }
 
   /** What is asked of one field: parallel arrays of tests and the leaves that they decide. */
   private record Slot(FieldPredicate[] tests, int[] leaves, int[] existsLeaves) {
     static Slot of(List<Leaf> leaves) {
       return new Slot(
-          leaves.stream().flatMap(l -> l.test.stream()).toArray(FieldPredicate[]::new),
-          leaves.stream().filter(l -> l.test.isPresent()).mapToInt(Leaf::index).toArray(),
-          leaves.stream().filter(l -> l.test.isEmpty()).mapToInt(Leaf::index).toArray());
-    }
-  }
-
-  /** A leaf of the tree; without a test it asks for presence. */
-  private record Leaf(int index, Optional<FieldPredicate> test) {}
-
-  private sealed interface Node {
-    boolean test(boolean[] hits);
-
-    record LeafNode(int index) implements Node {
-      @Override
-      public boolean test(boolean[] hits) {
-        return hits[index];
-      }
-    }
-
-    record NotNode(Node part) implements Node {
-      @Override
-      public boolean test(boolean[] hits) {
-        return !part.test(hits);
-      }
-    }
-
-    /** All parts for {@code all}, else any. */
-    record Parts(List<Node> parts, boolean all) implements Node {
-      @Override
-      public boolean test(boolean[] hits) {
-        for (Node part : parts) {
-          if (part.test(hits) != all) {
-            return !all;
-          }
-        }
-        return all;
-      }
-    }
-  }
-
-  private static final class Compiler {
-    private final MetadataSchema schema;
-    private final Map<FieldPath, List<Leaf>> fields = new LinkedHashMap<>();
-    private int leaves;
-
-    Compiler(MetadataSchema schema) {
-      this.schema = schema;
-    }
-
-    Node node(Filter filter) {
-      return switch (filter) {
-        case Filter.And(List<Filter> parts) -> new Node.Parts(nodes(parts), true);
-        case Filter.Or(List<Filter> parts) -> new Node.Parts(nodes(parts), false);
-        case Filter.Not(Filter part) -> new Node.NotNode(node(part));
-        case Filter.Compare compare ->
-            leaf(
-                compare.field(),
-                Optional.of(
-                    FieldPredicate.of(
-                        compare.operator(), compare.value(), isDatetime(compare.field()))));
-        case Filter.In in ->
-            leaf(
-                in.field(),
-                Optional.of(new FieldPredicate.InTest(in.values(), isDatetime(in.field()))));
-        case Filter.Exists(FieldPath field) -> leaf(field, Optional.empty());
-      };
-    }
-
-    private List<Node> nodes(List<Filter> parts) {
-      return parts.stream().map(this::node).toList();
-    }
-
-    private Node leaf(FieldPath field, Optional<FieldPredicate> test) {
-      int index = leaves++;
-      fields.computeIfAbsent(field, f -> new ArrayList<>()).add(new Leaf(index, test));
-      return new Node.LeafNode(index);
-    }
-
-    private boolean isDatetime(FieldPath field) {
-      return schema.type(field).filter(type -> type == FieldType.DATETIME).isPresent();
+          leaves.stream().flatMap(l -> l.test().stream()).toArray(FieldPredicate[]::new),
+          leaves.stream().filter(l -> l.test().isPresent()).mapToInt(Leaf::index).toArray(),
+          leaves.stream().filter(l -> l.test().isEmpty()).mapToInt(Leaf::index).toArray());
     }
   }
 
   /** One record's walk. */
-  private record Run(Slot[] slots, boolean[] hits) implements FieldWalker.Sink {
+  static final class Run implements FieldWalker.Sink {
+    private final Slot[] slots;
+    private final boolean[] hits;
+    private final byte[] metadata;
+    private final int row;
+    private @Nullable Map<FieldPath, Elements> elements;
+
+    private Run(Slot[] slots, int leaves, byte[] metadata, int row) {
+      this.slots = slots;
+      this.hits = new boolean[leaves];
+      this.metadata = metadata;
+      this.row = row;
+    }
+
+    boolean isHit(int leaf) {
+      return hits[leaf];
+    }
+
+    byte[] metadata() {
+      return metadata;
+    }
+
+    int row() {
+      return row;
+    }
+
+    Elements elements(FieldPath field) {
+      if (elements == null) {
+        elements = new HashMap<>();
+      }
+      return elements.computeIfAbsent(field, f -> Elements.of(metadata, f));
+    }
+
     @Override
     public void present(int slot) {
       for (int leaf : slots[slot].existsLeaves) {
@@ -193,7 +165,10 @@ public final class FilterMatcher {
 
     @Override
     public void other(int slot) {
-      // Equal to nothing.
+      Slot s = slots[slot];
+      for (int i = 0; i < s.tests.length; i++) {
+        hits[s.leaves[i]] |= s.tests[i].other();
+      }
     }
   }
 }

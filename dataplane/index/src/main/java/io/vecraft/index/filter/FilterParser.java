@@ -34,9 +34,9 @@ public final class FilterParser {
   private FilterParser() {}
 
   /**
-   * Reads the value of {@code filters}: an object with the operators {@code $eq $ne $gt $gte $lt
-   * $lte $in $nin $exists $and $or $not}, or a text as for {@link #fromSql}. The caller refuses
-   * keys that are there twice and reads fractions as big decimals.
+   * Reads the value of {@code filters}: an object with operators such as {@code $gte}, or a text as
+   * for {@link #fromSql}. The caller refuses keys that are there twice and reads fractions as big
+   * decimals.
    *
    * @throws FilterException when it is not one, or a limit is passed
    */
@@ -71,15 +71,18 @@ public final class FilterParser {
   /**
    * Reads a condition like {@code category = 'documents' AND (year >= 2020 OR NOT active)}.
    *
-   * <p>{@code = != <> < <= > >= [NOT] IN (...), IS [NOT] NULL, AND, OR, NOT} and parentheses; NOT
-   * binds strongest, then AND. Texts stand in single quotes (doubled inside), {@code DATETIME
-   * '...'} is a moment. A field alone asks whether it is true; names that are not words stand in
-   * double quotes and are taken as they are, dots included. {@code ==} is {@code =}.
+   * <p>{@code = != <> < <= > >= [NOT] IN (...), [NOT] LIKE, IS [NOT] NULL, IS [NOT] EMPTY, AND, OR,
+   * NOT}, functions such as {@code TEXT(field, 'words')} and parentheses; NOT binds strongest, then
+   * AND. Texts stand in single quotes (doubled inside), {@code DATETIME '...'} is a moment. A field
+   * alone asks whether it is true; names that are not words stand in double quotes and are taken as
+   * they are, dots included. {@code ==} is {@code =}.
+   *
+   * <p>A text that begins with a brace is the object form, for callers that can only send a text.
    *
    * @throws FilterException with line and column
    */
   public static Filter fromSql(String text) {
-    return new SqlFilterReader().read(text);
+    return text.stripLeading().startsWith("{") ? fromJson(text) : new SqlFilterReader().read(text);
   }
 
   /**

@@ -7,16 +7,33 @@ import io.vecraft.index.filter.Filter.In;
 import io.vecraft.index.filter.Filter.Not;
 import io.vecraft.index.filter.Filter.Operator;
 import io.vecraft.index.filter.Filter.Value;
+import io.vecraft.index.filter.Filter.Words.Match;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Reads one filter from JSON with {@code $} operators. */
 final class JsonFilterReader {
   private static final String OPERATORS =
-      "$eq, $ne, $gt, $gte, $lt, $lte, $in, $nin, $exists and $not";
+      "$eq, $ne, $gt, $gte, $lt, $lte, $in, $nin, $except, $exists, $empty, $null, $size, $text,"
+          + " $text_any, $phrase, $prefix, $contains, $like, $elem_match, $geo and $not";
+  private static final Map<String, Operator> COMPARISONS =
+      Map.of(
+          "$eq", Operator.EQ,
+          "$gt", Operator.GT,
+          "$gte", Operator.GTE,
+          "$lt", Operator.LT,
+          "$lte", Operator.LTE);
+
+  /** The operators that stand in place of a field, but for $not, which stands in both places. */
+  private static final Set<String> WITHOUT_FIELD =
+      Set.of("$and", "$or", "$at_least", "$ids", "$has_vector");
 
   private final FilterBudget budget = new FilterBudget();
+
+  /** How many $elem_match enclose the place that is read. */
+  private int elements;
 
   Filter read(JsonNode json) {
     return condition(json, "", 1);
@@ -40,12 +57,21 @@ final class JsonFilterReader {
         case "$and" -> parts.add(Filters.and(conditions(value, here, depth + 1)));
         case "$or" -> parts.add(Filters.or(conditions(value, here, depth + 1)));
         case "$not" -> parts.add(new Not(condition(value, here, depth + 1)));
+        case "$at_least" -> parts.add(atLeast(value, here, depth + 1));
+        case "$ids", "$has_vector" -> {
+          if (elements > 0) {
+            throw new FilterException("it applies to a record, not to an element", here);
+          }
+          budget.condition(depth + 1, here);
+          parts.add(key.equals("$ids") ? ids(value, here) : hasVector(value, here));
+        }
         default -> {
           if (key.startsWith("$")) {
             throw new FilterException(
                 "unknown operator " + FilterBudget.shortened(key),
                 here,
-                "known are $and, $or and $not; a field of that name is written \\"
+                "known in place of a field are $and, $or, $not, $at_least, $ids and $has_vector;"
+                    + " a field of that name is written \\"
                     + FilterBudget.shortened(key));
           }
           parts.add(field(FilterBudget.field(key, here), value, here, depth + 1));
@@ -64,6 +90,42 @@ final class JsonFilterReader {
       parts.add(condition(json.get(i), at + "[" + i + "]", depth));
     }
     return parts;
+  }
+
+  private Filter atLeast(JsonNode json, String at, int depth) {
+    if (json.size() != 2 || !json.has("n") || !json.has("of")) {
+      throw new FilterException("it needs an object with a number n and conditions in of", at);
+    }
+    List<Filter> parts = conditions(json.path("of"), at + ".of", depth);
+    int count = count(json.path("n"), at + ".n");
+    if (count < 1 || count > parts.size()) {
+      throw new FilterException(
+          "it needs a number from 1 to %d, the number of conditions, not %d"
+              .formatted(parts.size(), count),
+          at + ".n");
+    }
+    return new Filter.AtLeast(count, parts);
+  }
+
+  private Filter ids(JsonNode json, String at) {
+    budget.values(array(json, at).size(), at);
+    List<String> ids = new ArrayList<>(json.size());
+    for (int i = 0; i < json.size(); i++) {
+      String here = at + "[" + i + "]";
+      ids.add(FilterBudget.id(plain(json.path(i), here), here));
+    }
+    return new Filter.Ids(ids);
+  }
+
+  private Filter hasVector(JsonNode json, String at) {
+    if (json.isBoolean()) {
+      return ifTrue(new Filter.HasVector(""), json, at);
+    }
+    if (!json.isTextual()) {
+      throw new FilterException(
+          "it needs the name of a vector, true or false, not " + kind(json), at);
+    }
+    return new Filter.HasVector(budget.text(json.textValue(), at).text());
   }
 
   private Filter field(FieldPath field, JsonNode json, String at, int depth) {
@@ -88,13 +150,12 @@ final class JsonFilterReader {
   }
 
   private Filter operator(FieldPath field, String operator, JsonNode json, String at, int depth) {
+    Operator comparison = COMPARISONS.get(operator);
+    if (comparison != null) {
+      return new Compare(field, comparison, value(json, at));
+    }
     return switch (operator) {
-      case "$eq" -> new Compare(field, Operator.EQ, value(json, at));
       case "$ne" -> new Not(new Compare(field, Operator.EQ, value(json, at)));
-      case "$gt" -> new Compare(field, Operator.GT, value(json, at));
-      case "$gte" -> new Compare(field, Operator.GTE, value(json, at));
-      case "$lt" -> new Compare(field, Operator.LT, value(json, at));
-      case "$lte" -> new Compare(field, Operator.LTE, value(json, at));
       case "$in" -> new In(field, values(json, at));
       case "$nin" -> new Not(new In(field, values(json, at)));
       case "$not" -> {
@@ -103,12 +164,19 @@ final class JsonFilterReader {
         }
         yield new Not(field(field, json, at, depth + 1));
       }
-      case "$exists" -> {
-        if (!json.isBoolean()) {
-          throw new FilterException("it needs true or false, not " + kind(json), at);
-        }
-        yield json.booleanValue() ? new Exists(field) : new Not(new Exists(field));
-      }
+      case "$except" -> new Filter.Except(field, values(json, at));
+      case "$exists" -> ifTrue(new Exists(field), json, at);
+      case "$empty" -> ifTrue(new Filter.Size(field, Operator.EQ, 0), json, at);
+      case "$null" -> ifTrue(new Filter.Null(field), json, at);
+      case "$size" -> size(field, json, at);
+      case "$text" -> budget.words(field, Match.ALL, text(json, at), at);
+      case "$text_any" -> budget.words(field, Match.ANY, text(json, at), at);
+      case "$phrase" -> budget.words(field, Match.PHRASE, text(json, at), at);
+      case "$prefix" -> budget.prefix(field, text(json, at), at);
+      case "$contains" -> budget.contains(field, text(json, at), at);
+      case "$like" -> budget.like(field, text(json, at), '\\', at);
+      case "$elem_match" -> elemMatch(field, json, at, depth + 1);
+      case "$geo" -> new Filter.Geo(field, GeoReader.read(json, at, budget));
       default -> {
         if (operator.startsWith("$")) {
           throw new FilterException(
@@ -119,11 +187,76 @@ final class JsonFilterReader {
     };
   }
 
-  private List<Value> values(JsonNode json, String at) {
+  private static Filter ifTrue(Filter condition, JsonNode json, String at) {
+    if (!json.isBoolean()) {
+      throw new FilterException("it needs true or false, not " + kind(json), at);
+    }
+    return json.booleanValue() ? condition : new Not(condition);
+  }
+
+  private Filter size(FieldPath field, JsonNode json, String at) {
+    if (!json.isObject() || json.isEmpty()) {
+      return new Filter.Size(field, Operator.EQ, count(json, at));
+    }
+    List<Filter> parts = new ArrayList<>();
+    for (Map.Entry<String, JsonNode> entry : json.properties()) {
+      String here = at + "." + FilterBudget.shortened(entry.getKey());
+      boolean unequal = entry.getKey().equals("$ne");
+      Operator operator = unequal ? Operator.EQ : COMPARISONS.get(entry.getKey());
+      if (operator == null) {
+        throw new FilterException("a size is compared by $eq, $ne, $gt, $gte, $lt or $lte", here);
+      }
+      Filter size = new Filter.Size(field, operator, count(entry.getValue(), here));
+      parts.add(unequal ? new Not(size) : size);
+    }
+    return Filters.and(parts);
+  }
+
+  private Filter elemMatch(FieldPath field, JsonNode json, String at, int depth) {
+    boolean ofValues = hasOperatorsOfField(json);
+    elements++;
+    Filter part = ofValues ? field(field, json, at, depth) : condition(json, at, depth);
+    elements--;
+    return new Filter.ElemMatch(field, part, ofValues);
+  }
+
+  /** Whether an object is like {@code {"$gt": 1}} rather than like {@code {"a": 1}}. */
+  private static boolean hasOperatorsOfField(JsonNode json) {
+    JsonNode inner = json;
+    while (inner.size() == 1 && inner.has("$not")) {
+      inner = inner.path("$not");
+    }
+    return inner.properties().stream()
+        .map(Map.Entry::getKey)
+        .anyMatch(
+            key -> key.startsWith("$") && !key.equals("$not") && !WITHOUT_FIELD.contains(key));
+  }
+
+  private static String text(JsonNode json, String at) {
+    if (!json.isTextual()) {
+      throw new FilterException("it needs a text, not " + kind(json), at);
+    }
+    return json.textValue();
+  }
+
+  private int count(JsonNode json, String at) {
+    return FilterBudget.count(plain(json, at), at);
+  }
+
+  /** A text or a number; anything else as false, which is neither an id nor a count. */
+  private Value plain(JsonNode json, String at) {
+    return json.isTextual() || json.isNumber() ? value(json, at) : new Value.Bool(false);
+  }
+
+  private static JsonNode array(JsonNode json, String at) {
     if (!json.isArray()) {
       throw new FilterException("it needs an array, not " + kind(json), at);
     }
-    budget.values(json.size(), at);
+    return json;
+  }
+
+  private List<Value> values(JsonNode json, String at) {
+    budget.values(array(json, at).size(), at);
     List<Value> values = new ArrayList<>(json.size());
     for (int i = 0; i < json.size(); i++) {
       values.add(value(json.get(i), at + "[" + i + "]"));

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -18,6 +17,7 @@ import java.util.stream.Collectors;
  *       names no offset; a text that is none is refused.
  *   <li>Any other operand of another type than the declared one stays as it is and gets a remark:
  *       no record that was written since the declaration can match it.
+ *   <li>A condition on words gets the analysis of its field.
  * </ul>
  *
  * <p>The tree means the same to every {@link FilterMatcher}, whatever schema that one knows.
@@ -36,20 +36,24 @@ public record TypedFilter(Filter filter, List<String> remarks) {
   /**
    * Reads a filter by the types of its fields.
    *
-   * @throws FilterException when a datetime field is compared with a text that is no time
+   * @throws FilterException when a datetime field is compared with a text that is no time, or the
+   *     declarations refuse a condition
    */
-  public static TypedFilter of(Filter filter, Function<FieldPath, Optional<FieldType>> types) {
-    var reader = new Reader(types);
+  public static TypedFilter of(Filter filter, Declarations declarations) {
+    var reader = new Reader(declarations);
     Filter typed = reader.read(filter);
     return new TypedFilter(typed, List.copyOf(reader.remarks));
   }
 
   private static final class Reader {
-    private final Function<FieldPath, Optional<FieldType>> types;
+    private final Declarations declarations;
     private final SequencedSet<String> remarks = new LinkedHashSet<>();
 
-    Reader(Function<FieldPath, Optional<FieldType>> types) {
-      this.types = types;
+    /** False among the keys of an element, which are not the declared fields of the same names. */
+    private boolean ofRecord = true;
+
+    Reader(Declarations declarations) {
+      this.declarations = declarations;
     }
 
     Filter read(Filter filter) {
@@ -64,11 +68,56 @@ public record TypedFilter(Filter filter, List<String> remarks) {
             new Filter.Compare(field, operator, read(field, List.of(value)).getFirst());
         case Filter.In(FieldPath field, List<Value> values) ->
             new Filter.In(field, read(field, values));
+        case Filter.AtLeast(int count, List<Filter> parts) ->
+            new Filter.AtLeast(count, parts.stream().map(this::read).toList());
+        case Filter.Except(FieldPath field, List<Value> values) ->
+            new Filter.Except(field, read(field, values));
+        case Filter.Like like -> {
+          expectTexts(like.field(), "a pattern");
+          yield like;
+        }
+        case Filter.Words words -> {
+          expectTexts(words.field(), "words");
+          yield declarations.analysed(words, ofRecord);
+        }
+        case Filter.Geo geo -> {
+          type(geo.field()).ifPresent(type -> remark(geo.field(), type, "an area"));
+          yield geo;
+        }
+        case Filter.ElemMatch match -> elemMatch(match);
+        case Filter.HasVector vector -> {
+          declarations.checkVector(vector.name());
+          yield vector;
+        }
+        case Filter.Null isNull -> isNull;
+        case Filter.Size size -> size;
+        case Filter.Ids ids -> ids;
       };
     }
 
+    private Optional<FieldType> type(FieldPath field) {
+      return ofRecord ? declarations.type(field) : Optional.empty();
+    }
+
+    private Filter elemMatch(Filter.ElemMatch match) {
+      boolean outer = ofRecord;
+      if (!match.ofValues()) {
+        type(match.field()).ifPresent(type -> remark(match.field(), type, "an object"));
+        ofRecord = false;
+      }
+      Filter part = read(match.part());
+      ofRecord = outer;
+      return new Filter.ElemMatch(match.field(), part, match.ofValues());
+    }
+
+    private void expectTexts(FieldPath field, String operand) {
+      type(field)
+          .filter(type -> type != FieldType.KEYWORD && type != FieldType.DATETIME)
+          .ifPresent(type -> remark(field, type, operand));
+    }
+
     private List<Value> read(FieldPath field, List<Value> operands) {
-      Optional<FieldType> declared = types.apply(field);
+      Optional<FieldType> declared = type(field);
       if (declared.isEmpty()) {
         return operands;
       }
@@ -115,14 +164,19 @@ public record TypedFilter(Filter filter, List<String> remarks) {
               .collect(Collectors.toSet());
       List<Value> missing =
           others.stream().filter(other -> !covered.contains(spelled(other))).toList();
-      if (missing.isEmpty() || remarks.size() == REMARKS_MAX) {
+      if (missing.isEmpty()) {
         return;
       }
       String more = missing.size() == 1 ? "" : " and %d more".formatted(missing.size() - 1);
-      remarks.add(
-          "field %s is declared %s, but the filter compares it with %s%s: use %s"
-              .formatted(
-                  name(field), type.text(), shown(missing.getFirst()), more, expected(type)));
+      remark(field, type, shown(missing.getFirst()) + more);
+    }
+
+    private void remark(FieldPath field, FieldType type, String operand) {
+      if (remarks.size() < REMARKS_MAX) {
+        remarks.add(
+            "field %s is declared %s, but the filter compares it with %s: use %s"
+                .formatted(name(field), type.text(), operand, expected(type)));
+      }
     }
 
     /** The number or boolean that a text spells; any other operand itself. */

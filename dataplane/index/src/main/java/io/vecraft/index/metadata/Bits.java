@@ -1,5 +1,10 @@
 package io.vecraft.index.metadata;
 
+import java.util.function.IntConsumer;
+import org.roaringbitmap.PeekableIntIterator;
+import org.roaringbitmap.RoaringBitmap;
+import org.roaringbitmap.Util;
+
 /**
  * Rows of one block of 65,536: those that certainly match and those that may. The arrays hold one
  * bit per row; they may be shared and are not changed once they are in a {@code Bits}.
@@ -71,6 +76,45 @@ record Bits(long[] certain, long[] possible) {
 
   static void set(long[] bits, int row) {
     bits[row >>> 6] |= 1L << row;
+  }
+
+  static void clear(long[] bits, int row) {
+    bits[row >>> 6] &= ~(1L << row);
+  }
+
+  /** The bits of those rows from {@code first} to {@code last}, which are in one block. */
+  static long[] of(RoaringBitmap rows, int first, int last) {
+    long[] bits = new long[WORDS];
+    PeekableIntIterator all = rows.getIntIterator();
+    all.advanceIfNeeded(first);
+    while (all.hasNext() && all.peekNext() <= last) {
+      set(bits, all.next() & 0xFFFF);
+    }
+    return bits;
+  }
+
+  /** The bits of the first rows of a block, or of all. */
+  static long[] first(int rows) {
+    long[] bits = new long[WORDS];
+    Util.setBitmapRange(bits, 0, Math.min(rows, BLOCK_ROWS));
+    return bits;
+  }
+
+  /** Removes the bits that {@code others} has too, and returns them. */
+  static long[] take(long[] bits, long[] others) {
+    long[] both = and(bits, others);
+    for (int i = 0; i < WORDS; i++) {
+      bits[i] ^= both[i];
+    }
+    return both;
+  }
+
+  static void forEach(long[] bits, IntConsumer rows) {
+    for (int i = 0; i < WORDS; i++) {
+      for (long word = bits[i]; word != 0; word &= word - 1) {
+        rows.accept(i << 6 | Long.numberOfTrailingZeros(word));
+      }
+    }
   }
 
   static boolean get(long[] bits, int row) {

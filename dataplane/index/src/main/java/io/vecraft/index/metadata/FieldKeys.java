@@ -1,8 +1,11 @@
 package io.vecraft.index.metadata;
 
+import io.vecraft.index.filter.FieldType;
+import io.vecraft.index.filter.Filter.Value;
 import io.vecraft.index.filter.JsonNumbers;
 import java.math.BigDecimal;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.OptionalLong;
 
 /**
@@ -57,6 +60,21 @@ final class FieldKeys {
   static long moment(Instant instant) {
     long seconds = Math.clamp(instant.getEpochSecond(), -SECONDS_MAX, SECONDS_MAX);
     return seconds * 1_000_000L + instant.getNano() / 1_000;
+  }
+
+  /** The value of a key that is exact, of any type but keyword. */
+  static Value value(FieldType type, long key) {
+    return switch (type) {
+      case INTEGER -> new Value.Num(BigDecimal.valueOf(key));
+      case FLOAT -> {
+        double number = Double.longBitsToDouble(key >= 0 ? key : ~(key ^ Long.MIN_VALUE));
+        // The shortest decimal of a double is the one of at most 15 digits that it was made from.
+        yield new Value.Num(BigDecimal.valueOf(number));
+      }
+      case BOOL -> new Value.Bool(key == 1);
+      case DATETIME -> new Value.Moment(Instant.EPOCH.plus(key, ChronoUnit.MICROS));
+      case KEYWORD -> throw new IllegalArgumentException("keywords have terms");
+    };
   }
 
   /** Whether the key says all about the moment. */

@@ -94,6 +94,25 @@ record LeafQuery(
     return new LeafQuery(field, type, Kind.EXISTS, List.of(), List.of(), List.of());
   }
 
+  /** The rows that have any value of the declared type. */
+  static LeafQuery anyKey(FieldPath field, FieldType type) {
+    var all = new Range(Long.MIN_VALUE, Long.MAX_VALUE);
+    return type == FieldType.KEYWORD
+        ? prefix(field, "")
+        : new LeafQuery(field, type, Kind.NUMBERS, List.of(all), List.of(), List.of());
+  }
+
+  /** The rows with a keyword that begins with a text. */
+  static LeafQuery prefix(FieldPath field, String prefix) {
+    byte[] from = prefix.getBytes(StandardCharsets.UTF_8);
+    byte[] to = Arrays.copyOf(from, from.length + 1);
+    // UTF-8 never has this byte.
+    to[from.length] = (byte) 0xFF;
+    var range = new TermRange(from, true, Optional.of(to), false);
+    return new LeafQuery(
+        field, FieldType.KEYWORD, Kind.TERMS, List.of(), List.of(), List.of(range));
+  }
+
   static LeafQuery compare(FieldPath field, FieldType type, Operator operator, Value operand) {
     return of(field, type, operator, List.of(operand));
   }

@@ -1,5 +1,6 @@
 package io.vecraft.index.metadata;
 
+import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.index.filter.MetadataSchema;
 import io.vecraft.index.memory.BlobFile;
@@ -13,6 +14,8 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.roaringbitmap.BitmapContainer;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -187,20 +190,54 @@ public final class MetadataIndex {
 
   /** Which rows match or may match a filter; the filter's fields may be undeclared. */
   public Candidates plan(Filter filter) {
+    return plan(filter, condition -> Optional.empty());
+  }
+
+  /**
+   * As {@link #plan(Filter)}, with the help of other indexes.
+   *
+   * @param known the rows of a condition on ids or words, where the caller has looked them up
+   */
+  public Candidates plan(Filter filter, Function<Filter, Optional<RoaringBitmap>> known) {
     State now = state;
     int tailCount = now.tail.count();
-    FilterPlan plan = FilterPlan.of(filter, now.schema);
+    FilterPlan plan = new FilterPlanner(now.schema, known).plan(filter);
+    return candidates(plan, blocks(now, tailCount), IndexBlock::added, now.tail.bound(tailCount));
+  }
+
+  /**
+   * As {@link #plan(Filter, Function)}, for the rows below {@code bound} of a shard without index.
+   */
+  public static Candidates planWithoutFields(
+      Filter filter, Function<Filter, Optional<RoaringBitmap>> known, int bound) {
+    List<IndexBlock> blocks =
+        IntStream.range(0, Math.ceilDiv(bound, Bits.BLOCK_ROWS))
+            .mapToObj(number -> new IndexBlock(number, List.of(), Optional.empty(), 0))
+            .toList();
+    return candidates(
+        new FilterPlanner(MetadataSchema.EMPTY, known).plan(filter),
+        blocks,
+        block -> Bits.first(bound - (block.number() << 16)),
+        bound);
+  }
+
+  /** The keys of a field; empty if the schema does not declare it. */
+  public Optional<FieldColumn> column(FieldPath field, MetadataSchema schema) {
+    return schema.type(field).map(type -> new FieldColumn(state.segments, field, type));
+  }
+
+  private static Candidates candidates(
+      FilterPlan plan, List<IndexBlock> blocks, Function<IndexBlock, long[]> added, int bound) {
     RoaringBitmap possible = new RoaringBitmap();
     RoaringBitmap certain = new RoaringBitmap();
     boolean exact = true;
-    for (IndexBlock block : blocks(now, tailCount)) {
-      Bits bits = block.evaluate(plan, block.added());
+    for (IndexBlock block : blocks) {
+      Bits bits = block.evaluate(plan, added.apply(block));
       append(possible, block.number(), bits.possible());
       append(certain, block.number(), bits.certain());
       exact &= bits.isExact() || Arrays.equals(bits.certain(), bits.possible());
     }
-    return new Candidates(
-        possible, exact ? possible : certain, now.tail.bound(tailCount), plan.narrows());
+    return new Candidates(possible, exact ? possible : certain, bound, plan.narrows());
   }
 
   private static List<IndexBlock> blocks(State state, int tailCount) {

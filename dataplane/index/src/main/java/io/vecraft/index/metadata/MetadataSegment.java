@@ -2,6 +2,7 @@ package io.vecraft.index.metadata;
 
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.filter.FieldType;
+import io.vecraft.index.filter.Filter.Value;
 import io.vecraft.index.memory.BlobFile;
 import io.vecraft.index.metadata.LeafQuery.Edge;
 import java.lang.foreign.MemorySegment;
@@ -171,6 +172,62 @@ final class MetadataSegment {
     }
   }
 
+  /** The keys of a field; empty if it was not declared when these rows were indexed. */
+  Optional<Keys> keys(FieldPath path, FieldType type) {
+    return find(path, type).map(Keys::new);
+  }
+
+  /** The keys of one field in ascending order, each with a range of entries. */
+  final class Keys {
+    private final Field field;
+
+    private Keys(Field field) {
+      this.field = field;
+      verify(field.atKeys, field.bytes);
+    }
+
+    int count() {
+      return field.keys;
+    }
+
+    int entries() {
+      return field.entries;
+    }
+
+    /** The first entry of a key; that of {@link #count} is the end. */
+    int start(int key) {
+      return MetadataSegment.this.start(field, key);
+    }
+
+    /** The row of an entry within the block. */
+    int row(int entry) {
+      return data.get(CHAR, field.atRows + 2L * entry);
+    }
+
+    /** What a key means in a row that is not {@link #inexact}. */
+    Value value(int key) {
+      return field.type == FieldType.KEYWORD
+          ? new Value.Text(new String(term(field, key), StandardCharsets.UTF_8))
+          : FieldKeys.value(field.type, data.get(LONG, field.atKeys + 8L * key));
+    }
+
+    /** The rows with values that have no key. */
+    long[] irregular() {
+      return bits(field.atBits + 8L * words);
+    }
+
+    /** The rows with values that may share their key with other values. */
+    long[] inexact() {
+      return bits(field.atBits + 16L * words);
+    }
+
+    private long[] bits(long at) {
+      long[] bits = new long[Bits.WORDS];
+      orBits(at, bits);
+      return bits;
+    }
+  }
+
   private Optional<Field> find(FieldPath path, FieldType type) {
     for (Field field : fields) {
       if (field.type == type && field.path.equals(path)) {
@@ -293,6 +350,13 @@ final class MetadataSegment {
         Byte.toUnsignedInt(wanted.get(BYTE, mismatch)));
   }
 
+  private byte[] term(Field field, int key) {
+    int from = termStart(field, key);
+    byte[] term = new byte[data.get(INT, field.atKeys + 4L * key) - from];
+    MemorySegment.copy(data, BYTE, field.atKeys + 4L * field.keys + from, term, 0, term.length);
+    return term;
+  }
+
   private int termStart(Field field, int key) {
     return key == 0 ? 0 : data.get(INT, field.atKeys + 4L * (key - 1));
   }
@@ -379,9 +443,7 @@ final class MetadataSegment {
         return;
       }
       if (field.type == FieldType.KEYWORD) {
-        int from = termStart(field, key);
-        term = new byte[data.get(INT, field.atKeys + 4L * key) - from];
-        MemorySegment.copy(data, BYTE, field.atKeys + 4L * field.keys + from, term, 0, term.length);
+        term = term(field, key);
       } else {
         number = data.get(LONG, field.atKeys + 8L * key);
       }

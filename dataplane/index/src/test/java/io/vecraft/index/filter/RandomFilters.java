@@ -193,6 +193,7 @@ public final class RandomFilters {
                   + "\":"
                   + json(c.value())
                   + "}");
+      default -> throw new IllegalArgumentException("not a comparison: " + filter);
     };
   }
 
@@ -244,6 +245,7 @@ public final class RandomFilters {
                 case LTE -> " <= ";
               }
               + sql(c.value());
+      default -> throw new IllegalArgumentException("not a comparison: " + filter);
     };
   }
 

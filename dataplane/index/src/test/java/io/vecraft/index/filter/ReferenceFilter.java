@@ -46,6 +46,7 @@ public final class ReferenceFilter {
               .anyMatch(v ->
                   in.values().stream()
                       .anyMatch(o -> compares(v, Operator.EQ, o, schema, in.field())));
+      default -> throw new IllegalArgumentException("not a comparison: " + filter);
     };
   }
 

@@ -5,7 +5,10 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.index.filter.Filter.Words.Match;
+import io.vecraft.index.filter.GeoArea;
 import io.vecraft.index.filter.JsonNumbers;
+import io.vecraft.index.filter.LikePattern;
 import io.vecraft.proto.storage.Decimal;
 import io.vecraft.proto.storage.FilterNode;
 import io.vecraft.proto.storage.FilterValue;
@@ -18,7 +21,7 @@ import java.util.List;
 
 /** Filters as messages: a tree comes back equal to the one that was sent. */
 public final class WireFilters {
-  /** Levels of a tree; a parsed filter has at most half as many. */
+  /** Levels of a tree; a parsed filter has fewer. */
   static final int DEPTH_MAX = 80;
 
   private static final int UNSCALED_BYTES_MAX = 512;
@@ -49,8 +52,49 @@ public final class WireFilters {
       }
       case Filter.Exists(FieldPath field) ->
           node.setKind(FilterNode.Kind.EXISTS).addAllField(field.keys());
+      case Filter.AtLeast(int count, List<Filter> parts) -> {
+        node.setKind(FilterNode.Kind.AT_LEAST).setCount(count);
+        parts.forEach(part -> node.addParts(toWire(part)));
+      }
+      case Filter.Except(FieldPath field, List<Filter.Value> values) -> {
+        node.setKind(FilterNode.Kind.EXCEPT).addAllField(field.keys());
+        values.forEach(value -> node.addValues(toWire(value)));
+      }
+      case Filter.Like(FieldPath field, String pattern) ->
+          node.setKind(FilterNode.Kind.LIKE).addAllField(field.keys()).setText(pattern);
+      case Filter.Words words ->
+          node.setKind(kind(words.match()))
+              .addAllField(words.field().keys())
+              .setText(words.words())
+              .setLanguage(words.language())
+              .setRevision(words.revision());
+      case Filter.Null(FieldPath field) ->
+          node.setKind(FilterNode.Kind.IS_NULL).addAllField(field.keys());
+      case Filter.Size(FieldPath field, Filter.Operator operator, int size) ->
+          node.setKind(FilterNode.Kind.SIZE)
+              .addAllField(field.keys())
+              .setOperator(operator(operator))
+              .setCount(size);
+      case Filter.ElemMatch(FieldPath field, Filter part, boolean ofValues) ->
+          node.setKind(ofValues ? FilterNode.Kind.ELEMENT_VALUE : FilterNode.Kind.ELEMENT_OBJECT)
+              .addAllField(field.keys())
+              .addParts(toWire(part));
+      case Filter.Geo(FieldPath field, GeoArea area) ->
+          node.setKind(FilterNode.Kind.GEO)
+              .addAllField(field.keys())
+              .setArea(WireAreas.toWire(area));
+      case Filter.Ids(List<String> ids) -> node.setKind(FilterNode.Kind.IDS).addAllIds(ids);
+      case Filter.HasVector(String name) -> node.setKind(FilterNode.Kind.HAS_VECTOR).setText(name);
     }
     return node.build();
+  }
+
+  private static FilterNode.Kind kind(Match match) {
+    return switch (match) {
+      case ALL -> FilterNode.Kind.ALL_WORDS;
+      case ANY -> FilterNode.Kind.ANY_WORD;
+      case PHRASE -> FilterNode.Kind.PHRASE;
+    };
   }
 
   private static FilterNode.Operator operator(Filter.Operator operator) {
@@ -114,10 +158,26 @@ public final class WireFilters {
         require(node.getValuesCount() == 1, "a comparison has one value");
         yield new Filter.Compare(field(node), operator(node), fromWire(node.getValues(0)));
       }
-      case IN ->
-          new Filter.In(
-              field(node), node.getValuesList().stream().map(WireFilters::fromWire).toList());
+      case IN -> new Filter.In(field(node), values(node));
       case EXISTS -> new Filter.Exists(field(node));
+      case AT_LEAST -> new Filter.AtLeast(count(node), parts(node, depth));
+      case EXCEPT -> new Filter.Except(field(node), values(node));
+      case LIKE -> like(node);
+      case ALL_WORDS -> words(node, Match.ALL);
+      case ANY_WORD -> words(node, Match.ANY);
+      case PHRASE -> words(node, Match.PHRASE);
+      case IS_NULL -> new Filter.Null(field(node));
+      case SIZE -> new Filter.Size(field(node), operator(node), count(node));
+      case ELEMENT_OBJECT, ELEMENT_VALUE -> {
+        require(node.getPartsCount() == 1, "has no single condition on an element");
+        yield new Filter.ElemMatch(
+            field(node),
+            fromWire(node.getParts(0), depth + 1),
+            node.getKind() == FilterNode.Kind.ELEMENT_VALUE);
+      }
+      case GEO -> geo(node);
+      case IDS -> new Filter.Ids(node.getIdsList());
+      case HAS_VECTOR -> new Filter.HasVector(node.getText());
       case KIND_UNSPECIFIED -> throw invalid("has a node of an unknown kind");
       case UNRECOGNIZED ->
           throw OlderProcess.doesNotKnow(OlderProcess.EITHER, "filter kind " + node.getKindValue());
@@ -128,9 +188,49 @@ public final class WireFilters {
     return node.getPartsList().stream().map(part -> fromWire(part, depth + 1)).toList();
   }
 
-  private static FieldPath field(FilterNode node) {
+  private static List<Filter.Value> values(FilterNode node) {
+    return node.getValuesList().stream().map(WireFilters::fromWire).toList();
+  }
+
+  private static int count(FilterNode node) {
+    require(node.getCount() >= 0, "has a count out of range");
+    return node.getCount();
+  }
+
+  private static Filter words(FilterNode node, Match match) {
+    return new Filter.Words(
+        field(node), match, node.getText(), node.getLanguage(), node.getRevision());
+  }
+
+  private static Filter like(FilterNode node) {
     try {
-      return new FieldPath(node.getFieldList());
+      var unused = new LikePattern(node.getText());
+      return new Filter.Like(field(node), node.getText());
+    } catch (IllegalArgumentException e) {
+      throw invalid("has a pattern that is none: " + e.getMessage());
+    }
+  }
+
+  private static Filter geo(FilterNode node) {
+    try {
+      return new Filter.Geo(field(node), WireAreas.fromWire(node.getArea()));
+    } catch (IllegalArgumentException e) {
+      throw invalid("has an area that is none: " + e.getMessage());
+    }
+  }
+
+  private static FieldPath field(FilterNode node) {
+    return field(node.getFieldList());
+  }
+
+  /**
+   * The path of keys from the outside in.
+   *
+   * @throws VecraftException {@code invalid_argument} when there are none or too many
+   */
+  public static FieldPath field(List<String> keys) {
+    try {
+      return new FieldPath(keys);
     } catch (IllegalArgumentException e) {
       throw invalid("has a field that is none: " + e.getMessage());
     }

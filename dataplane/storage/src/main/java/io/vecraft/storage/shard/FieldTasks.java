@@ -1,26 +1,135 @@
 package io.vecraft.storage.shard;
 
 import io.vecraft.common.Deadline;
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.index.filter.FieldPath;
+import io.vecraft.index.filter.Filter;
+import io.vecraft.index.filter.Filter.Value;
+import io.vecraft.index.filter.MetadataSchema;
+import io.vecraft.index.filter.Values;
+import io.vecraft.index.metadata.FieldColumn;
 import io.vecraft.proto.storage.FacetCounts;
 import io.vecraft.proto.storage.FacetTask;
 import io.vecraft.proto.storage.FieldValues;
+import io.vecraft.proto.storage.Matches;
 import io.vecraft.proto.storage.OrderTask;
 import io.vecraft.proto.storage.SortedIds;
 import io.vecraft.proto.storage.ValuesTask;
+import io.vecraft.storage.read.WireFilters;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.ObjLongConsumer;
+import org.roaringbitmap.RoaringBitmap;
 
-/** The tasks of a query that read fields of the metadata. */
+/** The tasks of a query that read fields: facets, order and values. Used by one thread. */
 final class FieldTasks {
-  FieldTasks(ShardState state, long asOf, Deadline deadline) {}
+  private final ShardState state;
+  private final long asOf;
+  private final Deadline deadline;
+
+  /** The facets and the order of one query have the same records, which are found once. */
+  private final Map<Matches, MatchingRows> found = new HashMap<>();
+
+  FieldTasks(ShardState state, long asOf, Deadline deadline) {
+    this.state = state;
+    this.asOf = asOf;
+    this.deadline = deadline;
+  }
 
   FacetCounts facet(FacetTask task) {
-    throw new UnsupportedOperationException("facet");
+    FieldPath field = WireFilters.field(task.getFieldList());
+    MatchingRows matches = matches(task.getMatches());
+    return FacetTable.count(counter -> report(field, matches, counter));
+  }
+
+  private void report(FieldPath field, MatchingRows matches, ObjLongConsumer<Value> counter) {
+    MetadataSchema schema = state.schema();
+    RoaringBitmap unread = matches.all();
+    Optional<FieldColumn> column = state.metadata().flatMap(index -> index.column(field, schema));
+    if (column.isPresent()) {
+      FieldColumn.Visitor visitor =
+          (value, rows, count) -> {
+            matches.step();
+            counter.accept(value, count);
+          };
+      unread = column.get().visit(unread, false, visitor);
+    }
+    var reader = new Values(List.of(field), schema);
+    unread.forEach((int row) -> {
+      matches.step();
+      distinctValues(reader, row).forEach(value -> counter.accept(value, 1));
+    });
   }
 
   SortedIds order(OrderTask task) {
-    throw new UnsupportedOperationException("order");
+    MatchingRows matches = matches(task.getMatches());
+    if (task.getKeysCount() > 0) {
+      return new FieldSort(state, matches, task.getKeysList(), task.getLimit()).run();
+    }
+    var sorted = SortedIds.newBuilder();
+    Iterator<Integer> rows = state.reads().byId(matches, Optional.empty(), task.getLimit(), asOf);
+    while (rows.hasNext()) {
+      byte[] id = state.payloads().id(state.rows().payload(rows.next()));
+      sorted.addEntriesBuilder().setId(new String(id, StandardCharsets.UTF_8));
+    }
+    return sorted.build();
   }
 
   FieldValues values(ValuesTask task) {
-    throw new UnsupportedOperationException("values");
+    FieldPath field = WireFilters.field(task.getFieldList());
+    var reader = new Values(List.of(field), state.schema());
+    String work = "reading the values of field " + field;
+    var values = FieldValues.newBuilder();
+    long chars = 0;
+    for (String id : task.getIdsList()) {
+      deadline.check(work);
+      int row = state.reads().visibleRow(id.getBytes(StandardCharsets.UTF_8), asOf);
+      if (row == VersionTable.NONE) {
+        continue;
+      }
+      FieldValues.Entry.Builder entry = values.addEntriesBuilder().setId(id);
+      for (Value value : distinctValues(reader, row)) {
+        entry.addValues(WireFilters.toWire(value));
+        // A value takes room even if it is short.
+        chars += Long.BYTES + FacetTable.chars(value);
+      }
+      if (chars > FacetTable.CHARS_MAX) {
+        throw new VecraftException(
+            ErrorCode.INVALID_ARGUMENT,
+            ("the values of field %s in the candidates have more than %d characters; use a field"
+                    + " with shorter values, or fewer candidates")
+                .formatted(field, FacetTable.CHARS_MAX),
+            "group_by");
+      }
+    }
+    return values.build();
+  }
+
+  private Iterable<Value> distinctValues(Values reader, int row) {
+    List<Value> values =
+        reader.read(state.payloads().metadata(state.rows().payload(row))).getFirst();
+    return values.size() < 2 ? values : new LinkedHashSet<>(values);
+  }
+
+  private MatchingRows matches(Matches matches) {
+    return found.computeIfAbsent(matches, this::find);
+  }
+
+  private MatchingRows find(Matches matches) {
+    Optional<Filter> filter =
+        matches.hasFilter()
+            ? Optional.of(WireFilters.fromWire(matches.getFilter()))
+            : Optional.empty();
+    var rows = new MatchingRows(state, filter, asOf, deadline);
+    if (matches.hasText()) {
+      rows.restrictTo(new TextTasks(state, asOf, deadline).rows(matches.getText()));
+    }
+    return rows;
   }
 }

@@ -10,20 +10,28 @@ import org.roaringbitmap.PeekableIntIterator;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * A filter over the rows of a shard: which rows the metadata index lets through, and the matcher
- * for those that it cannot decide. Rows from {@link #bound()} on are not covered by the index.
+ * A filter over the rows of a shard: which rows the indexes of fields, ids and text let through,
+ * and the matcher for those that they cannot decide. Rows from {@link #bound()} on are not covered
+ * by the index.
  */
 final class Narrowing {
   private final ShardState state;
+  private final RowConditions conditions;
   private final FilterMatcher matcher;
   private final Optional<Candidates> candidates;
 
   /** Answers for the rows that are visible at {@code asOf}. */
   Narrowing(ShardState state, Filter filter, long asOf, Deadline deadline) {
     this.state = state;
-    this.matcher = FilterMatcher.of(filter, state.schema());
+    this.conditions = new RowConditions(state, asOf, deadline);
+    this.matcher = FilterMatcher.of(filter, state.schema(), conditions);
     Optional<MetadataIndex> index = state.metadata();
-    this.candidates = index.map(i -> i.plan(filter));
+    if (index.isEmpty() && conditions.hasRows()) {
+      int end = state.rows().firstAbove(asOf);
+      this.candidates = Optional.of(MetadataIndex.planWithoutFields(filter, conditions::rows, end));
+    } else {
+      this.candidates = index.map(i -> i.plan(filter, conditions::rows));
+    }
   }
 
   /** Whether the record version of a row matches; visibility is another question. */
@@ -36,7 +44,11 @@ final class Narrowing {
         return false;
       }
     }
-    return matcher.matches(state.payloads().metadata(state.rows().payload(row)));
+    byte[] metadata =
+        matcher.readsMetadata()
+            ? state.payloads().metadata(state.rows().payload(row))
+            : PayloadLog.EMPTY;
+    return matcher.matches(metadata, row);
   }
 
   /** Rows below it are narrowed. */
@@ -47,6 +59,21 @@ final class Narrowing {
   /** The rows below {@link #bound()} that may match, ascending. */
   PeekableIntIterator possible() {
     return candidates.map(Candidates::possible).orElseGet(RoaringBitmap::new).getIntIterator();
+  }
+
+  /** A new set of all rows below {@code end} that may match. */
+  RoaringBitmap possibleBelow(int end) {
+    RoaringBitmap rows = RoaringBitmap.bitmapOfRange(0, end);
+    candidates.ifPresent(narrowed -> rows.and(narrowed.possible()));
+    if (bound() < end) {
+      rows.add(bound(), (long) end);
+    }
+    return rows;
+  }
+
+  /** How many records the filter names by their ids. */
+  long foundById() {
+    return conditions.foundById();
   }
 
   /** How many of the rows below {@code end} may match. */

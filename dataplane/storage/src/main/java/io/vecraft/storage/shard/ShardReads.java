@@ -1,6 +1,7 @@
 package io.vecraft.storage.shard;
 
 import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Iterators;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.vecraft.common.Deadline;
@@ -17,8 +18,10 @@ import io.vecraft.storage.read.VersionPage;
 import io.vecraft.storage.read.VersionView;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -36,8 +39,8 @@ public final class ShardReads {
   /** About what a record takes on the heap without its contents. */
   private static final int VIEW_BYTES = 128;
 
-  /** How long a read without a deadline waits for the text index. */
-  private static final long TEXT_WAIT_MS = 60_000;
+  /** Scrolls and counts come without a deadline; this one only ends what would never end. */
+  private static final long NO_DEADLINE_MS = 3_600_000;
 
   private final ShardState state;
   private final VersionTable rows;
@@ -75,38 +78,60 @@ public final class ShardReads {
   /** Records by ascending id after {@code afterId}. */
   public List<RecordView> scroll(
       Optional<Filter> filter, Optional<String> afterId, int limit, long stamp, Include include) {
-    List<RecordView> found = new ArrayList<>();
-    Optional<Narrowing> narrowing = filter.map(f -> narrowing(f, stamp));
-    Optional<byte[]> after = afterId.map(id -> id.getBytes(StandardCharsets.UTF_8));
     Iterator<Integer> matches =
-        narrowing
-            .flatMap(n -> FewMatches.rows(state, n, after, limit, stamp))
-            .map(List::iterator)
-            .orElseGet(() -> walk(narrowing, after, stamp));
+        byId(
+            new MatchingRows(state, filter, stamp, Deadline.afterMillis(NO_DEADLINE_MS)),
+            afterId.map(id -> id.getBytes(StandardCharsets.UTF_8)),
+            limit,
+            stamp);
+    List<RecordView> found = new ArrayList<>();
     var large = new LargeRecords();
-    while (found.size() < limit && !large.fillPage() && matches.hasNext()) {
+    while (!large.fillPage() && matches.hasNext()) {
       found.add(view(matches.next(), include));
       large.add(found.getLast());
     }
     return found;
   }
 
-  /** The visible rows that match, in the order of all ids. */
-  private Iterator<Integer> walk(
-      Optional<Narrowing> narrowing, Optional<byte[]> after, long stamp) {
+  /** The rows of the first {@code limit} matching records by id above {@code after}. */
+  Iterator<Integer> byId(MatchingRows matches, Optional<byte[]> after, int limit, long stamp) {
+    return matches.areFew(limit)
+        ? sorted(matches, after, limit, stamp)
+        : Iterators.limit(walk(matches, after, stamp), limit);
+  }
+
+  private Iterator<Integer> walk(MatchingRows matches, Optional<byte[]> after, long stamp) {
     IdOrder.Cursor cursor = order.above(after, rows.firstAbove(stamp));
     return new AbstractIterator<>() {
       @Override
       protected @Nullable Integer computeNext() {
         for (var entry = cursor.next(); entry.isPresent(); entry = cursor.next()) {
+          matches.step();
           int row = visibleRow(entry.get().id(), stamp);
-          if (row != NONE && (narrowing.isEmpty() || narrowing.get().matches(row))) {
+          if (row != NONE && matches.possible().contains(row) && matches.accepts(row)) {
             return row;
           }
         }
         return endOfData();
       }
     };
+  }
+
+  private Iterator<Integer> sorted(
+      MatchingRows matches, Optional<byte[]> after, int limit, long stamp) {
+    var first =
+        new Smallest<Map.Entry<byte[], Integer>>(
+            limit, Map.Entry.comparingByKey(Arrays::compareUnsigned));
+    for (int row : matches.possible()) {
+      if (rows.visible(row, stamp)) {
+        byte[] id = payloads.id(rows.payload(row));
+        if ((after.isEmpty() || Arrays.compareUnsigned(id, after.get()) > 0)
+            && matches.accepts(row)) {
+          first.offer(Map.entry(id, row));
+        }
+      }
+    }
+    return first.sorted().stream().map(Map.Entry::getValue).iterator();
   }
 
   /** Records by ascending version, those of one version in the order of their operations. */
@@ -136,7 +161,8 @@ public final class ShardReads {
     if (filter.isEmpty()) {
       return end == 0 ? 0 : rows.live(end - 1);
     }
-    Narrowing narrowing = narrowing(filter.get(), stamp);
+    Narrowing narrowing =
+        new Narrowing(state, filter.get(), stamp, Deadline.afterMillis(NO_DEADLINE_MS));
     long count = 0;
     PeekableIntIterator possible = narrowing.possible();
     while (possible.hasNext()) {
@@ -154,10 +180,6 @@ public final class ShardReads {
       }
     }
     return count;
-  }
-
-  private Narrowing narrowing(Filter filter, long stamp) {
-    return new Narrowing(state, filter, stamp, Deadline.afterMillis(TEXT_WAIT_MS));
   }
 
   /**
@@ -292,6 +314,7 @@ public final class ShardReads {
         include.vector() ? state.named().read(row) : List.of());
   }
 
+  /** The row of a record at a stamp, or {@link VersionTable#NONE}. */
   int visibleRow(byte[] id, long stamp) {
     int row = state.ids().find(id);
     while (row != NONE && rows.begin(row) > stamp) {

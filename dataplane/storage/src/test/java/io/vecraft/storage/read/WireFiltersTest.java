@@ -8,6 +8,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.index.filter.FilterParser;
 import io.vecraft.proto.storage.FilterNode;
 import java.math.BigDecimal;
 import java.time.Instant;
@@ -28,6 +29,45 @@ class WireFiltersTest {
       FilterNode sent = FilterNode.parseFrom(WireFilters.toWire(filter).toByteArray());
       assertThat(WireFilters.fromWire(sent)).isEqualTo(filter).hasToString(filter.toString());
     }
+  }
+
+  @Test
+  void everyOperatorComesBackEqualAsAKindThatOlderProcessesRefuse() throws Exception {
+    String point = "{'lat':1.5,'lon':-2}";
+    String ring = "[" + point + ",{'lat':3,'lon':4},{'lat':5,'lon':0}]";
+    var filters = new ArrayList<Filter>();
+    for (String json :
+        List.of(
+            "{'$at_least':{'n':1,'of':[{'a':1},{'b':2}]}}",
+            "{'$ids':['a','b']}",
+            "{'$has_vector':'image'}",
+            "{'a':{'$except':[1,'x']}}",
+            "{'a':{'$contains':'5%'}}",
+            "{'a':{'$text':'x y'}}",
+            "{'a':{'$text_any':'x y'}}",
+            "{'a':{'$null':true}}",
+            "{'a':{'$size':{'$lt':3}}}",
+            "{'a':{'$elem_match':{'b':1}}}",
+            "{'a':{'$elem_match':{'$gt':1}}}",
+            "{'a':{'$geo':{'box':{'south':1,'west':4,'north':2,'east':3}}}}",
+            "{'a':{'$geo':{'center':" + point + ",'radius_m':7}}}",
+            "{'a':{'$geo':{'polygon':" + ring + ",'holes':[" + ring + "]}}}")) {
+      filters.add(FilterParser.fromJson(json.replace('\'', '"')));
+    }
+    filters.add(
+        new Filter.Words(FieldPath.parse("a"), Filter.Words.Match.PHRASE, "x", "german", 1));
+    for (Filter filter : filters) {
+      FilterNode sent = FilterNode.parseFrom(WireFilters.toWire(filter).toByteArray());
+      assertThat(WireFilters.fromWire(sent)).isEqualTo(filter).hasToString(filter.toString());
+      assertThat(sent.getKindValue()).isGreaterThan(FilterNode.Kind.EXISTS_VALUE);
+    }
+  }
+
+  @Test
+  void anAnalysisOfALaterReleaseIsRefused() {
+    var words = new Filter.Words(FieldPath.parse("a"), Filter.Words.Match.ALL, "x", "", 99);
+    assertThatThrownBy(() -> FilterWords.of(words))
+        .hasMessageContainingAll("older than its caller", "revision 99");
   }
 
   private static Filter filter(Random random, int depth) {
