@@ -10,6 +10,7 @@ import pathlib
 import subprocess
 import sys
 
+import everything
 import java_client
 from server import Server, work_directory
 from surface import broken, surface
@@ -53,8 +54,12 @@ def main() -> None:
             kept = HERE / "api" / version
             check_names(kept, names)
             check_python(kept, program, server.endpoint, work / version)
+            everything.create(server)
+            everything.check_python(work / version / "gateway/clients/python/src", server.endpoint)
             if (kept / "java.tar.xz").exists():
                 java_client.check(kept, program, work / version / "java")
+                java_client.check_everything(work / version / "java", server.endpoint)
+            everything.drop(server)
             print(f"The clients of {version} work.")
         server.stop()
 

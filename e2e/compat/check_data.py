@@ -14,6 +14,7 @@ import time
 from collections.abc import Iterable
 
 from answers import TEN_YEARS_S, Answered, ask_again, ask_all, load
+from everything import gains_text_search
 from imports import resume_import
 from server import Server, work_directory
 from unpacking import unpack
@@ -82,6 +83,7 @@ class OldData:
             shutil.rmtree(path) if path.is_dir() else path.unlink(missing_ok=True)
         replayed = self._start("killed", YEAR_MS)
         _compare("out of the journal alone", replayed, now)
+        _fail("text search by a change", gains_text_search(replayed))
         replayed.stop()
 
     def _restore(self, snapshot: str, before: Iterable[Answered]) -> None:

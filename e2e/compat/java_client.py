@@ -36,9 +36,7 @@ def keep(checkout: pathlib.Path, kept: pathlib.Path) -> None:
 def check(kept: pathlib.Path, program: str, work: pathlib.Path) -> None:
     """Runs the released tests with the released jar, against servers of the program."""
     unpack(kept / "java.tar.xz", work)
-    libraries = (CHECKOUT / "gateway/program/target/test.classpath").read_text().split(os.pathsep)
-    foreign = [jar for jar in libraries if not pathlib.Path(jar).name.startswith("vecraft-")]
-    path = os.pathsep.join([str(work / "classes"), str(work / "client.jar"), *foreign])
+    path = _class_path(work)
     sources = [*work.glob("*.java"), *(HERE / "java").rglob("*.java")]
     subprocess.run([_tool("javac"), "-cp", path, "-d", work / "classes", *sources], check=True)
     junit = "org.junit.platform.console.ConsoleLauncher execute --disable-banner --details=summary"
@@ -55,6 +53,19 @@ def check(kept: pathlib.Path, program: str, work: pathlib.Path) -> None:
     ]
     if subprocess.run([*java, *junit.split(), *options, *select], cwd=work).returncode:
         raise SystemExit(f"The Java client of {kept.name} fails against this server.")
+
+
+def check_everything(work: pathlib.Path, endpoint: str) -> None:
+    """After check(): the released jar lists and reads the collections of everything.py."""
+    java = [_tool("java"), "-XX:TieredStopAtLevel=1", "-cp", _class_path(work)]
+    if subprocess.run([*java, "io.vecraft.compat.Everything", endpoint]).returncode:
+        raise SystemExit(f"The Java client in {work} fails on the collections of this release.")
+
+
+def _class_path(work: pathlib.Path) -> str:
+    libraries = (CHECKOUT / "gateway/program/target/test.classpath").read_text().split(os.pathsep)
+    foreign = [jar for jar in libraries if not pathlib.Path(jar).name.startswith("vecraft-")]
+    return os.pathsep.join([str(work / "classes"), str(work / "client.jar"), *foreign])
 
 
 def names(checkout: pathlib.Path) -> Iterator[str]:

@@ -54,6 +54,8 @@ def test_collections_writing_search_and_consistency(
 
     printed = follow("writing.md", reader)
     assert ids(printed["Upserts"]) == ["dune", "emma"]
+    assert ids(printed["Named vectors"]) == ["sand"]
+    shared_server.call("DELETE", "/v1/collections/articles")
     assert matching(shared_server, BOOKS) == {"dune": {"year": 1965}, "solaris": {}}
 
     assert ids(follow("vector-search.md", reader)["Vector search"]) == ["dune", "solaris"]

@@ -111,7 +111,7 @@ def test_ordinary_ids_are_in_the_path() -> None:
     assert methods == ["GET", "PATCH", "DELETE", "GET"] * len(ids)
 
 
-@pytest.mark.parametrize("name", ["..", ".", "", "a/b", "A", "a\n", "a" * 64, "é", None, 7, "-a"])
+@pytest.mark.parametrize("name", ["..", ".", "", "a/b", "a.b", "a\n", "é" * 128, None, 7, "a?b"])
 def test_other_collection_names_are_refused_before_sending(name: Any) -> None:
     server = Server(ok(WRITTEN))
     client = server.client()

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import repeat
 from typing import overload
+from urllib.parse import quote
 
 from . import _show, _values
 from ._call import Answer, Call
@@ -139,7 +140,7 @@ class SearchMany:
         self, queries: Queries, k: int, collection: str | None, options: SearchOptions
     ) -> None:
         name = "default" if collection is None else _values.collection_name(collection)
-        self._path = f"/v1/collections/{name}/search"
+        self._path = f"/v1/collections/{quote(name, safe='')}/search"
         self._queries = queries
         self._fields = fields_of(SearchOptions, options, "search_many")
         self._fields["k"] = _values.whole(k, "k")

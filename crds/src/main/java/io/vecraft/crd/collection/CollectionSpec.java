@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cluster name of the VecraftCluster, in the same namespace
  * @param name of the collection; absent: that of the resource
- * @param vector dimension, metric and encoding
+ * @param vector dimension, metric and encoding; absent: records have no default vector
  * @param embedding converts texts to vectors; absent: records contain their vectors
  * @param schema declared fields of the metadata and their types
  * @param shards how many; cannot be changed
@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * @param index the graph over the vectors
  * @param timeTravelWindowSeconds how long old versions can be read
  * @param deletionPolicy whether records are retained or deleted with the resource
+ * @param textFields fields of the metadata that are searched by their words
+ * @param vectors further vectors of a record, by name
+ * @param ttl the expiry of records; absent: none
  */
 @ValidationRule(
     value = "self.cluster == oldSelf.cluster",
@@ -36,10 +39,26 @@ import org.jspecify.annotations.Nullable;
     value = "has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name == oldSelf.name)",
     message = "the name of a collection cannot be changed")
 @ValidationRule(
-    value = "!has(self.name) || self.name.matches('^[a-z0-9][a-z0-9_-]{0,62}$')",
+    value = "!has(self.name) || self.name.matches(r'^[^[:cntrl:]./\\\\:*?\"<>|]{1,255}$')",
     message =
-        "the name of a collection has 1 to 63 lower case letters, digits, '_' and '-', and starts"
-            + " with a letter or a digit")
+        "the name of a collection has 1 to 255 bytes, without control characters, dots, slashes,"
+            + " backslashes, colons, asterisks, question marks, double quotes, angle brackets and"
+            + " bars")
+@ValidationRule(
+    value = "has(self.vector) == has(oldSelf.vector)",
+    message = "vector cannot be added or removed: add a named vector to vectors")
+@ValidationRule(
+    value = "has(self.vector) || !has(self.embedding)",
+    message = "an embedding needs vector, with its dimension")
+@ValidationRule(
+    value =
+        "!has(oldSelf.textFields) || (has(self.textFields) && oldSelf.textFields.all(f, f in"
+            + " self.textFields))",
+    message = "text fields cannot be removed; they can be added and changed")
+@ValidationRule(
+    value =
+        "!has(oldSelf.vectors) || (has(self.vectors) && oldSelf.vectors.all(v, v in self.vectors))",
+    message = "named vectors cannot be removed; new ones can be added")
 @ValidationRule(
     value = "self.shards == oldSelf.shards",
     message = "the number of shards cannot be changed",
@@ -65,8 +84,9 @@ public record CollectionSpec(
         String cluster,
     @JsonPropertyDescription("Name of the collection; that of the resource when absent.")
         @Nullable String name,
-    @Required @JsonPropertyDescription("Dimension, metric and encoding of the vectors.")
-        VectorSpec vector,
+    @JsonPropertyDescription(
+            "Dimension, metric and encoding of the default vector; records have none when absent.")
+        @Nullable VectorSpec vector,
     @JsonPropertyDescription(
             "Converts texts to vectors; when absent, records contain their vectors. Cannot be"
                 + " changed.")
@@ -94,13 +114,22 @@ public record CollectionSpec(
     @Default("Retain")
         @JsonPropertyDescription(
             "Whether records are retained or deleted with this resource: Retain or Delete.")
-        DeletionPolicy deletionPolicy) {
+        DeletionPolicy deletionPolicy,
+    @JsonPropertyDescription(
+            "Fields of the metadata that are searched by their words. When absent, a new collection"
+                + " without vector or with a local model gets the field text.")
+        Map<String, TextFieldSpec> textFields,
+    @JsonPropertyDescription(
+            "Further vectors of a record, by name; their settings cannot be changed.")
+        Map<String, NamedVectorSpec> vectors,
+    @JsonPropertyDescription("Deletes records when their time has passed.")
+        @Nullable ExpirySpec ttl) {
   private static final long WINDOW_S = 3_600;
 
   public CollectionSpec(
       String cluster,
       @Nullable String name,
-      VectorSpec vector,
+      @Nullable VectorSpec vector,
       @Nullable EmbeddingSpec embedding,
       @Nullable Map<String, FieldType> schema,
       int shards,
@@ -108,7 +137,10 @@ public record CollectionSpec(
       @Nullable StorageSpec storage,
       @Nullable IndexSpec index,
       long timeTravelWindowSeconds,
-      @Nullable DeletionPolicy deletionPolicy) {
+      @Nullable DeletionPolicy deletionPolicy,
+      @Nullable Map<String, TextFieldSpec> textFields,
+      @Nullable Map<String, NamedVectorSpec> vectors,
+      @Nullable ExpirySpec ttl) {
     this.cluster = cluster;
     this.name = name;
     this.vector = vector;
@@ -121,6 +153,9 @@ public record CollectionSpec(
     this.timeTravelWindowSeconds =
         timeTravelWindowSeconds == 0 ? WINDOW_S : timeTravelWindowSeconds;
     this.deletionPolicy = deletionPolicy == null ? DeletionPolicy.RETAIN : deletionPolicy;
+    this.textFields = textFields == null ? Map.of() : Map.copyOf(textFields);
+    this.vectors = vectors == null ? Map.of() : Map.copyOf(vectors);
+    this.ttl = ttl;
   }
 
   /** Converts texts to vectors, where it is configured. */

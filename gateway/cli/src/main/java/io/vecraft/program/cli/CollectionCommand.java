@@ -62,8 +62,8 @@ final class CollectionCommand implements Runnable {
           List.of(
               c.path("name").asText(),
               count(c),
-              c.path("dimension").asText(),
-              c.path("metric").asText(),
+              c.path("dimension").asInt() == 0 ? "-" : c.path("dimension").asText(),
+              c.path("dimension").asInt() == 0 ? "-" : c.path("metric").asText(),
               c.path("shards").asText(),
               schema(c.path("schema"))));
     }
@@ -121,6 +121,23 @@ final class CollectionCommand implements Runnable {
                 + " compact).")
     Map<String, String> index = new LinkedHashMap<>();
 
+    @Option(
+        names = "--text-fields",
+        paramLabel = "FIELDS",
+        description = DefinitionText.TEXT_FIELDS)
+    Optional<String> textFields = Optional.empty();
+
+    @Option(names = "--vectors", paramLabel = "JSON", description = DefinitionText.VECTORS)
+    Optional<String> vectors = Optional.empty();
+
+    @Option(
+        names = "--ttl",
+        paramLabel = "SETTINGS",
+        description =
+            "Expiry of records: field, default_s and paused, such as"
+                + " field=expires_at,default_s=3600; none ends it.")
+    Optional<String> ttl = Optional.empty();
+
     /** The names of these options, for a message. */
     static String options() {
       List<String> names =
@@ -138,6 +155,9 @@ final class CollectionCommand implements Runnable {
       timeTravelSeconds.ifPresent(seconds -> body.put("time_travel_window_s", seconds));
       replicas.ifPresent(count -> body.put("replicas", count));
       pool.ifPresent(name -> body.put("pool", name));
+      textFields.ifPresent(text -> body.set("text_fields", DefinitionText.textFields(text)));
+      vectors.ifPresent(text -> body.set("vectors", DefinitionText.vectors(text)));
+      ttl.ifPresent(text -> body.set("ttl", DefinitionText.ttl(text)));
       if (!index.isEmpty()) {
         ObjectNode settings = body.putObject("index");
         index.forEach((name, value) -> {
@@ -181,7 +201,10 @@ final class CollectionCommand implements Runnable {
     @Parameters(paramLabel = "NAME", description = "Its name.")
     String name = "";
 
-    @Option(names = "--dimension", paramLabel = "N", description = "Dimensions of its vectors.")
+    @Option(
+        names = "--dimension",
+        paramLabel = "N",
+        description = "Dimensions of its vectors. Without it and --embedding, it holds texts.")
     Optional<Integer> dimension = Optional.empty();
 
     @Option(names = "--metric", paramLabel = "METRIC", description = "cosine (default), dot or l2.")
@@ -208,10 +231,6 @@ final class CollectionCommand implements Runnable {
       metric.ifPresent(m -> body.put("metric", m));
       shards.ifPresent(n -> body.put("shards", n));
       embedding.ifPresent(e -> body.set("embedding", embedding(e, dimension)));
-      if (dimension.isEmpty() && embedding.isEmpty()) {
-        throw new UsageException(
-            "give --dimension N, or --embedding hashing for a collection of texts");
-      }
       changeable.addTo(body);
       RestClient.Answer answer = api.send(RestClient.Call.of("PUT", path(name)).body(body));
       if (connection.json) {
@@ -220,6 +239,9 @@ final class CollectionCommand implements Runnable {
         out.line(
             answer.status() == 201 ? "Created collection %s." : "Collection %s already exists.",
             name);
+        if (answer.status() == 201 && answer.body().path("dimension").asInt() == 0) {
+          out.line("It has no default vector; that needs --dimension N or --embedding.");
+        }
       }
       return ExitCodes.OK;
     }
@@ -287,7 +309,8 @@ final class CollectionCommand implements Runnable {
 
   @Command(
       name = "alter",
-      description = "Add fields to the schema, change window, replicas, pool or index.")
+      description =
+          "Add fields, text fields or named vectors; change expiry, window, replicas, pool or index.")
   static final class Alter extends ClientCommand {
     @Parameters(paramLabel = "NAME", description = "Its name.")
     String name = "";

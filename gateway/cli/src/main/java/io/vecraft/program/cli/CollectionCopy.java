@@ -17,7 +17,8 @@ import java.util.UUID;
 
 /**
  * Copies the records of a collection from one server to another, each with the very digits of its
- * vector. Neither collection may be written to by others meanwhile. Not for use by several threads.
+ * vectors. Neither collection may be written to by others meanwhile. Not for use by several
+ * threads.
  */
 final class CollectionCopy {
   private static final int BATCH = 500;
@@ -76,12 +77,14 @@ final class CollectionCopy {
   private void add(JsonParser json, byte[] page) throws IOException {
     body.writeBytes(ids.isEmpty() ? START : new byte[] {','});
     char separator = '{';
+    boolean hasVector = false;
     for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
       json.nextToken();
       int start = (int) json.currentTokenLocation().getByteOffset();
       if (field.equals("id")) {
         ids.add(json.getText());
       }
+      hasVector |= field.equals("vector") || field.equals("vectors");
       json.skipChildren();
       if (field.equals("version")) {
         continue;
@@ -91,7 +94,7 @@ final class CollectionCopy {
       body.write(page, start, (int) json.currentLocation().getByteOffset() - start);
       separator = ',';
     }
-    body.write('}');
+    body.writeBytes((hasVector ? "}" : ",\"vectors\":{}}").getBytes(StandardCharsets.UTF_8));
   }
 
   private void send(ImportWriter writer) {

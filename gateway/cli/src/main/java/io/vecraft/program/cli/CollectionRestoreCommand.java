@@ -1,5 +1,8 @@
 package io.vecraft.program.cli;
 
+import static io.vecraft.program.failure.ShellWords.quoted;
+
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.program.cli.archive.PastServer;
 import io.vecraft.program.cli.archive.SnapshotCommand;
@@ -37,7 +40,10 @@ import picocli.CommandLine.Parameters;
       "The copy has the records of that moment, with new versions and without their history."
     })
 final class CollectionRestoreCommand extends ClientCommand {
-  private static final int NAME_MAX = 63;
+
+  /** The part of a name that the unfinished copy keeps; servers of all releases take the result. */
+  private static final int KEPT_CHARS = 53;
+
   private static final String UNFINISHED = "-restoring";
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -104,15 +110,20 @@ final class CollectionRestoreCommand extends ClientCommand {
 
   private long copy(RestClient archived, RestClient api, String name) throws Exception {
     ObjectNode definition = DefinitionFile.of(archived.get(RestClient.path(collection)));
-    String unfinished =
-        name.substring(0, Math.min(name.length(), NAME_MAX - UNFINISHED.length())) + UNFINISHED;
+    // The copy has the records of the moment: none is deleted, and none gets a time of expiry.
+    Optional<JsonNode> lifetime = Optional.empty();
+    if (definition.get("ttl") instanceof ObjectNode ttl) {
+      lifetime = Optional.ofNullable(ttl.put("paused", true).remove("default_s"));
+    }
+    int kept = Math.min(KEPT_CHARS, name.codePointCount(0, name.length()));
+    String unfinished = name.substring(0, name.offsetByCodePoints(0, kept)) + UNFINISHED;
     var copy = new ImportTarget(api, unfinished);
     if (copy.description().isPresent()) {
       throw new UsageException(
           "collection %s exists: another restore is in progress or was interrupted. If none is in"
                   .formatted(unfinished)
               + " progress, drop it: vecraft collection drop "
-              + unfinished);
+              + quoted(unfinished));
     }
     copy.create(definition);
     long records;
@@ -125,12 +136,25 @@ final class CollectionRestoreCommand extends ClientCommand {
                 .formatted(
                     unfinished, TextFormatter.records(stored), TextFormatter.records(records)));
       }
+      if (lifetime.isPresent()) {
+        ObjectNode change = RestClient.object();
+        change.putObject("ttl").set("default_s", lifetime.get());
+        api.send(RestClient.Call.of("PATCH", RestClient.path(unfinished)).body(change));
+      }
       copy.awaitIndex(new ImportConsole(commandLine().getErr()));
     } catch (Exception e) {
       dropAfter(e, api, unfinished);
       throw e;
     }
     rename(api, definition, unfinished, name);
+    if (definition.has("ttl")) {
+      commandLine()
+          .getErr()
+          .printf(
+              "Expiry is paused in the copy. Resume it with: vecraft collection alter %s --ttl"
+                  + " paused=false%n",
+              quoted(name));
+    }
     return records;
   }
 

@@ -37,6 +37,9 @@ final class DefinitionFile {
         definition.set(name, description.get(name));
       }
     }
+    if (definition.path("dimension").asInt() == 0) {
+      definition.remove("dimension");
+    }
     if (description.path("auto_layout").asBoolean()) {
       ObjectNode index = definition.withObjectProperty("index").deepCopy();
       definition.set("index", index.put("layout", AutoLayout.NAME));

@@ -1,5 +1,7 @@
 package io.vecraft.program.cli;
 
+import static io.vecraft.program.failure.ShellWords.quoted;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.program.cli.connection.ClientCommand;
 import io.vecraft.program.cli.connection.ConsistencyOptions;
@@ -15,6 +17,7 @@ import io.vecraft.program.rest.RestClient;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -36,6 +39,10 @@ import picocli.CommandLine.Parameters;
       "Without --level it reads at level strong: every acknowledged write is included."
     })
 final class ExportCommand extends ClientCommand {
+  private static final byte[] END = "}\n".getBytes(StandardCharsets.UTF_8);
+  private static final byte[] END_WITHOUT_VECTORS =
+      ",\"vectors\":{}}\n".getBytes(StandardCharsets.UTF_8);
+
   @Parameters(index = "0", paramLabel = "COLLECTION", description = "What to export.")
   String collection = "";
 
@@ -63,6 +70,9 @@ final class ExportCommand extends ClientCommand {
 
   @Mixin ConsistencyOptions read = new ConsistencyOptions();
 
+  /** Whether a record without any vector says so, so that an import makes none of its text. */
+  private boolean marksMissing;
+
   @Override
   protected RestClient open() {
     return connection.open(Duration.ofMinutes(1));
@@ -74,6 +84,7 @@ final class ExportCommand extends ClientCommand {
     // As bytes: its warnings are about its number of records, not about the export.
     byte[] described = api.bytes(RestClient.Call.of("GET", RestClient.path(collection)));
     ObjectNode definition = DefinitionFile.of(RestClient.JSON.readTree(described));
+    marksMissing = !noVectors && definition.has("dimension");
     if (file.isPresent()) {
       Path target = file.get().toAbsolutePath();
       Path part = part(target);
@@ -102,7 +113,7 @@ final class ExportCommand extends ClientCommand {
           .printf(
               "Exported %s of %s. Import needs its definition too (metric, schema, ...):"
                   + " vecraft collection describe %s --definition > FILE.collection.json%n",
-              TextFormatter.records(count), collection, collection);
+              TextFormatter.records(count), collection, quoted(collection));
     }
     return ExitCodes.OK;
   }
@@ -176,17 +187,22 @@ final class ExportCommand extends ClientCommand {
   }
 
   /** Writes the records of a page one a line, each with the very bytes of the answer. */
-  private static Page copy(byte[] answer, OutputStream stream) throws IOException {
+  private Page copy(byte[] answer, OutputStream stream) throws IOException {
     var records = new AtomicLong();
     Optional<String> cursor =
         ScrollPage.read(
             answer,
             json -> {
               int start = (int) json.currentTokenLocation().getByteOffset();
-              json.skipChildren();
+              boolean hasVector = false;
+              for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+                hasVector |= name.equals("vector") || name.equals("vectors");
+                json.nextToken();
+                json.skipChildren();
+              }
               int end = (int) json.currentLocation().getByteOffset();
-              stream.write(answer, start, end - start);
-              stream.write('\n');
+              stream.write(answer, start, end - 1 - start);
+              stream.write(hasVector || !marksMissing ? END : END_WITHOUT_VECTORS);
               records.incrementAndGet();
             });
     return new Page(records.get(), cursor);

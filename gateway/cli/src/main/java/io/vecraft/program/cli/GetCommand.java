@@ -69,7 +69,15 @@ final class GetCommand extends ClientCommand {
     String version = record.path("version").asText();
     out.line("id        " + TerminalText.printable(record.path("id").asText()));
     out.line("version   %s (%s)", version, TextFormatter.time(version));
-    out.line("vector    " + vector(record.path("vector")));
+    out.line(
+        "vector    " + (record.path("vector").isEmpty() ? "none" : vector(record.path("vector"))));
+    record
+        .path("vectors")
+        .properties()
+        .forEach(named ->
+            out.line(
+                "vectors.%s  %s",
+                TerminalText.printable(named.getKey()), vector(named.getValue())));
     JsonNode metadata = record.path("metadata");
     if (metadata.isEmpty()) {
       return;
@@ -93,6 +101,12 @@ final class GetCommand extends ClientCommand {
 
   /** The numbers of a short vector, of a longer one how many there are. */
   private static String vector(JsonNode vector) {
+    if (vector.isObject()) {
+      return "sparse, " + vector.path("indices").size() + " indices (--json shows them)";
+    }
+    if (vector.path(0).isArray()) {
+      return vector.size() + " rows (--json shows the numbers)";
+    }
     if (vector.size() > SHORT_VECTOR) {
       return vector.size() + " dimensions (--json shows the numbers)";
     }

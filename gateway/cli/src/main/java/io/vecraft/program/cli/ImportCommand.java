@@ -1,5 +1,7 @@
 package io.vecraft.program.cli;
 
+import static io.vecraft.program.failure.ShellWords.quoted;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.program.cli.connection.ClientCommand;
 import io.vecraft.program.cli.output.ExitCodes;
@@ -153,15 +155,9 @@ final class ImportCommand extends ClientCommand {
         .ifPresent(first ->
             out.line(
                 "Search it: vecraft search %s %s",
-                name,
+                quoted(name),
                 first.vector().isPresent()
                     ? "--like " + quoted(first.id())
                     : "\"what you look for\""));
-  }
-
-  private static String quoted(String id) {
-    return id.matches("[A-Za-z0-9._:/][A-Za-z0-9._:/-]*")
-        ? id
-        : "'" + id.replace("'", "'\\''") + "'";
   }
 }

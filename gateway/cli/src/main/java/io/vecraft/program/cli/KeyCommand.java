@@ -52,7 +52,8 @@ final class KeyCommand implements Runnable {
         names = "--collection",
         split = ",",
         paramLabel = "NAME",
-        description = "Only in these collections. Default: in all.")
+        description =
+            "Only in these collections; put a name with a comma in double quotes. Default: in all.")
     List<String> collections = List.of();
 
     @Override
@@ -63,7 +64,7 @@ final class KeyCommand implements Runnable {
         if (collections.isEmpty()) {
           list.add(grant);
         }
-        collections.forEach(collection -> list.add(grant + ":" + collection));
+        collections.forEach(collection -> list.add(grant + ":" + collection.replace("\"", "")));
       }
       JsonNode answer = api.post("/v1/keys", body);
       if (connection.json) {

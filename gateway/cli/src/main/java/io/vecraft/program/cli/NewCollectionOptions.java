@@ -9,6 +9,7 @@ import io.vecraft.program.rest.RestClient;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.Option;
 
 /**
@@ -16,6 +17,8 @@ import picocli.CommandLine.Option;
  * fields that can be added to its schema.
  */
 final class NewCollectionOptions implements WantedCollection {
+  private static final Set<String> OMITTED = Set.of("english", "dense", "none");
+
   @Option(
       names = "--dimension",
       paramLabel = "N",
@@ -47,6 +50,18 @@ final class NewCollectionOptions implements WantedCollection {
           "Of a new collection of texts: a local model, or a definition in JSON. Default: hashing (built in).")
   Optional<String> embedding = Optional.empty();
 
+  @Option(
+      names = "--text-fields",
+      paramLabel = "FIELDS",
+      description = DefinitionText.TEXT_FIELDS + " Texts are then embedded only with --embedding.")
+  Optional<String> textFields = Optional.empty();
+
+  @Option(
+      names = "--vectors",
+      paramLabel = "JSON",
+      description = DefinitionText.VECTORS + " Each is read from the field of its name.")
+  Optional<String> vectors = Optional.empty();
+
   /**
    * The definition of a new collection: these options, then what was exported, then what follows
    * from the first record.
@@ -66,7 +81,16 @@ final class NewCollectionOptions implements WantedCollection {
       }
     }
     boolean texts = first.isPresent() && first.get().vector().isEmpty();
-    if (texts && !definition.has("embedding")) {
+    textFields.ifPresent(text ->
+        definition.withObjectProperty("text_fields").setAll(DefinitionText.textFields(text)));
+    vectors.ifPresent(
+        text -> definition.withObjectProperty("vectors").setAll(DefinitionText.vectors(text)));
+    // A record of an export says that it has no vector.
+    boolean needsNone =
+        definition.has("text_fields")
+            || definition.has("vectors")
+            || first.flatMap(ImportRecord::vectorsJson).isPresent();
+    if (texts && !needsNone && !definition.has("embedding")) {
       definition.set("embedding", CollectionCommand.embedding("hashing", dimension));
     }
     metric.ifPresent(m -> definition.put("metric", m));
@@ -99,6 +123,9 @@ final class NewCollectionOptions implements WantedCollection {
         }
       }
     });
+    textFields.ifPresent(
+        text -> has(name, "text_fields", DefinitionText.textFields(text), existing));
+    vectors.ifPresent(text -> has(name, "vectors", DefinitionText.vectors(text), existing));
     Map<String, String> additions = new LinkedHashMap<>();
     schema.forEach((field, type) -> {
       JsonNode declared = existing.path("schema").path(field);
@@ -110,6 +137,30 @@ final class NewCollectionOptions implements WantedCollection {
       }
     });
     return additions;
+  }
+
+  private static void has(String name, String field, ObjectNode asked, JsonNode existing) {
+    JsonNode has = existing.path(field);
+    for (Map.Entry<String, JsonNode> entry : asked.properties()) {
+      JsonNode settings = has.path(entry.getKey());
+      boolean differs =
+          entry.getValue().properties().stream()
+              .anyMatch(s -> !isSame(s.getValue(), settings.path(s.getKey())));
+      if (settings.isMissingNode() || differs) {
+        String option = "--" + field.replace('_', '-');
+        throw new UsageException(
+            "%s: collection %s exists with %s %s; leave the option out, or use vecraft collection alter"
+                .formatted(option, name, field, has.isEmpty() ? "none" : has));
+      }
+    }
+  }
+
+  /** A description omits a setting that has its default. */
+  private static boolean isSame(JsonNode asked, JsonNode has) {
+    if (asked.isNumber()) {
+      return (float) asked.asDouble() == (float) has.asDouble(1);
+    }
+    return has.isMissingNode() ? OMITTED.contains(asked.asText()) : asked.equals(has);
   }
 
   private static void same(String name, String field, String asked, JsonNode existing) {

@@ -53,6 +53,9 @@ class CollectionFieldsTest {
   private static final Map<String, String> SAMPLES =
       Map.of(
           "schema", "{\"year\":\"integer\"}",
+          "text_fields", "{\"title\":{\"weight\":2,\"language\":\"german\"}}",
+          "vectors", "{\"image\":{\"kind\":\"multi\",\"dimension\":2,\"metric\":\"dot\"}}",
+          "ttl", "{\"field\":\"end\",\"default_s\":60,\"paused\":true}",
           "embedding", "{\"provider\":\"hashing\",\"dimension\":3}");
 
   @TempDir static Path directory;

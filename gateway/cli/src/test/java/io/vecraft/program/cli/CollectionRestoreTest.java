@@ -132,7 +132,8 @@ class CollectionRestoreTest {
     for (JsonNode record :
         api.post(RestClient.path(collection) + "/vectors/scroll", body).path("vectors")) {
       records.put(
-          record.path("id").asText(), record.path("vector") + " " + record.path("metadata"));
+          record.path("id").asText(),
+          record.path("vector") + " " + record.path("vectors") + " " + record.path("metadata"));
     }
     return records;
   }
@@ -191,6 +192,34 @@ class CollectionRestoreTest {
     assertThat(api.get(RestClient.path("docs")).path("schema").path("year").asText())
         .isEqualTo("integer");
     assertThat(collections()).containsExactly("docs", "docs-before", "other");
+  }
+
+  @Test
+  void theCopyKeepsNamedVectorsAndPausesExpiry() throws IOException {
+    String name = "Zoë's " + "😀".repeat(60);
+    String path = RestClient.path(name);
+    create("other");
+    String definition = "{\"vectors\":{\"terms\":{\"kind\":\"sparse\"}},\"dimension\":2}";
+    api.send(RestClient.Call.of("PUT", path).body(RestClient.JSON.readTree(definition)));
+    api.post(
+        path + "/vectors",
+        RestClient.JSON.readTree(
+            """
+            {"vectors": [{"id": "a", "vectors": {"terms": {"indices": [7], "values": [0.1]}}},
+                         {"id": "b", "vectors": {}, "metadata": {"year": 1}}]}
+            """));
+    JsonNode ttl = RestClient.JSON.readTree("{\"ttl\":{\"field\":\"end\",\"default_s\":60}}");
+    name("good", api.send(RestClient.Call.of("PATCH", path).body(ttl)).body().path("hlc").asText());
+    Map<String, String> before = records(name);
+    api.send(RestClient.Call.of("DELETE", path));
+
+    assertThat(restore(name, "good")).as(err.toString()).isZero();
+    assertThat(records(name)).isEqualTo(before).hasSize(2);
+    assertThat(api.get(path).path("ttl"))
+        .hasToString("{\"field\":\"end\",\"default_s\":60,\"paused\":true}");
+    assertThat(err.toString())
+        .contains("collection alter 'Zoë'\\''s ", "--ttl paused=false")
+        .doesNotContain("warning");
   }
 
   @Test

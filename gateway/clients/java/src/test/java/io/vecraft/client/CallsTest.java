@@ -346,7 +346,7 @@ class CallsTest {
   void aFutureFailsForArgumentsToo() {
     try (MockServer server = new MockServer(ok(RECORD));
         VecraftClient client = server.client()) {
-      assertThat(client.async().get("No Name", "a")).isCompletedExceptionally();
+      assertThat(client.async().get("no/name", "a")).isCompletedExceptionally();
       assertThat(client.async().upsert("c", List.of(Upsert.of("", 1f)))).isCompletedExceptionally();
       assertThat(client.async().get("c", "a").join().id()).isEqualTo("a");
       assertThat(server.requests()).hasSize(1);

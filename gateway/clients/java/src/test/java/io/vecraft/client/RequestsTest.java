@@ -233,7 +233,7 @@ class RequestsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"..", ".", "", "a/b", "A", "a\n", "é", "-a"})
+  @ValueSource(strings = {"..", ".", "", "a/b", "a.b", "a\n", "a?b", "\ud800"})
   void anotherCollectionNameIsRefused(String name) {
     List<Consumer<VecraftClient>> calls =
         List.of(

@@ -25,6 +25,7 @@ final class ColumnTypes {
   private final ColumnScan[] scans;
   private final Cells cells;
   private final boolean skipEmpty;
+  private final TargetShape shape;
   private final List<Optional<FieldType>> declared = new ArrayList<>();
   private final Optional<FieldType>[] types;
   private final char[] marks;
@@ -38,6 +39,7 @@ final class ColumnTypes {
     this.columns = columns;
     this.id = columns.id();
     this.skipEmpty = options.skipEmpty();
+    this.shape = options.shape();
     this.cells = new Cells(new Times(options.dateFormat()));
     int width = columns.names().size();
     scans = new ColumnScan[width];
@@ -68,7 +70,7 @@ final class ColumnTypes {
         }
         if (next.get().number() > header.number()
             && !next.get().isBlank()
-            && !(skipEmpty && columns.isEmpty(next.get()))) {
+            && !(skipEmpty && columns.isEmpty(next.get(), shape))) {
           scan(next.get());
           records++;
         }

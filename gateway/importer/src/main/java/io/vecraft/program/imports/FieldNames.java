@@ -30,7 +30,7 @@ final class FieldNames {
       return Optional.empty();
     }
     for (String name : VECTOR_NAMES) {
-      Optional<String> found = find(fields, name);
+      Optional<String> found = find(fields, name).filter(options.shape()::mayBeDefault);
       if (found.isPresent()) {
         return found;
       }
@@ -43,7 +43,7 @@ final class FieldNames {
     return usualVector(fields, options)
         .or(() ->
             options.vectorField().equals(ImportOptions.defaults().vectorField())
-                ? find(fields, OBJECT_VALUES)
+                ? find(fields, OBJECT_VALUES).filter(options.shape()::mayBeDefault)
                 : Optional.empty());
   }
 
@@ -51,7 +51,8 @@ final class FieldNames {
   static boolean isAnyKnown(Collection<String> fields, ImportOptions options) {
     return find(fields, options.vectorField()).isPresent()
         || options.textField().flatMap(text -> find(fields, text)).isPresent()
-        || usualVector(fields, options).isPresent();
+        || usualVector(fields, options).isPresent()
+        || fields.stream().anyMatch(options.shape()::isContent);
   }
 
   static String list(Collection<String> fields) {

@@ -23,6 +23,7 @@ import java.util.TreeMap;
  * @param separator between the columns of a text file; empty to detect it
  * @param dateFormat of dates in fields declared {@code datetime}, besides ISO 8601
  * @param skipEmpty whether records with neither a vector nor a text are left out
+ * @param shape of the collection
  */
 public record ImportOptions(
     String idField,
@@ -33,11 +34,36 @@ public record ImportOptions(
     Optional<Charset> encoding,
     Optional<Character> separator,
     Optional<DateTimeFormatter> dateFormat,
-    boolean skipEmpty) {
+    boolean skipEmpty,
+    TargetShape shape) {
 
   public ImportOptions {
     // Sorted, so that equal options have equal texts.
     types = Collections.unmodifiableMap(new TreeMap<>(types));
+  }
+
+  /** Options for a collection of the {@linkplain TargetShape#PLAIN plain} shape. */
+  public ImportOptions(
+      String idField,
+      String vectorField,
+      Optional<String> textField,
+      String idPrefix,
+      Map<String, FieldType> types,
+      Optional<Charset> encoding,
+      Optional<Character> separator,
+      Optional<DateTimeFormatter> dateFormat,
+      boolean skipEmpty) {
+    this(
+        idField,
+        vectorField,
+        textField,
+        idPrefix,
+        types,
+        encoding,
+        separator,
+        dateFormat,
+        skipEmpty,
+        TargetShape.PLAIN);
   }
 
   /** Fields {@code id}, {@code vector} and {@code text}; no prefix; all else detected. */
@@ -65,11 +91,17 @@ public record ImportOptions(
         encoding,
         separator,
         dateFormat,
-        skipEmpty);
+        skipEmpty,
+        shape);
   }
 
   /** These options with other declared types. */
   public ImportOptions withTypes(Map<String, FieldType> declared) {
+    return with(declared, shape);
+  }
+
+  /** These options for another collection. */
+  public ImportOptions with(Map<String, FieldType> declared, TargetShape target) {
     return new ImportOptions(
         idField,
         vectorField,
@@ -79,6 +111,24 @@ public record ImportOptions(
         encoding,
         separator,
         dateFormat,
-        skipEmpty);
+        skipEmpty,
+        target);
+  }
+
+  /** Without the shape, so that an import that an earlier release has begun is resumed. */
+  @Override
+  public String toString() {
+    return ("ImportOptions[idField=%s, vectorField=%s, textField=%s, idPrefix=%s, types=%s,"
+            + " encoding=%s, separator=%s, dateFormat=%s, skipEmpty=%s]")
+        .formatted(
+            idField,
+            vectorField,
+            textField,
+            idPrefix,
+            types,
+            encoding,
+            separator,
+            dateFormat,
+            skipEmpty);
   }
 }

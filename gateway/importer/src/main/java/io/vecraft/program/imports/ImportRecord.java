@@ -3,14 +3,15 @@ package io.vecraft.program.imports;
 import java.util.Optional;
 
 /**
- * One record of a file: a vector, or a text that the server makes a vector of.
+ * One record of a file.
  *
  * @param place where it begins in the file
  * @param id of the record in the collection
  * @param isNumbered whether the file has no id for the record, so that its row number is the id
- * @param vector empty for a record with a text; not copied
- * @param text what to make a vector of
+ * @param vector the default one; not copied
+ * @param text what the server embeds, or keeps as the field {@code text}
  * @param metadataJson a JSON object in UTF-8, {@code {}} when there is none; not copied
+ * @param vectorsJson a JSON object of its named vectors; an empty one says that it has no vector
  */
 public record ImportRecord(
     Place place,
@@ -18,4 +19,16 @@ public record ImportRecord(
     boolean isNumbered,
     Optional<float[]> vector,
     Optional<String> text,
-    byte[] metadataJson) {}
+    byte[] metadataJson,
+    Optional<String> vectorsJson) {
+  /** A record without named vectors. */
+  public ImportRecord(
+      Place place,
+      String id,
+      boolean isNumbered,
+      Optional<float[]> vector,
+      Optional<String> text,
+      byte[] metadataJson) {
+    this(place, id, isNumbered, vector, text, metadataJson, Optional.empty());
+  }
+}

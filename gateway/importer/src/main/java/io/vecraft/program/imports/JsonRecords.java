@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Makes records of objects. An object in the field {@code metadata}, as {@code vecraft export}
@@ -20,7 +21,8 @@ import java.util.Set;
  */
 final class JsonRecords {
   private static final List<String> METADATA = List.of("metadata", "payload");
-  private static final Set<String> EXPORTED = Set.of("id", "version", "vector", "metadata");
+  private static final Set<String> EXPORTED =
+      Set.of("id", "version", "vector", TargetShape.VECTORS, "metadata");
 
   private final ImportOptions options;
   private final Times times;
@@ -48,6 +50,7 @@ final class JsonRecords {
   /** Takes notice of the form of the first object. */
   void note(ObjectNode first) {
     Collection<String> names = names(first);
+    noteMissingTexts(first);
     if (FieldNames.find(names, options.vectorField()).filter(first::hasNonNull).isPresent()) {
       return;
     }
@@ -61,6 +64,25 @@ final class JsonRecords {
     }
     usualVector(first)
         .ifPresent(name -> notices.add("The vectors are in field %s.".formatted(name)));
+  }
+
+  /**
+   * In a collection without a default vector no record is refused, so a wrong name needs a word.
+   */
+  private void noteMissingTexts(ObjectNode first) {
+    List<String> fields = new ArrayList<>(names(first));
+    METADATA.forEach(name -> first.path(name).fieldNames().forEachRemaining(fields::add));
+    TargetShape shape = options.shape();
+    if (!shape.hasVector()
+        && !shape.textFields().isEmpty()
+        && !isExported(first)
+        && fields.stream().noneMatch(shape::isContent)
+        && options.textField().flatMap(name -> FieldNames.find(fields, name)).isEmpty()) {
+      notices.add(
+          "warning: the first record has none of the text fields %s; its fields are %s"
+              .formatted(
+                  FieldNames.list(new TreeSet<>(shape.textFields())), FieldNames.list(fields)));
+    }
   }
 
   private static boolean isFloats(JsonNode json) {
@@ -82,7 +104,9 @@ final class JsonRecords {
    */
   ImportRecord toRecord(ObjectNode object, Optional<float[]> beside, Place place, String where) {
     if (isExported(object)) {
-      if (object.path("vector").isArray()) {
+      if (object.path("vector").isArray()
+          || object.path(TargetShape.VECTORS).isObject()
+          || options.shape().indexesOnly()) {
         return exported(object, place, where);
       }
       object.remove("version");
@@ -98,6 +122,8 @@ final class JsonRecords {
       // In a list of words, the id is the text too.
       object.set(options.textField().get(), given.get());
     }
+    TargetShape shape = options.shape();
+    Optional<String> named = shape.takeVectors(object, where);
     Optional<float[]> vector =
         beside.or(() -> take(object, options.vectorField()).map(json -> vector(json, where)));
     if (vector.isEmpty()) {
@@ -106,7 +132,10 @@ final class JsonRecords {
     }
     ObjectNode metadata = metadata(object, where);
     Optional<String> text = vector.isPresent() ? Optional.empty() : text(metadata, where);
-    if (vector.isEmpty() && text.isEmpty()) {
+    if (vector.isEmpty()
+        && text.isEmpty()
+        && named.isEmpty()
+        && !shape.takes(filled(metadata), options.skipEmpty())) {
       throw new EmptyRecordException(
           place,
           where
@@ -121,8 +150,16 @@ final class JsonRecords {
         id,
         given.isEmpty(),
         vector,
-        text,
-        metadata.toString().getBytes(StandardCharsets.UTF_8));
+        shape.sent(text, metadata),
+        metadata.toString().getBytes(StandardCharsets.UTF_8),
+        named);
+  }
+
+  private static List<String> filled(ObjectNode metadata) {
+    return names(metadata).stream()
+        .filter(name ->
+            metadata.get(name).isContainerNode() || !metadata.get(name).asText("").isBlank())
+        .toList();
   }
 
   /** The record as it was: whatever its metadata holds, it is taken for nothing else. */
@@ -132,9 +169,10 @@ final class JsonRecords {
         place,
         id(Optional.of(object.path("id")), where),
         false,
-        Optional.of(vector(object.path("vector"), where)),
+        Optional.ofNullable(object.get("vector")).map(json -> vector(json, where)),
         Optional.empty(),
-        object.path("metadata").toString().getBytes(StandardCharsets.UTF_8));
+        object.path("metadata").toString().getBytes(StandardCharsets.UTF_8),
+        Optional.ofNullable(object.get(TargetShape.VECTORS)).map(JsonNode::toString));
   }
 
   /** Whether {@code vecraft export} wrote the object: its version is not metadata then. */

@@ -18,10 +18,11 @@ record OtherVectors(Optional<String> taken, Optional<String> passedOver, Optiona
       new OtherVectors(Optional.empty(), Optional.empty(), Optional.empty());
 
   /**
-   * @param lists the fields that hold lists of floats
+   * @param floats the fields that hold lists of floats
    * @param fields all fields
    */
-  static OtherVectors of(List<String> lists, Collection<String> fields, ImportOptions options) {
+  static OtherVectors of(List<String> floats, Collection<String> fields, ImportOptions options) {
+    List<String> lists = floats.stream().filter(options.shape()::mayBeDefault).toList();
     if (lists.isEmpty()) {
       return NONE;
     }
@@ -29,7 +30,7 @@ record OtherVectors(Optional<String> taken, Optional<String> passedOver, Optiona
     Optional<String> only =
         isDefault && lists.size() == 1 ? Optional.of(lists.getFirst()) : Optional.empty();
     Optional<String> text = options.textField().flatMap(name -> FieldNames.find(fields, name));
-    if (text.isEmpty()) {
+    if (text.isEmpty() || options.shape().indexesOnly()) {
       return new OtherVectors(only, Optional.empty(), Optional.empty());
     }
     return new OtherVectors(

@@ -66,7 +66,10 @@ final class ParquetReader implements RecordReader {
       Optional<String> named =
           FieldNames.find(listNames, options.vectorField())
               .or(() -> FieldNames.usualVector(listNames, options));
-      dimensions = named.isPresent() ? Optional.empty() : DimensionColumns.find(names);
+      dimensions =
+          named.isPresent() || !options.shape().hasVector()
+              ? Optional.empty()
+              : DimensionColumns.find(names);
       List<String> floats =
           named.isPresent() || dimensions.isPresent()
               ? List.of()

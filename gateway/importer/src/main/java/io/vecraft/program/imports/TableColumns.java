@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * What each column of a table is for.
@@ -56,21 +58,26 @@ record TableColumns(
       vector.ifPresent(
           column -> notices.add("The vectors are in column %s.".formatted(names.get(column))));
     }
-    if (vector.isEmpty()) {
+    if (vector.isEmpty() && options.shape().hasVector()) {
       dimensions = DimensionColumns.find(names);
       dimensions.ifPresent(found ->
           notices.add(
               "The vectors are in the %d columns %s to %s."
                   .formatted(found.columns().size(), found.first(), found.last())));
     }
-    if (vector.isEmpty() && dimensions.isEmpty() && text.isEmpty()) {
+    if (vector.isEmpty() && dimensions.isEmpty() && text.isEmpty() && !isForShape(names, options)) {
       throw new ImportException(
           "%s names the columns %s: none of them is %s. Name the column with --vector-field or --text-field."
               .formatted(
                   where,
                   FieldNames.list(names),
                   options.vectorField()
-                      + options.textField().map(field -> " or " + field).orElse("")));
+                      + options.textField().map(field -> " or " + field).orElse("")
+                      + options.shape().textFields().stream()
+                          .sorted()
+                          .filter(f -> !f.equals("text"))
+                          .map(f -> " or " + f)
+                          .collect(Collectors.joining())));
     }
     boolean indexed =
         !names.isEmpty() && (names.getFirst().isEmpty() || names.getFirst().equals(UNNAMED));
@@ -85,9 +92,21 @@ record TableColumns(
         notices);
   }
 
+  /**
+   * Whether a column is a text field or a named vector, or the collection has nothing to search.
+   */
+  private static boolean isForShape(List<String> names, ImportOptions options) {
+    TargetShape shape = options.shape();
+    return names.stream().anyMatch(shape::isContent)
+        || (!shape.hasVector() && shape.textFields().isEmpty() && shape.vectors().isEmpty());
+  }
+
   /** Whether a row has neither a vector nor a text. */
-  boolean isEmpty(TableInput.Row row) {
+  boolean isEmpty(TableInput.Row row, TargetShape shape) {
     List<Integer> holders = new ArrayList<>();
+    IntStream.range(0, names.size())
+        .filter(c -> shape.isContent(names.get(c)))
+        .forEach(holders::add);
     vector.ifPresent(holders::add);
     text.ifPresent(holders::add);
     dimensions.ifPresent(found -> holders.addAll(found.columns()));
@@ -104,7 +123,7 @@ record TableColumns(
     dimensions.ifPresent(
         found -> missing.add("no vector in columns " + found.first() + " to " + found.last()));
     text.ifPresent(column -> missing.add("no text in column " + header.get(column)));
-    return String.join(" and ", missing);
+    return missing.isEmpty() ? "no text and no vector" : String.join(" and ", missing);
   }
 
   private static List<String> metadata(
@@ -174,7 +193,8 @@ record TableColumns(
     }
     OptionalInt only = OptionalInt.empty();
     for (int i = 0; i < Math.min(cells.size(), names.size()); i++) {
-      if (ARRAY.matcher(shortArray(cells.get(i))).matches()) {
+      if (options.shape().mayBeDefault(names.get(i))
+          && ARRAY.matcher(shortArray(cells.get(i))).matches()) {
         if (only.isPresent()) {
           return OptionalInt.empty();
         }

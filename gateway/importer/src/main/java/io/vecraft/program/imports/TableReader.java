@@ -107,7 +107,11 @@ final class TableReader implements RecordReader {
     Optional<String> id = cell(cells, layout.types().id());
     String number = options.idPrefix() + row;
     row++;
-    if (vector.isEmpty() && text.isEmpty()) {
+    TargetShape shape = options.shape();
+    if (vector.isEmpty()
+        && text.isEmpty()
+        && columns.isEmpty(cells, shape)
+        && !shape.takes(List.of(), options.skipEmpty())) {
       throw new EmptyRecordException(place, where + " has " + columns.missing());
     }
     ObjectNode metadata = JSON.createObjectNode();
@@ -118,13 +122,15 @@ final class TableReader implements RecordReader {
         value.ifPresent(json -> metadata.set(name, json));
       }
     }
+    Optional<String> named = shape.takeVectors(metadata, where);
     return new ImportRecord(
         place,
         id.orElse(number),
         id.isEmpty(),
         vector,
-        text,
-        metadata.toString().getBytes(StandardCharsets.UTF_8));
+        shape.sent(text, metadata),
+        metadata.toString().getBytes(StandardCharsets.UTF_8),
+        named);
   }
 
   private static Optional<String> cell(TableInput.Row row, java.util.OptionalInt column) {

@@ -155,9 +155,9 @@ class GrpcBadInputTest {
 
   static Stream<Case> collectionCases() {
     return Stream.of(
-        bad("name", "name", create(r -> r.setName("A"))),
+        bad("name", "name", create(r -> r.setName("a.b"))),
         bad("no name", "name", create(r -> r.setName(""))),
-        bad("dimension", "dimension", create(r -> r.setDimension(0))),
+        bad("dimension", "dimension", create(r -> r.setDimension(-1))),
         limit("large dimension", "dimension", create(r -> r.setDimension(4_097))),
         bad("metric", "metric", create(r -> r.setMetric("x"))),
         bad("shards", "shards", create(r -> r.setShards(-1))),
@@ -215,7 +215,7 @@ class GrpcBadInputTest {
             "name",
             () ->
                 collections()
-                    .getCollection(GetCollectionRequest.newBuilder().setName("A").build())),
+                    .getCollection(GetCollectionRequest.newBuilder().setName("a/b").build())),
         missing(
             "drop",
             "collection_not_found",
@@ -227,7 +227,7 @@ class GrpcBadInputTest {
             "name",
             () ->
                 collections()
-                    .dropCollection(DropCollectionRequest.newBuilder().setName("-").build())));
+                    .dropCollection(DropCollectionRequest.newBuilder().setName("*").build())));
   }
 
   static Stream<Case> recordCases() {
@@ -433,7 +433,7 @@ class GrpcBadInputTest {
             () ->
                 meta()
                     .createKey(
-                        CreateKeyRequest.newBuilder().setName("k").addGrants("read:A").build())),
+                        CreateKeyRequest.newBuilder().setName("k").addGrants("read:a.b").build())),
         missing(
             "revoke",
             "not_found",

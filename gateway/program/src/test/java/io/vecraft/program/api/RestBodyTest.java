@@ -54,10 +54,32 @@ class RestBodyTest {
         "[]",
         "{}",
         "\"\"",
+        "\"a.b:\"",
+        "\"a/b\"",
+        "\"a\\tb\"",
+        "\"" + "ä".repeat(128) + "\""),
+    POOL(
+        "1",
+        "null",
+        "[]",
+        "{}",
+        "\"\"",
         "\"A\"",
         "\"_a\"",
         "\"a b\"",
         "\"" + "a".repeat(64) + "\""),
+    NAMED_VECTORS(
+        "1",
+        "null",
+        "[]",
+        "{\"\":[1]}",
+        "{\"v\":[1]}",
+        "{\"v\":[]}",
+        "{\"v\":true}",
+        "{\"v\":[[1],2]}",
+        "{\"v\":{\"indices\":[1]}}",
+        "{\"v\":{\"indices\":[4294967296],\"values\":[1]}}"),
+    SETTINGS("1", "null", "[]", "{\"a\":1}", "{\"a\":{\"weight\":0}}", "{\"a\":{},\"a\":{}}"),
     ID("1", "null", "[]", "{}", "\"\"", "\"" + "ä".repeat(257) + "\"", "\"\\udc00\""),
     BOOL("1", "\"true\"", "null", "[]", "{}", "0"),
     NUMBER("\"1\"", "true", "null", "[]", "{}", "1e39", "-1e400"),
@@ -188,6 +210,7 @@ class RestBodyTest {
         fields(
             "id", Kind.ID,
             "vector", Kind.VECTOR,
+            "vectors", Kind.NAMED_VECTORS,
             "text", Kind.TEXT,
             "metadata", Kind.OBJECT,
             "if_absent", Kind.BOOL,
@@ -204,7 +227,9 @@ class RestBodyTest {
             "index", Kind.OBJECT,
             "embedding", Kind.OBJECT,
             "replicas", Kind.COUNT,
-            "pool", Kind.NAME);
+            "text_fields", Kind.SETTINGS,
+            "vectors", Kind.SETTINGS,
+            "pool", Kind.POOL);
     Map<String, Kind> index =
         fields(
             "m", Kind.COUNT,

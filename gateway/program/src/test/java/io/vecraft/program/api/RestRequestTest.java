@@ -222,7 +222,8 @@ class RestRequestTest {
             "/healthz/")) {
       cases.add(target("GET", path, 404, "not_found", ANY));
     }
-    for (String name : List.of("A", "_a", "a.b", "a%20b", "%C3%A4", "a".repeat(64), "a%2Fb")) {
+    for (String name :
+        List.of("a:b", "a%7Cb", "a.b", "a%09b", "%C2%85", "a".repeat(256), "a%2Fb")) {
       cases.add(target("GET", "/v1/collections/" + name, 400, bad, "collection"));
       cases.add(target("GET", "/v1/collections/" + name + "/vectors/a", 400, bad, "collection"));
       cases.add(target("DELETE", "/v1/collections/" + name, 400, bad, "collection"));

@@ -1,12 +1,14 @@
 package io.vecraft.program.standalone;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
+import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Base64;
@@ -49,14 +51,27 @@ final class SearchConnection implements AutoCloseable {
   boolean search(String collection, float[] vector) throws IOException {
     return post(
         "/v1/vectors/search",
-        "{\"vector\":" + json(vector) + ",\"k\":10,\"collection\":\"" + collection + "\"}");
+        "{\"vector\":"
+            + json(vector)
+            + ",\"k\":10,\"collection\":\""
+            + asBytes(collection)
+            + "\"}");
   }
 
   /** The same for several queries in one request. */
   boolean searchMany(String collection, List<float[]> vectors) throws IOException {
     var body = new StringJoiner(",", "{\"vectors\":[", "],\"k\":10}");
     vectors.forEach(vector -> body.add(json(vector)));
-    return post("/v1/collections/" + collection + "/search/batch", body.toString());
+    return post(
+        "/v1/collections/"
+            + URLEncoder.encode(collection, UTF_8).replace("+", "%20")
+            + "/search/batch",
+        body.toString());
+  }
+
+  /** A character for each byte of UTF-8, as {@link #post} takes a body. A name needs no escapes. */
+  private static String asBytes(String name) {
+    return new String(name.getBytes(UTF_8), ISO_8859_1);
   }
 
   private static String json(float[] vector) {

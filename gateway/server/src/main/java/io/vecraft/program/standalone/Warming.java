@@ -200,6 +200,7 @@ final class Warming implements AutoCloseable {
         .current()
         .collection(largest.shard().collectionId())
         .map(state -> state.getDefinition())
+        .filter(found -> found.getDimension() > 0)
         .map(found -> new Target(found.getName(), found.getDimension(), vectors, isLinking));
   }
 

@@ -2,10 +2,13 @@ package io.vecraft.operator.collection;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.crd.collection.CollectionSpec;
 import io.vecraft.crd.collection.Encoding;
 import io.vecraft.crd.collection.Layout;
+import io.vecraft.crd.collection.Metric;
+import io.vecraft.crd.collection.VectorSpec;
 import io.vecraft.operator.engine.CaughtUp;
 import java.util.List;
 import java.util.Objects;
@@ -36,11 +39,14 @@ final class CollectionPlan {
    */
   record Refuse(String reason, String message) implements Action {}
 
-  /** The fields of the gateway's definition that have one value; not schema and embedding. */
+  /**
+   * The fields of the gateway's definition that have one value; not schema, embedding and those of
+   * {@link SearchPlan}.
+   */
   private static List<Setting> settings(CollectionSpec spec, String pool) {
     return List.of(
-        Setting.of("dimension", spec.vector().dimension()).fixed("the dimension"),
-        Setting.of("metric", spec.vector().metric().text()).fixed("the metric"),
+        Setting.of("dimension", vector(spec).dimension()).omittedAt(0).fixed("the dimension"),
+        Setting.of("metric", vector(spec).metric().text()).fixed("the metric"),
         Setting.of("shards", spec.shards()).fixed("the number of shards"),
         Setting.of("time_travel_window_s", spec.timeTravelWindowSeconds()),
         Setting.of("replicas", spec.replicas()),
@@ -49,6 +55,12 @@ final class CollectionPlan {
         Setting.of("index.ef_construction", spec.index().efConstruction()),
         quantization(spec),
         Setting.of("index.layout", layout(spec).text()).omittedAt(Layout.COMPACT.text()));
+  }
+
+  /** Gateways describe a collection without a default vector by the dimension 0. */
+  private static VectorSpec vector(CollectionSpec spec) {
+    return Objects.requireNonNullElse(
+        spec.vector(), new VectorSpec(0, Metric.COSINE, Encoding.FLOAT32));
   }
 
   private static Layout layout(CollectionSpec spec) {
@@ -61,7 +73,7 @@ final class CollectionPlan {
    */
   private static Setting quantization(CollectionSpec spec) {
     Setting named =
-        Setting.of("index.quantization", spec.vector().encoding().quantization())
+        Setting.of("index.quantization", vector(spec).encoding().quantization())
             .fixed("the encoding");
     return spec.index().layout() == null ? named.omittedAt(Encoding.FLOAT32.quantization()) : named;
   }
@@ -137,7 +149,8 @@ final class CollectionPlan {
             .filter(e -> is.path("schema").has(e.getKey()))
             .filter(e -> !is.path("schema").path(e.getKey()).asText().equals(e.getValue().text()))
             .map(e -> "the type of the field " + e.getKey())
-            .findFirst();
+            .findFirst()
+            .or(() -> SearchPlan.fixedDifference(spec, is));
   }
 
   private static ObjectNode change(CollectionSpec spec, String pool, JsonNode is) {
@@ -153,6 +166,7 @@ final class CollectionPlan {
       change.set("schema", additions);
     }
     settings(spec, pool).stream().filter(s -> s.differsFrom(is)).forEach(s -> s.addTo(change));
+    SearchPlan.addDifferences(spec, is, change);
     return change;
   }
 
@@ -163,7 +177,8 @@ final class CollectionPlan {
     new TreeMap<>(spec.schema()).forEach((field, type) -> schema.put(field, type.text()));
     spec.texts()
         .ifPresent(e ->
-            definition.set("embedding", EmbeddingPlan.definition(e, spec.vector().dimension())));
+            definition.set("embedding", EmbeddingPlan.definition(e, vector(spec).dimension())));
+    SearchPlan.addDifferences(spec, MissingNode.getInstance(), definition);
     return definition;
   }
 }

@@ -75,7 +75,7 @@ public final class Gateway {
 
   /** The description of a collection; empty when there is none. */
   public Optional<JsonNode> describe(String collection) throws GatewayException {
-    return call("GET", COLLECTIONS + "/" + collection, Optional.empty());
+    return call("GET", COLLECTIONS + "/" + RestRequest.encode(collection), Optional.empty());
   }
 
   /** The journal's partitions. */
@@ -206,7 +206,7 @@ public final class Gateway {
 
   /** Drops a collection, if it exists. */
   public void drop(String collection) throws GatewayException {
-    call("DELETE", COLLECTIONS + "/" + collection, Optional.empty());
+    call("DELETE", COLLECTIONS + "/" + RestRequest.encode(collection), Optional.empty());
   }
 
   /**
@@ -232,7 +232,8 @@ public final class Gateway {
   }
 
   private void required(String method, String collection, ObjectNode body) throws GatewayException {
-    if (call(method, COLLECTIONS + "/" + collection, Optional.of(body)).isEmpty()) {
+    if (call(method, COLLECTIONS + "/" + RestRequest.encode(collection), Optional.of(body))
+        .isEmpty()) {
       throw new GatewayException(NOT_FOUND, "collection " + collection + " does not exist");
     }
   }

@@ -30,8 +30,12 @@ class PlannedFieldsTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String OWNER = "kubernetes/data/docs";
 
-  /** These are not copied from the resource; {@link CollectionPlanTest} has their cases. */
-  private static final Set<String> CONVERTED = Set.of("schema", "embedding", "pool");
+  /**
+   * These are not copied from the resource; {@link CollectionPlanTest} and {@link SearchPlanTest}
+   * have their cases.
+   */
+  private static final Set<String> CONVERTED =
+      Set.of("schema", "embedding", "pool", "text_fields", "vectors", "ttl");
 
   private static final Map<String, String> ELSEWHERE_IN_THE_RESOURCE =
       Map.of(

@@ -21,11 +21,12 @@ record UndoRecords(RestClient api, String collection) {
    * A record at one moment.
    *
    * @param version 0 if it does not exist
-   * @param vector as JSON
+   * @param vector as JSON; empty if it has none
+   * @param vectors the named ones, as JSON
    * @param metadata as JSON
    */
-  record State(long version, String vector, String metadata) {
-    static final State ABSENT = new State(0, "null", "{}");
+  record State(long version, String vector, String vectors, String metadata) {
+    static final State ABSENT = new State(0, "", "{}", "{}");
 
     boolean exists() {
       return version != 0;
@@ -34,6 +35,7 @@ record UndoRecords(RestClient api, String collection) {
     boolean hasContentOf(State other) {
       try {
         return vector.equals(other.vector)
+            && vectors.equals(other.vectors)
             && RestClient.JSON.readTree(metadata).equals(RestClient.JSON.readTree(other.metadata));
       } catch (JsonProcessingException e) {
         throw new UncheckedIOException(e);
@@ -108,7 +110,8 @@ record UndoRecords(RestClient api, String collection) {
         fields.getOrDefault("id", ""),
         new State(
             Long.parseLong(fields.getOrDefault("version", "")),
-            fields.getOrDefault("vector", "[]"),
+            fields.getOrDefault("vector", ""),
+            fields.getOrDefault("vectors", "{}"),
             fields.getOrDefault("metadata", "{}")));
   }
 }

@@ -1,5 +1,7 @@
 package io.vecraft.program.cli.undo;
 
+import static io.vecraft.program.failure.ShellWords.quoted;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.journal.catalog.Partitions;
@@ -218,7 +220,7 @@ record UndoRequest(String id, List<Write> writes) {
         String.format(
             Locale.ROOT,
             "  vecraft collection restore %s --from %s --to %d",
-            name,
+            quoted(name),
             archive,
             first.stamp() - 1);
     String what;
@@ -229,13 +231,13 @@ record UndoRequest(String id, List<Write> writes) {
     } else if (names.size() == 2) {
       what =
           "swapped two collections. Swap them again:%n  vecraft collection swap %s"
-              .formatted(String.join(" ", names));
+              .formatted(quoted(names.getFirst()) + " " + quoted(names.getLast()));
     } else if (first.kind().equals("alter_collection")) {
       what =
           ("changed the settings or the schema of collection %s. Set the earlier values with"
                   + " vecraft collection alter, or get the collection as it was from an"
-                  + " archive:%n%s --as %1$s-before")
-              .formatted(name, restore);
+                  + " archive:%n%s --as %s")
+              .formatted(name, restore, quoted(name + "-before"));
     } else if (first.kind().equals("create_collection")) {
       what =
           "created collection %s. To remove it with all its records:%n  vecraft collection drop %1$s"

@@ -106,7 +106,13 @@ final class UndoWriter {
   private static ObjectNode record(Step step, State before) {
     ObjectNode record = RestClient.object().put("id", step.id());
     if (before.exists()) {
-      record.putRawValue("vector", new RawValue(before.vector()));
+      if (!before.vector().isEmpty()) {
+        record.putRawValue("vector", new RawValue(before.vector()));
+      }
+      // Servers of earlier releases refuse the field.
+      if (before.vector().isEmpty() || !before.vectors().equals("{}")) {
+        record.putRawValue("vectors", new RawValue(before.vectors()));
+      }
       record.putRawValue("metadata", new RawValue(before.metadata()));
     }
     return step.version() == 0

@@ -3,11 +3,13 @@ package io.vecraft.program.imports.engine;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.index.filter.FieldType;
 import io.vecraft.program.failure.AdvisedException;
+import io.vecraft.program.failure.ShellWords;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.imports.ImportException;
 import io.vecraft.program.imports.ImportRecord;
 import io.vecraft.program.imports.Place;
 import io.vecraft.program.imports.RecordSource;
+import io.vecraft.program.imports.TargetShape;
 import io.vecraft.program.rest.ApiException;
 import io.vecraft.program.rest.RestClient;
 import java.io.IOException;
@@ -31,6 +33,7 @@ public final class FileImport {
   private final ImportTarget target;
   private final Settings settings;
   private final ImportDisplay display;
+  private TargetShape shape = TargetShape.PLAIN;
 
   /**
    * How records are written.
@@ -93,6 +96,12 @@ public final class FileImport {
    */
   public Result run(WantedCollection wanted, Optional<ObjectNode> exported)
       throws IOException, InterruptedException {
+    shape =
+        target
+            .description()
+            .map(description -> TargetShape.of(description, false))
+            .orElseGet(() ->
+                TargetShape.of(wanted.definition(exported, Optional.empty()), exported.isEmpty()));
     Optional<ImportState> known = Optional.empty();
     if (target.description().isPresent()) {
       // What was read with other types is read and sent again.
@@ -127,7 +136,7 @@ public final class FileImport {
   }
 
   private RecordSource open(Map<String, FieldType> types) {
-    return file.open(types, target.embeds(), display);
+    return file.open(types, target.embeds(), shape, display);
   }
 
   private void create(ObjectNode definition) {
@@ -140,7 +149,7 @@ public final class FileImport {
       throw new AdvisedException(
           e,
           "Collection %s does not exist, and this key may not create it. With a key that may: vecraft collection create %s"
-              .formatted(target.name(), target.name()));
+              .formatted(target.name(), ShellWords.quoted(target.name())));
     }
     display.note("Created collection %s: %s".formatted(target.name(), definition));
   }

@@ -5,6 +5,7 @@ import io.vecraft.program.imports.ImportFormat;
 import io.vecraft.program.imports.ImportOptions;
 import io.vecraft.program.imports.RecordSource;
 import io.vecraft.program.imports.RecordSources;
+import io.vecraft.program.imports.TargetShape;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
@@ -25,13 +26,14 @@ public record ImportFile(
    * @param types declared types of metadata fields
    * @param embeds whether the collection can make vectors of texts
    */
-  RecordSource open(Map<String, FieldType> types, boolean embeds, ImportDisplay display) {
-    RecordSource source = open(options.withTypes(types), display);
+  RecordSource open(
+      Map<String, FieldType> types, boolean embeds, TargetShape shape, ImportDisplay display) {
+    RecordSource source = open(options.with(types, shape), display);
     if (embeds || source.passedOver().isEmpty()) {
       return source;
     }
     source.close();
-    return open(options.withoutText().withTypes(types), display);
+    return open(options.withoutText().with(types, shape), display);
   }
 
   private RecordSource open(ImportOptions chosen, ImportDisplay display) {

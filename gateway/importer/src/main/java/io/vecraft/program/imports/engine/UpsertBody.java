@@ -50,7 +50,9 @@ final class UpsertBody {
       json.writeStartObject();
       json.writeStringField("id", record.id());
       if (record.vector().isEmpty()) {
-        json.writeStringField("text", record.text().orElse(""));
+        if (record.text().isPresent()) {
+          json.writeStringField("text", record.text().get());
+        }
       } else if (packed) {
         json.writeBinaryField("vector", littleEndian(record.vector().get()));
       } else {
@@ -59,6 +61,10 @@ final class UpsertBody {
           json.writeNumber(value);
         }
         json.writeEndArray();
+      }
+      if (record.vectorsJson().isPresent()) {
+        json.writeFieldName("vectors");
+        json.writeRawValue(record.vectorsJson().get());
       }
       json.writeFieldName("metadata");
       json.writeRawValue(new String(record.metadataJson(), StandardCharsets.UTF_8));

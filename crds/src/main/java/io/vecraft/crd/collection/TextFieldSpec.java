@@ -1,0 +1,22 @@
+package io.vecraft.crd.collection;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.fabric8.generator.annotation.Max;
+import io.fabric8.generator.annotation.Min;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A field of the metadata that is searched by its words.
+ *
+ * @param weight multiplies its part of a score; absent: 1
+ * @param language of its stems and stop words; absent: english
+ */
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record TextFieldSpec(
+    @Min(value = 0, inclusive = false)
+        @Max(1000000)
+        @JsonPropertyDescription("Multiplies the field's part of a score; 1 when absent.")
+        @Nullable Double weight,
+    @JsonPropertyDescription("Language of stems and stop words, or none; english when absent.")
+        @Nullable String language) {}

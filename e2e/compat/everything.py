@@ -1,0 +1,87 @@
+"""A server with text fields, named vectors, expiry and free names, as released programs and their data meet it."""
+
+from __future__ import annotations
+
+import os
+import pathlib
+import subprocess
+import sys
+import time
+from typing import Any
+from urllib.parse import quote
+
+from server import Server
+
+INDEX_SECONDS = 60
+COLLECTIONS: dict[str, dict[str, Any]] = {
+    "only-texts": {},
+    "with-everything": {
+        "dimension": 2,
+        "text_fields": {"title": {"weight": 2, "language": "german"}},
+        "vectors": {"image": {"dimension": 2}, "terms": {"kind": "sparse"}, "tokens": {"kind": "multi", "dimension": 2}},
+        "ttl": {"field": "end", "default_s": 3600},
+    },
+    "Any Name, \N{LATIN SMALL LETTER A WITH DIAERESIS}": {"dimension": 2},
+}
+RECORDS = [
+    {"id": "all", "vector": [1, 0], "text": "words", "vectors": {"terms": {"indices": [1], "values": [1]}}},
+    {"id": "none", "vectors": {}},
+]
+# Runs with the released package.
+PYTHON = """
+import sys
+from vecraft_client import VecraftClient
+
+with VecraftClient(sys.argv[1]) as client:
+    assert set(sys.argv[2:]) <= {collection.name for collection in client.list_collections()}
+    assert client.get_collection("only-texts").dimension == 0
+    assert not client.get("with-everything", "none").vector
+    assert {record.id for record in client.scroll("with-everything")} == {"all", "none"}
+    assert [hit.id for hit in client.vector_search([1, 0], collection="with-everything").results] == ["all"]
+"""
+
+
+def create(server: Server) -> None:
+    for name, definition in COLLECTIONS.items():
+        server.done("PUT", f"/v1/collections/{quote(name, safe='')}", definition)
+    server.done("POST", "/v1/collections/with-everything/vectors", {"vectors": RECORDS, "ack": "applied"})
+
+
+def drop(server: Server) -> None:
+    for name in COLLECTIONS:
+        server.done("DELETE", f"/v1/collections/{quote(name, safe='')}")
+
+
+def check_python(source: pathlib.Path, endpoint: str) -> None:
+    """The released client in ``source`` lists all collections, and uses those whose names it accepts."""
+    command = [sys.executable, "-c", PYTHON, endpoint, *COLLECTIONS]
+    if subprocess.run(command, env=os.environ | {"PYTHONPATH": str(source)}).returncode:
+        raise SystemExit(f"The client in {source} fails on the collections of this release.")
+
+
+def gains_text_search(server: Server) -> list[str]:
+    """What is wrong after the collection of texts that a release has made gets a text field."""
+    notes = "/v1/collections/notes"
+    page = {"limit": 10_000, "include": ["metadata"], "consistency_level": "strong"}
+    records = server.done("POST", f"{notes}/vectors/scroll", page)["vectors"]
+    # The first release kept no texts, so a field of its metadata is given words.
+    server.done("PATCH", f"{notes}/vectors/{records[0]['id']}", {"metadata": {"title": "The Lighthouse"}})
+    server.done("PATCH", notes, {"text_fields": {"text": {}, "title": {}}})
+    expected = {
+        "lighthouses": {records[0]["id"]},
+        "keeper": {record["id"] for record in records if "keeper" in record["metadata"].get("text", "").split()},
+    }
+    found = {words: _found(server, notes, words) for words in expected}
+    return [f"{words}: {found[words]} instead of {ids}" for words, ids in expected.items() if found[words] != ids]
+
+
+def _found(server: Server, collection: str, words: str) -> set[str]:
+    give_up = time.monotonic() + INDEX_SECONDS
+    search = {"text": words, "mode": "text", "k": 1_000, "consistency_level": "strong"}
+    while True:
+        status, answer = server.call("POST", f"{collection}/search", search)
+        if status == 200:
+            return {hit["id"] for hit in answer["results"]}
+        if "not_ready" not in str(answer) or time.monotonic() > give_up:
+            raise SystemExit(f"A search for {words}: {status} {answer}")
+        time.sleep(0.1)

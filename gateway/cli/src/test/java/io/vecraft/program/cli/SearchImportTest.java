@@ -1,0 +1,174 @@
+package io.vecraft.program.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.program.rest.RestClient;
+import io.vecraft.program.standalone.Standalone;
+import io.vecraft.program.standalone.StandaloneConfig;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Import, export and undo of texts, of named vectors and of records without a vector. */
+class SearchImportTest {
+  private static final String HOME = System.getProperty("user.home");
+  private static final String VECTORS =
+      json(
+          "--vectors={'image':{'dimension':2},'terms':{'kind':'sparse'},'tokens':{'kind':'multi','dimension':1}}");
+  private static final String VALUES =
+      "{'image':[1.0,0.1],'terms':{'indices':[4294967295],'values':[-0.5]},'tokens':[[1.0],[2.0]]}";
+
+  @TempDir static Path directory;
+  private static Standalone server;
+  private static RestClient api;
+
+  @BeforeAll
+  static void start() {
+    // Imports keep their state below it.
+    System.setProperty("user.home", directory.toString());
+    server = Standalone.start(StandaloneConfig.builder(directory.resolve("data")).port(0).build());
+    Duration minute = Duration.ofMinutes(1);
+    api =
+        new RestClient(
+            URI.create("http://127.0.0.1:" + server.port()), Optional.empty(), minute, minute);
+  }
+
+  @AfterAll
+  static void stop() {
+    api.close();
+    server.close();
+    System.setProperty("user.home", HOME);
+  }
+
+  private static String json(String singleQuoted) {
+    return singleQuoted.replace('\'', '"');
+  }
+
+  private static String file(String name, String... lines) throws IOException {
+    return Files.write(directory.resolve(name), List.of(lines)).toString();
+  }
+
+  private static String run(boolean succeeds, String... arguments) {
+    var printed = new StringWriter();
+    var out = new PrintWriter(printed, true);
+    String[] line =
+        Stream.concat(Stream.of(arguments), Stream.of("--endpoint=" + api.endpoint()))
+            .toArray(String[]::new);
+    int exit = Vecraft.commandLine().setOut(out).setErr(out).execute(line);
+    assertThat(exit == 0).as("%s", printed).isEqualTo(succeeds);
+    return printed.toString();
+  }
+
+  private static String run(String... arguments) {
+    return run(true, arguments);
+  }
+
+  /** The records without their versions, in single quotes. */
+  private static List<String> records(String collection) {
+    ObjectNode body = RestClient.object().put("consistency_level", "strong");
+    body.putArray("include").add("metadata").add("vector");
+    return api.post(RestClient.path(collection) + "/vectors/scroll", body)
+        .path("vectors")
+        .valueStream()
+        .map(record -> ((ObjectNode) record).without("version").toString().replace('"', '\''))
+        .sorted()
+        .toList();
+  }
+
+  @Test
+  void aFileOfTextsNeedsNoVectors() throws IOException {
+    String csv = file("texts.csv", "id,title,text", "a,Dune,sand and spice", "b,Emma,", "c,,");
+    assertThat(
+            run("import", csv, "--collection=My Texts", "--text-fields=title,text", "--skip-empty"))
+        .contains("vecraft search 'My Texts'");
+    JsonNode described = api.get(RestClient.path("My Texts"));
+    assertThat(described.path("dimension").asInt()).isZero();
+    assertThat(described.has("embedding")).isFalse();
+
+    String lines = file("more.jsonl", json("{'id':'d','title':'Solaris','place':[1.5,2.5]}"));
+    assertThat(run("import", lines, "--collection=My Texts")).doesNotContain("warning");
+    assertThat(records("My Texts"))
+        .containsExactly(
+            "{'id':'a','metadata':{'text':'sand and spice','title':'Dune'}}",
+            "{'id':'b','metadata':{'title':'Emma'}}",
+            "{'id':'d','metadata':{'place':[1.5,2.5],'title':'Solaris'}}");
+
+    assertThat(
+            run(
+                "import",
+                file("typo.jsonl", json("{'id':'e','titel':'x'}")),
+                "--collection=My Texts"))
+        .contains("warning: the first record has none of the text fields text, title");
+    assertThat(run(false, "import", csv, "--collection=My Texts", "--text-fields=body"))
+        .contains("exists with text_fields");
+  }
+
+  @Test
+  void namedVectorsAreReadFromTheFieldsOfTheirNames() throws IOException {
+    String lines =
+        file(
+            "named.jsonl",
+            json("{'id':'a','vectors':" + VALUES + "}"),
+            json("{'id':'b'," + VALUES.substring(1)));
+    run("import", lines, VECTORS);
+    String csv =
+        file(
+            "named.csv",
+            "id;image;vectors.terms;tokens",
+            "c;1 0.1;\"{\"\"indices\"\":[4294967295],\"\"values\"\":[-0.5]}\";[[1],[2]]");
+    run("import", csv, "--separator=;");
+    assertThat(records("named"))
+        .containsExactlyElementsOf(
+            Stream.of("a", "b", "c")
+                .map(id -> "{'id':'%s','vectors':%s,'metadata':{}}".formatted(id, VALUES))
+                .toList());
+    assertThat(run("get", "named", "a")).contains("vector    none", "vectors.tokens  2 rows");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--shards=1", "--dimension=2", "--embedding=hashing"})
+  void anExportIsImportedAsTheSameRecordsAndADeleteIsUndone(String kind) throws IOException {
+    String name = kind.replaceAll("[^a-z]", "");
+    String path = RestClient.path(name) + "/vectors";
+    run("collection", "create", name, kind, VECTORS);
+    api.post(
+        path,
+        RestClient.JSON.readTree(
+            json(
+                "{'vectors':[{'id':'bare','vectors':{},'metadata':{'text':'words','image':'a.png'}},"
+                    + ("{'id':'named','vectors':" + VALUES + "}]}"))));
+    List<String> before = records(name);
+    String exported = directory.resolve(name + ".jsonl").toString();
+    run("export", name, exported);
+    assertThat(run("import", exported, "--collection=" + name + "-copy")).doesNotContain("warning");
+    assertThat(records(name + "-copy")).isEqualTo(before).hasSize(2);
+    assertThat(DefinitionFile.of(api.get(RestClient.path(name + "-copy"))).toString())
+        .isEqualTo(DefinitionFile.of(api.get(RestClient.path(name))).toString());
+
+    JsonNode deleted =
+        api.post(path + "/delete", RestClient.JSON.readTree(json("{'ids':['bare','named']}")));
+    run("undo", deleted.path("request_id").asText());
+    assertThat(records(name)).isEqualTo(before);
+  }
+
+  @Test
+  void aGrantNamesACollectionWithACommaInQuotes() {
+    assertThat(run("key", "create", "reader", "--collection=\"a, b\",c", "--json"))
+        .contains("\"read:a, b\", \"read:c\"");
+  }
+}

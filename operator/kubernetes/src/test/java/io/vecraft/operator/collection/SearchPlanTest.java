@@ -1,0 +1,88 @@
+package io.vecraft.operator.collection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import io.vecraft.crd.collection.CollectionSpec;
+import io.vecraft.operator.collection.CollectionPlan.Action;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Resources with text fields, named vectors and expiry. */
+class SearchPlanTest {
+  private static final KubernetesSerialization YAML = new KubernetesSerialization();
+  private static final String SPEC =
+      """
+      cluster: main
+      textFields: {title: {weight: 0.1}, text: {language: german}}
+      vectors: {image: {dimension: 2}, terms: {kind: sparse, weighting: idf}}
+      ttl: {field: end, defaultSeconds: 60}
+      """;
+
+  /** As a gateway describes that collection after a restore. */
+  private static final String DESCRIBED =
+      """
+      owner: me
+      dimension: 0
+      metric: cosine
+      shards: 1
+      schema: {end: datetime}
+      time_travel_window_s: 3600
+      index: {m: 16, ef_construction: 100, quantization: none}
+      text_fields: {title: {weight: 0.1}, text: {language: german}}
+      vectors: {image: {dimension: 2, metric: cosine}, terms: {kind: sparse, weighting: idf}}
+      ttl: {field: end, default_s: 60, paused: true}
+      """;
+
+  private static Action plan(String spec, Optional<JsonNode> present) {
+    return CollectionPlan.of(YAML.unmarshal(spec, CollectionSpec.class), "me", "shared", present);
+  }
+
+  private static Action edited(String before, String after) {
+    assertThat(SPEC).contains(before);
+    return plan(
+        SPEC.replace(before, after), Optional.of(YAML.unmarshal(DESCRIBED, ObjectNode.class)));
+  }
+
+  private static String change(String before, String after) {
+    return ((CollectionPlan.Alter) edited(before, after)).change().toString().replace('"', '\'');
+  }
+
+  @Test
+  void aResourceWithoutAVectorCreatesACollectionWithoutADimension() {
+    ObjectNode definition = ((CollectionPlan.Create) plan(SPEC, Optional.empty())).definition();
+    assertThat(definition.has("dimension")).isFalse();
+    assertThat(definition.retain("text_fields", "vectors", "ttl").toString().replace('"', '\''))
+        .isEqualTo(
+            "{'text_fields':{'text':{'weight':1.0,'language':'german'},"
+                + "'title':{'weight':0.1,'language':'english'}},"
+                + "'vectors':{'image':{'dimension':2},'terms':{'kind':'sparse','weighting':'idf'}},"
+                + "'ttl':{'field':'end','default_s':60}}");
+  }
+
+  @Test
+  void theCollectionAsItIsDescribedIsLeftAloneAlsoWhilePaused() {
+    assertThat(edited("main", "main")).isEqualTo(new CollectionPlan.Nothing());
+  }
+
+  @Test
+  void onlyWhatDiffersIsChanged() {
+    assertThat(change("{language: german}", "{}"))
+        .isEqualTo("{'text_fields':{'text':{'weight':1.0,'language':'english'}}}");
+    assertThat(change("vectors: {", "vectors: {more: {kind: multi, dimension: 3}, "))
+        .isEqualTo("{'vectors':{'more':{'kind':'multi','dimension':3}}}");
+    assertThat(change("defaultSeconds: 60", "paused: false"))
+        .isEqualTo("{'ttl':{'field':'end','default_s':0,'paused':false}}");
+    assertThat(change("ttl: {field: end, defaultSeconds: 60}", "")).isEqualTo("{'ttl':null}");
+  }
+
+  @Test
+  void otherSettingsOfAVectorAreRefused() {
+    assertThat(edited("{dimension: 2}", "{dimension: 2, metric: dot}").toString())
+        .contains("Conflict", "the vector image");
+    assertThat(edited("cluster: main", "cluster: main\nvector: {dimension: 2}").toString())
+        .contains("Conflict", "the dimension");
+  }
+}
