@@ -69,6 +69,23 @@ def test_collections_writing_search_and_consistency(
     shared_server.call("DELETE", BOOKS)
 
 
+def test_aliases_and_expiry(program: Program, shared_server: Server) -> None:
+    needs("curl 7.82 or newer", "curl", "--json", "{}", "--version")
+    reader = Reader(program)
+    reader.placeholders["localhost:8750"] = shared_server.endpoint.removeprefix("http://")
+    reader.variables["VECRAFT_ENDPOINT"] = shared_server.endpoint
+
+    assert re.search(r"^films +films-2", follow("aliases.md", reader)["Aliases"], re.MULTILINE)
+    aliases = shared_server.call("GET", "/v1/aliases")["aliases"]
+    assert aliases == [{"alias": "previous", "collection": "films-1"}]
+
+    follow("expiry.md", reader)
+    sessions = matching(shared_server, "/v1/collections/sessions", "expires_at > '2099-01-01'")
+    assert list(sessions) == ["day"]
+    for name in ("films-1", "films-2", "sessions"):
+        shared_server.call("DELETE", f"/v1/collections/{name}")
+
+
 def test_filters(shared_server: Server) -> None:
     text = text_of("filters.md")
     # In the order of the table of names.

@@ -81,6 +81,14 @@ async def test_bytes_count_as_well(monkeypatch: pytest.MonkeyPatch) -> None:
     assert all(len(request.content) < 1_050 for request in server.requests)
 
 
+async def test_large_records_are_sent_in_parts_that_a_cluster_takes() -> None:
+    server = Batches()
+    large = [Upsert(f"r{i}", [1], metadata={"x": "x" * 1_000_000}) for i in range(20)]
+    async with AsyncVecraftClient("http://test", transport=httpx.MockTransport(server)) as client:
+        await client.upsert("c", large)
+    assert server.sizes() == [8, 8, 4]
+
+
 def test_an_error_names_the_record_in_the_whole() -> None:
     server = Batches()
     bad = [*records(6_007), Upsert("bad", [1]), *records(0)]

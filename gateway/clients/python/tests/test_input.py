@@ -176,8 +176,8 @@ def test_a_text_is_kept_as_import_keeps_it() -> None:
 
 def test_a_text_that_metadata_cannot_hold_is_searched_all_the_same() -> None:
     with pytest.warns(VecraftWarning, match=r"vectors\[0\].text"):
-        (item,) = sent(Upsert("a", text="x" * 65_536, metadata={"n": 1}))
-    assert len(item["text"]) == 65_536
+        (item,) = sent(Upsert("a", text="x" * (1 << 20), metadata={"n": 1}))
+    assert len(item["text"]) == 1 << 20
     assert item["metadata"] == {"n": 1}
 
 

@@ -298,6 +298,19 @@ class AsyncOperations:
             )
         )
 
+    async def patch_many(
+        self,
+        collection: str,
+        metadata: Mapping[str, Any],
+        *,
+        filters: Filter,
+        request_id: str | None = None,
+    ) -> models.PatchResult:
+        """Merges keys into the metadata of the records that a filter matches now."""
+        return await self._run(
+            _calls.patch_many(collection, metadata, filters=filters, request_id=request_id)
+        )
+
     async def delete(
         self,
         collection: str,
@@ -406,7 +419,9 @@ class AsyncOperations:
         """The versions of a record, newest first: all of them, or the newest ``limit``."""
         size = _calls.HISTORY_PAGE if limit is None else limit
         versions, cursor = await self._run(_calls.history(collection, id, limit=size))
-        while cursor and limit is None:
+        # Large records end a page early.
+        while cursor and (limit is None or len(versions) < limit):
+            size = size if limit is None else limit - len(versions)
             page, cursor = await self._run(
                 _calls.history(collection, id, limit=size, cursor=cursor)
             )
@@ -460,6 +475,24 @@ class AsyncOperations:
     async def swap_collections(self, first: str, second: str) -> None:
         """Exchanges the names of two collections, at one moment for all readers."""
         return await self._run(_calls.swap_collections(first, second))
+
+    async def set_alias(self, alias: str, collection: str) -> None:
+        """Creates an alias, or moves it to another collection."""
+        # None would remove the alias.
+        name = _values.collection_name(collection)
+        return await self._run(_calls.change_aliases({alias: name}))
+
+    async def remove_alias(self, alias: str) -> None:
+        """Removes an alias; its collection stays."""
+        return await self._run(_calls.change_aliases({alias: None}))
+
+    async def change_aliases(self, changes: Mapping[str, str | None]) -> None:
+        """Sets each alias to its collection, or removes it for None: all of them, or none."""
+        return await self._run(_calls.change_aliases(changes))
+
+    async def list_aliases(self) -> dict[str, str]:
+        """The aliases, each with the name of its collection."""
+        return await self._run(_calls.list_aliases())
 
     async def compact_collection(self, name: str) -> None:
         """Starts to remove versions that are older than the time-travel window, which the server

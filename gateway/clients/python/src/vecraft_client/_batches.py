@@ -19,6 +19,8 @@ BYTES_MAX = (64 << 20) - 1_024
 #: Of each request when there are several: none takes long, and little is in memory.
 PART_ITEMS = 2_000
 PART_BYTES = 8 << 20
+#: A cluster takes 16 MiB for one partition, which a few records above this size reach.
+LARGE_BYTES = 64 << 10
 
 _REQUEST_ID_CHARS = 128
 _INDEX = re.compile(r"^(vectors|ids)\[(\d+)\]")
@@ -106,11 +108,13 @@ class RecordParts:
     @staticmethod
     def _cut(encoded: Iterator[bytes]) -> Iterator[list[bytes]]:
         waiting: list[bytes] = []
-        size = 0
+        size = large = 0
         for record in encoded:
             waiting.append(record)
             size += len(record) + 1
-            if len(waiting) > ITEMS_MAX or size > BYTES_MAX:
+            if len(record) > LARGE_BYTES:
+                large += len(record)
+            if len(waiting) > ITEMS_MAX or size > BYTES_MAX or large > PART_BYTES:
                 break
         else:
             yield waiting

@@ -235,6 +235,22 @@ def patch(
     )
 
 
+def patch_many(
+    collection: str, metadata: Mapping[str, Any], *, filters: Filter, request_id: str | None
+) -> Call[models.PatchResult]:
+    if filters is None:
+        raise _values.refused("a filter is needed; {} matches every record", "filters")
+    body = {"metadata": _values.metadata_of(metadata)} | _read_fields(filters, None)
+    return Call(
+        "POST",
+        f"{_collection(collection)}/vectors/patch",
+        lambda a: models.PatchResult.from_json(a.body, a.token),
+        body=_values.encode(body),
+        request_id=request_id,
+        writes=True,
+    )
+
+
 def delete(
     collection: str, id: RecordId, *, if_version: int | None, request_id: str | None
 ) -> Call[models.WriteResult]:
@@ -414,6 +430,28 @@ def swap_collections(first: str, second: str) -> Call[None]:
     names = {"a": _values.collection_name(first), "b": _values.collection_name(second)}
     return Call(
         "POST", "/v1/collections/swap", lambda a: None, body=_values.encode(names), writes=True
+    )
+
+
+def change_aliases(changes: Mapping[str, str | None]) -> Call[None]:
+    actions = [
+        {"remove": _values.collection_name(alias, "alias")}
+        if name is None
+        else {
+            "set": _values.collection_name(alias, "alias"),
+            "collection": _values.collection_name(name),
+        }
+        for alias, name in changes.items()
+    ]
+    body = _values.encode({"actions": actions})
+    return Call("POST", "/v1/aliases", lambda a: None, body=body, writes=True)
+
+
+def list_aliases() -> Call[dict[str, str]]:
+    return Call(
+        "GET",
+        "/v1/aliases",
+        lambda a: {one["alias"]: one["collection"] for one in a.body["aliases"]},
     )
 
 

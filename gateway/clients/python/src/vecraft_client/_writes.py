@@ -13,8 +13,8 @@ from ._types import Json, NamedVectors, SupportsToDict, Vector
 from ._warn import warn
 from .errors import VecraftError
 
-#: The metadata of a record may have this many bytes of JSON.
-METADATA_BYTES_MAX = 65_536
+#: By the server's default, the metadata of a record may have this many bytes of JSON.
+METADATA_BYTES_MAX = 1 << 20
 #: Where the text of a record is kept, as ``vecraft import`` does.
 TEXT = "text"
 

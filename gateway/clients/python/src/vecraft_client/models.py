@@ -436,6 +436,31 @@ class DeleteResult:
 
 
 @dataclass(frozen=True)
+class PatchResult:
+    """How many records a patch by filter changed.
+
+    ``skipped`` counts those that matched and changed before they could be patched, or whose
+    metadata would have become too large.
+    """
+
+    updated: int
+    skipped: int
+    as_of: int
+    session_token: str | None = None
+    warnings: list[ResponseWarning] = field(default_factory=list)
+
+    @classmethod
+    def from_json(cls, body: Json, token: str | None) -> PatchResult:
+        return cls(
+            updated=int(body["updated"]),
+            skipped=int(body["skipped"]),
+            as_of=_stamp(body["as_of"]),
+            session_token=token,
+            warnings=ResponseWarning.list_of(body),
+        )
+
+
+@dataclass(frozen=True)
 class TransactionResult:
     """A transaction that is committed."""
 
@@ -487,6 +512,11 @@ class Collection:
     schema: dict[str, str]
     records: int
     raw: Json
+
+    @property
+    def aliases(self) -> list[str]:
+        """Its further names."""
+        return list(self.raw.get("aliases", ()))
 
     @classmethod
     def from_json(cls, body: Json) -> Collection:

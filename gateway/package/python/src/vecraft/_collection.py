@@ -112,6 +112,12 @@ class Collection:
         """
         return self._client.patch(self.name, id, metadata, vector=vector, vectors=vectors)
 
+    def patch_many(
+        self, metadata: Mapping[str, Any], *, filters: models.Filter
+    ) -> models.PatchResult:
+        """Merges keys into the metadata of all records that match a filter."""
+        return self._client.patch_many(self.name, metadata, filters=filters)
+
     def delete(
         self,
         ids: Iterable[models.RecordId] | models.RecordId | None = None,

@@ -6,6 +6,7 @@ import contextlib
 import os
 import re
 from collections.abc import Iterable, Mapping
+from dataclasses import replace
 from pathlib import Path
 from types import TracebackType
 
@@ -143,8 +144,8 @@ class Database:
         return Collection(self.client, created)
 
     def collection(self, name: str) -> Collection:
-        """A collection that exists."""
-        return Collection(self.client, self.client.get_collection(name))
+        """A collection that exists. One that is opened by an alias follows that alias."""
+        return Collection(self.client, replace(self.client.get_collection(name), name=name))
 
     def collections(self) -> list[Collection]:
         """All collections."""
@@ -161,6 +162,18 @@ class Database:
     def swap(self, first: str, second: str) -> None:
         """Exchanges the names of two collections, at one moment for all readers."""
         self.client.swap_collections(first, second)
+
+    def set_alias(self, alias: str, collection: str) -> None:
+        """Creates an alias, or moves it to another collection."""
+        self.client.set_alias(alias, collection)
+
+    def remove_alias(self, alias: str) -> None:
+        """Removes an alias; its collection stays."""
+        self.client.remove_alias(alias)
+
+    def aliases(self) -> dict[str, str]:
+        """The aliases, each with the name of its collection."""
+        return self.client.list_aliases()
 
     def close(self) -> None:
         """Closes the connections. A folder's server that no other process uses has then ended."""

@@ -285,7 +285,7 @@ final class CollectionCommand implements Runnable {
       answer
           .properties()
           .forEach(field -> {
-            if (!field.getValue().isArray()) {
+            if (!field.getValue().isArray() || field.getKey().equals("aliases")) {
               out.line(
                   "%-22s %s",
                   field.getKey(),
@@ -297,7 +297,7 @@ final class CollectionCommand implements Runnable {
       answer
           .properties()
           .forEach(field -> {
-            if (field.getValue().isArray() && !field.getValue().isEmpty()) {
+            if (field.getValue().path(0).isObject()) {
               out.line("");
               out.line(field.getKey() + ":");
               out.objects(field.getValue());

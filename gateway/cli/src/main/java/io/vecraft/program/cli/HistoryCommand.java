@@ -1,6 +1,8 @@
 package io.vecraft.program.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.program.cli.connection.ClientCommand;
 import io.vecraft.program.cli.connection.RecordCalls;
 import io.vecraft.program.cli.output.ExitCodes;
@@ -45,7 +47,16 @@ final class HistoryCommand extends ClientCommand {
   }
 
   static JsonNode fetch(RestClient api, String collection, String id, int limit) {
-    return api.send(RecordCalls.history(collection, id, limit)).body();
+    var answer = (ObjectNode) api.send(RecordCalls.history(collection, id, limit)).body();
+    ArrayNode versions = answer.withArrayProperty("versions");
+    // Large records end a page early.
+    while (answer.hasNonNull("cursor") && versions.size() < limit) {
+      ObjectNode next = RestClient.object().put("id", id).put("limit", limit - versions.size());
+      next.set("cursor", answer.get("cursor"));
+      answer = (ObjectNode) api.post(RestClient.path(collection) + "/vectors/history", next);
+      answer.set("versions", versions.addAll(answer.withArrayProperty("versions")));
+    }
+    return answer;
   }
 
   static void print(JsonNode answer, Output out) {

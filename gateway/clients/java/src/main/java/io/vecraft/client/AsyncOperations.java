@@ -267,8 +267,8 @@ public final class AsyncOperations {
 
   /** See {@link Operations#history(String, String, int)}. */
   public CompletableFuture<List<VersionEntry>> history(String collection, String id, int limit) {
-    return history(
-        collection, id, Map.of("limit", limit), answer -> HistoryPage.of(answer).versions());
+    return HistoryPage.newest(
+        limit, parameters -> history(collection, id, parameters, HistoryPage::of));
   }
 
   private <T> CompletableFuture<T> history(
@@ -379,6 +379,27 @@ public final class AsyncOperations {
       parameters.putAll(options.fields());
       return write(
           record(RecordCall.PATCH, collection, patch.id(), parameters), options, WriteResult::of);
+    });
+  }
+
+  /** See {@link Operations#patchMatching(String, Filter, Map)}. */
+  public CompletableFuture<PatchResult> patchMatching(
+      String collection, Filter filter, Map<String, ? extends @Nullable Object> metadata) {
+    return patchMatching(collection, filter, metadata, WriteOptions.DEFAULT);
+  }
+
+  /** See {@link Operations#patchMatching(String, Filter, Map, WriteOptions)}. */
+  public CompletableFuture<PatchResult> patchMatching(
+      String collection,
+      Filter filter,
+      Map<String, ? extends @Nullable Object> metadata,
+      WriteOptions options) {
+    return send(() -> {
+      Map<String, Object> body = new LinkedHashMap<>(options.fields());
+      body.put("filters", filter);
+      body.put("metadata", metadata);
+      return write(
+          post(collection, "/vectors/patch", body, Consistency.DEFAULT), options, PatchResult::of);
     });
   }
 
@@ -499,6 +520,26 @@ public final class AsyncOperations {
                     .json(Map.of("a", Checks.collection(first), "b", Checks.collection(second))),
                 answer -> answer))
         .thenApply(answer -> null);
+  }
+
+  /** See {@link Operations#setAlias}. */
+  public CompletableFuture<Void> setAlias(String alias, String collection) {
+    return changeAliases(Map.of(alias, collection), List.of());
+  }
+
+  /** See {@link Operations#removeAlias}. */
+  public CompletableFuture<Void> removeAlias(String alias) {
+    return changeAliases(Map.of(), List.of(alias));
+  }
+
+  /** See {@link Operations#changeAliases}. */
+  public CompletableFuture<Void> changeAliases(Map<String, String> set, Collection<String> remove) {
+    return send(() -> Aliases.change(set, remove)).thenApply(answer -> null);
+  }
+
+  /** See {@link Operations#aliases}. */
+  public CompletableFuture<Map<String, String>> aliases() {
+    return info(Aliases.PATH, Aliases::of);
   }
 
   /** See {@link Operations#compactCollection}. */

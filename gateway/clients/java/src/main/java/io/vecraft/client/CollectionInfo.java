@@ -1,6 +1,7 @@
 package io.vecraft.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,13 @@ public record CollectionInfo(
     Map<String, FieldType> schema,
     long records,
     Map<String, @Nullable Object> details) {
+  /** Its further names. */
+  public List<String> aliases() {
+    return details.get("aliases") instanceof List<?> names
+        ? names.stream().map(String::valueOf).toList()
+        : List.of();
+  }
+
   static CollectionInfo of(JsonNode body) {
     Map<String, FieldType> schema = new TreeMap<>();
     body.path("schema")

@@ -22,19 +22,27 @@ record HistoryPage(List<VersionEntry> versions, String cursor) {
   /** The versions of all pages; {@code read} requests the page that its parameters name. */
   static CompletableFuture<List<VersionEntry>> all(
       Function<Map<String, ?>, CompletableFuture<HistoryPage>> read) {
-    return from(Map.of("limit", SIZE), read, new ArrayList<>());
+    return from(Map.of("limit", SIZE), Integer.MAX_VALUE, read, new ArrayList<>());
+  }
+
+  /** The newest versions: one page, unless large records end it early. */
+  static CompletableFuture<List<VersionEntry>> newest(
+      int limit, Function<Map<String, ?>, CompletableFuture<HistoryPage>> read) {
+    return from(Map.of("limit", limit), limit, read, new ArrayList<>());
   }
 
   private static CompletableFuture<List<VersionEntry>> from(
       Map<String, ?> parameters,
+      int limit,
       Function<Map<String, ?>, CompletableFuture<HistoryPage>> read,
       List<VersionEntry> found) {
     return read.apply(parameters)
         .thenCompose(page -> {
           found.addAll(page.versions);
-          return page.cursor.isEmpty()
+          int next = Math.min(SIZE, limit - found.size());
+          return page.cursor.isEmpty() || next <= 0
               ? CompletableFuture.completedFuture(List.copyOf(found))
-              : from(Map.of("limit", SIZE, "cursor", page.cursor), read, found);
+              : from(Map.of("limit", next, "cursor", page.cursor), limit, read, found);
         });
   }
 }

@@ -286,6 +286,24 @@ public abstract class Operations {
     return await(async.patch(collection, patch, options));
   }
 
+  /**
+   * Changes the metadata of the records that match now and do not change during the call. A null
+   * value removes its key.
+   */
+  public PatchResult patchMatching(
+      String collection, Filter filter, Map<String, ? extends @Nullable Object> metadata) {
+    return await(async.patchMatching(collection, filter, metadata));
+  }
+
+  /** Changes the metadata of the records that match now and do not change during the call. */
+  public PatchResult patchMatching(
+      String collection,
+      Filter filter,
+      Map<String, ? extends @Nullable Object> metadata,
+      WriteOptions options) {
+    return await(async.patchMatching(collection, filter, metadata, options));
+  }
+
   /** Deletes a record; one that does not exist is no error. */
   public WriteResult delete(String collection, String id) {
     return await(async.delete(collection, id));
@@ -372,6 +390,34 @@ public abstract class Operations {
   /** Exchanges the names of two collections, at one moment for all readers. */
   public void swapCollections(String first, String second) {
     await(async.swapCollections(first, second));
+  }
+
+  /** Creates an alias, or moves it to another collection. */
+  public void setAlias(String alias, String collection) {
+    await(async.setAlias(alias, collection));
+  }
+
+  /**
+   * Removes an alias; its collection stays.
+   *
+   * @throws NotFoundException if it does not exist
+   */
+  public void removeAlias(String alias) {
+    await(async.removeAlias(alias));
+  }
+
+  /**
+   * Removes and sets aliases, all or none.
+   *
+   * @param set for each alias the name of its collection
+   */
+  public void changeAliases(Map<String, String> set, Collection<String> remove) {
+    await(async.changeAliases(set, remove));
+  }
+
+  /** The aliases, each with the name of its collection. */
+  public Map<String, String> aliases() {
+    return await(async.aliases());
   }
 
   /**

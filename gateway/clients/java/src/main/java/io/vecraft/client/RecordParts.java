@@ -16,11 +16,15 @@ import java.util.NoSuchElementException;
  * appear once in all parts, as it may in one request. For use by one thread at a time.
  */
 final class RecordParts implements Iterator<RecordParts.Part> {
+  /** A cluster takes 16 MiB for one partition, which a few records above this size reach. */
+  private static final int LARGE_BYTES = 64 << 10;
+
   private final Iterator<? extends Upsert> records;
   private final Limits limits;
   private final Map<String, Integer> indexes = new HashMap<>();
   private final Deque<byte[]> waiting = new ArrayDeque<>();
   private long waitingBytes;
+  private long largeBytes;
   private boolean isSplit;
   private int parts;
   private int handedOut;
@@ -93,7 +97,10 @@ final class RecordParts implements Iterator<RecordParts.Part> {
     }
     while (!isSplit && records.hasNext()) {
       read();
-      isSplit = waiting.size() > limits.items() || waitingBytes > limits.bytes();
+      isSplit =
+          waiting.size() > limits.items()
+              || waitingBytes > limits.bytes()
+              || largeBytes > limits.partBytes();
     }
     List<byte[]> part = new ArrayList<>();
     long size = 0;
@@ -126,5 +133,6 @@ final class RecordParts implements Iterator<RecordParts.Part> {
     }
     waiting.add(json);
     waitingBytes += json.length + 1L;
+    largeBytes += json.length > LARGE_BYTES ? json.length : 0;
   }
 }

@@ -163,7 +163,7 @@ public final class Permit {
 
   /** A vector of one model is wrong, without any sign, in a collection of another. */
   private synchronized void remember(String alias, CollectionDefinition behind) {
-    if (endpoint.mayEmbed() && !behind.getEmbeddingJson().isEmpty()) {
+    if (endpoint.mayEmbed()) {
       var more = new HashMap<>(embeddings);
       more.putIfAbsent(alias, behind.getEmbeddingJson());
       embeddings = Map.copyOf(more);

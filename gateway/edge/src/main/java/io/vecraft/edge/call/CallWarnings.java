@@ -9,7 +9,7 @@ public final class CallWarnings {
   private volatile List<Warning> added = List.of();
 
   /** Adds a warning, unless one with its message exists. */
-  synchronized void add(Warning warning) {
+  public synchronized void add(Warning warning) {
     if (added.stream().noneMatch(known -> known.message().equals(warning.message()))) {
       added = and(List.of(warning));
     }

@@ -150,6 +150,7 @@ final class RecordGrpc extends RecordServiceGrpc.RecordServiceImplBase {
         .setAsOf(answer.asOf())
         .setUpdated(answer.changed())
         .setSkipped(answer.skipped())
+        .addAllWarnings(Convert.warnings(call.call().warnings().all(), ""))
         .addAllWarnings(Convert.warnings(answer.warnings(), request.getFilter()))
         .setHlc(answer.stamp())
         .setRequestId(call.call().requestId())

@@ -251,7 +251,7 @@ final class RecordRoutes {
             .stamp("as_of", answer.asOf())
             .number(changed, answer.changed())
             .number("skipped", answer.skipped());
-    Writers.warnings(out, answer.warnings());
+    answer.warnings().forEach(x.call().warnings()::add);
     return writers.written(200, out, x.call(), answer.stamp(), answer.sessionStamp());
   }
 

@@ -130,7 +130,10 @@ class TextRecordsTest {
             .formatted(OLD));
     assertThat(read("t").path("metadata").path("text").asText()).isEqualTo(OLD);
     String large = "x".repeat(60_000);
-    write("\"id\":\"large\",\"text\":\"%s\",\"metadata\":{\"a\":\"%s\"}".formatted(large, large));
+    String record = "\"id\":\"large\",\"text\":\"%s\",\"metadata\":{\"a\":\"%s\"}";
+    write(record.formatted(large, large));
+    assertThat(read("large").path("metadata").has("text")).isTrue();
+    write(record.formatted(large, "x".repeat(1_000_000)));
     assertThat(read("large").path("metadata").has("text")).isFalse();
   }
 

@@ -119,15 +119,12 @@ public final class DatabaseRestore {
             .filter(CollectionDefinition::hasTtl)
             .map(CollectionDefinition::getName)
             .toList();
-    return names.isEmpty() ? Optional.empty() : Optional.of(pausedExpiry(names));
-  }
-
-  /** Says that the expiry of collections is paused, and how it is resumed. */
-  public static String pausedExpiry(List<String> collections) {
-    return "the expiry of records is paused in %s. Resume it with: vecraft collection alter %s --ttl paused=false"
-        .formatted(
-            String.join(", ", collections),
-            collections.size() == 1 ? collections.getFirst() : "NAME");
+    if (names.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "the expiry of records is paused in %s. Resume it with: vecraft collection alter NAME --ttl paused=false"
+            .formatted(String.join(", ", names)));
   }
 
   /** How many records the journal has. */
