@@ -23,6 +23,12 @@ public record Warning(String code, String field, String message) {
   /** The answer comes from a replica that is starting or being rebuilt. */
   public static final String REPLICA_CATCHING_UP = "replica_catching_up";
 
+  /** A page reaches beyond the candidates of its query. */
+  public static final String BEYOND_CANDIDATES = "beyond_candidates";
+
+  /** A limit has ended the search for groups or for their records. */
+  public static final String GROUPS_INCOMPLETE = "groups_incomplete";
+
   /** The message of an error, which has no field for warnings, with theirs. */
   public static String appended(String message, List<Warning> warnings) {
     return warnings.stream()

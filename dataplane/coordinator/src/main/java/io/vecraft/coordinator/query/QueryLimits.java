@@ -1,6 +1,7 @@
 package io.vecraft.coordinator.query;
 
 import io.vecraft.storage.read.AnswerSize;
+import io.vecraft.storage.read.Facets;
 
 /** The limits and defaults of query trees. */
 public final class QueryLimits {
@@ -25,6 +26,9 @@ public final class QueryLimits {
   /** Of all sources of all trees in one call. */
   public static final int CALL_CANDIDATES_MAX = NODES_MAX * CANDIDATES_MAX;
 
+  /** Of a graph search; a gateway has a lower limit unless that is raised. */
+  public static final int EF_MAX = 1_000_000;
+
   /** Positive and negative examples of a recommendation together. */
   public static final int EXAMPLES_MAX = 100;
 
@@ -35,7 +39,7 @@ public final class QueryLimits {
   public static final int FIELDS_MAX = 100;
 
   public static final int FACETS_MAX = 32;
-  public static final int FACET_VALUES_MAX = 10_000;
+  public static final int FACET_VALUES_MAX = Facets.VALUES_MAX;
   public static final int FACET_VALUES_DEFAULT = 10;
   public static final int SORT_KEYS_MAX = 8;
   public static final int GROUP_SIZE_MAX = 100;

@@ -8,5 +8,8 @@ enum PartKind {
   COUNT,
   HISTORY,
   PAGE,
-  VERSION
+  VERSION,
+  QUERY_LOOKUP,
+  QUERY_SEARCH,
+  QUERY_SCAN
 }

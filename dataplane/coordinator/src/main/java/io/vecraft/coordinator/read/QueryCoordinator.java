@@ -36,6 +36,7 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
   private final ShardFanOut reads;
   private final ReplicaChecksums checksums;
   private final SearchExecutor searches;
+  private final TreeReads trees;
   private final ScrollExecutor scrolls;
   private final CollectionDescriber descriptions;
 
@@ -43,8 +44,9 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
     this.planner = new ReadPlanner(cluster);
     this.reads = new ShardFanOut(cluster.replicas());
     this.checksums = new ReplicaChecksums(cluster.replicas());
-    this.searches =
-        new SearchExecutor(cluster, planner, reads, new ResultCache(config.cacheBytes()));
+    var cache = new ResultCache(config.cacheBytes());
+    this.searches = new SearchExecutor(cluster, planner, reads, cache);
+    this.trees = new TreeReads(planner, reads, cache);
     this.scrolls = new ScrollExecutor(cluster, planner, reads, new ScrollPins(config));
     this.descriptions = new CollectionDescriber(cluster, planner);
   }
@@ -75,7 +77,7 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
 
   @Override
   public QueryAnswer query(QuerySpec request) {
-    throw new UnsupportedOperationException("query");
+    return trees.query(request);
   }
 
   @Override

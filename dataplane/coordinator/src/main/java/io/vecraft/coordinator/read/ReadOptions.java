@@ -77,6 +77,12 @@ public record ReadOptions(
         level, maxStalenessMs, minRequiredStamp, stamp, asOf, allowPartial, deadline, aliases);
   }
 
+  /** The same with another deadline. */
+  ReadOptions until(Deadline other) {
+    return new ReadOptions(
+        level, maxStalenessMs, minRequiredStamp, sessionStamp, asOf, allowPartial, other, aliases);
+  }
+
   /**
    * The same, failing when a shard cannot be read. A scroll is never partial, because a missing
    * shard would go unnoticed on later pages; nor is a comparison of replicas.

@@ -1,10 +1,14 @@
 package io.vecraft.coordinator.read;
 
+import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.Warning;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +35,36 @@ record ReadPlan(
   /** The warnings of the plan, then others. */
   List<Warning> warningsAnd(List<Warning> others) {
     return warnings.isEmpty() ? others : Stream.concat(warnings.stream(), others.stream()).toList();
+  }
+
+  /** The same plan for those of its shards whose numbers pass. */
+  ReadPlan only(IntPredicate shards) {
+    List<Target> some =
+        targets.stream().filter(target -> shards.test(target.id().shard())).toList();
+    return new ReadPlan(collection, some, shardsTotal, asOf, stalenessNanos, synced, warnings);
+  }
+
+  /**
+   * Operations applied by shard, for the cache: empty when that is not known of every shard without
+   * asking another process, which would cost what the cache saves.
+   */
+  Optional<long[]> knownOperations() {
+    if (targets.size() < shardsTotal) {
+      return Optional.empty();
+    }
+    long[] applied = new long[targets.size()];
+    try {
+      for (int i = 0; i < applied.length; i++) {
+        OptionalLong count = targets.get(i).reader().operationsAppliedIfKnown(asOf);
+        if (count.isEmpty()) {
+          return Optional.empty();
+        }
+        applied[i] = count.getAsLong();
+      }
+    } catch (VecraftException e) {
+      return Optional.empty();
+    }
+    return Optional.of(applied);
   }
 
   /**

@@ -2,7 +2,10 @@ package io.vecraft.coordinator.read;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.google.protobuf.ByteString;
+import io.vecraft.coordinator.query.QueryExecutor;
 import io.vecraft.coordinator.read.SearchAnswer.ScoredHit;
+import io.vecraft.proto.query.QueryPage;
 import io.vecraft.storage.read.SearchSpec;
 import java.time.Duration;
 import java.util.Arrays;
@@ -11,9 +14,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Results of searches, bounded in bytes. A key names the state that was searched: how many
- * operations each shard had applied, which is a function of the log, so the same count is the same
- * content on every replica and at every stamp.
+ * Results of searches and query trees, bounded in bytes. A key names the state that was searched:
+ * how many operations each shard had applied, which is a function of the log, so the same count is
+ * the same content on every replica and at every stamp.
  *
  * <p>Results that no search asks for again only lengthen the collector's pauses. So after many
  * results without a hit, one is kept only when its search comes for the second time.
@@ -25,12 +28,15 @@ final class ResultCache {
   private static final int ENTRY_BYTES = 200;
   private static final int HIT_BYTES = 120;
 
+  /** What the messages of one hit of a query tree take beside their contents. */
+  private static final long MESSAGE_HIT_BYTES = 500;
+
   /** Results that are kept on first sight; each hit allows one more. */
   static final int UNUSED_MAX = 256;
 
   private static final int SEEN_BITS = 16;
 
-  private final Optional<Cache<Key, Result>> cache;
+  private final Optional<Cache<Object, Entry>> cache;
   private final AtomicInteger unused = new AtomicInteger();
 
   /** Hashes of keys that were not kept. Threads may overwrite each other's: that is one miss. */
@@ -46,7 +52,8 @@ final class ResultCache {
                     .executor(Runnable::run)
                     .expireAfterWrite(KEPT)
                     .maximumWeight(bytes)
-                    .weigher((Key key, Result result) -> weight(key, result))
+                    .weigher(
+                        (Object _, Entry entry) -> (int) Math.min(Integer.MAX_VALUE, entry.bytes()))
                     .build());
   }
 
@@ -60,12 +67,31 @@ final class ResultCache {
    */
   record Result(List<ScoredHit> hits, boolean exact, String strategy, long visited) {}
 
+  /**
+   * A query tree against one state of a collection.
+   *
+   * @param tree as a message, so that no option can be left out
+   * @param applied operations applied, by shard
+   */
+  record TreeKey(long collectionId, long schemaStamp, ByteString tree, List<Long> applied) {}
+
+  /** A result of the kind that belongs to its key; both kinds share the bound. */
+  private record Entry(Object result, long bytes) {}
+
   boolean enabled() {
     return cache.isPresent();
   }
 
   Optional<Result> get(Key key) {
-    Optional<Result> result = cache.map(c -> c.getIfPresent(key));
+    return find(key).map(Result.class::cast);
+  }
+
+  Optional<QueryExecutor.Result> get(TreeKey key) {
+    return find(key).map(QueryExecutor.Result.class::cast);
+  }
+
+  private Optional<Object> find(Object key) {
+    Optional<Object> result = cache.map(c -> c.getIfPresent(key)).map(Entry::result);
     if (result.isPresent() && unused.get() > 0) {
       unused.decrementAndGet();
     }
@@ -73,23 +99,35 @@ final class ResultCache {
   }
 
   void put(Key key, Result result) {
-    if (cache.isPresent() && admits(key)) {
-      cache.get().put(key.withOwnVector(), result);
+    if (cache.isPresent() && admits(key.hash)) {
+      cache.get().put(key.withOwnVector(), new Entry(result, bytes(key, result)));
     }
   }
 
-  private boolean admits(Key key) {
+  void put(TreeKey key, QueryExecutor.Result result) {
+    if (cache.isPresent() && admits(key.hashCode())) {
+      long bytes = ENTRY_BYTES + key.tree().size() + 8L * key.applied().size() + result.bytes();
+      for (QueryPage page : result.pages()) {
+        long values =
+            page.getFacetsList().stream().mapToInt(f -> f.getCounts().getValuesCount()).sum();
+        bytes += MESSAGE_HIT_BYTES * page.getHitsCount() + HIT_BYTES * values;
+      }
+      cache.get().put(key, new Entry(result, bytes));
+    }
+  }
+
+  private boolean admits(int hash) {
     if (unused.get() < UNUSED_MAX) {
       unused.incrementAndGet();
       return true;
     }
-    int place = key.hash * 0x9E3779B9 >>> (Integer.SIZE - SEEN_BITS);
-    boolean again = seen[place] == key.hash;
-    seen[place] = key.hash;
+    int place = hash * 0x9E3779B9 >>> (Integer.SIZE - SEEN_BITS);
+    boolean again = seen[place] == hash;
+    seen[place] = hash;
     return again;
   }
 
-  private static int weight(Key key, Result result) {
+  private static long bytes(Key key, Result result) {
     long bytes = ENTRY_BYTES + 4L * key.vector.length + 8L * key.applied.length;
     bytes += key.search.filter().map(f -> 2L * f.toString().length()).orElse(0L);
     for (ScoredHit hit : result.hits()) {
@@ -99,7 +137,7 @@ final class ResultCache {
               + hit.record().metadata().length
               + hit.record().vectorBytes();
     }
-    return (int) Math.min(Integer.MAX_VALUE, bytes);
+    return bytes;
   }
 
   /** A query against one state of a collection. */

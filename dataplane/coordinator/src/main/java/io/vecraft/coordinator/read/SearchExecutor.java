@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -166,7 +165,10 @@ final class SearchExecutor {
 
   private SearchAnswer searched(SearchRequestSpec request, ReadPlan plan, long started) {
     CheckedFilter checked = CheckedFilter.of(request.search().filter(), plan.collection());
-    Optional<ResultCache.Key> key = known(plan).map(applied -> key(request, plan, applied));
+    Optional<ResultCache.Key> key =
+        cache.enabled()
+            ? plan.knownOperations().map(applied -> key(request, plan, applied))
+            : Optional.empty();
     Optional<ResultCache.Result> cached = key.flatMap(cache::get);
     if (cached.isPresent()) {
       ResultCache.Key k = key.orElseThrow();
@@ -201,29 +203,6 @@ final class SearchExecutor {
         consistency,
         new SearchInfo(result.exact(), result.strategy(), result.visited(), micros(started)),
         warnings);
-  }
-
-  /**
-   * Operations applied by shard, for the cache: empty when that is not known of every shard without
-   * asking another process, which would cost what the cache saves.
-   */
-  private Optional<long[]> known(ReadPlan plan) {
-    if (!cache.enabled() || plan.targets().size() < plan.shardsTotal()) {
-      return Optional.empty();
-    }
-    long[] applied = new long[plan.targets().size()];
-    try {
-      for (int i = 0; i < applied.length; i++) {
-        OptionalLong count = plan.targets().get(i).reader().operationsAppliedIfKnown(plan.asOf());
-        if (count.isEmpty()) {
-          return Optional.empty();
-        }
-        applied[i] = count.getAsLong();
-      }
-    } catch (VecraftException e) {
-      return Optional.empty();
-    }
-    return Optional.of(applied);
   }
 
   private static ResultCache.Key key(SearchRequestSpec request, ReadPlan plan, long[] applied) {

@@ -1,0 +1,55 @@
+package io.vecraft.coordinator.query;
+
+import io.vecraft.proto.query.SourceScore;
+import io.vecraft.proto.storage.RankedIds;
+import io.vecraft.proto.storage.TaskResult;
+import io.vecraft.storage.read.ValueOrder;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * A record in a list that all shards have contributed to.
+ *
+ * @param id of the record
+ * @param score larger is better; NaN in a list that is ordered by fields alone
+ * @param scores of the sources that found it
+ */
+record Candidate(String id, float score, List<SourceScore> scores) {
+  /** Equal scores are ordered by id. */
+  static final Comparator<Candidate> BEST_FIRST =
+      (a, b) ->
+          a.score == b.score ? ValueOrder.IDS.compare(a.id, b.id) : Float.compare(b.score, a.score);
+
+  static Candidate unscored(String id) {
+    return new Candidate(id, Float.NaN, List.of());
+  }
+
+  /** The records of the shards' lists, each with its score under the name of the source. */
+  static List<Candidate> merged(List<TaskResult> shards, String source) {
+    var hits = new ArrayList<Candidate>();
+    for (TaskResult shard : shards) {
+      RankedIds ranked = shard.getRanked();
+      for (int i = 0; i < ranked.getIdsCount(); i++) {
+        var score = SourceScore.newBuilder().setSource(source).setScore(ranked.getScores(i));
+        if (ranked.getDistancesCount() > 0) {
+          score.setDistance(ranked.getDistances(i));
+        }
+        hits.add(new Candidate(ranked.getIds(i), score.getScore(), List.of(score.build())));
+      }
+    }
+    hits.sort(BEST_FIRST);
+    return hits;
+  }
+
+  Candidate withScore(float other) {
+    return new Candidate(id, other, scores);
+  }
+
+  /** The same with the scores of further sources. */
+  Candidate and(List<SourceScore> more) {
+    var all = new ArrayList<>(scores);
+    all.addAll(more);
+    return new Candidate(id, score, all);
+  }
+}

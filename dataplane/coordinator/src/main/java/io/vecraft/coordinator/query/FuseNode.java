@@ -1,0 +1,46 @@
+package io.vecraft.coordinator.query;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Fuses the lists of other nodes, each merged over all shards.
+ *
+ * @param options its {@code candidates} cut the fused list
+ * @param nodes one or more
+ * @param fusion has a weight for each
+ */
+record FuseNode(Options options, List<Node> nodes, Fusion fusion) implements Node {
+  @Override
+  public void rank(Consumer<Ranking> then) {
+    var lists = new TreeMap<Integer, Ranking>();
+    for (int i = 0; i < nodes.size(); i++) {
+      int position = i;
+      nodes
+          .get(i)
+          .rank(list -> {
+            lists.put(position, list);
+            if (lists.size() == nodes.size()) {
+              then.accept(fused(lists.values()));
+            }
+          });
+    }
+  }
+
+  private Ranking fused(Collection<Ranking> lists) {
+    List<Candidate> hits = fusion.fuse(lists.stream().map(Ranking::hits).toList());
+    return new Ranking(hits, lists.stream().anyMatch(Ranking::cut))
+        .first(options.candidates())
+        .reportedAs(options.name());
+  }
+
+  @Override
+  public List<Source> openSources() {
+    List<List<Source>> sources = nodes.stream().map(Node::openSources).toList();
+    return options.bounded() || sources.stream().anyMatch(List::isEmpty)
+        ? List.of()
+        : sources.stream().flatMap(List::stream).toList();
+  }
+}

@@ -1,0 +1,95 @@
+package io.vecraft.coordinator.query;
+
+import io.vecraft.proto.query.Fuse;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Makes one list of several. A record that a list lacks counts 0 there.
+ *
+ * <ul>
+ *   <li>{@code score}: the weighted mean of (s - min) / (max - min); equal scores count 1.
+ *   <li>{@code dbsf}: the weighted mean of 0.5 + (s - mean) / (6 deviations), at least 0; equal
+ *       scores count 0.5.
+ *   <li>{@code rrf}: the sum of weight / (k + rank), with ranks from 1.
+ * </ul>
+ *
+ * @param method one of these
+ * @param weights one for each list; not negative, and not all 0
+ * @param rrfK the k of {@code rrf}
+ */
+record Fusion(Fuse.Method method, List<Float> weights, long rrfK) {
+  private static final class Sum {
+    Candidate hit;
+    double score;
+
+    Sum(Candidate hit) {
+      this.hit = hit;
+    }
+  }
+
+  /** Best first. Equal scores keep the order of the earliest list that has one of the records. */
+  List<Candidate> fuse(List<List<Candidate>> lists) {
+    double total =
+        method == Fuse.Method.RRF ? 1 : weights.stream().mapToDouble(Float::doubleValue).sum();
+    var sums = new LinkedHashMap<String, Sum>();
+    for (int list = 0; list < lists.size(); list++) {
+      List<Candidate> hits = lists.get(list);
+      double[] parts = parts(hits);
+      for (int rank = 0; rank < parts.length; rank++) {
+        Candidate hit = hits.get(rank);
+        Sum sum = sums.get(hit.id());
+        if (sum == null) {
+          sum = new Sum(hit);
+          sums.put(hit.id(), sum);
+        } else {
+          sum.hit = sum.hit.and(hit.scores());
+        }
+        sum.score += weights.get(list) * parts[rank];
+      }
+    }
+    var fused = new ArrayList<Candidate>(sums.size());
+    sums.values().forEach(sum -> fused.add(sum.hit.withScore((float) (sum.score / total))));
+    // The sort is stable, and the records stand in the order in which the lists brought them.
+    fused.sort((a, b) -> Float.compare(b.score(), a.score()));
+    return fused;
+  }
+
+  private double[] parts(List<Candidate> hits) {
+    return switch (method) {
+      case SCORE -> scaled(hits);
+      case DBSF -> standardised(hits);
+      case RRF ->
+          IntStream.rangeClosed(1, hits.size()).mapToDouble(r -> 1.0 / (rrfK + r)).toArray();
+      case UNRECOGNIZED -> throw new IllegalStateException("the method was not checked");
+    };
+  }
+
+  /** The scores of a list, best first, from 1 down to 0; all 1 if they are equal. */
+  static double[] scaled(List<Candidate> hits) {
+    double[] parts = new double[hits.size()];
+    for (int i = 0; i < parts.length; i++) {
+      double min = hits.getLast().score();
+      double range = hits.getFirst().score() - min;
+      parts[i] = range > 0 ? (hits.get(i).score() - min) / range : 1;
+    }
+    return parts;
+  }
+
+  private static double[] standardised(List<Candidate> hits) {
+    double[] scores = hits.stream().mapToDouble(Candidate::score).toArray();
+    if (scores.length == 0 || scores[0] == scores[scores.length - 1]) {
+      Arrays.fill(scores, 0.5);
+      return scores;
+    }
+    double mean = Arrays.stream(scores).sum() / scores.length;
+    double squares = Arrays.stream(scores).map(s -> (s - mean) * (s - mean)).sum();
+    double deviation = Math.sqrt(squares / (scores.length - 1));
+    return Arrays.stream(scores)
+        .map(s -> Math.max(0, 0.5 + (s - mean) / (6 * deviation)))
+        .toArray();
+  }
+}

@@ -1,0 +1,101 @@
+package io.vecraft.coordinator.query;
+
+import io.vecraft.index.filter.FieldPath;
+import io.vecraft.index.metadata.FieldTexts;
+import io.vecraft.index.text.Analysis;
+import io.vecraft.index.text.Highlighter;
+import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.journal.TextField;
+import io.vecraft.proto.query.Highlight;
+import io.vecraft.proto.query.Passage;
+import io.vecraft.proto.storage.TextQuery;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** The {@code highlight} of a tree: which terms are marked in which fields. */
+final class Highlights {
+  private record Field(String name, FieldPath path, Highlighter highlighter) {}
+
+  private final List<Field> fields = new ArrayList<>();
+
+  /** Checks the option. The terms are those of all text nodes of the tree. */
+  Highlights(
+      Highlight request, List<TextSearch> texts, CollectionDefinition collection, Place place) {
+    if (texts.isEmpty()) {
+      throw place.invalid("highlight marks the words of a text search, and this query has none");
+    }
+    int passages =
+        place.at("passages").atMost(request.getPassages(), QueryLimits.PASSAGES_MAX, "passages");
+    int length =
+        place.at("length").atMost(request.getLength(), QueryLimits.PASSAGE_LENGTH_MAX, "length");
+    Place list = place.at("fields");
+    list.atMost(request.getFieldsCount(), QueryLimits.FIELDS_MAX, "the number of fields");
+    List<String> names = request.getFieldsCount() > 0 ? request.getFieldsList() : searched(texts);
+    for (int i = 0; i < names.size(); i++) {
+      String name = names.get(i);
+      FieldPath path = list.at(i).field(name);
+      if (names.indexOf(name) < i) {
+        throw list.at(i).invalid("field %s appears more than once".formatted(name));
+      }
+      TextField declared = collection.getTextFieldsMap().get(name);
+      Analysis analysis = declared == null ? Analysis.DEFAULT : TextSearch.analysis(declared);
+      var highlighter =
+          new Highlighter(
+              analysis,
+              terms(name, analysis, texts),
+              passages == 0 ? QueryLimits.PASSAGES_DEFAULT : passages,
+              length == 0 ? QueryLimits.PASSAGE_LENGTH_DEFAULT : length);
+      fields.add(new Field(name, path, highlighter));
+    }
+  }
+
+  private static List<String> searched(List<TextSearch> texts) {
+    return texts.stream()
+        .flatMap(text -> text.query().getFieldsList().stream())
+        .map(TextQuery.Field::getField)
+        .distinct()
+        .toList();
+  }
+
+  /** The terms that were searched in the field; in one that was not searched, all words. */
+  private static Set<String> terms(String name, Analysis analysis, List<TextSearch> texts) {
+    var terms = new HashSet<String>();
+    for (TextSearch text : texts) {
+      text.query().getFieldsList().stream()
+          .filter(field -> field.getField().equals(name))
+          .forEach(field -> terms.addAll(field.getTermsList()));
+    }
+    if (terms.isEmpty()) {
+      texts.forEach(text -> terms.addAll(analysis.rankingTerms(text.words())));
+    }
+    return terms;
+  }
+
+  /** The fields that {@link #of} reads. */
+  List<FieldPath> paths() {
+    return fields.stream().map(Field::path).toList();
+  }
+
+  /** The passages of one record: field by field, the best first. */
+  List<Passage> of(byte[] metadata) {
+    var passages = new ArrayList<Passage>();
+    for (Field field : fields) {
+      FieldTexts texts = FieldTexts.of(metadata, field.path());
+      for (Highlighter.Passage found : field.highlighter().passages(texts.texts())) {
+        var passage =
+            Passage.newBuilder()
+                .setField(field.name())
+                .setText(found.text())
+                .setStart(found.start())
+                .addAllRanges(found.ranges());
+        if (texts.array()) {
+          passage.setElement(found.element());
+        }
+        passages.add(passage.build());
+      }
+    }
+    return passages;
+  }
+}

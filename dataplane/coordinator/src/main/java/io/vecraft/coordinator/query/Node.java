@@ -1,0 +1,47 @@
+package io.vecraft.coordinator.query;
+
+import io.vecraft.index.filter.Filter;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** A checked node of a query tree, for one execution. */
+interface Node {
+  /**
+   * What every kind of node takes.
+   *
+   * @param name in the scores of hits; empty if the node reports none
+   * @param candidates the length of its list
+   * @param bounded whether the request has set {@code candidates}, here or above
+   * @param minScore hits below it are dropped
+   * @param filter its own and those above it
+   */
+  record Options(
+      String name, int candidates, boolean bounded, float minScore, Optional<Filter> filter) {
+    Options named(String other) {
+      return new Options(other, candidates, bounded, minScore, filter);
+    }
+
+    Options giving(int other) {
+      return new Options(name, other, bounded, minScore, filter);
+    }
+  }
+
+  Options options();
+
+  /** Asks for what the node needs, and hands over its list, merged over all shards. */
+  void rank(Consumer<Ranking> then);
+
+  /**
+   * The sources in which groups may look beyond the candidates, in the order of the tree; none if
+   * the node's list is final.
+   */
+  default List<Source> openSources() {
+    return List.of();
+  }
+
+  /** Whether its scores are those of comparing the vector of that name. */
+  default boolean scoresBy(String vector) {
+    return false;
+  }
+}

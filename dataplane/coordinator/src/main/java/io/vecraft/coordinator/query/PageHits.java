@@ -1,0 +1,179 @@
+package io.vecraft.coordinator.query;
+
+import com.google.common.collect.Iterables;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.index.filter.FieldPath;
+import io.vecraft.index.filter.Filter;
+import io.vecraft.index.metadata.Projection;
+import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.query.QueryHit;
+import io.vecraft.proto.query.QueryPage;
+import io.vecraft.proto.query.QueryTree;
+import io.vecraft.proto.query.SourceScore;
+import io.vecraft.proto.storage.FetchTask;
+import io.vecraft.proto.storage.FilterValue;
+import io.vecraft.proto.storage.StoredRecord;
+import io.vecraft.storage.read.AnswerSize;
+import io.vecraft.storage.read.VectorKind;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Reads the records of one page, and gives the hits what the tree asks for. */
+final class PageHits {
+  private record Row(Candidate hit, FilterValue group) {}
+
+  private final QueryTree request;
+  private final Rounds rounds;
+  private final List<FieldPath> fields = new ArrayList<>();
+  private final Projection projection;
+  private final Optional<Highlights> highlights;
+  private final Optional<QueryVector> distanceTo;
+  private final List<Source> sources;
+  private final List<Row> rows = new ArrayList<>();
+  private final Map<String, Float> distances = new HashMap<>();
+  private Map<String, StoredRecord> records = Map.of();
+  private Map<String, Candidate> lateScores = Map.of();
+
+  /** Checks the options of the tree at that place. */
+  PageHits(
+      QueryTree request,
+      List<Source> sources,
+      CollectionDefinition collection,
+      Place place,
+      TreeState tree) {
+    this.request = request;
+    this.rounds = tree.rounds();
+    this.sources = sources;
+    Place list = place.at("fields");
+    list.atMost(request.getFieldsCount(), QueryLimits.FIELDS_MAX, "the number of fields");
+    if (request.getFieldsCount() > 0 && !request.getInclude().getMetadata()) {
+      throw list.invalid("fields chooses parts of the metadata, which this query leaves out");
+    }
+    request.getFieldsList().forEach(name -> fields.add(list.at(fields.size()).field(name)));
+    this.projection = Projection.of(fields);
+    this.highlights =
+        request.hasHighlight()
+            ? Optional.of(
+                new Highlights(request.getHighlight(), texts(), collection, place.at("highlight")))
+            : Optional.empty();
+    this.distanceTo =
+        request.hasDistanceTo()
+            ? Optional.of(QueryVector.of(request.getDistanceTo(), collection, place, tree))
+            : Optional.empty();
+    if (distanceTo.filter(vector -> vector.kind() != VectorKind.DENSE).isPresent()) {
+      throw place.at("using").invalid("only a dense vector has distances");
+    }
+  }
+
+  private List<TextSearch> texts() {
+    return sources.stream()
+        .map(Source::search)
+        .filter(TextSearch.class::isInstance)
+        .map(TextSearch.class::cast)
+        .toList();
+  }
+
+  /**
+   * Asks for the records of the page.
+   *
+   * @param groups the hits by their group; all under {@link Groups#NO_VALUE} without groups
+   */
+  void read(Map<FilterValue, List<Candidate>> groups) {
+    groups.forEach((group, hits) -> hits.forEach(hit -> rows.add(new Row(hit, group))));
+    List<String> ids = rows.stream().map(row -> row.hit().id()).distinct().toList();
+    rounds.fetch(ids, fetchTask(), found -> records = found);
+    // Words that are ordered by a field have not been scored yet.
+    if (!ids.isEmpty() && !sources.isEmpty() && Float.isNaN(rows.getFirst().hit().score())) {
+      Optional<Filter> page = Optional.of(new Filter.Ids(ids));
+      sources.getFirst().read(ids.size(), page, scored -> lateScores = scored.byId());
+    }
+    distanceTo.ifPresent(vector -> measure(vector, ids));
+  }
+
+  private FetchTask fetchTask() {
+    boolean metadata = request.getInclude().getMetadata();
+    var task =
+        FetchTask.newBuilder()
+            .setMetadata(metadata || highlights.isPresent())
+            .setVectors(request.getInclude().getVector());
+    if (!metadata || !fields.isEmpty()) {
+      for (FieldPath field :
+          Iterables.concat(fields, highlights.map(Highlights::paths).orElse(List.of()))) {
+        task.addFieldsBuilder().addAllKeys(field.keys());
+      }
+    }
+    return task.build();
+  }
+
+  /** Takes the distances that a source has reported, and asks for the others. */
+  private void measure(QueryVector vector, List<String> ids) {
+    for (Source source : sources) {
+      if (source.search() instanceof VectorSearch search && search.vector().isSameValue(vector)) {
+        rows.forEach(row -> takeDistance(row.hit(), source.options().name()));
+      }
+    }
+    List<String> others = ids.stream().filter(id -> !distances.containsKey(id)).toList();
+    vector.score(others, "", scored -> scored.forEach(hit -> takeDistance(hit, "")));
+  }
+
+  private void takeDistance(Candidate hit, String source) {
+    for (SourceScore score : hit.scores()) {
+      if (score.getSource().equals(source)) {
+        distances.put(hit.id(), score.getDistance());
+      }
+    }
+  }
+
+  /**
+   * Adds the hits, once all rounds have run.
+   *
+   * @param bytesBefore of the earlier pages of the call
+   */
+  void addTo(QueryPage.Builder page, long bytesBefore) {
+    long bytes = bytesBefore;
+    for (Row row : rows) {
+      QueryHit hit = hit(row);
+      bytes += hit.getSerializedSize();
+      AnswerSize.check(bytes);
+      page.addHits(hit);
+    }
+  }
+
+  private QueryHit hit(Row row) {
+    String id = row.hit().id();
+    Candidate scored = lateScores.getOrDefault(id, row.hit());
+    StoredRecord record = records.get(id);
+    if (record == null) {
+      throw new VecraftException(
+          ErrorCode.UNAVAILABLE,
+          "record %s was found by one replica and is missing in another; repeat the query"
+              .formatted(id));
+    }
+    var hit = QueryHit.newBuilder().setRecord(record).addAllScores(scored.scores());
+    if (!Float.isNaN(scored.score())) {
+      hit.setScore(scored.score());
+    }
+    if (row.group().getValueCase() != FilterValue.ValueCase.VALUE_NOT_SET) {
+      hit.setGroup(row.group());
+    }
+    Optional.ofNullable(distances.get(id)).ifPresent(hit::setDistance);
+    if (highlights.isPresent()) {
+      rounds.deadline().check("highlighting the hits");
+      byte[] metadata = record.getMetadata().toByteArray();
+      hit.addAllHighlights(highlights.get().of(metadata));
+      // The shard has also sent the fields that were needed for the highlights alone.
+      hit.getRecordBuilder()
+          .setMetadata(
+              request.getInclude().getMetadata()
+                  ? UnsafeByteOperations.unsafeWrap(projection.apply(metadata))
+                  : ByteString.EMPTY);
+    }
+    return hit.build();
+  }
+}

@@ -1,0 +1,39 @@
+package io.vecraft.coordinator.query;
+
+import io.vecraft.proto.query.SourceScore;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A list of records in its order.
+ *
+ * @param hits the first is the best
+ * @param cut whether a limit has ended the list, so that more records may match
+ */
+record Ranking(List<Candidate> hits, boolean cut) {
+  Ranking first(int count) {
+    return hits.size() <= count ? this : new Ranking(hits.subList(0, count), true);
+  }
+
+  List<String> ids() {
+    return hits.stream().map(Candidate::id).toList();
+  }
+
+  Map<String, Candidate> byId() {
+    Map<String, Candidate> byId = HashMap.newHashMap(hits.size());
+    hits.forEach(hit -> byId.put(hit.id(), hit));
+    return byId;
+  }
+
+  /** The same with each score among the hit's {@code scores}, unless the name is empty. */
+  Ranking reportedAs(String name) {
+    if (name.isEmpty()) {
+      return this;
+    }
+    var score = SourceScore.newBuilder().setSource(name);
+    return new Ranking(
+        hits.stream().map(hit -> hit.and(List.of(score.setScore(hit.score()).build()))).toList(),
+        cut);
+  }
+}

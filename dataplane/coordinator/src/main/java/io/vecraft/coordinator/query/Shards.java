@@ -1,0 +1,18 @@
+package io.vecraft.coordinator.query;
+
+import io.vecraft.proto.storage.ShardTasks;
+import io.vecraft.proto.storage.TaskResults;
+import java.util.List;
+import java.util.Map;
+
+/** The shards of a collection as one query reads them: all at one stamp. */
+public interface Shards {
+  /** How many the collection has. */
+  int total();
+
+  /** The numbers of those that are read; fewer than all only for a partial answer. */
+  List<Integer> readable();
+
+  /** Runs one round. Each shard that was asked has its results in the answer, or this throws. */
+  Map<Integer, TaskResults> run(Map<Integer, ShardTasks> tasks);
+}

@@ -1,0 +1,75 @@
+package io.vecraft.coordinator.query;
+
+import io.vecraft.index.filter.Filter;
+import io.vecraft.proto.storage.FilterNode;
+import io.vecraft.proto.storage.TaskResult;
+import io.vecraft.storage.read.WireFilters;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** A leaf of a tree: it searches every shard, and merges their lists. */
+final class Source implements Node, Listing {
+  /** What a source searches for. */
+  interface Search {
+    /** Asks every shard for its best records. */
+    void ask(int limit, Optional<FilterNode> filter, Consumer<List<TaskResult>> then);
+  }
+
+  private final Options options;
+  private final Search search;
+  private final TreeState tree;
+
+  Source(Options options, Search search, TreeState tree) {
+    this.options = options;
+    this.search = search;
+    this.tree = tree;
+  }
+
+  /** Both filters, if there are two. */
+  static Optional<Filter> both(Optional<Filter> first, Optional<Filter> second) {
+    return first.isPresent() && second.isPresent()
+        ? Optional.of(new Filter.And(List.of(first.get(), second.get())))
+        : first.or(() -> second);
+  }
+
+  Search search() {
+    return search;
+  }
+
+  @Override
+  public Options options() {
+    return options;
+  }
+
+  @Override
+  public void rank(Consumer<Ranking> then) {
+    read(options.candidates(), Optional.empty(), then);
+  }
+
+  @Override
+  public void read(int depth, Optional<Filter> only, Consumer<Ranking> then) {
+    // Dropping the examples afterwards spares the search a filter.
+    int limit = depth + tree.examples().size();
+    search.ask(
+        limit,
+        both(options.filter(), only).map(WireFilters::toWire),
+        results -> {
+          List<Candidate> hits = Candidate.merged(results, options.name());
+          hits.removeIf(hit -> hit.score() < options.minScore());
+          boolean cut = hits.size() >= limit;
+          hits.removeIf(hit -> tree.examples().contains(hit.id()));
+          then.accept(new Ranking(hits, cut).first(depth));
+        });
+  }
+
+  @Override
+  public List<Source> openSources() {
+    return options.bounded() ? List.of() : List.of(this);
+  }
+
+  @Override
+  public boolean scoresBy(String vector) {
+    return search instanceof VectorSearch nearest && nearest.vector().name().equals(vector);
+  }
+}

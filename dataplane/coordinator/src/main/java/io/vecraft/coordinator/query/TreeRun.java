@@ -1,0 +1,236 @@
+package io.vecraft.coordinator.query;
+
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.coordinator.Warning;
+import io.vecraft.index.filter.FieldPath;
+import io.vecraft.index.filter.Filter;
+import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.query.QueryPage;
+import io.vecraft.proto.query.QueryTree;
+import io.vecraft.proto.storage.SortKey;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** One tree on its way through the steps: sources, fusion, order, groups, offset, k. */
+final class TreeRun {
+  private final QueryTree request;
+  private final Place place;
+  private final TreeState tree;
+  private final int end;
+  private final Optional<Filter> filter;
+  private final FacetCounter facets;
+  private final Optional<Groups> groups;
+  private final Optional<Node> root;
+  private final List<Source> sources;
+  private final PageHits hits;
+
+  /** Checks the tree at that place; no shard is asked. */
+  TreeRun(QueryTree request, CollectionState collection, Place place, Rounds rounds) {
+    this.request = request;
+    this.place = place;
+    this.tree = new TreeState(rounds);
+    this.end = checkedEnd(request, place);
+    checkOrder(request.getOrderByList(), place.at("order_by"));
+    this.facets = new FacetCounter(request.getFacetsList(), place.at("facets"), rounds);
+    this.groups =
+        request.hasGroupBy()
+            ? Optional.of(new Groups(request, place.at("group_by"), rounds))
+            : Optional.empty();
+    var nodes = new NodeReader(request, collection, tree);
+    this.filter = nodes.filter(request.hasFilter(), request.getFilter(), place);
+    this.root =
+        request.hasQuery()
+            ? Optional.of(nodes.root(place.at("query"), defaultCandidates(), filter))
+            : Optional.empty();
+    this.sources = nodes.sources();
+    this.hits = new PageHits(request, sources, collection.getDefinition(), place, tree);
+  }
+
+  private static int checkedEnd(QueryTree request, Place place) {
+    int k = place.at("k").atMost(request.getK(), QueryLimits.CANDIDATES_MAX, "k");
+    if (k == 0 && request.getFacetsCount() == 0) {
+      throw place.at("k").invalid("k must be 1 or more, unless the query has facets");
+    }
+    long end = Integer.toUnsignedLong(request.getOffset()) + k;
+    if (end > QueryLimits.CANDIDATES_MAX) {
+      throw place
+          .at("offset")
+          .error(
+              ErrorCode.LIMIT_EXCEEDED,
+              "offset + k is %d, the limit is %d; narrow the query with a filter, or read all records with a scroll"
+                  .formatted(end, QueryLimits.CANDIDATES_MAX));
+    }
+    return (int) end;
+  }
+
+  private static void checkOrder(List<SortKey> keys, Place place) {
+    place.atMost(keys.size(), QueryLimits.SORT_KEYS_MAX, "the number of sort keys");
+    for (int i = 0; i < keys.size(); i++) {
+      int depth = keys.get(i).getFieldCount();
+      if (depth == 0 || depth > FieldPath.KEYS_MAX) {
+        throw place
+            .at(i)
+            .at("field")
+            .invalid("a field path has 1 to %d keys".formatted(FieldPath.KEYS_MAX));
+      }
+    }
+  }
+
+  /** It never depends on the offset, so that all pages are cut from the same list. */
+  private int defaultCandidates() {
+    // Words alone are sorted and counted over all matches; a threshold comes as near as it can.
+    boolean wantsAll = request.getQuery().hasText() && (isSorted() || facets.countsMatches());
+    return wantsAll
+        ? QueryLimits.CANDIDATES_MAX
+        : Math.max(QueryLimits.CANDIDATES_DEFAULT, request.getK());
+  }
+
+  private boolean isSorted() {
+    return request.getOrderByCount() > 0;
+  }
+
+  /** About how many records the tree asks its sources for. */
+  int candidates() {
+    if (sources.isEmpty() || allMatches().isPresent()) {
+      return end;
+    }
+    return Math.max(end, sources.stream().mapToInt(s -> s.options().candidates()).sum());
+  }
+
+  /** The records of the query, if a shard can tell for each one alone whether it is among them. */
+  private Optional<SortedListing> allMatches() {
+    List<SortKey> keys = request.getOrderByList();
+    if (root.isEmpty()) {
+      return Optional.of(new SortedListing(filter, Optional.empty(), keys, tree.rounds()));
+    }
+    if (root.get() instanceof Source source
+        && source.search() instanceof TextSearch text
+        && !source.options().bounded()
+        && !request.getQuery().hasMinScore()) {
+      return Optional.of(
+          new SortedListing(
+              source.options().filter(), Optional.of(text.query()), keys, tree.rounds()));
+    }
+    return Optional.empty();
+  }
+
+  /** Asks for the first round; the others follow from its results. */
+  void start() {
+    facets.countFilter(filter);
+    Optional<SortedListing> matches = allMatches();
+    int depth = groups.map(Groups::firstDepth).orElse(end);
+    if (matches.isPresent()) {
+      facets.countMatches(matches.get().filter(), matches.get().text());
+      Listing listing = root.isEmpty() || isSorted() ? matches.get() : sources.getFirst();
+      if (request.getK() > 0) {
+        listing.read(depth, Optional.empty(), list -> cutPage(list, depth, Optional.of(listing)));
+      }
+    } else if (root.orElseThrow() instanceof Source source
+        && !source.options().bounded()
+        && !isSorted()) {
+      readSource(source, Math.max(depth, source.options().candidates()));
+    } else {
+      root.orElseThrow().rank(this::arrange);
+    }
+  }
+
+  /** A source alone can be read beyond its candidates, as no score depends on them. */
+  private void readSource(Source source, int depth) {
+    source.read(
+        depth,
+        Optional.empty(),
+        list -> {
+          facets.countCandidates(list.first(source.options().candidates()));
+          cutPage(list, depth, Optional.of(source));
+        });
+  }
+
+  private void arrange(Ranking candidates) {
+    facets.countCandidates(candidates);
+    int depth = sources.stream().mapToInt(s -> s.options().candidates()).max().orElseThrow();
+    if (groups.isEmpty()) {
+      warnOfEnd(candidates, depth);
+    }
+    if (isSorted()) {
+      SortedListing.sort(
+          candidates,
+          request.getOrderByList(),
+          tree.rounds(),
+          sorted -> cutPage(sorted, depth, Optional.empty()));
+      return;
+    }
+    List<Source> open = root.orElseThrow().openSources();
+    cutPage(
+        candidates,
+        depth,
+        open.isEmpty() ? Optional.empty() : Optional.of(new FusedListing(candidates, open)));
+  }
+
+  private void warnOfEnd(Ranking candidates, int depth) {
+    int size = candidates.hits().size();
+    int offset = request.getOffset();
+    if (offset > 0 && end > size && (candidates.cut() || offset >= depth)) {
+      tree.warn(
+          Warning.BEYOND_CANDIDATES,
+          place.at("offset"),
+          "the page ends at %d, but the query has only %d candidates; for later pages raise candidates, to the same number on every page"
+              .formatted(end, size));
+    }
+  }
+
+  /**
+   * The last steps.
+   *
+   * @param listing where groups find more records than the list, read to that depth, has
+   */
+  private void cutPage(Ranking list, int depth, Optional<Listing> listing) {
+    if (request.getK() == 0) {
+      return;
+    }
+    if (groups.isEmpty()) {
+      List<Candidate> first = list.first(end).hits();
+      int from = Math.min(request.getOffset(), first.size());
+      hits.read(Map.of(Groups.NO_VALUE, first.subList(from, first.size())));
+      return;
+    }
+    Consumer<Groups.Page> found =
+        page -> {
+          if (page.cut()) {
+            warnOfGroups(listing.isPresent(), list);
+          }
+          hits.read(page.groups());
+        };
+    groups.get().find(list, depth, listing, found);
+  }
+
+  private void warnOfGroups(boolean widened, Ranking list) {
+    String cause =
+        widened
+            ? "the search for them ended after %d records, which is the limit; narrow the query with a filter"
+                .formatted(QueryLimits.CANDIDATES_MAX)
+            : "they were formed from the query's %d candidates; raise candidates"
+                .formatted(list.hits().size());
+    tree.warn(
+        Warning.GROUPS_INCOMPLETE,
+        place.at("group_by"),
+        "groups or their records may be missing: " + cause);
+  }
+
+  List<Warning> warnings() {
+    return tree.warnings();
+  }
+
+  /**
+   * The page, once all rounds have run.
+   *
+   * @param bytesBefore of the earlier pages of the call
+   */
+  QueryPage page(long bytesBefore) {
+    QueryPage.Builder builder = tree.newPage();
+    hits.addTo(builder, bytesBefore);
+    facets.addTo(builder);
+    return builder.build();
+  }
+}

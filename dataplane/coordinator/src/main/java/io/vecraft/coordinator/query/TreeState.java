@@ -1,0 +1,49 @@
+package io.vecraft.coordinator.query;
+
+import io.vecraft.coordinator.Warning;
+import io.vecraft.proto.query.QueryPage;
+import io.vecraft.proto.storage.RankedIds;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** What the nodes of one tree share while it runs. */
+final class TreeState {
+  private final Rounds rounds;
+  private final Set<String> examples = new HashSet<>();
+  private final List<Warning> warnings = new ArrayList<>();
+  private boolean exact = true;
+  private long visited;
+
+  TreeState(Rounds rounds) {
+    this.rounds = rounds;
+  }
+
+  Rounds rounds() {
+    return rounds;
+  }
+
+  /** The ids of the records that the query compares with. No source returns them. */
+  Set<String> examples() {
+    return examples;
+  }
+
+  List<Warning> warnings() {
+    return warnings;
+  }
+
+  void warn(String code, Place place, String message) {
+    warnings.add(new Warning(code, place.path(), message));
+  }
+
+  /** Counts a search of vectors. */
+  void searched(RankedIds result) {
+    exact &= result.getExact();
+    visited += result.getVisited();
+  }
+
+  QueryPage.Builder newPage() {
+    return QueryPage.newBuilder().setExact(exact).setVisited(visited);
+  }
+}

@@ -1,0 +1,190 @@
+package io.vecraft.coordinator.read;
+
+import com.google.common.primitives.Longs;
+import io.vecraft.common.Deadline;
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.ReplicaFailures;
+import io.vecraft.coordinator.query.Shards;
+import io.vecraft.proto.storage.ShardTask;
+import io.vecraft.proto.storage.ShardTasks;
+import io.vecraft.proto.storage.TaskResult;
+import io.vecraft.proto.storage.TaskResults;
+import io.vecraft.storage.read.AnswerSize;
+import io.vecraft.storage.read.ShardReader;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The rounds of one query on the shards of its plan.
+ *
+ * <p>With {@code allow_partial} a shard may fail in any round. What earlier rounds have merged then
+ * includes its statistics and records, so the query starts again without it.
+ */
+final class ShardRounds implements Shards {
+  /** A shard has failed, and is no longer among the readable ones. */
+  static final class ShardLost extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private ShardLost() {
+      super(null, null, false, false);
+    }
+  }
+
+  private record Reply(int shard, TaskResults results) {}
+
+  private final ShardFanOut fanOut;
+  private final ReadOptions options;
+  private final SortedMap<Integer, Long> applied = new TreeMap<>();
+  private ReadPlan plan;
+  private List<Integer> readable;
+
+  /** Of the records and values that earlier rounds have brought. */
+  private long bytesBefore;
+
+  ShardRounds(ShardFanOut fanOut, ReadPlan plan, ReadOptions options) {
+    this.fanOut = fanOut;
+    this.options = options;
+    this.plan = plan;
+    this.readable = numbers(plan);
+  }
+
+  private static List<Integer> numbers(ReadPlan plan) {
+    return plan.targets().stream().map(target -> target.id().shard()).toList();
+  }
+
+  @Override
+  public int total() {
+    return plan.shardsTotal();
+  }
+
+  @Override
+  public List<Integer> readable() {
+    return readable;
+  }
+
+  /** Operations applied to each readable shard up to the stamp, after the rounds. */
+  long[] applied() {
+    var unasked = new HashMap<Integer, ShardTasks>();
+    readable.stream()
+        .filter(shard -> !applied.containsKey(shard))
+        .forEach(shard -> unasked.put(shard, ShardTasks.getDefaultInstance()));
+    if (!unasked.isEmpty()) {
+      run(unasked);
+    }
+    return Longs.toArray(applied.values());
+  }
+
+  @Override
+  public Map<Integer, TaskResults> run(Map<Integer, ShardTasks> tasks) {
+    var round = new Round(tasks);
+    var results = new HashMap<Integer, TaskResults>();
+    try {
+      ShardFanOut.Parts<Reply> parts =
+          fanOut.run(
+              plan.only(tasks::containsKey), round.options, kind(tasks.values()), round::ask);
+      for (int i = 0; i < parts.parts().size(); i++) {
+        Reply reply = parts.parts().get(i);
+        results.put(reply.shard(), reply.results());
+        applied.put(reply.shard(), parts.applied().get(i));
+      }
+    } catch (VecraftException e) {
+      if (!options.allowPartial() || tasks.size() == readable.size()) {
+        throw round.refusal.orElse(e);
+      }
+    }
+    if (round.refusal.isPresent()) {
+      throw round.refusal.get();
+    }
+    if (results.size() < tasks.size()) {
+      plan = plan.only(shard -> results.containsKey(shard) || !tasks.containsKey(shard));
+      readable = numbers(plan);
+      applied.keySet().retainAll(readable);
+      bytesBefore = 0;
+      throw new ShardLost();
+    }
+    bytesBefore = round.bytes();
+    return results;
+  }
+
+  /** Hedging compares a round with others that take about as long. */
+  private static PartKind kind(Collection<ShardTasks> round) {
+    PartKind kind = PartKind.QUERY_LOOKUP;
+    for (ShardTask task : round.iterator().next().getTasksList()) {
+      if (task.hasFacet() || task.hasOrder() || task.getNearest().getExact()) {
+        return PartKind.QUERY_SCAN;
+      }
+      if (task.hasText() || task.hasNearest()) {
+        kind = PartKind.QUERY_SEARCH;
+      }
+    }
+    return kind;
+  }
+
+  /** The calls of one round, which other threads may make. */
+  private final class Round {
+    final Map<Integer, ShardTasks> tasks;
+    final ReadOptions options = roundOptions();
+    final long asOf = plan.asOf();
+    final long earlierBytes = bytesBefore;
+    final Map<Integer, Long> bytesByShard = new ConcurrentHashMap<>();
+
+    /** An error of the query itself, which a partial answer must not hide. */
+    volatile Optional<VecraftException> refusal = Optional.empty();
+
+    Round(Map<Integer, ShardTasks> tasks) {
+      this.tasks = tasks;
+    }
+
+    Reply ask(ReadPlan.Target target, ShardReader reader) {
+      int shard = target.id().shard();
+      try {
+        TaskResults results =
+            reader.run(Objects.requireNonNull(tasks.get(shard)), asOf, options.deadline());
+        bytesByShard.put(shard, contentBytes(results));
+        AnswerSize.check(bytes());
+        return new Reply(shard, results);
+      } catch (VecraftException e) {
+        if (!ReplicaFailures.isOne(e) && e.code() != ErrorCode.DEADLINE_EXCEEDED) {
+          refusal = Optional.of(e);
+        }
+        throw e;
+      }
+    }
+
+    long bytes() {
+      long sum = earlierBytes;
+      for (long bytes : bytesByShard.values()) {
+        sum += bytes;
+      }
+      return sum;
+    }
+  }
+
+  private static long contentBytes(TaskResults results) {
+    long bytes = 0;
+    for (TaskResult result : results.getResultsList()) {
+      bytes += result.getRecords().getSerializedSize() + result.getValues().getSerializedSize();
+    }
+    return bytes;
+  }
+
+  /** An unresponsive node may use half of the time, so that the others can still answer. */
+  private ReadOptions roundOptions() {
+    boolean mayLoseOne =
+        options.allowPartial()
+            && readable.size() > 1
+            && plan.targets().stream().anyMatch(target -> target.reader().isRemote());
+    Deadline due = options.deadline();
+    return mayLoseOne
+        ? options.until(new Deadline(due.nanos() - due.remainingNanos() / 2))
+        : options;
+  }
+}
