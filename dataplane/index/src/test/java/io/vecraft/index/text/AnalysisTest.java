@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -84,6 +86,19 @@ class AnalysisTest {
       }
     }
     assertThat(covered).isEqualTo(Analysis.languages());
+  }
+
+  @Test
+  void theDocsHaveTheRealTermsAndLanguages() throws IOException {
+    String page = Files.readString(Path.of("../../docs/text.md"));
+    assertThat(Analysis.languages()).allMatch(language -> page.contains("`" + language + "`"));
+    String section = page.substring(page.indexOf("## Terms"), page.indexOf("## Languages"));
+    List<String> examples = section.lines().filter(line -> line.endsWith("` |")).toList();
+    assertThat(examples).isNotEmpty();
+    for (String example : examples) {
+      String[] cells = example.replace("`", "").split("\\|", -1);
+      assertThat(ENGLISH.tokens(cells[2])).extracting(Token::term).containsExactly(cells[3].strip().split(" ", -1));
+    }
   }
 
   @Test

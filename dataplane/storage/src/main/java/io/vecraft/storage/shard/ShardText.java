@@ -279,7 +279,7 @@ public final class ShardText implements AutoCloseable {
   }
 
   /** Memory outside the heap; mapped files count. */
-  long offHeapBytes() {
+  public long offHeapBytes() {
     long bytes = 0;
     for (TextIndex index : indexes) {
       bytes += index.offHeapBytes();

@@ -18,6 +18,7 @@ import io.vecraft.proto.storage.TextTask;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
@@ -210,6 +211,28 @@ class ShardTextTest {
         }
       }
       readers.forEach(CompletableFuture::join);
+    }
+  }
+
+  /** The formula of docs/operations.md, for a small vocabulary and for words that never repeat. */
+  @Test
+  void memoryFollowsTheFormula() {
+    var random = new Random(1);
+    long versions = 0;
+    long terms = 0;
+    long rare = 0;
+    for (int bound : new int[] {2_000, 2_000, Integer.MAX_VALUE}) {
+      terms += (versions == 0 ? 1 : 2) * 500 * 60;
+      versions += 500;
+      rare += Math.min(bound, 500 * 60) * (10 + 12);
+      apply(
+          IntStream.range(0, 500)
+              .mapToObj(i -> text("r" + i, random.ints(60, 0, bound).mapToObj(Integer::toString).collect(Collectors.joining(" "))))
+              .toArray(Operation[]::new));
+      assertThat(ids("")).isEmpty();
+      long formula = 12 * versions + 4 * terms + rare;
+      assertThat(shard.text().offHeapBytes()).isBetween(formula / 4, formula);
+      assertThat(shard.offHeapBytes()).isGreaterThan(shard.memory().offHeapBytes());
     }
   }
 

@@ -153,6 +153,21 @@ class BenchCommandTest {
   }
 
   @Test
+  @Tag("long")
+  void comparesTextQueriesWithLucene() throws Exception {
+    Path json = directory.resolve("report.json");
+    assertThat(Vecraft.run("bench", "text", "--documents=1000", "--queries=20", "--json=" + json, "--work=" + directory)).isZero();
+    JsonNode report = RestClient.JSON.readTree(Files.readAllBytes(json));
+    assertThat(report.path("text_writes")).hasSize(3);
+    assertThat(report.path("text_queries").findValues("vecraft : lucene"))
+        .hasSize(12)
+        .allMatch(ratio -> ratio.asDouble() > 0);
+    assertThat(report.path("text_queries").findValuesAsText("same scores %"))
+        .startsWith("100", "100", "100", "100");
+    assertThat(Vecraft.run("bench", "text", "--documents=10")).isEqualTo(ExitCodes.USAGE);
+  }
+
+  @Test
   void refusesWhatMakesNoSense() {
     for (List<String> options :
         List.of(

@@ -1,0 +1,199 @@
+package io.vecraft.bench;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+
+/**
+ * The text index of a shard compared with plain Lucene, on generated documents. Both take turns on
+ * one thread, and times are that thread's processor time: merges in the background are left out.
+ */
+public final class TextBench {
+  private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+  private static final int BATCH = 10_000;
+
+  /** Queries after each write in the part with writes. */
+  private static final int QUERIES_PER_WRITE = 10;
+
+  /**
+   * What to measure.
+   *
+   * @param queries of each shape, in each pass
+   */
+  public record Plan(int documents, int queries, long seed) {}
+
+  private record Shape(int words, int k) {}
+
+  private static final List<Shape> SHAPES =
+      List.of(new Shape(1, 10), new Shape(3, 10), new Shape(3, 100), new Shape(10, 100));
+
+  private interface Work {
+    void on(TextEngine engine) throws IOException;
+  }
+
+  private final Plan plan;
+  private final Report report;
+  private final TextEngine vecraft;
+  private final TextEngine lucene;
+  private final GeneratedTexts texts;
+  private final Random random;
+  private final Report.Table writes;
+  private final Report.Table searches;
+
+  private TextBench(Plan plan, Report report, TextEngine vecraft, TextEngine lucene) {
+    this.plan = plan;
+    this.report = report;
+    this.vecraft = vecraft;
+    this.lucene = lucene;
+    this.texts = new GeneratedTexts(plan.seed());
+    this.random = new Random(plan.seed());
+    String of = "%,d generated documents, processor time of one thread".formatted(plan.documents());
+    this.writes = report.part("text_writes", "Indexing: " + of);
+    this.searches = report.part("text_queries", "Text queries: " + of);
+  }
+
+  /**
+   * Measures and shows the result.
+   *
+   * @param work where Lucene's files are meanwhile
+   */
+  public static ObjectNode run(Plan plan, Path work, ReportOutput screen) throws IOException {
+    Report report = new Report(screen);
+    report.root().set("machine", Report.JSON.valueToTree(Machine.describe()));
+    report.root().put("seed", plan.seed()).put("documents", plan.documents());
+    screen.line("Machine: " + report.root().get("machine"));
+    Path scratch = Files.createTempDirectory(Files.createDirectories(work), "text-");
+    try (TextEngine vecraft = new ShardTextEngine();
+        TextEngine lucene = new LuceneTextEngine(scratch)) {
+      new TextBench(plan, report, vecraft, lucene).run();
+    } finally {
+      WorkDirectory.delete(scratch);
+    }
+    report.root().set("load_average_at_end", Report.JSON.valueToTree(Machine.loadAverage()));
+    return report.root();
+  }
+
+  private void run() throws IOException {
+    load("new", plan.documents(), true);
+    search("new");
+    load("replaced", plan.documents() / 4, false);
+    search("a quarter replaced");
+    searchBesideWrites();
+    writes.show();
+    searches.show();
+  }
+
+  private void load(String name, int count, boolean isNew) throws IOException {
+    var times = new Times();
+    for (int from = 0; from < count; from += BATCH) {
+      report.screen().working("text: %,d of %,d %s documents".formatted(from, count, name));
+      int first = from;
+      List<String> batch = Stream.generate(texts::document).limit(Math.min(BATCH, count - from)).toList();
+      times.measure(engine -> {
+        for (int i = 0; i < batch.size(); i++) {
+          engine.write("d" + (isNew ? 1 : 4) * (first + i), batch.get(i), isNew);
+        }
+      });
+    }
+    times.measure(TextEngine::refresh);
+    written(name, times, count);
+  }
+
+  private void written(String name, Times times, int count) throws IOException {
+    times
+        .put(writes.row().put("documents", name), count)
+        .put("vecraft MB", vecraft.bytes() / 1e6)
+        .put("lucene MB", lucene.bytes() / 1e6);
+  }
+
+  /** The first of two passes warms up. */
+  private void search(String state) throws IOException {
+    report.screen().working("text: queries, " + state);
+    List<Times> times = List.of();
+    for (int pass = 0; pass < 2; pass++) {
+      times = SHAPES.stream().map(_ -> new Times()).toList();
+      for (int i = 0; i < SHAPES.size(); i++) {
+        search(SHAPES.get(i), plan.queries(), times.get(i));
+      }
+    }
+    for (int i = 0; i < SHAPES.size(); i++) {
+      searched(state, SHAPES.get(i), times.get(i), plan.queries());
+    }
+  }
+
+  private void search(Shape shape, int count, Times times) throws IOException {
+    for (int done = 0; done < count; done += QUERIES_PER_WRITE) {
+      List<String> queries =
+          Stream.generate(() -> texts.query(shape.words()))
+              .limit(Math.min(QUERIES_PER_WRITE, count - done))
+              .toList();
+      times.measure(engine -> {
+        for (String query : queries) {
+          var unused = engine.search(query, shape.k());
+        }
+      });
+    }
+  }
+
+  private void searched(String state, Shape shape, Times times, int count) throws IOException {
+    int compared = Math.min(count, 50);
+    int same = 0;
+    for (int i = 0; i < compared; i++) {
+      String query = texts.query(shape.words());
+      same += vecraft.search(query, shape.k()).equals(lucene.search(query, shape.k())) ? 1 : 0;
+    }
+    times
+        .put(searches.row().put("documents", state).put("words", shape.words()).put("k", shape.k()), count)
+        // Lucene's statistics keep counting replaced documents, so its scores then differ.
+        .put("same scores %", 100 * same / compared);
+  }
+
+  private void searchBesideWrites() throws IOException {
+    report.screen().working("text: queries beside writes");
+    int rounds = Math.max(1, plan.queries() / QUERIES_PER_WRITE);
+    var single = new Times();
+    for (Shape shape : SHAPES) {
+      var times = new Times();
+      for (int round = 0; round < rounds; round++) {
+        String id = "d" + random.nextInt(plan.documents());
+        String text = texts.document();
+        single.measure(engine -> {
+          engine.write(id, text, false);
+          engine.refresh();
+        });
+        search(shape, QUERIES_PER_WRITE, times);
+      }
+      searched("beside writes", shape, times, rounds * QUERIES_PER_WRITE);
+    }
+    written("one, refreshed", single, rounds * SHAPES.size());
+  }
+
+  /** The sums of both engines. */
+  private final class Times {
+    private long ours;
+    private long theirs;
+
+    void measure(Work work) throws IOException {
+      ours += nanos(work, vecraft);
+      theirs += nanos(work, lucene);
+    }
+
+    private static long nanos(Work work, TextEngine engine) throws IOException {
+      long began = THREADS.getCurrentThreadCpuTime();
+      work.on(engine);
+      return THREADS.getCurrentThreadCpuTime() - began;
+    }
+
+    Report.Row put(Report.Row row, int count) {
+      return row.put("vecraft ms", ours / 1e6 / count)
+          .put("lucene ms", theirs / 1e6 / count)
+          .put("vecraft : lucene", (double) ours / theirs);
+    }
+  }
+}
