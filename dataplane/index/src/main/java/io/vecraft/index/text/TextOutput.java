@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Collects a {@link TextFile}; only one buffer of it is on the heap. Used by one thread. */
 final class TextOutput extends IndexOutput {
   private static final int BUFFER_BYTES_MIN = 256;
+  private static final int BUFFER_BYTES_MAX = 128 << 10;
 
   private final Consumer<TextFile> whenClosed;
   private final CRC32 checksum = new CRC32();
@@ -51,7 +52,7 @@ final class TextOutput extends IndexOutput {
   }
 
   private void makeRoom() {
-    if (buffer.length < TextFile.COLLECTED_BYTES_MAX) {
+    if (buffer.length < BUFFER_BYTES_MAX) {
       buffer = Arrays.copyOf(buffer, 2 * buffer.length);
       return;
     }

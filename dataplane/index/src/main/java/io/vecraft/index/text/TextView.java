@@ -60,7 +60,7 @@ public final class TextView implements AutoCloseable {
     return unchecked(() ->
         rows(
             WordQueries.of(name, words),
-            leaf -> words.match() == Words.Match.PHRASE ? new Phrase(leaf, name, words) : _ -> true,
+            leaf -> words.match() == Words.Match.PHRASE ? new Phrase(leaf, name, words, check) : _ -> true,
             check));
   }
 
@@ -154,10 +154,12 @@ public final class TextView implements AutoCloseable {
     private static final int[] NOWHERE = {};
 
     private final Words words;
+    private final Runnable check;
     private final Map<String, PostingsEnum> postings = new HashMap<>();
 
-    Phrase(LeafReaderContext leaf, String field, Words words) throws IOException {
+    Phrase(LeafReaderContext leaf, String field, Words words, Runnable check) throws IOException {
       this.words = words;
+      this.check = check;
       for (String term : words.terms()) {
         postings.put(term, leaf.reader().postings(new Term(field, term), PostingsEnum.PAYLOADS));
       }
@@ -165,10 +167,9 @@ public final class TextView implements AutoCloseable {
 
     @Override
     public boolean test(int document) {
-      // Positions can be read once only, and a phrase may repeat a term.
-      Map<String, int[]> read = new HashMap<>();
-      return words.isPhrase(term ->
-          read.computeIfAbsent(term, _ -> unchecked(() -> places(postings.get(term), document))));
+      // A long phrase in a long text takes as long as many ordinary rows.
+      check.run();
+      return words.isPhrase(term -> unchecked(() -> places(postings.get(term), document)));
     }
 
     private static int[] places(@Nullable PostingsEnum term, int document) throws IOException {

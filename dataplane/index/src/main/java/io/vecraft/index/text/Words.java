@@ -29,7 +29,7 @@ public final class Words {
     PHRASE
   }
 
-  /** Where a field has the terms of a phrase. */
+  /** Where a field has the terms of a phrase; each term is asked for once at most. */
   interface Places {
     /** For each occurrence its position, then the position after it. */
     int[] of(String term);
@@ -117,13 +117,14 @@ public final class Words {
     int last = pieces.getLast().position() + pieces.getLast().length();
     // For each position of the words, the positions of the field at which the phrase continues.
     BitSet[] reached = new BitSet[last + 1];
+    Map<String, int[]> read = new HashMap<>();
     for (Piece piece : pieces) {
       BitSet from = reached[piece.position()];
       if (from == null && piece.position() != first) {
         continue;
       }
       int to = Math.min(last, piece.position() + piece.length());
-      int[] at = places.of(piece.term());
+      int[] at = read.computeIfAbsent(piece.term(), places::of);
       for (int i = 0; i < at.length; i += 2) {
         if (from == null || from.get(at[i])) {
           if (to == last) {

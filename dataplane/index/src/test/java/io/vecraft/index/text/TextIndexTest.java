@@ -143,6 +143,20 @@ class TextIndexTest {
     assertThat(index.offHeapBytes()).isZero();
   }
 
+  /** A hedged read is cancelled by an interrupt, at any point of its work. */
+  @Test
+  void anInterruptedThreadDoesNotHarmTheIndex() throws InterruptedException {
+    try (TextIndex index = index(Optional.empty())) {
+      for (int row = 0; row < 20; row++) {
+        rows.add(List.of("common"));
+        rows.interrupts = true;
+        view(index, rows.size()).close();
+      }
+      assertThat(frequencies(index, "common")).containsExactly(20L);
+      assertThat(rows.read).isEqualTo(20);
+    }
+  }
+
   @Test
   void aCheckEndsASearch() throws Exception {
     try (TextIndex index = index(Optional.of(store()));
@@ -194,6 +208,8 @@ class TextIndexTest {
   private static TextView view(TextIndex index, int end) throws InterruptedException {
     while (true) {
       Optional<TextView> view = index.view(end, Long.MAX_VALUE);
+      // Clears what the rows of one test have set.
+      Thread.interrupted();
       if (view.isPresent()) {
         return view.get();
       }
@@ -211,6 +227,7 @@ class TextIndexTest {
   private static final class Rows implements TextRows {
     private final List<byte[]> metadata = new ArrayList<>();
     int read;
+    boolean interrupts;
 
     void add(List<String> texts) {
       String array = texts.stream().map(text -> "\"" + text + "\",").collect(joining());
@@ -225,6 +242,9 @@ class TextIndexTest {
     @Override
     public byte[] added(int row) {
       read++;
+      if (interrupts) {
+        Thread.currentThread().interrupt();
+      }
       return metadata.get(row);
     }
 
