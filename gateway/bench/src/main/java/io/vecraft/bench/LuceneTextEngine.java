@@ -47,7 +47,8 @@ final class LuceneTextEngine implements TextEngine {
   @Override
   public void write(String id, String text, boolean isNew) throws IOException {
     List<Field> document =
-        List.of(new StringField(ID, id, Field.Store.NO), new TextField(FIELD, text, Field.Store.NO));
+        List.of(
+            new StringField(ID, id, Field.Store.NO), new TextField(FIELD, text, Field.Store.NO));
     writer.updateDocument(isNew ? null : new Term(ID, id), document);
   }
 

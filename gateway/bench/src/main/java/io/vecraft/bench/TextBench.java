@@ -94,7 +94,8 @@ public final class TextBench {
     for (int from = 0; from < count; from += BATCH) {
       report.screen().working("text: %,d of %,d %s documents".formatted(from, count, name));
       int first = from;
-      List<String> batch = Stream.generate(texts::document).limit(Math.min(BATCH, count - from)).toList();
+      List<String> batch =
+          Stream.generate(texts::document).limit(Math.min(BATCH, count - from)).toList();
       times.measure(engine -> {
         for (int i = 0; i < batch.size(); i++) {
           engine.write("d" + (isNew ? 1 : 4) * (first + i), batch.get(i), isNew);
@@ -149,7 +150,9 @@ public final class TextBench {
       same += vecraft.search(query, shape.k()).equals(lucene.search(query, shape.k())) ? 1 : 0;
     }
     times
-        .put(searches.row().put("documents", state).put("words", shape.words()).put("k", shape.k()), count)
+        .put(
+            searches.row().put("documents", state).put("words", shape.words()).put("k", shape.k()),
+            count)
         // Lucene's statistics keep counting replaced documents, so its scores then differ.
         .put("same scores %", 100 * same / compared);
   }

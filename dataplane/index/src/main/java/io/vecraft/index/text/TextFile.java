@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  * may still read what a merge has replaced. Thread-safe.
  */
 final class TextFile {
-  /** Closing an arena stops all threads for a moment, so small files are left to the collector. They count as direct memory of the JVM, which is limited. */
+  /**
+   * Closing an arena stops all threads for a moment, so small files are left to the collector. They
+   * count as direct memory of the JVM, which is limited.
+   */
   static final int COLLECTED_BYTES_MAX = 32 << 10;
 
   private static final String PREFIX = "text.";

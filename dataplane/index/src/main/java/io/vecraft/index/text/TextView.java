@@ -60,7 +60,10 @@ public final class TextView implements AutoCloseable {
     return unchecked(() ->
         rows(
             WordQueries.of(name, words),
-            leaf -> words.match() == Words.Match.PHRASE ? new Phrase(leaf, name, words, check) : _ -> true,
+            leaf ->
+                words.match() == Words.Match.PHRASE
+                    ? new Phrase(leaf, name, words, check)
+                    : _ -> true,
             check));
   }
 

@@ -97,7 +97,9 @@ class AnalysisTest {
     assertThat(examples).isNotEmpty();
     for (String example : examples) {
       String[] cells = example.replace("`", "").split("\\|", -1);
-      assertThat(ENGLISH.tokens(cells[2])).extracting(Token::term).containsExactly(cells[3].strip().split(" ", -1));
+      assertThat(ENGLISH.tokens(cells[2]))
+          .extracting(Token::term)
+          .containsExactly(cells[3].strip().split(" ", -1));
     }
   }
 

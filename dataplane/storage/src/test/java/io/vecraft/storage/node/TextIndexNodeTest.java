@@ -43,13 +43,20 @@ class TextIndexNodeTest {
     journal = new TestJournal(directory.resolve("journal"));
     node = open("node");
     collection = journal.create("docs", 1, 1, Map.of());
-    journal.transaction(IntStream.range(0, 50).mapToObj(i -> upsert("r" + i, "red " + i)).toArray(Operation[]::new));
+    journal.transaction(
+        IntStream.range(0, 50)
+            .mapToObj(i -> upsert("r" + i, "red " + i))
+            .toArray(Operation[]::new));
     journal.readers(node, collection, journal.barrier());
     node.checkpoint();
     CollectionDefinition changed =
-        collection.getDefinition().toBuilder().putTextFields("text", TextField.getDefaultInstance()).build();
-    var alter = AlterCollection.newBuilder().setCollectionId(collection.getId()).setDefinition(changed);
-    journal.append(Partitions.SYSTEM, List.of(Operation.newBuilder().setAlterCollection(alter).build()));
+        collection.getDefinition().toBuilder()
+            .putTextFields("text", TextField.getDefaultInstance())
+            .build();
+    var alter =
+        AlterCollection.newBuilder().setCollectionId(collection.getId()).setDefinition(changed);
+    journal.append(
+        Partitions.SYSTEM, List.of(Operation.newBuilder().setAlterCollection(alter).build()));
   }
 
   @AfterEach
@@ -62,7 +69,9 @@ class TextIndexNodeTest {
   @Test
   void followsWithoutAReadAndIsStoredOnce() throws IOException {
     journal.readers(node, collection, journal.barrier());
-    Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> replica().state().text().backlog() == 0);
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(2))
+        .until(() -> replica().state().text().backlog() == 0);
     node.checkpoint();
     List<Path> stored = textFiles();
     assertThat(stored).isNotEmpty();
@@ -105,7 +114,8 @@ class TextIndexNodeTest {
     assertThat(search(node, "red", "7")).isEqualTo(before);
     node.checkpoint();
     replica().files().verify();
-    assertThat(replica().files().directory().path().resolveSibling("shard-0.damaged")).doesNotExist();
+    assertThat(replica().files().directory().path().resolveSibling("shard-0.damaged"))
+        .doesNotExist();
   }
 
   private void damage() throws IOException {
@@ -118,7 +128,10 @@ class TextIndexNodeTest {
 
   private List<Path> textFiles() throws IOException {
     try (Stream<Path> files = Files.list(replica().files().directory().path())) {
-      return files.filter(file -> file.getFileName().toString().startsWith("text.")).sorted().toList();
+      return files
+          .filter(file -> file.getFileName().toString().startsWith("text."))
+          .sorted()
+          .toList();
     }
   }
 
@@ -136,7 +149,11 @@ class TextIndexNodeTest {
     var query = tasks.addTasksBuilder().getTextBuilder().setLimit(10).getQueryBuilder();
     query.addFieldsBuilder().setField("text").addAllTerms(List.of(terms));
     long now = journal.barrier();
-    var results = journal.readers(on, collection, now).getFirst().run(tasks.build(), now, Deadline.afterMillis(120_000));
+    var results =
+        journal
+            .readers(on, collection, now)
+            .getFirst()
+            .run(tasks.build(), now, Deadline.afterMillis(120_000));
     return results.getResults(0).getRanked().toBuilder().clearVisited().build();
   }
 

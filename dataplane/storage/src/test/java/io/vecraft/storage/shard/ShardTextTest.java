@@ -227,7 +227,13 @@ class ShardTextTest {
       rare += Math.min(bound, 500 * 60) * (10 + 12);
       apply(
           IntStream.range(0, 500)
-              .mapToObj(i -> text("r" + i, random.ints(60, 0, bound).mapToObj(Integer::toString).collect(Collectors.joining(" "))))
+              .mapToObj(i ->
+                  text(
+                      "r" + i,
+                      random
+                          .ints(60, 0, bound)
+                          .mapToObj(Integer::toString)
+                          .collect(Collectors.joining(" "))))
               .toArray(Operation[]::new));
       assertThat(ids("")).isEmpty();
       long formula = 12 * versions + 4 * terms + rare;

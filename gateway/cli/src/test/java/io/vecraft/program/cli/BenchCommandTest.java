@@ -156,7 +156,15 @@ class BenchCommandTest {
   @Tag("long")
   void comparesTextQueriesWithLucene() throws Exception {
     Path json = directory.resolve("report.json");
-    assertThat(Vecraft.run("bench", "text", "--documents=1000", "--queries=20", "--json=" + json, "--work=" + directory)).isZero();
+    assertThat(
+            Vecraft.run(
+                "bench",
+                "text",
+                "--documents=1000",
+                "--queries=20",
+                "--json=" + json,
+                "--work=" + directory))
+        .isZero();
     JsonNode report = RestClient.JSON.readTree(Files.readAllBytes(json));
     assertThat(report.path("text_writes")).hasSize(3);
     assertThat(report.path("text_queries").findValues("vecraft : lucene"))
