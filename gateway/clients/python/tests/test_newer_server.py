@@ -30,11 +30,11 @@ COLLECTION = {
     "tenant": {"id": 1},
 }
 FOUND = {
-    "results": [{"id": "a", "score": 1, "version": "7", "highlights": ["x"]}],
+    "results": [{"id": "a", "score": 1, "version": "7", "reasons": ["x"]}],
     "consistency_info": {"level_requested": "eventual", "level_achieved": "regional"},
     "search_info": {"strategy": "hybrid"},
     "warnings": [{"code": "new", "message": "something new"}],
-    "facets": {},
+    "totals": {},
 }
 ANSWERS: dict[str, tuple[int, Any]] = {
     "/v1/collections": (200, {"collections": [COLLECTION]}),

@@ -25,7 +25,7 @@ class NewerServerTest {
   private static final String ANSWER =
       """
       {%s, "collections": [{%s}],
-       "results": [{"id": "a", "score": 1, "outcome": "written", "highlights": ["x"]}],
+       "results": [{"id": "a", "score": 1, "outcome": "written", "reasons": ["x"]}],
        "consistency_info": {"level_achieved": "regional", "as_of": "900000000000000001"},
        "search_info": {"strategy": "hybrid"},
        "versions": [{"kind": "expire", "version": "900000000000000001"}]}

@@ -3,6 +3,7 @@ package io.vecraft.program.parity;
 import io.vecraft.client.Filter;
 import io.vecraft.client.Operations;
 import io.vecraft.client.PageOptions;
+import io.vecraft.client.Query;
 import io.vecraft.client.QueryNode;
 import io.vecraft.client.VecraftClient;
 import io.vecraft.client.VecraftException;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Search} has a sample for each of its methods, so a new option needs no line here.
  */
 final class JavaCalls {
+  private static final VectorValue SPARSE = VectorValue.sparse(new int[] {7}, new float[] {0.5f});
   private static final Map<Type, List<?>> SAMPLES =
       Map.ofEntries(
           Map.entry(String.class, Recorder.TEXTS),
@@ -43,7 +45,7 @@ final class JavaCalls {
           Map.entry(Duration.class, List.of(Duration.ofSeconds(7))),
           Map.entry(Instant.class, List.of(Instant.EPOCH)),
           Map.entry(Map.class, List.of(Map.of(Recorder.TEXT, Recorder.TEXT))),
-          Map.entry(VectorValue.class, List.of(VectorValue.dense(0.5f))),
+          Map.entry(VectorValue.class, List.of(VectorValue.dense(0.5f), SPARSE)),
           Map.entry(QueryNode.class, nodes()),
           Map.entry(Filter.class, List.of(Filter.eq("a", 1))));
 
@@ -55,7 +57,7 @@ final class JavaCalls {
     QueryNode words = QueryNode.text(text).inFields(text).matchAll();
     List<QueryNode> nearest =
         Stream.of(
-                QueryNode.nearest(0.5f),
+                QueryNode.nearest(SPARSE),
                 QueryNode.nearestToText(text),
                 QueryNode.nearestToRecord(text))
             .map(node -> node.using(text).ef(7).exact())
@@ -126,7 +128,8 @@ final class JavaCalls {
       }
     }
     List<Object> all = new ArrayList<>(bases);
-    for (Object base : bases) {
+    // The options of a query do not depend on its node.
+    for (Object base : type == Query.class ? bases.subList(0, 1) : bases) {
       for (Method step : steps) {
         all.addAll(results(step, base));
       }

@@ -102,6 +102,10 @@ class ParityTest {
     List<String> samples = new ArrayList<>();
     if (option.arity().max() == 0) {
       samples.add("");
+    } else if (option.longestName().equals("--vector")) {
+      samples.addAll(List.of("0.5", "{\"indices\":[7],\"values\":[0.5]}"));
+    } else if (option.longestName().equals("--order-by")) {
+      samples.add("sample,sample:desc");
     } else if (option.completionCandidates() != null) {
       option.completionCandidates().forEach(samples::add);
     } else if (Map.class.isAssignableFrom(option.type())) {

@@ -57,7 +57,7 @@ class NewerServerTest {
     server.answer(
         ok(
             """
-            {"results": [{"id": "a", "score": 1, "version": "7", "highlights": ["x"]}], "facets": {},
+            {"results": [{"id": "a", "score": 1, "version": "7", "reasons": ["x"]}], "totals": {},
              "consistency_info": {"level_requested": "regional", "level_achieved": "regional"},
              "search_info": {"strategy": "hybrid"}, "warnings": [{"code": "new", "message": "m"}]}
             """));

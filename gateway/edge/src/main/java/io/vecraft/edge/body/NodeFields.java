@@ -204,7 +204,7 @@ final class NodeFields {
               "min_score",
               number("score"),
               (n, v) -> n.message.setMinScore(v),
-              "Of a source: leaves out records with a lower score");
+              "Of a source or a rescore: leaves out records with a lower score");
 
   private NodeFields() {}
 
