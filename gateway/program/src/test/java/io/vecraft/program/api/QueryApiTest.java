@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 import static org.assertj.core.api.Assertions.within;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -14,6 +15,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
+import io.grpc.protobuf.StatusProto;
 import io.vecraft.client.Analysis;
 import io.vecraft.client.Consistency;
 import io.vecraft.client.Query;
@@ -366,7 +368,9 @@ class QueryApiTest {
     var bad = QueryRequest.newBuilder();
     parsed(bad, "collection: 'shop' queries {query {fuse {text: 'a' filter: 'price <'}}}");
     assertThatThrownBy(() -> queries.query(bad.build()))
-        .hasMessageContaining("queries[0].query.fuse[0].filter:");
+        .extracting(e -> String.valueOf(StatusProto.fromThrowable(e)), STRING)
+        .contains("queries[0].query.fuse[0].filter")
+        .doesNotContain("filters");
   }
 
   private static <B extends Message.Builder> B parsed(B message, String text) throws IOException {
