@@ -12,13 +12,13 @@ from types import TracebackType
 
 from vecraft_client import (
     AuthenticationError,
-    InvalidValueError,
     NotFoundError,
     PermissionDeniedError,
     VecraftClient,
     VecraftError,
 )
 from vecraft_client._embedding import Embedding, model_name, settings_of
+from vecraft_client.errors import InvalidValueError
 from vecraft_client.options import CollectionOptions, Unpack
 
 from . import _models
