@@ -1,5 +1,6 @@
 package io.vecraft.coordinator.write;
 
+import io.vecraft.journal.api.FeatureLevels.Need;
 import com.google.protobuf.ByteString;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
@@ -46,7 +47,13 @@ final class ItemOperations {
     this.defaultExpiry =
         Optional.of(definition.getTtl()).filter(ttl -> ttl.getDefaultS() > 0).map(ExpiryField::new);
     this.now = ExpiryField.now(factory.cluster());
-    this.validation = new WriteValidation(definition, factory.metadataBytesMax());
+    this.validation = new WriteValidation(definition, factory.metadataBytesMax(), this::require);
+  }
+
+  private void require(Need need) {
+    if (factory.cluster().catalogs().current().featureLevel() < need.level()) {
+      factory.levels().require(context, need);
+    }
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.vecraft.coordinator.write;
 
+import io.vecraft.journal.api.FeatureLevels.Need;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.proto.journal.Append;
@@ -18,4 +19,11 @@ public interface LevelGate {
    *     {@code unavailable} if the partition does not confirm the level. Nothing was appended.
    */
   Append admit(int partition, Append append, Deadline deadline);
+
+  /**
+   * Raises the level for a feature that the operations do not show. May block.
+   *
+   * @throws VecraftException {@code conflict} with the names of the processes that prevent it
+   */
+  default void require(WriteContext context, Need need) {}
 }

@@ -156,7 +156,8 @@ final class LevelRaiser implements LevelGate {
    *
    * @throws VecraftException {@code conflict} with the names of the processes that prevent it
    */
-  void require(WriteContext context, Need need) {
+  @Override
+  public void require(WriteContext context, Need need) {
     if (need.level() > FeatureLevels.FIRST) {
       require(Caller.of(context), need);
     }

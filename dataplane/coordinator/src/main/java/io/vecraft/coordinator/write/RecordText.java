@@ -68,8 +68,9 @@ public final class RecordText {
       byte[] added =
           MetadataJson.canonical(
               JSON.writeValueAsBytes(JSON.createObjectNode().put(FIELD, text)), bytesMax);
-      schema.check(added);
-      return MetadataJson.merge(metadata, added, bytesMax).orElse(metadata);
+      return schema.check(added).isPresent()
+          ? metadata
+          : MetadataJson.merge(metadata, added, bytesMax).orElse(metadata);
     } catch (MetadataException e) {
       return metadata;
     } catch (JsonProcessingException e) {

@@ -1,5 +1,8 @@
 package io.vecraft.coordinator.write;
 
+import java.util.function.Consumer;
+import io.vecraft.journal.api.FeatureLevels;
+import io.vecraft.journal.api.FeatureLevels.Need;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.VectorChecks;
@@ -25,8 +28,15 @@ final class WriteValidation {
   private final CollectionDefinition definition;
   private final SchemaValidator schema;
   private final int metadataBytesMax;
+  private final Consumer<Need> needs;
 
   WriteValidation(CollectionDefinition definition, int metadataBytesMax) {
+    this(definition, metadataBytesMax, need -> {});
+  }
+
+  /** As the other constructor; {@code needs} is told of values that older processes misread. */
+  WriteValidation(CollectionDefinition definition, int metadataBytesMax, Consumer<Need> needs) {
+    this.needs = needs;
     this.metadataBytesMax = metadataBytesMax;
     this.definition = definition;
     this.schema = SchemaValidator.of(MetadataSchema.of(definition.getSchemaMap()));
@@ -143,7 +153,10 @@ final class WriteValidation {
   private byte[] metadata(byte[] json, String field) {
     try {
       byte[] canonical = MetadataJson.canonical(json, metadataBytesMax);
-      schema.check(canonical);
+      schema
+          .check(canonical)
+          .map(time -> new Need(FeatureLevels.SEARCH, "a time without its zone or seconds", field + ".metadata." + time))
+          .ifPresent(needs);
       return canonical;
     } catch (MetadataException e) {
       ErrorCode code =

@@ -60,7 +60,7 @@ sealed interface FieldPredicate {
   record MomentTest(Operator operator, Instant operand) implements FieldPredicate {
     @Override
     public boolean text(String value) {
-      Optional<Instant> moment = Rfc3339.parse(value);
+      Optional<Instant> moment = StoredTime.parse(value);
       return moment.isPresent() && operator.accepts(moment.get().compareTo(operand));
     }
   }
@@ -69,7 +69,7 @@ sealed interface FieldPredicate {
   record TextOrMoment(Operator operator, String text, Instant moment) implements FieldPredicate {
     @Override
     public boolean text(String value) {
-      Optional<Instant> time = Rfc3339.parse(value);
+      Optional<Instant> time = StoredTime.parse(value);
       return operator.accepts(
           time.isPresent() ? time.get().compareTo(moment) : CodePointOrder.compare(value, text));
     }
@@ -159,7 +159,7 @@ sealed interface FieldPredicate {
     @Override
     public boolean text(String value) {
       return texts.contains(value)
-          || (!moments.isEmpty() && Rfc3339.parse(value).filter(moments::contains).isPresent());
+          || (!moments.isEmpty() && StoredTime.parse(value).filter(moments::contains).isPresent());
     }
 
     @Override

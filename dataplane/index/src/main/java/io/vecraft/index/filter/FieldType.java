@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * Declared type of a metadata field. An array of the type and null are values of it too. A
  * declaration refuses writes of another type and makes filters fast; it never changes what matches,
- * but for {@link #DATETIME}, where RFC 3339 texts compare as time.
+ * but for {@link #DATETIME}, where times compare as such.
  */
 public enum FieldType {
   /** Text. */
@@ -17,7 +17,7 @@ public enum FieldType {
   FLOAT,
   /** True or false. */
   BOOL,
-  /** RFC 3339 text with date, time and offset. */
+  /** A text that is a {@link StoredTime}. */
   DATETIME;
 
   /** The name in schemas, lower case. */

@@ -152,12 +152,12 @@ public sealed interface Filter {
     record Bool(boolean value) implements Value {}
 
     /**
-     * A text on a field declared {@code datetime}: compares with RFC 3339 texts as time, with other
+     * A text on a field declared {@code datetime}: compares with a {@link StoredTime} as time, with other
      * texts as text. Made by {@link TypedFilter}.
      */
     record Time(String text, Instant instant) implements Value {}
 
-    /** A moment, to the nanosecond; compares with RFC 3339 texts. */
+    /** A moment, to the nanosecond; compares with each {@link StoredTime}. */
     record Moment(Instant instant) implements Value {}
   }
 }

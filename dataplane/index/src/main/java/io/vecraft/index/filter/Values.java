@@ -101,7 +101,7 @@ public final class Values {
       values
           .get(slot)
           .add(
-              times[slot] ? Rfc3339.parse(value).<Value>map(Value.Moment::new).orElse(text) : text);
+              times[slot] ? StoredTime.parse(value).<Value>map(Value.Moment::new).orElse(text) : text);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.vecraft.index.metadata;
 
+import java.util.Optional;
+import io.vecraft.index.filter.StoredTime;
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.filter.FieldType;
 import io.vecraft.index.filter.FieldWalker;
@@ -27,14 +29,19 @@ public final class SchemaValidator {
    * Checks that every declared field that is present has the declared type, is an array of it, or
    * null.
    *
+   * @return a field whose time has less than RFC 3339 asks for, which the first releases refuse
    * @throws MetadataException of kind {@code SCHEMA} that names the field, the value's type and the
    *     declared type
    */
-  public void check(byte[] metadataJson) {
-    walker.walk(metadataJson, new Check());
+  public Optional<FieldPath> check(byte[] metadataJson) {
+    var check = new Check();
+    walker.walk(metadataJson, check);
+    return check.shortTime;
   }
 
   private final class Check implements FieldWalker.Sink {
+    private Optional<FieldPath> shortTime = Optional.empty();
+
     @Override
     public void present(int slot) {
       // Its values follow.
@@ -46,7 +53,10 @@ public final class SchemaValidator {
         case KEYWORD -> {}
         case DATETIME -> {
           if (Rfc3339.parse(value).isEmpty()) {
-            throw noTime(slot, value);
+            if (StoredTime.parse(value).isEmpty()) {
+              throw noTime(slot, value);
+            }
+            shortTime = Optional.of(fields.get(slot));
           }
         }
         case INTEGER, FLOAT, BOOL -> throw refused(slot, "a text");
@@ -95,13 +105,8 @@ public final class SchemaValidator {
       String shown = value.length() > 64 ? value.substring(0, 64) + "..." : value;
       return new MetadataException(
           MetadataException.Kind.SCHEMA,
-          "field %s is declared datetime and cannot be \"%s\"; %s"
-              .formatted(
-                  field,
-                  shown,
-                  Rfc3339.parse(value + "Z").isPresent()
-                      ? "its time zone is missing: append Z or an offset such as +01:00"
-                      : "a date with time and zone is needed, such as 2026-01-31T12:00:00Z"),
+          "field %s is declared datetime and cannot be \"%s\"; a date or time is needed, such as 2026-01-31 or 2026-01-31T12:00:00Z"
+              .formatted(field, shown),
           field);
     }
 

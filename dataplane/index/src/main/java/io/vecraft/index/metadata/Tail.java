@@ -5,7 +5,7 @@ import io.vecraft.index.filter.FieldType;
 import io.vecraft.index.filter.FieldWalker;
 import io.vecraft.index.filter.JsonNumbers;
 import io.vecraft.index.filter.MetadataSchema;
-import io.vecraft.index.filter.Rfc3339;
+import io.vecraft.index.filter.StoredTime;
 import io.vecraft.index.metadata.LeafQuery.Edge;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
@@ -339,7 +339,7 @@ final class Tail {
       switch (types.get(slot)) {
         case KEYWORD -> columns[slot].add(at, value.getBytes(StandardCharsets.UTF_8));
         case DATETIME -> {
-          Optional<Instant> moment = Rfc3339.parse(value);
+          Optional<Instant> moment = StoredTime.parse(value);
           if (moment.isPresent()) {
             number(slot, FieldKeys.moment(moment.get()), FieldKeys.isExactMoment(moment.get()));
           } else {

@@ -104,7 +104,7 @@ public final class ReferenceFilter {
               yield Optional.empty();
             }
             Optional<java.time.Instant> a = time(value.textValue());
-            Optional<java.time.Instant> b = time(text);
+            Optional<java.time.Instant> b = text.length() < 20 ? Optional.empty() : time(text);
             boolean asTime =
                 schema.fields().get(field) == FieldType.DATETIME && a.isPresent() && b.isPresent();
             yield Optional.of(
@@ -129,9 +129,8 @@ public final class ReferenceFilter {
 
   private static Optional<java.time.Instant> time(String text) {
     try {
-      return text.length() < 20
-          ? Optional.empty()
-          : Optional.of(OffsetDateTime.parse(text).toInstant());
+      return Optional.of(
+          OffsetDateTime.parse(text.length() == 10 ? text + "T00:00:00Z" : text).toInstant());
     } catch (DateTimeParseException e) {
       return Optional.empty();
     }

@@ -174,7 +174,7 @@ class MetadataJsonTest {
             Map.entry("{\"f\":true}", "f"),
             Map.entry("{\"b\":0}", "b"),
             Map.entry("{\"b\":\"true\"}", "b"),
-            Map.entry("{\"t\":\"2026-01-31\"}", "t"),
+            Map.entry("{\"t\":\"2026-01\"}", "t"),
             Map.entry("{\"t\":5}", "t"),
             Map.entry("{\"n\":{\"k\":1}}", "n.k"));
     bad.forEach((json, field) -> {

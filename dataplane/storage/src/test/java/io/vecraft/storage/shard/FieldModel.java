@@ -35,6 +35,10 @@ record FieldModel(boolean declared) {
           "2026-01-31T12:00:00.0000005Z", Instant.parse("2026-01-31T12:00:00.0000005Z"),
           "2026-01-31T12:00:00.0000007Z", Instant.parse("2026-01-31T12:00:00.0000007Z"),
           "2026-02-01T01:00:00+09:00", Instant.parse("2026-01-31T16:00:00Z"),
+          "2026-01-31 12:00", Instant.parse("2026-01-31T12:00:00Z"),
+          "2026-01-31T12:00:00.5", Instant.parse("2026-01-31T12:00:00.5Z"),
+          "2026-01-31T00:30+01:00", Instant.parse("2026-01-30T23:30:00Z"),
+          "2026-01-31", Instant.parse("2026-01-31T00:00:00Z"),
           "1969-12-31T23:59:59.5Z", Instant.parse("1969-12-31T23:59:59.5Z"));
 
   static final Comparator<String> TEXTS =

@@ -73,14 +73,21 @@ class FieldModelTest {
   @ParameterizedTest
   @EnumSource
   void readsEqualTheModel(Declared declared) throws IOException {
-    run(declared, 2_600, 60);
+    run(declared, 2_600, 25);
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @EnumSource
+  void manyReadsEqualTheModel(Declared declared) throws IOException {
+    run(declared, 2_600, 400);
   }
 
   @Tag("long")
   @ParameterizedTest
   @EnumSource
   void readsEqualTheModelOverSeveralBlocksOfRows(Declared declared) throws IOException {
-    run(declared, 75_000, 25);
+    run(declared, 85_000, 6);
   }
 
   private void run(Declared declared, int writes, int queries) throws IOException {

@@ -1,5 +1,6 @@
 package io.vecraft.client;
 
+import java.util.List;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
@@ -83,6 +84,117 @@ public final class Filter {
   /** The field is present and not null. */
   public static Filter exists(String field) {
     return condition(field, "$exists", true);
+  }
+
+  /** The field has a value that is none of these; unlike {@link #notIn}, it must have one. */
+  public static Filter except(String field, Collection<?> values) {
+    return condition(field, "$except", Fields.list(values));
+  }
+
+  /** The field is missing, null or an empty array. */
+  public static Filter isEmpty(String field) {
+    return condition(field, "$empty", true);
+  }
+
+  /** The field is present and null, or an array that has a null. */
+  public static Filter isNull(String field) {
+    return condition(field, "$null", true);
+  }
+
+  /** The field has from {@code least} to {@code most} elements; a missing one has none. */
+  public static Filter size(String field, int least, int most) {
+    return condition(field, "$size", Map.of("$gte", least, "$lte", most));
+  }
+
+  /** The field has all of the words, in any order. */
+  public static Filter text(String field, String words) {
+    return condition(field, "$text", words);
+  }
+
+  /** The field has any of the words. */
+  public static Filter textAny(String field, String words) {
+    return condition(field, "$text_any", words);
+  }
+
+  /** The field has the words next to each other, in their order. */
+  public static Filter phrase(String field, String words) {
+    return condition(field, "$phrase", words);
+  }
+
+  /** The field begins with the text, in the same case. */
+  public static Filter prefix(String field, String text) {
+    return condition(field, "$prefix", text);
+  }
+
+  /** The field contains the text, in the same case. */
+  public static Filter contains(String field, String text) {
+    return condition(field, "$contains", text);
+  }
+
+  /** The field fits a pattern: {@code %} is any text, {@code _} one character; {@code \} escapes. */
+  public static Filter like(String field, String pattern) {
+    return condition(field, "$like", pattern);
+  }
+
+  /** One object in the field matches the whole filter, which names the keys of that object. */
+  public static Filter elemMatch(String field, Filter filter) {
+    return condition(field, "$elem_match", filter.object());
+  }
+
+  /** The field is a point in a box. With {@code west} above {@code east} it crosses the date line. */
+  public static Filter withinBox(String field, double south, double west, double north, double east) {
+    return condition(
+        field, "$geo", Map.of("box", Map.of("south", south, "west", west, "north", north, "east", east)));
+  }
+
+  /** The field is a point within a distance of the center. */
+  public static Filter withinRadius(String field, Point center, double meters) {
+    return condition(field, "$geo", Map.of("center", center.json(), "radius_m", meters));
+  }
+
+  /** The field is a point in a polygon. */
+  public static Filter withinPolygon(String field, List<Point> corners) {
+    return withinPolygon(field, corners, List.of());
+  }
+
+  /** The field is a point in a polygon, and in none of its holes. */
+  public static Filter withinPolygon(String field, List<Point> corners, List<List<Point>> holes) {
+    return condition(
+        field,
+        "$geo",
+        Map.of("polygon", ring(corners), "holes", holes.stream().map(Filter::ring).toList()));
+  }
+
+  /** A place on the earth, in degrees. */
+  public record Point(double lat, double lon) {
+    private Map<String, Double> json() {
+      return Map.of("lat", lat, "lon", lon);
+    }
+  }
+
+  private static List<Map<String, Double>> ring(List<Point> corners) {
+    return corners.stream().map(Point::json).toList();
+  }
+
+  /** The record has one of the ids. */
+  public static Filter ids(Collection<String> ids) {
+    return new Filter(Map.of("$ids", Fields.list(ids)));
+  }
+
+  /** The record has the default vector. */
+  public static Filter hasVector() {
+    return new Filter(Map.of("$has_vector", true));
+  }
+
+  /** The record has the vector of that name. */
+  public static Filter hasVector(String name) {
+    return new Filter(Map.of("$has_vector", name));
+  }
+
+  /** At least {@code count} of the filters match; none of them is in the text form. */
+  public static Filter atLeast(int count, Filter... filters) {
+    List<Object> parts = Arrays.stream(filters).map(Filter::object).toList();
+    return new Filter(Map.of("$at_least", Map.of("n", count, "of", parts)));
   }
 
   /** All of the filters match; none of them is in the text form. */

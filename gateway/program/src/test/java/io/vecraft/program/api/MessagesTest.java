@@ -65,8 +65,8 @@ class MessagesTest {
     assertThat(refused(C + "/vectors", "{\"vectors\":[{\"vector\":[NaN,1]}]}"))
         .contains("NaN is not JSON", "write null");
     String record = "{\"vectors\":[{\"vector\":[1,2],\"metadata\":{\"when\":\"%s\"}}]}";
-    assertThat(refused(C + "/vectors", record.formatted("2024-03-01T10:00:00")))
-        .contains("time zone is missing");
+    assertThat(refused(C + "/vectors", record.formatted("2024-03")))
+        .contains("a date or time is needed");
     assertThat(refused(C + "/vectors", record.formatted("01.03.2024")))
         .contains("01.03.2024", "2026-01-31T12:00:00Z");
   }
