@@ -1,11 +1,11 @@
 package io.vecraft.coordinator.write;
 
-import io.vecraft.journal.api.FeatureLevels.Need;
 import com.google.protobuf.ByteString;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.index.metadata.MetadataJson;
+import io.vecraft.journal.api.FeatureLevels.Need;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.Append;
 import io.vecraft.proto.journal.CollectionDefinition;

@@ -1,8 +1,8 @@
 package io.vecraft.coordinator.write;
 
-import io.vecraft.journal.api.FeatureLevels.Need;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.FeatureLevels.Need;
 import io.vecraft.proto.journal.Append;
 
 /** Brings a partition to the feature level that an append needs. Safe for concurrent use. */

@@ -1,8 +1,5 @@
 package io.vecraft.coordinator.write;
 
-import java.util.function.Consumer;
-import io.vecraft.journal.api.FeatureLevels;
-import io.vecraft.journal.api.FeatureLevels.Need;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.VectorChecks;
@@ -10,6 +7,8 @@ import io.vecraft.index.filter.MetadataSchema;
 import io.vecraft.index.metadata.MetadataException;
 import io.vecraft.index.metadata.MetadataJson;
 import io.vecraft.index.metadata.SchemaValidator;
+import io.vecraft.journal.api.FeatureLevels;
+import io.vecraft.journal.api.FeatureLevels.Need;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.storage.read.NamedVectors;
@@ -19,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** What a written item must be, whoever sent it. Messages name the field by its path. */
 final class WriteValidation {
@@ -155,7 +155,11 @@ final class WriteValidation {
       byte[] canonical = MetadataJson.canonical(json, metadataBytesMax);
       schema
           .check(canonical)
-          .map(time -> new Need(FeatureLevels.SEARCH, "a time without its zone or seconds", field + ".metadata." + time))
+          .map(time ->
+              new Need(
+                  FeatureLevels.SEARCH,
+                  "a time without its zone or seconds",
+                  field + ".metadata." + time))
           .ifPresent(needs);
       return canonical;
     } catch (MetadataException e) {

@@ -152,8 +152,8 @@ public sealed interface Filter {
     record Bool(boolean value) implements Value {}
 
     /**
-     * A text on a field declared {@code datetime}: compares with a {@link StoredTime} as time, with other
-     * texts as text. Made by {@link TypedFilter}.
+     * A text on a field declared {@code datetime}: compares with a {@link StoredTime} as time, with
+     * other texts as text. Made by {@link TypedFilter}.
      */
     record Time(String text, Instant instant) implements Value {}
 

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  *       booleans; everything else is unequal and unordered.
  *   <li>An array satisfies a comparison if one of its elements does; arrays within arrays and
  *       objects equal nothing.
- *   <li>A {@code Moment} compares with a {@link StoredTime} as time. A {@code Time} does so too, and with
- *       other texts as text; so does an RFC 3339 text on a field declared {@code datetime}, which
- *       only a caller sends that has not made a {@link TypedFilter}.
+ *   <li>A {@code Moment} compares with a {@link StoredTime} as time. A {@code Time} does so too,
+ *       and with other texts as text; so does an RFC 3339 text on a field declared {@code
+ *       datetime}, which only a caller sends that has not made a {@link TypedFilter}.
  * </ul>
  *
  * <p>Immutable and safe for many threads; comparisons take one pass over the bytes, and only the

@@ -6,11 +6,15 @@ import io.vecraft.index.filter.Filter.In;
 import io.vecraft.index.filter.Filter.Not;
 import io.vecraft.index.filter.Filter.Operator;
 import io.vecraft.index.filter.Filter.Value;
+import io.vecraft.index.filter.Filter.Words.Match;
 import io.vecraft.index.filter.grammar.FilterGrammarBaseVisitor;
 import io.vecraft.index.filter.grammar.FilterGrammarLexer;
 import io.vecraft.index.filter.grammar.FilterGrammarParser;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.antlr.v4.runtime.CharStreams;
 import org.antlr.v4.runtime.CommonTokenStream;
 import org.antlr.v4.runtime.ParserRuleContext;
@@ -113,14 +117,111 @@ final class SqlFilterReader extends FilterGrammarBaseVisitor<Filter> {
     budget.condition(depth, position(context.getStart()));
     FieldPath field = field(context.field());
     Value value = value(context.literal());
-    return switch (context.comparison().getStart().getType()) {
-      case FilterGrammarParser.EQ -> new Compare(field, Operator.EQ, value);
-      case FilterGrammarParser.NE -> new Not(new Compare(field, Operator.EQ, value));
-      case FilterGrammarParser.LT -> new Compare(field, Operator.LT, value);
-      case FilterGrammarParser.LE -> new Compare(field, Operator.LTE, value);
-      case FilterGrammarParser.GT -> new Compare(field, Operator.GT, value);
-      default -> new Compare(field, Operator.GTE, value);
+    return compared(context.comparison(), operator -> new Compare(field, operator, value));
+  }
+
+  private static Filter compared(
+      FilterGrammarParser.ComparisonContext comparison, Function<Operator, Filter> condition) {
+    return switch (comparison.getStart().getType()) {
+      case FilterGrammarParser.EQ -> condition.apply(Operator.EQ);
+      case FilterGrammarParser.NE -> new Not(condition.apply(Operator.EQ));
+      case FilterGrammarParser.LT -> condition.apply(Operator.LT);
+      case FilterGrammarParser.LE -> condition.apply(Operator.LTE);
+      case FilterGrammarParser.GT -> condition.apply(Operator.GT);
+      default -> condition.apply(Operator.GTE);
     };
+  }
+
+  @Override
+  public Filter visitLike(FilterGrammarParser.LikeContext context) {
+    budget.condition(depth, position(context.getStart()));
+    int escape = LikePattern.NO_ESCAPE;
+    if (context.escape != null) {
+      int[] points = unquoted(context.escape.getText()).codePoints().toArray();
+      if (points.length != 1) {
+        throw new FilterException("ESCAPE needs exactly one character", position(context.escape));
+      }
+      escape = points[0];
+    }
+    String pattern = unquoted(context.pattern.getText());
+    Filter like = budget.like(field(context.field()), pattern, escape, position(context.pattern));
+    return context.NOT() == null ? like : new Not(like);
+  }
+
+  @Override
+  public Filter visitCall(FilterGrammarParser.CallContext context) {
+    String at = position(context.getStart());
+    budget.condition(depth, at);
+    var call = new Call(context, context.NAME().getText().toUpperCase(Locale.ROOT), at);
+    return switch (call.name) {
+      case "TEXT" -> call.onText((field, text) -> budget.words(field, Match.ALL, text, at));
+      case "TEXT_ANY" -> call.onText((field, text) -> budget.words(field, Match.ANY, text, at));
+      case "PHRASE" -> call.onText((field, text) -> budget.words(field, Match.PHRASE, text, at));
+      case "PREFIX" -> call.onText((field, text) -> budget.prefix(field, text, at));
+      case "CONTAINS" -> call.onText((field, text) -> budget.contains(field, text, at));
+      case "SIZE" -> size(call);
+      case "IDS" -> ids(call);
+      case "HAS_VECTOR" -> {
+        boolean named = call.has(1, false) && call.isText(0);
+        call.require(named || call.has(0, false), "('name') or HAS_VECTOR()");
+        yield new Filter.HasVector(named ? budget.text(call.text(0), at).text() : "");
+      }
+      default ->
+          throw new FilterException(
+              "unknown function " + FilterBudget.shortened(context.NAME().getText()),
+              at,
+              "known are TEXT, TEXT_ANY, PHRASE, PREFIX, CONTAINS, SIZE, IDS and HAS_VECTOR");
+    };
+  }
+
+  private Filter size(Call call) {
+    call.require(call.has(1, true) && call.isField(0), "(field) >= 2, with any comparison");
+    FilterGrammarParser.LiteralContext literal = call.context.literal();
+    int size = FilterBudget.count(value(literal), position(literal.getStart()));
+    FieldPath field = field(call.context.argument(0).field());
+    return compared(call.context.comparison(), operator -> new Filter.Size(field, operator, size));
+  }
+
+  private Filter ids(Call call) {
+    List<FilterGrammarParser.ArgumentContext> arguments = call.context.argument();
+    budget.values(arguments.size(), call.at);
+    call.require(
+        call.context.comparison() == null && arguments.stream().allMatch(a -> a.literal() != null),
+        "('a', 'b')");
+    return new Filter.Ids(
+        arguments.stream()
+            .map(id -> FilterBudget.id(value(id.literal()), position(id.getStart())))
+            .toList());
+  }
+
+  /** The arguments of a function, which the grammar does not check. */
+  private record Call(FilterGrammarParser.CallContext context, String name, String at) {
+    boolean has(int arguments, boolean comparison) {
+      return context.argument().size() == arguments && (context.comparison() != null) == comparison;
+    }
+
+    boolean isField(int argument) {
+      return context.argument(argument).field() != null;
+    }
+
+    boolean isText(int argument) {
+      return context.argument(argument).literal() instanceof FilterGrammarParser.TextLiteralContext;
+    }
+
+    String text(int argument) {
+      return unquoted(context.argument(argument).getText());
+    }
+
+    Filter onText(BiFunction<FieldPath, String, Filter> condition) {
+      require(has(2, false) && isField(0) && isText(1), "(field, 'text')");
+      return condition.apply(field(context.argument(0).field()), text(1));
+    }
+
+    void require(boolean holds, String form) {
+      if (!holds) {
+        throw new FilterException("wrong use of " + name, at, "write " + name + form);
+      }
+    }
   }
 
   @Override
@@ -137,6 +238,10 @@ final class SqlFilterReader extends FilterGrammarBaseVisitor<Filter> {
   @Override
   public Filter visitNullness(FilterGrammarParser.NullnessContext context) {
     budget.condition(depth, position(context.getStart()));
+    if (context.EMPTY() != null) {
+      Filter empty = new Filter.Size(field(context.field()), Operator.EQ, 0);
+      return context.NOT() == null ? empty : new Not(empty);
+    }
     Filter exists = new Exists(field(context.field()));
     return context.NOT() == null ? new Not(exists) : exists;
   }

@@ -21,11 +21,13 @@ final class SqlSyntaxError extends BaseErrorListener {
   /** What comes next at the place of the error. */
   private enum Expected {
     FIELD("a field name"),
-    OPERATOR("=, !=, <, <=, >, >=, IN, NOT IN, IS NULL or IS NOT NULL"),
+    OPERATOR("=, !=, <, <=, >, >=, IN, NOT IN, LIKE, NOT LIKE, IS NULL or IS NOT NULL"),
+    TEXT("a text in single quotes"),
+    ARGUMENT("a field name or a value"),
     OPERAND("a value: text in single quotes, a number, TRUE or FALSE"),
     LIST("a list of values in parentheses"),
     LIST_REST("a comma or a closing parenthesis"),
-    NULL("NULL or NOT NULL"),
+    NULL("NULL or NOT NULL, EMPTY or NOT EMPTY"),
     CONNECTIVE("AND, OR or the end of the filter");
 
     private final String text;
@@ -64,11 +66,11 @@ final class SqlSyntaxError extends BaseErrorListener {
     if (text.equals("\"")) {
       return new FilterException("a field name has no closing double quote", at);
     }
-    boolean name = type == FilterGrammarLexer.NAME || type == FilterGrammarLexer.QUOTED;
+    boolean name = isName(type) && type != FilterGrammarLexer.DATETIME;
     String unexpected =
         type == Token.EOF
             ? "unexpected end of filter"
-            : name && expected == Expected.OPERAND
+            : name && (expected == Expected.OPERAND || expected == Expected.TEXT)
                 ? "unexpected field name " + text
                 : "unexpected " + text;
     boolean inName =
@@ -81,11 +83,21 @@ final class SqlSyntaxError extends BaseErrorListener {
     if (at == 0) {
       return Expected.FIELD;
     }
-    return switch (tokens.get(at - 1).getType()) {
+    int last = tokens.get(at - 1).getType();
+    int opener = opener(tokens, at);
+    if (opener == FilterGrammarLexer.NAME) {
+      boolean begins = last == FilterGrammarLexer.LEFT || last == FilterGrammarLexer.COMMA;
+      return begins ? Expected.ARGUMENT : Expected.LIST_REST;
+    }
+    if (isName(last) && isKeyword(tokens, at - 1)) {
+      return last == FilterGrammarLexer.EMPTY ? Expected.CONNECTIVE : Expected.TEXT;
+    }
+    boolean inList = opener == FilterGrammarLexer.IN;
+    return switch (last) {
       case FilterGrammarLexer.AND, FilterGrammarLexer.OR, FilterGrammarLexer.DOT -> Expected.FIELD;
       // After a field it begins NOT IN.
       case FilterGrammarLexer.NOT -> Expected.FIELD;
-      case FilterGrammarLexer.LEFT -> inList(tokens, at) ? Expected.OPERAND : Expected.FIELD;
+      case FilterGrammarLexer.LEFT -> inList ? Expected.OPERAND : Expected.FIELD;
       case FilterGrammarLexer.EQ,
           FilterGrammarLexer.NE,
           FilterGrammarLexer.LT,
@@ -96,23 +108,45 @@ final class SqlSyntaxError extends BaseErrorListener {
           Expected.OPERAND;
       case FilterGrammarLexer.IN -> Expected.LIST;
       case FilterGrammarLexer.IS -> Expected.NULL;
-      case FilterGrammarLexer.NAME, FilterGrammarLexer.QUOTED, FilterGrammarLexer.DATETIME ->
-          Expected.OPERATOR;
-      default -> inList(tokens, at) ? Expected.LIST_REST : Expected.CONNECTIVE;
+      default ->
+          isName(last) ? Expected.OPERATOR : inList ? Expected.LIST_REST : Expected.CONNECTIVE;
     };
   }
 
-  /** Whether the innermost open parenthesis before a token is that of a list. */
-  private static boolean inList(TokenStream tokens, int at) {
+  private static boolean isName(int type) {
+    return switch (type) {
+      case FilterGrammarLexer.NAME,
+          FilterGrammarLexer.QUOTED,
+          FilterGrammarLexer.DATETIME,
+          FilterGrammarLexer.LIKE,
+          FilterGrammarLexer.ESCAPE,
+          FilterGrammarLexer.EMPTY ->
+          true;
+      default -> false;
+    };
+  }
+
+  /** Whether a word that may name a field follows a field, IS or a pattern, and so names none. */
+  private static boolean isKeyword(TokenStream tokens, int at) {
+    int before = at - 1;
+    if (before >= 0 && tokens.get(before).getType() == FilterGrammarLexer.NOT) {
+      before--;
+    }
+    int type = before < 0 ? Token.EOF : tokens.get(before).getType();
+    return isName(type) || type == FilterGrammarLexer.IS || type == FilterGrammarLexer.TEXT;
+  }
+
+  /** The type of the token before the innermost open parenthesis; EOF if there is none. */
+  private static int opener(TokenStream tokens, int at) {
     int closed = 0;
     for (int i = at - 1; i >= 0; i--) {
       int type = tokens.get(i).getType();
       if (type == FilterGrammarLexer.RIGHT) {
         closed++;
       } else if (type == FilterGrammarLexer.LEFT && closed-- == 0) {
-        return i > 0 && tokens.get(i - 1).getType() == FilterGrammarLexer.IN;
+        return i > 0 ? tokens.get(i - 1).getType() : Token.EOF;
       }
     }
-    return false;
+    return Token.EOF;
   }
 }

@@ -18,7 +18,9 @@ public final class StoredTime {
   public static Optional<Instant> parse(String text) {
     Optional<Instant> whole = Rfc3339.parse(text);
     int length = text.length();
-    return whole.isEmpty() && (length == DATE_CHARS || length >= MINUTE_CHARS) && text.charAt(4) == '-'
+    return whole.isEmpty()
+            && (length == DATE_CHARS || length >= MINUTE_CHARS)
+            && text.charAt(4) == '-'
         ? FilterTime.parse(text)
         : whole;
   }

@@ -101,7 +101,9 @@ public final class Values {
       values
           .get(slot)
           .add(
-              times[slot] ? StoredTime.parse(value).<Value>map(Value.Moment::new).orElse(text) : text);
+              times[slot]
+                  ? StoredTime.parse(value).<Value>map(Value.Moment::new).orElse(text)
+                  : text);
     }
 
     @Override

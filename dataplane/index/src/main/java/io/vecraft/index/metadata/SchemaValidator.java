@@ -1,13 +1,13 @@
 package io.vecraft.index.metadata;
 
-import java.util.Optional;
-import io.vecraft.index.filter.StoredTime;
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.filter.FieldType;
 import io.vecraft.index.filter.FieldWalker;
 import io.vecraft.index.filter.MetadataSchema;
 import io.vecraft.index.filter.Rfc3339;
+import io.vecraft.index.filter.StoredTime;
 import java.util.List;
+import java.util.Optional;
 
 /** Checks metadata of writes against a declared schema. Immutable and safe for many threads. */
 public final class SchemaValidator {

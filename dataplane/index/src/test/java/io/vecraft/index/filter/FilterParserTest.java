@@ -129,7 +129,7 @@ class FilterParserTest {
         "a.. = 1 | line 1, column 3",
         "a = DATETIME '2026-13-01T00:00:00Z' | line 1, column 5",
         "a = 1e99999 | line 1, column 5",
-        "a LIKE 'x' | line 1, column 3",
+        "a ILIKE 'x' | line 1, column 3",
       })
   void textErrorsNameLineAndColumn(String sql, String position) {
     FilterException error =
@@ -157,7 +157,7 @@ class FilterParserTest {
         "title IN ('a', b) | unexpected field name b | expected a value: text in single quotes",
         "@id = 'x' | unexpected @ | is written in double quotes, as in \"@id\" = 'x'",
         "a:b = 'x' | unexpected : | is written in double quotes",
-        "title LIKE 'x' | unexpected LIKE | expected =, !=, <, <=, >, >=, IN",
+        "title ILIKE 'x' | unexpected ILIKE | expected =, !=, <, <=, >, >=, IN",
         "year IN 5 | unexpected 5 | expected a list of values in parentheses",
         "year IN (5 6) | unexpected 6 | expected a comma or a closing parenthesis",
         "year IS 5 | unexpected 5 | expected NULL or NOT NULL",

@@ -1,8 +1,8 @@
 package io.vecraft.client;
 
-import java.util.List;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -131,7 +131,9 @@ public final class Filter {
     return condition(field, "$contains", text);
   }
 
-  /** The field fits a pattern: {@code %} is any text, {@code _} one character; {@code \} escapes. */
+  /**
+   * The field fits a pattern: {@code %} is any text, {@code _} one character; {@code \} escapes.
+   */
   public static Filter like(String field, String pattern) {
     return condition(field, "$like", pattern);
   }
@@ -141,10 +143,15 @@ public final class Filter {
     return condition(field, "$elem_match", filter.object());
   }
 
-  /** The field is a point in a box. With {@code west} above {@code east} it crosses the date line. */
-  public static Filter withinBox(String field, double south, double west, double north, double east) {
+  /**
+   * The field is a point in a box. With {@code west} above {@code east} it crosses the date line.
+   */
+  public static Filter withinBox(
+      String field, double south, double west, double north, double east) {
     return condition(
-        field, "$geo", Map.of("box", Map.of("south", south, "west", west, "north", north, "east", east)));
+        field,
+        "$geo",
+        Map.of("box", Map.of("south", south, "west", west, "north", north, "east", east)));
   }
 
   /** The field is a point within a distance of the center. */

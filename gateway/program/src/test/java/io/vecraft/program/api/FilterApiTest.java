@@ -83,7 +83,8 @@ class FilterApiTest {
   }
 
   private static void create(String name, String fields) throws IOException {
-    String definition = "{'dimension':2,'shards':2,'vectors':{'image':{'dimension':2}}" + fields + "}";
+    String definition =
+        "{'dimension':2,'shards':2,'vectors':{'image':{'dimension':2}}" + fields + "}";
     RawHttp.Response created = http.send("PUT", "/v1/collections/" + name, quoted(definition));
     assertThat(created.status()).as(created.text()).isEqualTo(201);
     post(name + "/vectors", quoted(RECORDS));
@@ -100,11 +101,16 @@ class FilterApiTest {
   }
 
   private static String ids(JsonNode records) {
-    return records.valueStream().map(r -> r.path("id").asText()).sorted().collect(Collectors.joining());
+    return records
+        .valueStream()
+        .map(r -> r.path("id").asText())
+        .sorted()
+        .collect(Collectors.joining());
   }
 
   private static String matching(String collection, String filters) throws IOException {
-    return ids(post(collection + "/vectors/scroll", "{\"filters\":" + filters + "}").path("vectors"));
+    return ids(
+        post(collection + "/vectors/scroll", "{\"filters\":" + filters + "}").path("vectors"));
   }
 
   @ParameterizedTest
@@ -143,7 +149,9 @@ class FilterApiTest {
               Map.entry(Filter.contains("title", "shoes"), 2),
               Map.entry(Filter.like("title", "_ h%"), 1),
               Map.entry(
-                  Filter.elemMatch("items", Filter.and(Filter.eq("color", "red"), Filter.eq("size", 38))), 1),
+                  Filter.elemMatch(
+                      "items", Filter.and(Filter.eq("color", "red"), Filter.eq("size", 38))),
+                  1),
               Map.entry(Filter.withinBox("at", -20, 170, 0, -170), 2),
               Map.entry(Filter.withinRadius("at", new Point(52.5, 13.4), 5_000), 1),
               Map.entry(Filter.withinPolygon("at", triangle), 2),
@@ -151,7 +159,8 @@ class FilterApiTest {
               Map.entry(Filter.ids(List.of("x", "e", "none")), 2),
               Map.entry(Filter.and(Filter.hasVector(), Filter.eq("b", 1)), 1),
               Map.entry(Filter.not(Filter.hasVector("image")), 6),
-              Map.entry(Filter.atLeast(2, Filter.eq("a", 1), Filter.eq("a", 2), Filter.eq("b", 1)), 1))) {
+              Map.entry(
+                  Filter.atLeast(2, Filter.eq("a", 1), Filter.eq("a", 2), Filter.eq("b", 1)), 1))) {
         assertThat(client.count("declared", built.getKey()))
             .as("%s", built.getKey())
             .isEqualTo(built.getValue().longValue());
@@ -164,8 +173,12 @@ class FilterApiTest {
     ManagedChannel channel =
         ManagedChannelBuilder.forAddress("127.0.0.1", server.port()).usePlaintext().build();
     try {
-      var count = CountRequest.newBuilder().setCollection("plain").setFilter(quoted("{'a':{'$null':true}}"));
-      assertThat(RecordServiceGrpc.newBlockingStub(channel).count(count.build()).getCount()).isEqualTo(2);
+      var count =
+          CountRequest.newBuilder()
+              .setCollection("plain")
+              .setFilter(quoted("{'a':{'$null':true}}"));
+      assertThat(RecordServiceGrpc.newBlockingStub(channel).count(count.build()).getCount())
+          .isEqualTo(2);
     } finally {
       channel.shutdownNow();
     }
@@ -199,18 +212,23 @@ class FilterApiTest {
 
   @Test
   void timesMayLackTheirZoneSecondsOrTimeOfDay() throws IOException {
-    assertThat(matching("declared", quoted("{'on':{'$gte':'2026-03-01T00:00:00Z'}}"))).isEqualTo("xy");
-    assertThat(matching("plain", quoted("{'on':{'$datetime':'2026-03-01T01:30+01:00'}}"))).isEqualTo("y");
+    assertThat(matching("declared", quoted("{'on':{'$gte':'2026-03-01T00:00:00Z'}}")))
+        .isEqualTo("xy");
+    assertThat(matching("plain", quoted("{'on':{'$datetime':'2026-03-01T01:30+01:00'}}")))
+        .isEqualTo("y");
   }
 
   @Test
   void whatTheCollectionCannotAnswerIsRefused() {
     Map.of(
-            "{'$not':{'$has_vector':'imgae'}}", "its named vectors are [image]",
-            "{'title':{'$text':'" + "ab ".repeat(10_240) + "'}}", "10240 terms, at most 1024")
+            "{'$not':{'$has_vector':'imgae'}}",
+            "its named vectors are [image]",
+            "{'title':{'$text':'" + "ab ".repeat(10_240) + "'}}",
+            "10240 terms, at most 1024")
         .forEach((filter, reason) -> {
           String body = quoted("{'filters':" + filter + "}");
-          RawHttp.Response refused = http.send("POST", "/v1/collections/plain/vectors/delete", body);
+          RawHttp.Response refused =
+              http.send("POST", "/v1/collections/plain/vectors/delete", body);
           assertThat(refused.status()).isEqualTo(400);
           assertThat(refused.text()).contains("invalid_filter", reason);
         });
@@ -226,7 +244,8 @@ class FilterApiTest {
       assertThat(answer.path("deleted").asInt()).isEqualTo(4);
     }
     String other = quoted(body.formatted("['e, m']"));
-    assertThat(http.send("POST", "/v1/collections/deleted/vectors/delete", other, id).status()).isEqualTo(409);
+    assertThat(http.send("POST", "/v1/collections/deleted/vectors/delete", other, id).status())
+        .isEqualTo(409);
     assertThat(matching("deleted", "{}")).isEqualTo("ntz");
   }
 }

@@ -18,9 +18,13 @@ predicate
     : LEFT disjunction RIGHT                                    # group
     | field comparison literal                                  # compare
     | field NOT? IN LEFT literal ( COMMA literal )* RIGHT       # membership
-    | field IS NOT? NULL                                        # nullness
+    | field NOT? LIKE pattern=TEXT ( ESCAPE escape=TEXT )?      # like
+    | field IS NOT? ( NULL | EMPTY )                            # nullness
+    | NAME LEFT ( argument ( COMMA argument )* )? RIGHT ( comparison literal )?   # call
     | field                                                     # truth
     ;
+
+argument : literal | field ;
 
 comparison : EQ | NE | LT | LE | GT | GE ;
 
@@ -36,8 +40,8 @@ literal
 
 field : key ( DOT key )* ;
 
-// DATETIME introduces a literal only before a text, so it may name a field.
-key : NAME | QUOTED | DATETIME ;
+// These keywords have their meaning only where no field can stand, so they may name one.
+key : NAME | QUOTED | DATETIME | LIKE | ESCAPE | EMPTY ;
 
 AND : 'AND' ;
 OR : 'OR' ;
@@ -48,6 +52,9 @@ NULL : 'NULL' ;
 TRUE : 'TRUE' ;
 FALSE : 'FALSE' ;
 DATETIME : 'DATETIME' ;
+LIKE : 'LIKE' ;
+ESCAPE : 'ESCAPE' ;
+EMPTY : 'EMPTY' ;
 
 EQ : '=' | '==' ;
 NE : '!=' | '<>' ;
