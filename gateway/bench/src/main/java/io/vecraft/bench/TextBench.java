@@ -181,10 +181,14 @@ public final class TextBench {
   private final class Times {
     private long ours;
     private long theirs;
+    private boolean oursFirst;
 
     void measure(Work work) throws IOException {
-      ours += nanos(work, vecraft);
+      // The first to run finds the code that both share in no cache.
+      oursFirst = !oursFirst;
+      ours += oursFirst ? nanos(work, vecraft) : 0;
       theirs += nanos(work, lucene);
+      ours += oursFirst ? 0 : nanos(work, vecraft);
     }
 
     private static long nanos(Work work, TextEngine engine) throws IOException {

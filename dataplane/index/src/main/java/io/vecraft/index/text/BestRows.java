@@ -3,24 +3,43 @@ package io.vecraft.index.text;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.PriorityQueue;
 import org.apache.lucene.search.LeafCollector;
 import org.apache.lucene.search.Scorable;
+import org.apache.lucene.util.ArrayUtil;
+import org.apache.lucene.util.LongHeap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the best rows of all segments. Equal scores are decided by id, also at the cut, so the
- * result does not depend on the order of the rows. Only rows that would enter are tested.
+ * Collects the best rows of all segments. Rows that tie at the cut are kept until their ids have
+ * been compared, so the result does not depend on the order of the rows. Tests of rows and their
+ * ids cost cache misses: only rows that reach the cut are tested, and ids are read last.
  */
 final class BestRows {
+  /** More ties than this, beyond the limit, are thinned out by id, so that memory is bounded. */
+  private static final int TIES_MAX = 8_192;
+
+  private static final Comparator<Named> BEST_FIRST =
+      (a, b) -> {
+        int byScore = Float.compare(b.hit().score(), a.hit().score());
+        return byScore != 0 ? byScore : Arrays.compareUnsigned(a.hit().id(), b.hit().id());
+      };
+
+  private record Named(int row, TextSearch.Hit hit) {}
+
   private final int limit;
   private final TextSearch.Records records;
   private final Runnable check;
 
-  /** The worst is first. */
-  private final PriorityQueue<Entry> best = new PriorityQueue<>();
+  /** The bits of a score, which is never negative, above those of its row; the worst is on top. */
+  private final LongHeap best = new LongHeap(128);
+
+  /** Rows outside the heap whose score is the cut. */
+  private int[] ties = new int[0];
+
+  private int tieCount;
 
   /** Rows below this score cannot enter. */
   private float cut;
@@ -50,7 +69,8 @@ final class BestRows {
           check.run();
         }
         float score = current.score();
-        if (score >= cut && offer(new Entry(firstRow + document, score))) {
+        int row = firstRow + document;
+        if (score >= cut && records.accepts(row) && add(row, score)) {
           current.setMinCompetitiveScore(cut);
         }
       }
@@ -58,52 +78,63 @@ final class BestRows {
   }
 
   /** Returns whether the cut has risen. */
-  private boolean offer(Entry entry) {
+  private boolean add(int row, float score) {
+    long entry = (long) Float.floatToRawIntBits(score) << Integer.SIZE | row;
     boolean full = best.size() == limit;
-    if ((full && entry.compareTo(best.element()) <= 0) || !records.accepts(entry.row)) {
-      return false;
+    int left = row;
+    if (!full) {
+      best.push(entry);
+    } else if (score > cut) {
+      left = (int) best.top();
+      best.updateTop(entry);
+    }
+    if (best.size() == limit && score(best.top()) > cut) {
+      cut = score(best.top());
+      tieCount = 0;
+      return true;
     }
     if (full) {
-      best.remove();
+      addTie(left);
     }
-    best.add(entry);
-    if (best.size() < limit || best.element().score == cut) {
-      return false;
+    return false;
+  }
+
+  private static float score(long entry) {
+    return Float.intBitsToFloat((int) (entry >>> Integer.SIZE));
+  }
+
+  private void addTie(int row) {
+    if (tieCount - TIES_MAX == limit) {
+      List<Named> named = namedTies();
+      named.sort(BEST_FIRST);
+      tieCount = limit;
+      for (int i = 0; i < tieCount; i++) {
+        ties[i] = named.get(i).row();
+      }
     }
-    cut = best.element().score;
-    return true;
+    ties = ArrayUtil.grow(ties, tieCount + 1);
+    ties[tieCount++] = row;
+  }
+
+  private List<Named> namedTies() {
+    List<Named> named = new ArrayList<>(tieCount + best.size());
+    for (int i = 0; i < tieCount; i++) {
+      named.add(named(ties[i], cut));
+    }
+    return named;
+  }
+
+  private Named named(int row, float score) {
+    return new Named(row, new TextSearch.Hit(records.id(row), score));
   }
 
   TextSearch.Hits hits() {
-    List<TextSearch.Hit> hits = new ArrayList<>(best.size());
-    while (!best.isEmpty()) {
-      Entry entry = best.remove();
-      hits.add(new TextSearch.Hit(entry.id(), entry.score));
+    List<Named> all = namedTies();
+    while (best.size() > 0) {
+      long entry = best.pop();
+      all.add(named((int) entry, score(entry)));
     }
-    return new TextSearch.Hits(hits.reversed(), visited);
-  }
-
-  private final class Entry implements Comparable<Entry> {
-    final int row;
-    final float score;
-    private byte @Nullable [] id;
-
-    Entry(int row, float score) {
-      this.row = row;
-      this.score = score;
-    }
-
-    byte[] id() {
-      if (id == null) {
-        id = records.id(row);
-      }
-      return id;
-    }
-
-    @Override
-    public int compareTo(Entry other) {
-      int byScore = Float.compare(score, other.score);
-      return byScore != 0 ? byScore : Arrays.compareUnsigned(other.id(), id());
-    }
+    all.sort(BEST_FIRST);
+    return new TextSearch.Hits(all.stream().limit(limit).map(Named::hit).toList(), visited);
   }
 }

@@ -47,9 +47,12 @@ public final class TextSearch {
   /** The rows that are scored between two checks, whether or not they are collected. */
   private static final int WINDOW_ROWS = 1 << 18;
 
+  /** Scoring in bulk allocates buffers, which the small segments of single writes do not repay. */
+  private static final int BULK_ROWS_MIN = 256;
+
   /** What a search asks about rows. */
   public interface Records {
-    /** Whether the row is visible and passes the filter. */
+    /** Whether a row that has a term is visible and passes the filter. */
     boolean accepts(int row);
 
     /** The id of the row's record in UTF-8. */
@@ -141,7 +144,7 @@ public final class TextSearch {
         }
         supplier.setTopLevelScoringClause();
         LeafCollector collector = best.collector(leaf.docBase);
-        if (required == null && among.isEmpty()) {
+        if (required == null && among.isEmpty() && view.bound(leaf) >= BULK_ROWS_MIN) {
           scoreAll(supplier.bulkScorer(), collector, view.bound(leaf));
         } else {
           var wanted =

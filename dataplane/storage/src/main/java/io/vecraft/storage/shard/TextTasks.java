@@ -127,6 +127,7 @@ final class TextTasks {
 
   private final class Visible implements TextSearch.Records {
     private final Optional<Narrowing> filter;
+    private final boolean noneEnded = end == 0 || rows.live(end - 1) == end;
 
     Visible(Optional<Narrowing> filter) {
       this.filter = filter;
@@ -134,7 +135,8 @@ final class TextTasks {
 
     @Override
     public boolean accepts(int row) {
-      return rows.visible(row, asOf) && (filter.isEmpty() || filter.get().matches(row));
+      // A row with terms below the bound is a version that has begun, so only its end is read.
+      return (noneEnded || rows.end(row) > asOf) && (filter.isEmpty() || filter.get().matches(row));
     }
 
     @Override

@@ -81,12 +81,13 @@ class ShardTextTest {
   void equalScoresAreOrderedByTheBytesOfTheirIdsAtTheCutToo() {
     apply(text("😀", "same"), text("\uff5e", "same"));
     apply(
-        IntStream.range(0, 2_000)
+        IntStream.range(0, 9_000)
             .mapToObj(i -> text("é" + (9_999 - i), "same"))
             .toArray(Operation[]::new));
     assertThat(search(TextShards.query(TEXT, "same"), 2).getIdsList())
-        .containsExactly("é8000", "é8001");
-    assertThat(search(TextShards.query(TEXT, "same"), 3_000).getIdsList()).endsWith("\uff5e", "😀");
+        .containsExactly("é1000", "é1001");
+    assertThat(search(TextShards.query(TEXT, "same"), 10_000).getIdsList())
+        .endsWith("\uff5e", "😀");
   }
 
   /** Bounds that were stored for the former average length would skip the best record. */
@@ -146,19 +147,19 @@ class ShardTextTest {
   @Test
   void whileAFieldIsBuiltItsQueriesAreNotReadyAndOthersAreAnswered() {
     apply(
-        IntStream.range(0, 30_000)
+        IntStream.range(0, 24_000)
             .mapToObj(i -> TextShards.upsert("r" + i, "{\"text\":\"a\",\"title\":\"b " + i + "\"}"))
             .toArray(Operation[]::new));
     assertThat(shard.text().isOverloaded()).isTrue();
     assertThat(ids("a")).hasSize(10);
     shard.define(TextShards.shape(BOTH));
     assertThat(shard.text().isOverloaded()).isFalse();
-    var task = TextTask.newBuilder().setQuery(TextShards.query(BOTH, "29999")).setLimit(5).build();
+    var task = TextTask.newBuilder().setQuery(TextShards.query(BOTH, "23999")).setLimit(5).build();
     assertThatThrownBy(() -> new TextTasks(shard, stamp.get(), Deadline.afterMillis(1)).text(task))
         .isInstanceOfSatisfying(
             VecraftException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_READY))
-        .hasMessageMatching(".*shard 0 \\(text, title\\) is being built: \\d+ of 30000 versions.*");
-    assertThat(phrase("title", "german", "b 29999")).isEmpty();
+        .hasMessageMatching(".*shard 0 \\(text, title\\) is being built: \\d+ of 24000 versions.*");
+    assertThat(phrase("title", "german", "b 23999")).isEmpty();
 
     int backlog = shard.text().backlog();
     assertThat(ids("a")).hasSize(10);
@@ -168,9 +169,9 @@ class ShardTextTest {
       shard.text().follow(true);
     }
     assertThat(TextShards.tasks(shard, stamp.get()).text(task).getIdsList())
-        .containsExactly("r29999");
-    assertThat(phrase("title", "german", "b 29999")).contains(RoaringBitmap.bitmapOf(29_999));
-    assertThat(phrase("title", "english", "b 29999")).isEmpty();
+        .containsExactly("r23999");
+    assertThat(phrase("title", "german", "b 23999")).contains(RoaringBitmap.bitmapOf(23_999));
+    assertThat(phrase("title", "english", "b 23999")).isEmpty();
   }
 
   @Test

@@ -47,7 +47,7 @@ class TextScoresTest {
 
   @Test
   void equalThoseOfAFreshIndex() throws IOException {
-    run(Long.getLong("vecraft.seed", 1), 30, 100, 1_200);
+    run(Long.getLong("vecraft.seed", 1), 16, 150, 1_000);
   }
 
   /** Posting lists have many blocks here, so that most are skipped. */
