@@ -24,6 +24,7 @@ import java.util.zip.ZipOutputStream;
  *
  * <p>It leaves out native libraries of other platforms, classes for earlier versions of Java, files that only
  * other tools read, {@link UnusedClasses} and {@link LocalNames}.
+ * The native libraries of local models go to {@code INTO/models}, because they are an optional part.
  * Everything else stays as it is, licences and notices included.
  */
 final class SlimJars {
@@ -44,6 +45,14 @@ final class SlimJars {
           "com/linecorp/armeria/server/docs/",
           "com/linecorp/armeria/internal/shaded/bouncycastle/pqc/crypto/picnic/lowmc",
           "META-INF/native-image/");
+
+  /** Where the jars of ONNX Runtime and of the tokenizer have their native code. */
+  private static final List<String> MODEL_RUNTIME = List.of("ai/onnxruntime/native/", "native/lib/");
+
+  /** All of DJL but the JNI binding of its tokenizer; these classes could not even be loaded. */
+  private static final Pattern REST_OF_DJL =
+      Pattern.compile(
+          "ai/djl/(?!huggingface/tokenizers/jni/(TokenizersLibrary|CharSpan)\\.).*|META-INF/services/ai\\.djl.*|(nlp|cv)/.*");
 
   /** Annotations for tools that check sources, and an empty jar. */
   private static final List<String> UNUSED_JARS =
@@ -79,7 +88,7 @@ final class SlimJars {
       jars.add(jar);
       try (JarFile file = new JarFile(jar.toFile())) {
         String others = file.getManifest().getMainAttributes().getValue(Attributes.Name.CLASS_PATH);
-        for (String other : others.split(" ")) {
+        for (String other : others == null ? new String[0] : others.split(" ")) {
           jars.add(jar.resolveSibling(other));
         }
       }
@@ -106,7 +115,7 @@ final class SlimJars {
 
   /** One word for each processor: Java itself calls it amd64 on Linux and x86_64 on macOS. */
   private static String normal(String text) {
-    return text.toLowerCase(Locale.ROOT).replace("x86_64", "amd64").replace("aarch_64", "aarch64");
+    return text.toLowerCase(Locale.ROOT).replace("x86_64", "amd64").replace("-x64", "-amd64").replace("aarch_64", "aarch64");
   }
 
   private static void copy(Path jar, Path target, Set<String> foreign, Set<String> unused) throws IOException {
@@ -116,12 +125,21 @@ final class SlimJars {
       for (ZipEntry entry : Collections.list(source.entries())) {
         String name = entry.getName();
         if (UNUSED.stream().anyMatch(name::startsWith)
+            || REST_OF_DJL.matcher(name).matches()
             || unused.contains(name)
             || (NATIVE.matcher(name).matches() && names(name, foreign))
             || isReplaced(name, newest)) {
           continue;
         }
         byte[] content = source.getInputStream(entry).readAllBytes();
+        if (MODEL_RUNTIME.stream().anyMatch(name::startsWith)) {
+          // The others are folders and symbols for debuggers.
+          if (NATIVE.matcher(name).matches() && !name.contains(".dSYM/")) {
+            Path folder = Files.createDirectories(target.resolveSibling("models"));
+            Files.write(folder.resolve(name.substring(name.lastIndexOf('/') + 1)), content);
+          }
+          continue;
+        }
         if (name.endsWith(".class") && WITH_LOCAL_NAMES.stream().noneMatch(name::startsWith)) {
           content = LocalNames.remove(content);
         }

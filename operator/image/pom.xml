@@ -100,7 +100,7 @@
                 <format>Docker</format>
                 <labels>
                   <org.opencontainers.image.title>Vecraft</org.opencontainers.image.title>
-                  <org.opencontainers.image.licenses>Apache-2.0 AND GPL-2.0-only WITH Classpath-exception-2.0 AND (EPL-2.0 OR LGPL-2.1-only) AND BSD-2-Clause AND BSD-3-Clause AND MIT AND MIT-0 AND CC0-1.0 AND LGPL-2.1-or-later AND GPL-3.0-or-later WITH GCC-exception-3.1</org.opencontainers.image.licenses>
+                  <org.opencontainers.image.licenses>Apache-2.0 AND GPL-2.0-only WITH Classpath-exception-2.0 AND (EPL-2.0 OR LGPL-2.1-only) AND BSD-2-Clause AND BSD-3-Clause AND MIT AND MIT-0 AND CC0-1.0 AND BSL-1.0 AND MPL-2.0 AND LGPL-2.1-or-later AND GPL-3.0-or-later WITH GCC-exception-3.1</org.opencontainers.image.licenses>
                 </labels>
               </container>
               <allowInsecureRegistries>false</allowInsecureRegistries>

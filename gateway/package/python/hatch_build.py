@@ -18,13 +18,26 @@ from subprocess import PIPE
 from typing import Any
 
 from hatchling.builders.hooks.plugin.interface import BuildHookInterface
+from hatchling.metadata.plugin.interface import MetadataHookInterface
 
 NATIVE = (".so", ".dylib", ".jnilib")
+MODELS = "lib/models"
+"""The runtime for local models, which is in the wheel vecraft-models."""
 GLIBCXX_OF_MANYLINUX = 19
 """GLIBCXX_3.4.19 is the newest C++ library that manylinux_2_17 may rely on."""
 MACH_O_64 = b"\xcf\xfa\xed\xfe"
 MACH_O_VERSION_OFFSETS = {0x24: 8, 0x32: 12}
 """Where the commands LC_VERSION_MIN_MACOSX and LC_BUILD_VERSION have the oldest macOS."""
+
+
+class MetadataHook(MetadataHookInterface):
+    def update(self, metadata: dict[str, Any]) -> None:
+        """Adds the extra ``models``. Without ./vecraft package, pip builds its wheel as well."""
+        if os.environ.get("VECRAFT_PROGRAM"):
+            runtime = f"vecraft-models=={metadata['version']}"
+        else:
+            runtime = f"vecraft-models @ {(Path(self.root).parent / 'models').as_uri()}"
+        metadata["optional-dependencies"] = {**self.config["extras"], "models": [runtime]}
 
 
 class BuildHook(BuildHookInterface[Any]):
@@ -43,12 +56,12 @@ class BuildHook(BuildHookInterface[Any]):
         build_data["tag"] = f"py3-none-{tag(Path(program))}"
 
 
-def build(checkout: Path) -> str:
-    """Builds the program of the checkout; returns its folder."""
+def build(checkout: Path, kind: str = "program") -> str:
+    """Builds the program of the checkout, or a part of it; returns its folder."""
     launcher = checkout / "vecraft"
     if not launcher.is_file():
         sys.exit("vecraft: the Python package is built in a checkout of the whole repository")
-    command = [str(launcher), "package", "program"]
+    command = [str(launcher), "package", kind]
     with subprocess.Popen(command, stdout=PIPE, stderr=PIPE, text=True) as making:
         assert making.stdout and making.stderr
         for line in making.stderr:
@@ -85,7 +98,7 @@ def files(program: Path, packed: Path) -> Iterator[tuple[Path, str]]:
             empty = copy.with_suffix(".empty")
             empty.touch()
             yield empty, name
-        elif file.is_file():
+        elif file.is_file() and not name.startswith(MODELS):
             yield file, name
 
 

@@ -18,11 +18,13 @@ HOOK = runpy.run_path(str(PACKAGE / "python/hatch_build.py"))
 WITH_NATIVE_CODE = ("sqlite-jdbc", "zstd-jni", "snappy-java")
 
 
-def slim(folder: Path, system: str, processor: str) -> Path:
+def slim(
+    folder: Path, system: str, processor: str, libraries: tuple[str, ...] = WITH_NATIVE_CODE
+) -> Path:
     """Lays out the jars with native code as on that platform."""
     subprocess.run([HOME / "vecraft", "build"], check=True)
     built = HOME / "gateway/program/target/dist/lib"
-    jars = [max(built.glob(f"{name}-*.jar")) for name in WITH_NATIVE_CODE]
+    jars = [max(built.glob(f"{name}-*.jar")) for name in libraries]
     for jar in jars:
         (folder / jar.name).symlink_to(jar)
     with zipfile.ZipFile(folder / "program.jar", "w") as program:
@@ -40,6 +42,21 @@ def test_a_mac_keeps_its_native_libraries(tmp_path: Path, processor: str, oldest
     libraries = list(HOOK["natives"](slim(tmp_path, "Mac OS X", processor)))
     assert len(libraries) == len(WITH_NATIVE_CODE)
     assert min(map(HOOK["macos_needed"], libraries)) == oldest
+
+
+@pytest.mark.parametrize(
+    ("system", "processor", "suffix"), [("Linux", "aarch64", "so"), ("Mac OS X", "aarch64", "dylib")]
+)
+@pytest.mark.long
+def test_the_runtime_for_models_stays_out_of_the_wheel(
+    tmp_path: Path, system: str, processor: str, suffix: str
+) -> None:
+    program = slim(tmp_path, system, processor, ("onnxruntime", "tokenizers"))
+    assert {file.name for file in (program / "lib/models").iterdir()} == {
+        f"lib{name}.{suffix}" for name in ("onnxruntime", "onnxruntime4j_jni", "tokenizers")
+    }
+    in_wheel = [file for file, name in HOOK["files"](program, tmp_path) if name.startswith("lib/")]
+    assert sum(file.stat().st_size for file in in_wheel) < 1_000_000
 
 
 def test_a_new_cxx_library_raises_the_tag_of_the_wheel(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -90,7 +90,10 @@ final class PythonSide {
    */
   JsonNode run(List<String> command) throws IOException {
     Path errors = Files.createTempFile(directory, "errors-", ".log");
-    Process process = new ProcessBuilder(command).redirectError(errors.toFile()).start();
+    var builder = new ProcessBuilder(command).redirectError(errors.toFile());
+    // The Python package of ONNX Runtime would send usage data.
+    builder.environment().put("ORT_DISABLE_TELEMETRY", "1");
+    Process process = builder.start();
     try (BufferedReader lines = process.inputReader()) {
       process.getOutputStream().close();
       JsonNode result = MissingNode.getInstance();
