@@ -45,7 +45,8 @@ def test_a_mac_keeps_its_native_libraries(tmp_path: Path, processor: str, oldest
 
 
 @pytest.mark.parametrize(
-    ("system", "processor", "suffix"), [("Linux", "aarch64", "so"), ("Mac OS X", "aarch64", "dylib")]
+    ("system", "processor", "suffix"),
+    [("Linux", "aarch64", "so"), ("Mac OS X", "aarch64", "dylib")],
 )
 @pytest.mark.long
 def test_the_runtime_for_models_stays_out_of_the_wheel(

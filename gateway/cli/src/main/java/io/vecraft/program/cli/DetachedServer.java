@@ -52,6 +52,11 @@ final class DetachedServer {
     return found;
   }
 
+  /** The data directory of the server in a directory. */
+  static Path dataIn(Path directory) {
+    return directory.resolve("data");
+  }
+
   /** The server of an earlier run if it still answers, otherwise a new one. */
   static DetachedServer findOrStart(Path launcher, Path directory) throws IOException {
     Files.createDirectories(directory);
@@ -97,7 +102,7 @@ final class DetachedServer {
                     launcher.toString(),
                     "standalone",
                     "--data",
-                    directory.resolve("data").toString(),
+                    dataIn(directory).toString(),
                     "--port",
                     Integer.toString(port())))
             .redirectErrorStream(true)

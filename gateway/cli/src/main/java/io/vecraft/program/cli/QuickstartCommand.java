@@ -23,26 +23,30 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * Shows in a few seconds what Vecraft is for, on real text: the documentation of this project and,
- * in a checkout, its sources. Every step prints what it does and what came of it.
+ * Shows what Vecraft is for, on real text: the documentation of this project. Every step prints
+ * what it does and what came of it.
  */
 @Command(
     name = "quickstart",
     mixinStandardHelpOptions = true,
-    description = "Start a server, index the texts of this project, and show what Vecraft can do.")
+    description =
+        "Start a server, index the documentation, and show what Vecraft can do. Downloads a model of 90 MB from Hugging Face if it can.")
 final class QuickstartCommand implements Callable<Integer> {
   private static final String CHUNKS = "chunks";
   private static final String NOTES = "notes";
   private static final String QUESTION = "how does a strong read see every write";
-  private static final int BATCH = 200;
+  private static final String OTHER_WORDS = "I erased something by accident and want it back";
+  private static final int BATCH = 64;
   private static final Path LAUNCHER =
       Path.of(System.getProperty("vecraft.launcher", "vecraft")).toAbsolutePath();
 
@@ -50,6 +54,11 @@ final class QuickstartCommand implements Callable<Integer> {
 
   @Option(names = "--keep", description = "Leave the server running afterwards.")
   boolean keep;
+
+  @Option(
+      names = "--no-model",
+      description = "Download nothing; searches then find words, but not meanings.")
+  boolean noModel;
 
   @Option(
       names = "--data",
@@ -75,7 +84,7 @@ final class QuickstartCommand implements Callable<Integer> {
     Path directory = data.orElse(work.resolve("quickstart")).toAbsolutePath().normalize();
     long began = System.nanoTime();
     if (endpoint.isPresent()) {
-      run(endpoint.get(), home);
+      run(endpoint.get(), home, Optional.empty());
       out.line("Done in %.1f s.", (System.nanoTime() - began) / 1e9);
       return ExitCodes.OK;
     }
@@ -89,17 +98,25 @@ final class QuickstartCommand implements Callable<Integer> {
     out.line(
         "%s at %s (process %d)",
         server.found() ? "Still running" : "Started", server.endpoint(), server.pid());
-    run(server.endpoint(), home);
+    run(server.endpoint(), home, Optional.of(DetachedServer.dataIn(directory)));
     end(server, stop, hook);
     out.line("Done in %.1f s.", (System.nanoTime() - began) / 1e9);
     return ExitCodes.OK;
   }
 
-  private void run(URI server, Path home) throws IOException {
+  private void run(URI server, Path home, Optional<Path> ownData) throws IOException {
     Optional<String> key = Optional.ofNullable(System.getenv("VECRAFT_API_KEY"));
     try (RestClient api =
         new RestClient(server, key, Duration.ofSeconds(30), Duration.ofSeconds(20))) {
+      step("Create a collection that searches by words and by meaning");
+      new QuickstartCollection(api, out, CHUNKS).prepare(!noModel, ownData);
+      ObjectNode notes = RestClient.object();
+      notes.putObject("embedding").put("provider", "hashing");
+      api.send(RestClient.Call.of("PUT", RestClient.path(NOTES)).body(notes));
+      Set<String> warnings = ConcurrentHashMap.newKeySet();
+      api.onWarning(warnings::add);
       index(api, home);
+      warnings.forEach(warning -> out.line("Note: %s.", warning));
       show(api);
     }
   }
@@ -127,9 +144,7 @@ final class QuickstartCommand implements Callable<Integer> {
 
   private void index(RestClient api, Path home) throws IOException {
     List<RepositoryTexts.Piece> pieces = RepositoryTexts.read(home);
-    step("Index " + pieces.size() + " chunks of the documents and sources in " + home);
-    create(api, CHUNKS);
-    create(api, NOTES);
+    step("Index " + pieces.size() + " chunks of the documentation in " + home);
     long began = System.nanoTime();
     String run = UUID.randomUUID().toString();
     try (Progress progress = Progress.onStandardError("chunks", OptionalLong.of(pieces.size()));
@@ -162,17 +177,6 @@ final class QuickstartCommand implements Callable<Integer> {
         count.path("count").asLong(), (System.nanoTime() - began) / 1e9);
   }
 
-  private static void create(RestClient api, String name) {
-    ObjectNode definition = RestClient.object();
-    definition.putObject("embedding").put("provider", "hashing");
-    definition
-        .putObject("schema")
-        .put("path", "keyword")
-        .put("kind", "keyword")
-        .put("reviewed_by", "keyword");
-    api.send(RestClient.Call.of("PUT", RestClient.path(name)).body(definition));
-  }
-
   private static byte[] body(List<RepositoryTexts.Piece> pieces) throws IOException {
     ObjectNode body = RestClient.object();
     ArrayNode vectors = body.putArray("vectors");
@@ -181,7 +185,6 @@ final class QuickstartCommand implements Callable<Integer> {
       record
           .putObject("metadata")
           .put("path", piece.path())
-          .put("kind", piece.kind())
           .put("line", piece.line())
           .put("text", piece.text());
     }
@@ -189,6 +192,9 @@ final class QuickstartCommand implements Callable<Integer> {
   }
 
   private void show(RestClient api) {
+    step("Search by words, by vectors, and by both: \"" + OTHER_WORDS + "\"");
+    modes(api);
+
     step("Search at each level: \"" + QUESTION + "\"");
     JsonNode best = levels(api);
     String id = best.path("id").asText();
@@ -213,7 +219,21 @@ final class QuickstartCommand implements Callable<Integer> {
     out.line("as of before:   %s", ids(reviewed(api, reviewer, Optional.of(before))));
   }
 
-  /** Searches at each level; the nearest hit of the last one, with the moment it was read at. */
+  private void modes(RestClient api) {
+    List<List<String>> rows = new ArrayList<>();
+    JsonNode hits = RestClient.object();
+    for (String mode : List.of("text", "vector", "hybrid")) {
+      ObjectNode body = RestClient.object().put("text", OTHER_WORDS).put("mode", mode).put("k", 3);
+      hits = api.post(RestClient.path(CHUNKS) + "/search", body).path("results");
+      rows.add(List.of(mode, ids(hits)));
+    }
+    out.table(List.of("MODE", "BEST CHUNKS"), rows);
+    out.line("");
+    out.line("Hybrid is the default. Its best chunk, %s:", hits.at("/0/id").asText());
+    out.line("  %s", Output.brief(hits.at("/0/metadata/text").asText(), 3 * TerminalText.width()));
+  }
+
+  /** Searches at each level; the best hit of the last one, with the moment it was read at. */
   private JsonNode levels(RestClient api) {
     List<List<String>> rows = new ArrayList<>();
     ObjectNode best = RestClient.object();
@@ -241,10 +261,10 @@ final class QuickstartCommand implements Callable<Integer> {
       best.put("text", first.at("/metadata/text").asText());
       best.put("as_of", info.path("as_of").asText());
     }
-    out.table(List.of("LEVEL", "STALENESS", "SYNCED", "TOOK", "SCORE", "NEAREST"), rows);
+    out.table(List.of("LEVEL", "STALENESS", "SYNCED", "TOOK", "SCORE", "BEST"), rows);
     out.line("");
     out.line("%s:", best.path("id").asText());
-    out.line("  " + Output.brief(best.path("text").asText(), 3 * TerminalText.width()));
+    out.line("  %s", Output.brief(best.path("text").asText(), 3 * TerminalText.width()));
     return best;
   }
 

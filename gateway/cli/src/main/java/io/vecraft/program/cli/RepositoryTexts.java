@@ -9,29 +9,15 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
-/** Cuts the documents and sources of a directory into pieces that are worth finding. */
+/** Cuts the Markdown documents of a directory into pieces that are worth finding. */
 final class RepositoryTexts {
-  private static final Map<String, String> KINDS =
-      Map.of(
-          "md",
-          "document",
-          "java",
-          "source",
-          "proto",
-          "source",
-          "py",
-          "source",
-          "g4",
-          "source",
-          "toml",
-          "settings",
-          "xml",
-          "settings");
-  private static final Set<String> IGNORED = Set.of("target", "node_modules", "__pycache__");
-  private static final int PIECE_CHARS = 1_200;
+  private static final Set<String> IGNORED = Set.of("target", "node_modules", "runtime");
+
+  /** Most pieces of this size fit the 256 tokens that the model of the quickstart reads. */
+  private static final int PIECE_CHARS = 700;
+
   private static final long FILE_BYTES_MAX = 1 << 20;
 
   private RepositoryTexts() {}
@@ -42,13 +28,13 @@ final class RepositoryTexts {
    * @param path of the file, below the directory
    * @param line where it starts, from 1
    */
-  record Piece(String path, String kind, int line, String text) {
+  record Piece(String path, int line, String text) {
     String id() {
       return path + ":" + line;
     }
   }
 
-  /** The pieces of all text files below {@code root}, hidden and generated ones left out. */
+  /** The pieces of all documents below {@code root}, hidden and generated ones left out. */
   static List<Piece> read(Path root) throws IOException {
     List<Piece> pieces = new ArrayList<>();
     Files.walkFileTree(
@@ -66,13 +52,12 @@ final class RepositoryTexts {
           public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
               throws IOException {
             String name = file.getFileName().toString();
-            String kind = KINDS.getOrDefault(name.substring(name.lastIndexOf('.') + 1), "");
             if (attributes.isRegularFile()
                 && attributes.size() <= FILE_BYTES_MAX
-                && !kind.isEmpty()) {
+                && name.endsWith(".md")) {
               String path = root.relativize(file).toString().replace('\\', '/');
               try {
-                cut(path, kind, Files.readAllLines(file), pieces);
+                cut(path, Files.readAllLines(file), pieces);
               } catch (MalformedInputException e) {
                 // Not text, whatever its name says.
                 return FileVisitResult.CONTINUE;
@@ -85,7 +70,7 @@ final class RepositoryTexts {
   }
 
   /** Cuts at empty lines where a piece is large enough, so that what belongs together stays so. */
-  static void cut(String path, String kind, List<String> lines, List<Piece> into) {
+  static void cut(String path, List<String> lines, List<Piece> into) {
     StringBuilder text = new StringBuilder();
     int start = 1;
     for (int i = 0; i < lines.size(); i++) {
@@ -93,7 +78,7 @@ final class RepositoryTexts {
       boolean full = text.length() + line.length() > PIECE_CHARS;
       boolean enough = text.length() > PIECE_CHARS / 2 && line.isBlank();
       if (!text.isEmpty() && (full || enough)) {
-        into.add(new Piece(path, kind, start, text.toString().strip()));
+        into.add(new Piece(path, start, text.toString().strip()));
         text.setLength(0);
       }
       if (text.isEmpty()) {
@@ -106,7 +91,7 @@ final class RepositoryTexts {
       text.append(line, 0, Math.min(line.length(), PIECE_CHARS)).append('\n');
     }
     if (!text.isEmpty()) {
-      into.add(new Piece(path, kind, start, text.toString().strip()));
+      into.add(new Piece(path, start, text.toString().strip()));
     }
   }
 }

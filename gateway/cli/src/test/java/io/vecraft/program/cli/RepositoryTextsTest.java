@@ -19,13 +19,13 @@ class RepositoryTextsTest {
       lines.add(i % 7 == 0 ? "" : "line " + i + " with some words in it");
     }
     List<RepositoryTexts.Piece> pieces = new ArrayList<>();
-    RepositoryTexts.cut("f.md", "document", lines, pieces);
+    RepositoryTexts.cut("f.md", lines, pieces);
     assertThat(pieces).hasSizeGreaterThan(5);
     List<String> joined = new ArrayList<>();
     for (RepositoryTexts.Piece piece : pieces) {
       List<String> text = piece.text().lines().toList();
       assertThat(lines.get(piece.line() - 1)).isEqualTo(text.getFirst());
-      assertThat(piece.text().length()).isLessThanOrEqualTo(1_200);
+      assertThat(piece.text().length()).isLessThanOrEqualTo(700);
       text.stream().filter(line -> !line.isBlank()).forEach(joined::add);
     }
     assertThat(joined).isEqualTo(lines.stream().filter(line -> !line.isBlank()).toList());
@@ -35,8 +35,8 @@ class RepositoryTextsTest {
   @Test
   void aLongLineAndAnEmptyFileAreNoTrouble() {
     List<RepositoryTexts.Piece> pieces = new ArrayList<>();
-    RepositoryTexts.cut("a", "source", List.of("x".repeat(10_000)), pieces);
-    RepositoryTexts.cut("b", "source", Collections.nCopies(5, " "), pieces);
+    RepositoryTexts.cut("a", List.of("x".repeat(10_000)), pieces);
+    RepositoryTexts.cut("b", Collections.nCopies(5, " "), pieces);
     assertThat(pieces).hasSize(1);
   }
 
@@ -47,7 +47,7 @@ class RepositoryTextsTest {
     Files.writeString(root.resolve("target/a.md"), "made");
     Files.writeString(root.resolve(".git/b.md"), "hidden");
     Files.writeString(root.resolve("c.md"), "read me");
-    Files.write(root.resolve("d.java"), new byte[] {(byte) 0xff, (byte) 0xfe, 0});
+    Files.write(root.resolve("d.md"), new byte[] {(byte) 0xff, (byte) 0xfe, 0});
     Files.writeString(root.resolve("e.png"), "picture");
     assertThat(RepositoryTexts.read(root).stream().map(RepositoryTexts.Piece::path))
         .containsExactly("c.md");

@@ -31,7 +31,12 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = "Measure this machine: what docs/benchmarks.md reports.",
-    subcommands = {BenchMillionCommand.class, BenchMatrixCommand.class, BenchTextCommand.class})
+    subcommands = {
+      BenchMillionCommand.class,
+      BenchMatrixCommand.class,
+      BenchTextCommand.class,
+      BenchRelevanceCommand.class
+    })
 public final class BenchCommand implements Callable<Integer> {
   @Spec CommandSpec spec = CommandSpec.create();
 

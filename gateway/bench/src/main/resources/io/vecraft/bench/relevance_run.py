@@ -1,0 +1,272 @@
+"""How well searches rank a labelled set, and how fast its texts are embedded.
+
+  relevance_run.py check SET
+  relevance_run.py rank SET PORT MODEL
+  relevance_run.py peer SET PORT FOLDER
+  relevance_run.py speed SET PORT MODEL_FOLDER
+
+SET is a folder in the form of BEIR (Thakur and others, 2021). "rank" fills the collection that the
+later steps use. Each step prints progress, then a JSON object.
+"""
+
+from __future__ import annotations
+
+import http.client
+import json
+import math
+import pathlib
+import sys
+import time
+from collections.abc import Callable, Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
+from typing import Any
+
+Json = dict[str, Any]
+
+TOP = 10
+#: As the upload of the Python client has them.
+TEXTS_PER_REQUEST, REQUESTS_AT_ONCE = 128, 4
+SPEED_TEXTS = 256
+PYTHON_BATCHES = (1, 8, 32)
+
+
+class LabelledSet:
+    def __init__(self, folder: pathlib.Path) -> None:
+        self.documents = dict(texts_of(folder / "corpus.jsonl"))
+        self.grades: dict[str, dict[str, int]] = {}
+        file = next(
+            (f for f in (folder / "qrels.tsv", folder / "qrels/test.tsv") if f.is_file()), None
+        )
+        if file is None:
+            sys.exit(f"{folder} has neither qrels.tsv nor qrels/test.tsv")
+        for number, line in lines_of(file):
+            cells = line.split("\t") if "\t" in line else line.split()
+            if len(cells) == 3 and cells[2].strip().removeprefix("-").isdigit():
+                if int(cells[2]) > 0:
+                    self.grades.setdefault(cells[0], {})[cells[1]] = int(cells[2])
+            elif number > 1:
+                sys.exit(
+                    f"{file}, line {number}: expected a query id, a document id and a whole number"
+                )
+        # BEIR keeps the queries of all splits in one file.
+        self.queries = {
+            id: text for id, text in texts_of(folder / "queries.jsonl") if id in self.grades
+        }
+        if missing := [id for id in self.grades if not self.queries.get(id)]:
+            sys.exit(f"{file} names the query {missing[0]}, which has no text in queries.jsonl")
+        if not self.queries or not any(self.documents.values()):
+            sys.exit(f"{folder} has no documents, or no query with a relevant one")
+
+    def ndcg(self, rankings: Sequence[Sequence[str]]) -> float:
+        """The mean over the queries. The gain is the grade, as in trec_eval."""
+        return sum(
+            gain([self.grades[query].get(id, 0) for id in ids])
+            / gain(sorted(self.grades[query].values())[::-1])
+            for query, ids in zip(self.queries, rankings, strict=True)
+        ) / len(self.queries)
+
+
+def gain(grades: Sequence[int]) -> float:
+    return sum(grade / math.log2(rank + 2) for rank, grade in enumerate(grades[:TOP]))
+
+
+def lines_of(file: pathlib.Path) -> Iterator[tuple[int, str]]:
+    try:
+        with file.open(encoding="utf-8-sig") as lines:
+            yield from ((number, line) for number, line in enumerate(lines, 1) if line.strip())
+    except (OSError, UnicodeError) as error:
+        sys.exit(f"{file} cannot be read: {error}")
+
+
+def texts_of(file: pathlib.Path) -> Iterator[tuple[str, str]]:
+    """Title and text are one field."""
+    for number, line in lines_of(file):
+        try:
+            row = json.loads(line)
+            yield str(row["_id"]), f"{row.get('title') or ''} {row['text'] or ''}".strip()
+        except (ValueError, KeyError, TypeError):
+            sys.exit(f"{file}, line {number}: expected a JSON object with _id and text")
+
+
+class Server:
+    def __init__(self, port: str) -> None:
+        self.port = int(port)
+        self.warnings: set[str] = set()
+
+    def call(self, method: str, path: str, body: Json | None = None) -> Json:
+        connection = http.client.HTTPConnection("127.0.0.1", self.port)
+        headers = {"Content-Type": "application/json", "X-Consistency-Level": "strong"}
+        connection.request(method, "/v1/collections/" + path, body and json.dumps(body), headers)
+        answer: Json = json.loads(connection.getresponse().read())
+        connection.close()
+        if "error" in answer:
+            sys.exit(f"{method} {path}: {answer['error']['message']}")
+        self.warnings.update(warning["message"] for warning in answer.get("warnings", []))
+        return answer
+
+    def write(self, collection: str, texts: dict[str, str]) -> None:
+        # A document without text can be found by no search.
+        records = [{"id": id, "text": text} for id, text in texts.items() if text]
+        starts = range(0, len(records), TEXTS_PER_REQUEST)
+        bodies = ({"vectors": records[at : at + TEXTS_PER_REQUEST]} for at in starts)
+        with ThreadPoolExecutor(REQUESTS_AT_ONCE) as pool:
+            for done, _ in enumerate(
+                pool.map(partial(self.call, "POST", f"{collection}/vectors"), bodies), 1
+            ):
+                if done % 8 == 0:
+                    print(
+                        f"Embedded about {done * TEXTS_PER_REQUEST:,} of {len(records):,} texts",
+                        flush=True,
+                    )
+
+    def vectors(self, collection: str, ids: list[str]) -> list[list[float]]:
+        found: Json = {}
+        for at in range(0, len(ids), 500):
+            page = self.call(
+                "POST",
+                f"{collection}/vectors/get",
+                {"ids": ids[at : at + 500], "include": ["vector"]},
+            )
+            found.update((record["id"], record["vector"]) for record in page["vectors"])
+        return [found[id] for id in ids]
+
+    def create_like_set(self, collection: str, **changes: Any) -> Json:
+        embedding: Json = self.call("GET", "set")["embedding"] | changes
+        self.call("PUT", collection, {"embedding": embedding})
+        return embedding
+
+
+def check(labelled: LabelledSet) -> Json:
+    return {"documents": len(labelled.documents), "queries": len(labelled.queries)}
+
+
+def rank(labelled: LabelledSet, port: str, model: str) -> Json:
+    server = Server(port)
+    server.call("PUT", "set", {"embedding": {"provider": "onnx", "model": model}})
+    server.write("set", labelled.documents)
+    figures = {}
+    for mode in ("text", "vector", "hybrid"):
+        print(f"Searching in the mode {mode}", flush=True)
+        answers = (
+            server.call("POST", "set/search", {"text": text, "mode": mode, "k": TOP})
+            for text in labelled.queries.values()
+        )
+        figures[mode] = labelled.ndcg(
+            [[hit["id"] for hit in answer["results"]] for answer in answers]
+        )
+    for warning in sorted(server.warnings):
+        print("warning:", warning)
+    return figures
+
+
+def peer(labelled: LabelledSet, port: str, folder: str) -> Json:
+    """LanceDB's default hybrid search, with the vectors that the server has made."""
+    import lancedb
+
+    server = Server(port)
+    server.create_like_set(
+        "queries", document_prefix=server.call("GET", "set")["embedding"]["query_prefix"]
+    )
+    server.write("queries", labelled.queries)
+    ids = [id for id, text in labelled.documents.items() if text]
+    vectors = server.vectors("set", ids)
+    rows = [
+        {"id": id, "text": labelled.documents[id], "vector": v}
+        for id, v in zip(ids, vectors, strict=True)
+    ]
+    table = lancedb.connect(folder).create_table("set", rows)
+    table.create_fts_index("text")
+    rankings = [
+        table.search(query_type="hybrid")
+        .vector(vector)
+        .text(text)
+        .limit(TOP)
+        .to_arrow()["id"]
+        .to_pylist()
+        for text, vector in zip(
+            labelled.queries.values(),
+            server.vectors("queries", list(labelled.queries)),
+            strict=True,
+        )
+    ]
+    return {"version": lancedb.__version__, "hybrid": labelled.ndcg(rankings)}
+
+
+def speed(labelled: LabelledSet, port: str, folder: str) -> Json:
+    """The server also stores and indexes the texts; Python only embeds, in its best batches."""
+    import onnxruntime
+
+    server = Server(port)
+    in_python = python_embedder(pathlib.Path(folder), server.create_like_set("speed"))
+    rows = []
+    for kind, all_texts in (("documents", labelled.documents), ("queries", labelled.queries)):
+        texts = [text for text in all_texts.values() if text][:SPEED_TEXTS]
+        print(f"Timing {len(texts)} {kind}", flush=True)
+        # The server's indexing continues after its turn, so Python's comes first.
+        in_python(texts[:8], 8)
+        seconds, batch = min(
+            (timed(partial(in_python, texts, batch)), batch) for batch in PYTHON_BATCHES
+        )
+        ours = timed(
+            partial(server.write, "speed", {f"{kind}{n}": text for n, text in enumerate(texts)})
+        )
+        server.call("POST", "speed/search", {"text": texts[0]})
+        rows.append(
+            {"kind": kind, "texts": len(texts), "vecraft": ours, "python": seconds, "batch": batch}
+        )
+    return {"version": onnxruntime.__version__, "rows": rows}
+
+
+def python_embedder(folder: pathlib.Path, settings: Json) -> Callable[[list[str], int], None]:
+    """With default threads, and with texts sorted by length as sentence-transformers sorts them."""
+    import numpy as np
+    import onnxruntime
+    from tokenizers import Tokenizer, Truncation
+
+    editable = Tokenizer.from_file(str(folder / "tokenizer.json"))
+    editable.truncation = Truncation(max_length=settings["max_tokens"])
+    editable.padding = None
+    tokenizer = editable.compile()
+    file = next(
+        path for path in (folder / "onnx/model.onnx", folder / "model.onnx") if path.is_file()
+    )
+    session = onnxruntime.InferenceSession(file, providers=["CPUExecutionProvider"])
+
+    def embed(texts: list[str], batch: int) -> None:
+        encoded = tokenizer.encode_batch([settings["document_prefix"] + text for text in texts])
+        tokens = sorted((one.ids for one in encoded), key=len)
+        for at in range(0, len(tokens), batch):
+            rows = tokens[at : at + batch]
+            ids = np.array([row + [0] * (len(rows[-1]) - len(row)) for row in rows], np.int64)
+            positions = np.broadcast_to(np.arange(ids.shape[1]), ids.shape)
+            mask = (positions < np.array([[len(row)] for row in rows])).astype(np.int64)
+            known = {
+                "input_ids": ids,
+                "attention_mask": mask,
+                "token_type_ids": 0 * ids,
+                "position_ids": positions,
+            }
+            output = session.run(
+                None, {wanted.name: known[wanted.name] for wanted in session.get_inputs()}
+            )[0]
+            if output.ndim == 3:
+                np.einsum("btd,bt->bd", output, mask.astype(np.float32))
+
+    return embed
+
+
+def timed(work: Callable[[], None]) -> float:
+    began = time.perf_counter()
+    work()
+    return time.perf_counter() - began
+
+
+if __name__ == "__main__":
+    steps: dict[str, Callable[..., Json]] = {
+        "check": check,
+        "rank": rank,
+        "peer": peer,
+        "speed": speed,
+    }
+    print(json.dumps(steps[sys.argv[1]](LabelledSet(pathlib.Path(sys.argv[2])), *sys.argv[3:])))

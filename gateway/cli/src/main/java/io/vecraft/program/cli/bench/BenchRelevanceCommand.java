@@ -1,0 +1,76 @@
+package io.vecraft.program.cli.bench;
+
+import io.vecraft.bench.Relevance;
+import io.vecraft.edge.model.ModelSource;
+import io.vecraft.program.cli.arguments.ModelArgument;
+import io.vecraft.program.cli.output.ExitCodes;
+import io.vecraft.program.cli.output.ModelDownloads;
+import io.vecraft.program.failure.UsageException;
+import io.vecraft.program.rest.RestClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Measures the quality of searches on a labelled set. */
+@Command(
+    name = "relevance",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    description =
+        "Measure nDCG@10 of text, vector and hybrid search on a labelled set, and the speed of"
+            + " embedding. Needs python3.")
+final class BenchRelevanceCommand implements Callable<Integer> {
+  @Spec CommandSpec spec = CommandSpec.create();
+
+  @Parameters(
+      paramLabel = "SET",
+      description =
+          "A folder in the form of BEIR (Thakur and others, 2021): corpus.jsonl, queries.jsonl, and"
+              + " qrels.tsv or qrels/test.tsv.")
+  Path set = Path.of("");
+
+  @Option(
+      names = "--model",
+      paramLabel = "MODEL",
+      converter = ModelArgument.class,
+      description = "The local model. Default: " + ModelSource.EXAMPLE + ".")
+  ModelSource model = ModelSource.parse(ModelSource.EXAMPLE);
+
+  @Option(
+      names = "--no-peers",
+      description = "Do not install and measure LanceDB and ONNX Runtime for Python.")
+  boolean noPeers;
+
+  @Option(names = "--json", paramLabel = "FILE", description = "Write all figures to a file.")
+  Optional<Path> json = Optional.empty();
+
+  @Option(
+      names = "--work",
+      paramLabel = "DIR",
+      description = "Where to write meanwhile. Default: .vecraft/bench.")
+  Optional<Path> work = Optional.empty();
+
+  @Override
+  public Integer call() throws IOException {
+    if (!Files.isRegularFile(set.resolve("corpus.jsonl"))) {
+      throw new UsageException(set + " is not a folder with corpus.jsonl");
+    }
+    var plan =
+        new Relevance.Plan(
+            set.toAbsolutePath().normalize(), model, ModelDownloads.download(model), !noPeers);
+    var report =
+        Relevance.run(plan, work.orElseGet(BenchCommand::usualWork), BenchCommand.screen(spec));
+    if (json.isPresent()) {
+      Files.write(
+          json.get(), RestClient.JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(report));
+    }
+    return ExitCodes.OK;
+  }
+}

@@ -1,0 +1,99 @@
+"""Local models from Python, and the example that searches a folder, with the real model."""
+
+from __future__ import annotations
+
+import runpy
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from vecraft_client import InvalidArgumentError, VecraftError, VecraftWarning
+
+import vecraft
+
+MODEL = "Xenova/all-MiniLM-L6-v2"
+EXAMPLE = Path(__file__).resolve().parents[4] / "examples/search_folder.py"
+NOTES = [
+    {"id": "cats", "text": "Cats sleep through most of the afternoon"},
+    {"id": "rates", "text": "The bank raised its interest rates"},
+]
+
+
+def test_a_running_server_gets_the_model_that_its_caller_names(db: vecraft.Database) -> None:
+    with pytest.raises(InvalidArgumentError, match="not allowed by the server"):
+        db.client.create_collection("by-request", embedding="maker/unnamed")
+
+    notes = db.create_collection("with-model", embedding=MODEL)
+    notes.upload(NOTES)
+    assert notes.dimension == 384
+    assert notes.search("a napping kitten")[0].id == "cats"
+    with pytest.warns(VecraftWarning, match="reads 256 tokens"):
+        notes.search("kitten " * 300)
+    db.drop(notes.name)
+
+
+def test_a_folder_that_is_no_model_is_named(db: vecraft.Database, tmp_path: Path) -> None:
+    with pytest.raises(VecraftError, match=f"{tmp_path} has no tokenizer.json"):
+        db.create_collection("no-model", embedding=tmp_path)
+
+
+def test_an_address_takes_no_models() -> None:
+    with pytest.raises(ValueError, match="--model"):
+        vecraft.connect("http://127.0.0.1:1", models=[MODEL])
+
+
+@pytest.mark.long
+def test_a_later_connect_needs_neither_the_name_nor_the_network(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    with vecraft.connect(tmp_path, models=[MODEL]) as db:
+        db.client.create_collection("notes", embedding=MODEL)
+        db.collection("notes").upload(NOTES)
+    monkeypatch.setenv("HF_HUB_OFFLINE", "1")
+    with vecraft.connect(tmp_path) as db:
+        assert db.collection("notes").search("monetary policy")[0].id == "rates"
+
+
+@pytest.mark.parametrize(
+    "text",
+    ["", " \n", "x" * 9_000, "語" * 999, "a" + " " * 9_000 + "b", "One line.\r\n\r\nTwo\r" * 300],
+    ids=["empty", "blank", "one word", "no spaces", "a gap", "paragraphs"],
+)
+def test_the_passages_of_the_example_lose_nothing_and_know_their_lines(text: str) -> None:
+    passages = list(runpy.run_path(str(EXAMPLE))["passages"](text))
+    assert "".join("".join(passage.split()) for _, passage in passages) == "".join(text.split())
+    for line, passage in passages:
+        assert 0 < len("".join(passage.split())) <= 1_000
+        assert passage.splitlines()[0] in text.splitlines()[line - 1]
+
+
+def test_the_example_follows_the_changes_of_a_folder(
+    db: vecraft.Database, folder: Path, tmp_path: Path
+) -> None:
+    def search(words: str) -> tuple[str, str]:
+        command = [sys.executable, str(EXAMPLE), str(tmp_path), words, f"--data={folder}"]
+        done = subprocess.run(command, capture_output=True, encoding="utf-8")
+        assert done.returncode == 0, done.stderr
+        return done.stdout, done.stderr
+
+    filler = "The committee met and took no decision.\n\n" * 60
+    (tmp_path / "sub dir").mkdir()
+    (tmp_path / "sub dir/long.md").write_text(filler + "The boiler is serviced in October.\n")
+    (tmp_path / "old.txt").write_bytes("Crème brûlée costs 5 €".encode("cp1252"))
+    (tmp_path / "windows.txt").write_bytes("Cats sleep all day".encode("utf-16"))
+    (tmp_path / "binary.txt").write_bytes(bytes(range(256)))
+    (tmp_path / "scan.pdf").write_bytes(b"%PDF")
+
+    found, notes = search("heating maintenance")
+    assert found.startswith("sub dir/long.md:") and not found.startswith("sub dir/long.md:1 ")
+    assert "Crème brûlée costs 5 €" in found and "Cats sleep all day" in found
+    assert "skipped binary.txt" in notes and "1 .pdf" in notes and "read as cp1252" in notes
+    assert "Warning" not in notes
+
+    (tmp_path / "sub dir/long.md").write_text("The roof was repaired.")
+    (tmp_path / "old.txt").unlink()
+    found, notes = search("boiler committee crème")
+    assert "1 files unchanged, 1 removed, 1 passages embedded" in notes
+    assert "roof" in found and "committee" not in found and "old.txt" not in found
+    db.drop("passages")
