@@ -123,7 +123,7 @@ def loop() -> dict[str, Any]:
         (Upsert("a", [1], collection="other"), "collection"),
         (Upsert("a", [1], collection="default"), "collection"),
         ({"vector": [1]}, "id"),
-        ({"id": "a", "title": "x"}, "vector"),
+        ({"id": "a"}, "vector"),
         ({"id": "a", "vector": [1], "x": 1, "metadata": {"x": 2}}, "x"),
         ("a", ""),
     ],

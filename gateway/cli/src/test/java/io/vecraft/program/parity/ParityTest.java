@@ -104,6 +104,10 @@ class ParityTest {
       samples.add("");
     } else if (option.longestName().equals("--vector")) {
       samples.addAll(List.of("0.5", "{\"indices\":[7],\"values\":[0.5]}"));
+    } else if (option.longestName().equals("--vectors")) {
+      samples.add("{\"sample\":{}}");
+    } else if (option.longestName().equals("--ttl")) {
+      samples.add("field=sample,default_s=7,paused=true");
     } else if (option.longestName().equals("--order-by")) {
       samples.add("sample,sample:desc");
     } else if (option.completionCandidates() != null) {

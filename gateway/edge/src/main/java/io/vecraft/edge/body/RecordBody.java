@@ -179,7 +179,7 @@ public final class RecordBody {
 
     RecordParams record(Checks checks, String path) {
       return new RecordParams(
-          id, vector, vectors, text, metadata, checks.condition(ifAbsent, ifVersion, path));
+          path, id, vector, vectors, text, metadata, checks.condition(ifAbsent, ifVersion, path));
     }
 
     WriteItem.Patch patch(Checks checks, String path) {

@@ -8,6 +8,7 @@ import java.util.Optional;
 /**
  * A record as a client writes it. {@link Upserts} says what its parts mean in a collection.
  *
+ * @param path of the record in the request, for messages
  * @param id empty when one is to be made
  * @param vector the default one
  * @param vectors the named ones; an empty list differs from an omitted field
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param condition what must hold
  */
 public record RecordParams(
+    String path,
     String id,
     Optional<float[]> vector,
     Optional<List<NamedVector>> vectors,

@@ -45,7 +45,7 @@ final class Upserts {
   /**
    * The upserts for one collection, in the order of the records. Blocks.
    *
-   * @param path of the record at a position, for messages
+   * @param path of the record at a position, for the messages of the embedding
    */
   List<WriteItem.Upsert> of(
       Call call, String collection, List<RecordParams> records, IntFunction<String> path) {
@@ -57,9 +57,7 @@ final class Upserts {
     for (int i = 0; i < records.size(); i++) {
       RecordParams record = records.get(i);
       WriteItem.Upsert upsert =
-          plain
-              ? upsert(record, record.metadata(), "")
-              : checked(call, record, definition, path.apply(i));
+          plain ? upsert(record, record.metadata(), "") : checked(call, record, definition);
       if (!upsert.text().isEmpty()) {
         embedded.add(i);
       }
@@ -109,13 +107,13 @@ final class Upserts {
 
   /** The upsert; it has a text if its vector is still to be made of that. */
   private WriteItem.Upsert checked(
-      Call call, RecordParams record, CollectionDefinition definition, String path) {
+      Call call, RecordParams record, CollectionDefinition definition) {
     if (record.text().isEmpty()) {
-      checkVector(call, record, definition, path);
+      checkVector(call, record, definition);
       return upsert(record, record.metadata(), "");
     }
     String text = record.text().get();
-    String field = Checks.under(path, "text");
+    String field = Checks.under(record.path(), "text");
     if (!keepsText(definition)) {
       if (record.vector().isPresent()) {
         throw Checks.invalid(
@@ -137,18 +135,17 @@ final class Upserts {
               .formatted(TextFields.DEFAULT),
           field);
     }
-    checkVector(call, record, definition, path);
+    checkVector(call, record, definition);
     return upsert(record, metadata, "");
   }
 
-  private static void checkVector(
-      Call call, RecordParams record, CollectionDefinition definition, String path) {
+  private static void checkVector(Call call, RecordParams record, CollectionDefinition definition) {
     if (record.vector().isPresent()
         || record.vectors().isPresent()
         || definition.getDimension() == 0) {
       return;
     }
-    String field = Checks.under(path, "vector");
+    String field = Checks.under(record.path(), "vector");
     if (record.text().isEmpty() && record.metadata().length == 0) {
       throw Checks.invalid(
           "the record is empty: vector, vectors, text or metadata is needed", field);

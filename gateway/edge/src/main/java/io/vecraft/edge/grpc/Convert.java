@@ -144,6 +144,7 @@ final class Convert {
                     Checks.under(path, "vector")));
     String id = record.getId().isEmpty() ? "" : checks.id(record.getId(), Checks.under(path, "id"));
     return new RecordParams(
+        path,
         id,
         vector,
         record.getVectorsCount() == 0

@@ -406,7 +406,7 @@ class GrpcBadInputTest {
         bad(
             "tail",
             "collection",
-            () -> lineage().tail(TailRequest.newBuilder().setCollection("A").build()).hasNext()),
+            () -> lineage().tail(TailRequest.newBuilder().setCollection("a.b").build()).hasNext()),
         bad(
             "tail from",
             "from",

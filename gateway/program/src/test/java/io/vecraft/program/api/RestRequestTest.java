@@ -272,7 +272,7 @@ class RestRequestTest {
       cases.add(target("GET", "/v1/journal/1/records?from=" + from, 400, bad, "from"));
     }
     cases.add(target("GET", "/v1/journal/tail?from=x", 400, bad, "from"));
-    cases.add(target("GET", "/v1/journal/tail?collection=A", 400, bad, "collection"));
+    cases.add(target("GET", "/v1/journal/tail?collection=a.b", 400, bad, "collection"));
     cases.add(target("GET", "/v1/journal/tail?collection=none", 404, "collection_not_found", ANY));
     cases.add(target("GET", "/v1/operations/a%20b", 400, bad, "request_id"));
     cases.add(target("GET", "/v1/operations/none", 404, "request_not_found", "request_id"));
