@@ -14,6 +14,7 @@ import io.vecraft.proto.api.PatchRequest;
 import io.vecraft.proto.api.RecordServiceGrpc;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -37,7 +38,11 @@ class TextRecordsTest {
   static void start() {
     server = Standalone.start(StandaloneConfig.builder(directory).port(0).build());
     http = new RawHttp(server.port());
-    String definition = "{\"embedding\":{\"provider\":\"hashing\",\"dimension\":64}}";
+    String definition =
+        """
+        {"embedding": {"provider": "hashing", "dimension": 64},
+         "vectors": {"a": {"dimension": 1}, "b": {"dimension": 1}, "c": {"kind": "sparse"}}}\
+        """;
     assertThat(http.send("PUT", C, definition).status()).isEqualTo(201);
   }
 
@@ -116,6 +121,31 @@ class TextRecordsTest {
     assertThat(record.path("metadata").toString())
         .isEqualTo("{\"kept\":true,\"more\":1,\"text\":\"%s\"}".formatted(NEW));
     assertThat(record.path("vector")).isEqualTo(vectorOf(NEW));
+  }
+
+  @Test
+  void aPatchOfTheTextKeepsTheNamedVectorsThatItDoesNotChange() {
+    write("\"id\":\"named\",\"text\":\"%s\",\"vectors\":{\"a\":[1],\"b\":[2]}".formatted(OLD));
+    String patch =
+        """
+        {"metadata": {"text": "%s"},
+         "vectors": {"b": null, "c": {"indices": [9, 4], "values": [1, 2]}}}\
+        """;
+    ok(http.send("PATCH", C + "/vectors/named", patch.formatted(NEW)));
+    JsonNode record = read("named");
+    assertThat(record.path("vector")).isEqualTo(vectorOf(NEW));
+    assertThat(record.path("vectors").properties())
+        .extracting(Map.Entry::getKey)
+        .containsExactly("a", "c");
+    assertThat(record.at("/vectors/c/indices").toString()).isEqualTo("[4,9]");
+  }
+
+  @Test
+  void aPatchOfTheTextThatBringsItsVectorIsNotEmbedded() {
+    write("\"id\":\"brought\",\"text\":\"%s\"".formatted(OLD));
+    String patch = "{\"metadata\":{\"text\":\"%s\"},\"vector\":[7%s]}";
+    ok(http.send("PATCH", C + "/vectors/brought", patch.formatted(NEW, ",0".repeat(63))));
+    assertThat(read("brought").path("vector").get(0).asInt()).isEqualTo(7);
   }
 
   @Test

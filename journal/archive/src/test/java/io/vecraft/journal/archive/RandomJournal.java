@@ -13,14 +13,17 @@ import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.CreateCollection;
 import io.vecraft.proto.journal.Delete;
 import io.vecraft.proto.journal.DropCollection;
+import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Patch;
 import io.vecraft.proto.journal.Precondition;
 import io.vecraft.proto.journal.PullResponse;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.ShardPlacement;
+import io.vecraft.proto.journal.SparseVector;
 import io.vecraft.proto.journal.TransactionOutcome;
 import io.vecraft.proto.journal.Upsert;
+import io.vecraft.proto.journal.VectorDefinition;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.replay.Transactions;
 import java.util.ArrayList;
@@ -30,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * A journal of random writes over days, minutes apart. It writes its log to archives as several
@@ -143,6 +147,10 @@ final class RandomJournal implements AutoCloseable {
         .setDimension(1)
         .setMetric("l2")
         .setShards(2)
+        .putVectors("image", VectorDefinition.newBuilder().setDimension(1).setMetric("l2").build())
+        .putVectors("terms", VectorDefinition.newBuilder().setKind("sparse").build())
+        .putVectors(
+            "tokens", VectorDefinition.newBuilder().setKind("multi").setDimension(1).build())
         .setTimeTravelWindowS(List.of(1, 600, 7_200).get(random.nextInt(3)))
         .build();
   }
@@ -236,16 +244,42 @@ final class RandomJournal implements AutoCloseable {
               Patch.newBuilder()
                   .setId(id)
                   .setPrecondition(precondition)
+                  .addAllVectors(vectors(true))
                   .setMetadata(ByteString.copyFromUtf8("{\"p\":" + random.nextInt(99) + "}")));
       default ->
           operation.setUpsert(
               Upsert.newBuilder()
                   .setId(id)
                   .setPrecondition(precondition)
-                  .setVector(ByteString.copyFrom(new byte[] {0, 0, (byte) random.nextInt(9), 64}))
+                  .setVector(number(random.nextInt(9)))
+                  .addAllNamedVectors(vectors(false))
                   .setMetadata(metadata));
     }
     return placed(operation);
+  }
+
+  /** A vector of one dimension; 0 stands for none. */
+  private static ByteString number(int which) {
+    return which == 0 ? ByteString.EMPTY : ByteString.copyFrom(new byte[] {0, 0, (byte) which, 64});
+  }
+
+  /** Some of the named vectors; a patch may also name the default one, and remove any. */
+  private List<NamedVector> vectors(boolean patch) {
+    // A separate generator, so that the operations of a seed do not depend on their vectors.
+    var values = new Random(31 * millis + stamps.size());
+    int which = values.nextInt(1, 99);
+    var sparse = SparseVector.newBuilder().addIndices(which).addValues(-which);
+    return Stream.of(
+            NamedVector.newBuilder().setDense(number(which)),
+            NamedVector.newBuilder().setName("image").setDense(number(which)),
+            NamedVector.newBuilder().setName("terms").setSparse(sparse),
+            NamedVector.newBuilder().setName("tokens").addMulti(number(which)).addMulti(number(1)))
+        .filter(vector -> (patch || !vector.getName().isEmpty()) && values.nextBoolean())
+        .map(vector ->
+            patch && values.nextInt(3) == 0
+                ? NamedVector.newBuilder().setName(vector.getName()).build()
+                : vector.build())
+        .toList();
   }
 
   private Operation placed(Operation.Builder operation) {
