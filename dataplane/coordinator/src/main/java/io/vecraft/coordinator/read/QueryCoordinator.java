@@ -139,7 +139,8 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
             plan,
             request.options(),
             PartKind.COUNT,
-            (target, reader) -> reader.count(checked.filter(), plan.asOf()));
+            (target, reader) ->
+                reader.count(checked.filter(), plan.asOf(), request.options().deadline()));
     long count = parts.parts().stream().mapToLong(Long::longValue).sum();
     return new CountAnswer(
         count,

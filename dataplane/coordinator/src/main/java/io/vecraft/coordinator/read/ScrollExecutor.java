@@ -115,7 +115,14 @@ final class ScrollExecutor implements AutoCloseable {
                 plan.targets().get(shard),
                 PartKind.PAGE,
                 request.options().deadline(),
-                r -> r.scroll(checked.filter(), afterId, wanted, plan.asOf(), request.include()));
+                r ->
+                    r.scroll(
+                        checked.filter(),
+                        afterId,
+                        wanted,
+                        plan.asOf(),
+                        request.include(),
+                        request.options().deadline()));
         records.addAll(page);
         page.forEach(large::add);
         // A page that large records fill is short also before the end of its shard.

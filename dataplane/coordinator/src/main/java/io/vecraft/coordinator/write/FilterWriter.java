@@ -208,7 +208,8 @@ final class FilterWriter {
         Optional<String> after = Optional.empty();
         while (true) {
           context.deadline().check("reading what matches the filter");
-          List<RecordView> page = reader.scroll(filter, after, CHUNK, asOf, Include.NOTHING);
+          List<RecordView> page =
+              reader.scroll(filter, after, CHUNK, asOf, Include.NOTHING, context.deadline());
           matches.addAll(page);
           if (page.size() < CHUNK) {
             return matches;

@@ -442,6 +442,17 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
   }
 
   @Override
+  public List<RecordView> scroll(
+      Optional<Filter> filter,
+      Optional<String> afterId,
+      int limit,
+      long asOf,
+      Include include,
+      Deadline deadline) {
+    return read(asOf, m -> m.reads().scroll(filter, afterId, limit, asOf, include, deadline));
+  }
+
+  @Override
   public List<RecordView> byVersion(VersionPage page, long asOf) {
     return read(asOf, m -> m.reads().byVersion(page, asOf));
   }
@@ -449,6 +460,11 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
   @Override
   public long count(Optional<Filter> filter, long asOf) {
     return read(asOf, m -> m.reads().count(filter, asOf));
+  }
+
+  @Override
+  public long count(Optional<Filter> filter, long asOf, Deadline deadline) {
+    return read(asOf, m -> m.reads().count(filter, asOf, deadline));
   }
 
   @Override

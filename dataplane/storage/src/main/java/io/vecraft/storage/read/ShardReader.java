@@ -102,11 +102,30 @@ public interface ShardReader {
   List<RecordView> scroll(
       Optional<Filter> filter, Optional<String> afterId, int limit, long asOf, Include include);
 
+  /**
+   * The same, ending at a deadline, as a filter on words may have to analyse each record. A replica
+   * in another process gets the deadline by {@link #within}.
+   */
+  default List<RecordView> scroll(
+      Optional<Filter> filter,
+      Optional<String> afterId,
+      int limit,
+      long asOf,
+      Include include,
+      Deadline deadline) {
+    return scroll(filter, afterId, limit, asOf, include);
+  }
+
   /** Records by ascending version; those of one version are always in the same order. */
   List<RecordView> byVersion(VersionPage page, long asOf);
 
   /** How many records match. */
   long count(Optional<Filter> filter, long asOf);
+
+  /** The same, ending at a deadline as a scroll does. */
+  default long count(Optional<Filter> filter, long asOf, Deadline deadline) {
+    return count(filter, asOf);
+  }
 
   /**
    * Versions of a record, newest first, that begin below {@code beforeStamp}; at most one after

@@ -62,7 +62,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.ToLongFunction;
+import java.util.function.ToLongBiFunction;
 
 /** The calls of {@link GrpcStorageService}, each on the thread that it comes on. */
 final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase {
@@ -248,7 +248,8 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
                       request.hasAfterId() ? Optional.of(request.getAfterId()) : Optional.empty(),
                       request.getLimit(),
                       request.getAsOf(),
-                      Include.of(request.getInclude())));
+                      Include.of(request.getInclude()),
+                      deadline));
         });
   }
 
@@ -282,8 +283,9 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
         observer,
         request.getShard(),
         request.getAsOf(),
-        reader ->
-            reader.count(filter(request.hasFilter(), request.getFilter()), request.getAsOf()));
+        (reader, deadline) ->
+            reader.count(
+                filter(request.hasFilter(), request.getFilter()), request.getAsOf(), deadline));
   }
 
   private static Optional<Filter> filter(boolean present, FilterNode filter) {
@@ -296,7 +298,7 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
         observer,
         request.getShard(),
         request.getStamp(),
-        reader -> reader.operationsApplied(request.getStamp()));
+        (reader, _) -> reader.operationsApplied(request.getStamp()));
   }
 
   @Override
@@ -305,19 +307,19 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
         observer,
         request.getShard(),
         request.getStamp(),
-        reader -> reader.checksum(request.getStamp()));
+        (reader, _) -> reader.checksum(request.getStamp()));
   }
 
   private void number(
       StreamObserver<NumberResponse> observer,
       ShardRef shard,
       long asOf,
-      ToLongFunction<ShardReader> read) {
+      ToLongBiFunction<ShardReader, Deadline> read) {
     calls.answer(
         observer,
         deadline -> {
           NodeStates.Replica replica = readable(shard, asOf);
-          long number = read.applyAsLong(replica.reader());
+          long number = read.applyAsLong(replica.reader(), deadline);
           return NumberResponse.newBuilder()
               .setNumber(number)
               .setPosition(position(replica, asOf))

@@ -54,6 +54,14 @@ final class MatchingRows {
     return rows.visible(row, asOf) && (narrowing.isEmpty() || narrowing.get().matches(row));
   }
 
+  long count() {
+    long count = 0;
+    for (IntIterator each = possible.getIntIterator(); each.hasNext(); ) {
+      count += accepts(each.next()) ? 1 : 0;
+    }
+    return count;
+  }
+
   /** All accepted rows. Not to be changed. */
   RoaringBitmap all() {
     if (all == null) {

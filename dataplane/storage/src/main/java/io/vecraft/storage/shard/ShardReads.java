@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
-import org.roaringbitmap.PeekableIntIterator;
 
 /**
  * Reads of a shard's records at a stamp, which must not be above what has been applied. Safe for
@@ -39,7 +38,7 @@ public final class ShardReads {
   /** About what a record takes on the heap without its contents. */
   private static final int VIEW_BYTES = 128;
 
-  /** Scrolls and counts come without a deadline; this one only ends what would never end. */
+  /** For reads that come without a deadline; it only ends what would never end. */
   private static final long NO_DEADLINE_MS = 3_600_000;
 
   private final ShardState state;
@@ -78,9 +77,20 @@ public final class ShardReads {
   /** Records by ascending id after {@code afterId}. */
   public List<RecordView> scroll(
       Optional<Filter> filter, Optional<String> afterId, int limit, long stamp, Include include) {
+    return scroll(filter, afterId, limit, stamp, include, Deadline.afterMillis(NO_DEADLINE_MS));
+  }
+
+  /** The same, ending at a deadline. */
+  public List<RecordView> scroll(
+      Optional<Filter> filter,
+      Optional<String> afterId,
+      int limit,
+      long stamp,
+      Include include,
+      Deadline deadline) {
     Iterator<Integer> matches =
         byId(
-            new MatchingRows(state, filter, stamp, Deadline.afterMillis(NO_DEADLINE_MS)),
+            new MatchingRows(state, filter, stamp, deadline),
             afterId.map(id -> id.getBytes(StandardCharsets.UTF_8)),
             limit,
             stamp);
@@ -157,29 +167,16 @@ public final class ShardReads {
 
   /** How many records match. */
   public long count(Optional<Filter> filter, long stamp) {
+    return count(filter, stamp, Deadline.afterMillis(NO_DEADLINE_MS));
+  }
+
+  /** The same, ending at a deadline. */
+  public long count(Optional<Filter> filter, long stamp, Deadline deadline) {
+    if (filter.isPresent()) {
+      return new MatchingRows(state, filter, stamp, deadline).count();
+    }
     int end = rows.firstAbove(stamp);
-    if (filter.isEmpty()) {
-      return end == 0 ? 0 : rows.live(end - 1);
-    }
-    Narrowing narrowing =
-        new Narrowing(state, filter.get(), stamp, Deadline.afterMillis(NO_DEADLINE_MS));
-    long count = 0;
-    PeekableIntIterator possible = narrowing.possible();
-    while (possible.hasNext()) {
-      int row = possible.next();
-      if (row >= end) {
-        break;
-      }
-      if (rows.visible(row, stamp) && narrowing.matches(row)) {
-        count++;
-      }
-    }
-    for (int row = narrowing.bound(); row < end; row++) {
-      if (rows.visible(row, stamp) && narrowing.matches(row)) {
-        count++;
-      }
-    }
-    return count;
+    return end == 0 ? 0 : rows.live(end - 1);
   }
 
   /**

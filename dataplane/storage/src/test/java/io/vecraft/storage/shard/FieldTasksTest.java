@@ -19,8 +19,10 @@ import io.vecraft.proto.storage.SortedIds;
 import io.vecraft.proto.storage.TextQuery;
 import io.vecraft.proto.storage.ValuesTask;
 import io.vecraft.storage.read.Facets;
+import io.vecraft.storage.read.Include;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -102,15 +104,22 @@ class FieldTasksTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void everyTaskEndsAtItsDeadline(boolean declared) {
+  void everyReadEndsAtItsDeadline(boolean declared) {
     try (FieldShard shard = shard(declared)) {
       shard.upsert("a", "{\"tag\":\"x\"}", false);
       var late = new Deadline(System.nanoTime() - 1);
+      Optional<Filter> words = Optional.of(FilterParser.fromSql("TEXT(tag, 'x')"));
       var byId = OrderTask.newBuilder().setLimit(1).build();
       var byTag = byId.toBuilder().addKeys(FieldShard.sortKey("tag", true)).build();
       var values = ValuesTask.newBuilder().addField("tag").addIds("a").build();
       for (Runnable task :
           List.<Runnable>of(
+              () -> shard.state().reads().count(words, 1, late),
+              () ->
+                  shard
+                      .state()
+                      .reads()
+                      .scroll(words, Optional.empty(), 1, 1, Include.NOTHING, late),
               () -> new FieldTasks(shard.state(), 1, late).facet(FieldShard.facet(ALL, "tag")),
               () -> new FieldTasks(shard.state(), 1, late).order(byId),
               () -> new FieldTasks(shard.state(), 1, late).order(byTag),
