@@ -18,6 +18,8 @@ import io.vecraft.storage.read.ShardStats;
 import io.vecraft.storage.read.VersionPage;
 import io.vecraft.storage.read.VersionView;
 import java.util.ArrayList;
+import io.vecraft.proto.storage.TaskResult;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +48,8 @@ public final class FakeShard implements ShardReader {
   public final Set<Long> waits = ConcurrentHashMap.newKeySet();
 
   public final AtomicInteger pins = new AtomicInteger();
+  public volatile int pinsInLastRound;
+  public volatile Runnable beforeRound = () -> {};
   public volatile long frontier;
   public volatile long safePoint;
   public volatile int unlinked;
@@ -247,7 +251,13 @@ public final class FakeShard implements ShardReader {
 
   @Override
   public TaskResults run(ShardTasks tasks, long asOf, Deadline deadline) {
-    throw new UnsupportedOperationException("queries are tested with real shards");
+    check(asOf);
+    pinsInLastRound = pins.get();
+    beforeRound.run();
+    // What queries find is tested with real shards; here they find nothing.
+    return TaskResults.newBuilder()
+        .addAllResults(Collections.nCopies(tasks.getTasksCount(), TaskResult.getDefaultInstance()))
+        .build();
   }
 
   @Override

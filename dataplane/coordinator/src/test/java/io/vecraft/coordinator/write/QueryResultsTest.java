@@ -228,6 +228,13 @@ class QueryResultsTest {
   }
 
   @Test
+  void aWarningAboutAFilterNamesItsNode() {
+    assertThat(answer(tree(fuse(text("red"), text("hat").setFilter(where("tags = 1"))))).warnings())
+        .extracting(Warning::code, Warning::field)
+        .containsExactly(tuple("operand_type", "query.fuse[1].filters"));
+  }
+
+  @Test
   void sparseScoresDoNotDependOnTheShards() {
     var query = new TreeMap<>(Map.of(3, 1f, 17, 0.5f));
 

@@ -33,6 +33,8 @@ import io.vecraft.coordinator.read.SingleSearches;
 import io.vecraft.journal.api.WireErrors;
 import io.vecraft.journal.client.GrpcJournalApi;
 import io.vecraft.proto.query.CollectionChecksums;
+import io.vecraft.proto.query.CollectionQuery;
+import io.vecraft.proto.query.QueryResult;
 import io.vecraft.proto.query.CollectionSearch;
 import io.vecraft.proto.query.CollectionSearchMany;
 import io.vecraft.proto.query.DescribeRequest;
@@ -135,11 +137,23 @@ public final class RemoteQueryProcessor implements QueryProcessor, AutoCloseable
 
   @Override
   public QueryAnswer query(QuerySpec request) {
-    return WireAnswers.fromWire(
-        call(
-            QueryServiceGrpc.getQueryMethod(),
-            WireQueries.toWire(request),
-            request.options().deadline()));
+    CollectionQuery wire = WireQueries.toWire(request);
+    Deadline deadline = request.options().deadline();
+    var notReady = new ArrayList<VecraftException>();
+    Function<QueryPeers.Peer, QueryResult> attempt =
+        peer -> {
+          try {
+            return ask(peer, QueryServiceGrpc.getQueryMethod(), wire, deadline);
+          } catch (VecraftException e) {
+            if (e.code() == ErrorCode.NOT_READY) {
+              notReady.add(e);
+            }
+            // The attempts may use up the time while a text index is built, which is the cause.
+            boolean waited = e.code() == ErrorCode.DEADLINE_EXCEEDED && !notReady.isEmpty();
+            throw waited ? notReady.getLast() : e;
+          }
+        };
+    return WireAnswers.fromWire(firstAnswer(peers.inTurn(), attempt, deadline).value());
   }
 
   @Override
