@@ -123,7 +123,8 @@ final class NodeReader {
       throw place
           .at("min_score")
           .invalid(
-              "the scores of fuse and mmr depend on the other candidates, so a threshold on them means nothing; set min_score on a source below");
+              "the scores of fuse and mmr depend on the other candidates, so a threshold on"
+                  + " them means nothing; set min_score on a source below");
     }
     if (Float.isNaN(node.getMinScore())) {
       throw place.at("min_score").invalid("min_score is not a number");

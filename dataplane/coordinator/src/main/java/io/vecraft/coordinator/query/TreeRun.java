@@ -175,7 +175,8 @@ final class TreeRun {
       tree.warn(
           Warning.BEYOND_CANDIDATES,
           place.at("offset"),
-          "the page ends at %d, but the query has only %d candidates; for later pages raise candidates, to the same number on every page"
+          ("the page ends at %d, but the query has only %d candidates; for later pages raise"
+                  + " candidates, to the same number on every page")
               .formatted(end, size));
     }
   }

@@ -2,6 +2,7 @@ package io.vecraft.coordinator.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
 import io.grpc.Channel;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
@@ -68,7 +69,11 @@ class TreeReadsTest {
               : new VecraftException(ErrorCode.DEADLINE_EXCEEDED, "the deadline passed");
         };
     try (var coordinator = new QueryCoordinator(NO_CACHE, cluster.access());
-        var server = InternalServer.start(new HostAndPort("127.0.0.1", 0), Optional.empty(), List.of(new GrpcQueryService(coordinator)));
+        var server =
+            InternalServer.start(
+                new HostAndPort("127.0.0.1", 0),
+                Optional.empty(),
+                List.of(new GrpcQueryService(coordinator)));
         var channels = new InternalChannels(Optional.empty())) {
       List<Channel> known = List.of(channels.to(new HostAndPort("127.0.0.1", server.port())));
       try (var remote = new RemoteQueryProcessor(() -> known, Duration.ofSeconds(30))) {

@@ -9,8 +9,6 @@ import io.vecraft.proto.storage.StoredRecord;
 import io.vecraft.storage.read.AnswerSize;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.List;
 
 /** Reads the records that one round of a query asks for, up to the {@link AnswerSize}. */
@@ -49,9 +47,7 @@ final class FetchTasks {
             .setVersion(view.version())
             .setMetadata(UnsafeByteOperations.unsafeWrap(fields.apply(view.metadata())));
     if (task.getOnlyVector().isEmpty()) {
-      var values = ByteBuffer.allocate(view.vector().length * Float.BYTES);
-      values.order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().put(view.vector());
-      record.setVector(UnsafeByteOperations.unsafeWrap(values));
+      record.setVector(Floats.bytes(view.vector()));
     }
     view.vectors().stream()
         .filter(vector -> !task.hasOnlyVector() || vector.getName().equals(task.getOnlyVector()))
