@@ -75,7 +75,7 @@ def test_facets_highlights_and_groups_show_in_results_and_tables(shop: vecraft.C
     marked = "😀 **red** <b>**shoes**</b>"
     assert hits[0].highlights["text"][0].marked() == marked
     assert marked in repr(hits)
-    assert "tag: 'shoes' 2, 'coats' 1 (matches)" in repr(hits)
+    assert "tag: 'shoes' [2], 'coats' [1] (matches)" in repr(hits)
     assert hits.to_arrow()["highlights.text"][0].as_py() == marked
     assert "<b>" not in hits._repr_html_()
 

@@ -107,11 +107,11 @@ class QueryOptions(ReadOptions, total=False):
     facets: Annotated[Iterable[str] | str | Mapping[str, Any] | None, _facets]
     """Fields whose values are counted: ``["tag"]`` or ``{"tag": {"limit": 20}}``."""
     order_by: Annotated[str | Mapping[str, str] | Sequence[str | Mapping[str, str]] | None, json_of]
-    """Sorts by fields: ``"year"`` or ``{"field": "year", "direction": "desc"}``, or a list."""
+    """Sorts by fields: ``"year"``, ``"-year"`` for descending, or a list of such."""
     group_by: Annotated[str | Mapping[str, Any] | None, json_of]
     """The best hits for each value: ``"product"`` or ``{"field": "product", "size": 2}``."""
-    highlight: Annotated[bool | Mapping[str, Any] | None, _highlight]
-    """Adds the passages in which the words occur: True, or ``{"fields": ["text"]}``."""
+    highlight: Annotated[bool | Sequence[str] | Mapping[str, Any] | None, _highlight]
+    """Adds the passages in which the words occur: True, a list of fields, or options."""
 
 
 class SearchOptions(QueryOptions, total=False):

@@ -77,7 +77,7 @@ class Facet:
         return counts
 
     def __str__(self) -> str:
-        shown = [f"{_show.short(v.value)} {v.count:,}" for v in self.values[:_VALUES_SHOWN]]
+        shown = [f"{_show.short(v.value)} [{v.count:,}]" for v in self.values[:_VALUES_SHOWN]]
         if len(self.values) > _VALUES_SHOWN:
             shown.append(f"... {len(self.values) - _VALUES_SHOWN} more")
         note = self.scope if self.exact else f"{self.scope}, not exact"

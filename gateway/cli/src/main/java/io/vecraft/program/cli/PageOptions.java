@@ -53,9 +53,14 @@ final class PageOptions {
     if (!orderBy.isEmpty()) {
       ArrayNode keys = body.putArray("order_by");
       for (String key : orderBy) {
-        keys.addObject()
-            .put("field", key.replaceFirst(":(asc|desc)$", ""))
-            .put("direction", key.endsWith(":desc") ? "desc" : "asc");
+        if (key.matches(".*:(asc|desc)")) {
+          int colon = key.lastIndexOf(':');
+          keys.addObject()
+              .put("field", key.substring(0, colon))
+              .put("direction", key.substring(colon + 1));
+        } else {
+          keys.add(key);
+        }
       }
     }
     if (groupBy.isPresent()) {

@@ -109,7 +109,7 @@ class ParityTest {
     } else if (option.longestName().equals("--ttl")) {
       samples.add("field=sample,default_s=7,paused=true");
     } else if (option.longestName().equals("--order-by")) {
-      samples.add("sample,sample:desc");
+      samples.add("sample:asc,sample:desc");
     } else if (option.completionCandidates() != null) {
       option.completionCandidates().forEach(samples::add);
     } else if (Map.class.isAssignableFrom(option.type())) {

@@ -123,7 +123,7 @@ public final class PageFields {
                       Shapes.array(anyForm(PATH.schema(), ref(SORT_KEY)), SORT_KEYS_MAX)),
                   PageFields::order),
               QueryTree.Builder::addAllOrderBy,
-              "Sorts by fields in place of the score")
+              "Sorts by fields in place of the score; a minus before a name sorts descending")
           .field(
               "group_by",
               Type.of(anyForm(PATH.schema(), ref(GROUP_BY)), PageFields::groupBy),
@@ -131,7 +131,9 @@ public final class PageFields {
               "Keeps the best hits for each value of a field; k counts groups")
           .field(
               "highlight",
-              Type.of(anyForm(Types.BOOL.schema(), ref(HIGHLIGHT)), PageFields::highlight),
+              Type.of(
+                  anyForm(Types.BOOL.schema(), PATHS.schema(), ref(HIGHLIGHT)),
+                  PageFields::highlight),
               (tree, highlight) -> highlight.ifPresent(tree::setHighlight),
               "Adds the passages in which the words occur");
 
@@ -207,7 +209,9 @@ public final class PageFields {
   private static SortKey sortKey(JsonIn in, Bodies bodies) {
     var key = SortKey.newBuilder();
     if (in.isText()) {
-      sortBy(key, PATH.json().read(in, bodies));
+      String text = in.text();
+      boolean descending = text.startsWith("-");
+      sortBy(key.setDescending(descending), path(text.substring(descending ? 1 : 0), in.path()));
     } else {
       SORT_KEY.read(in, bodies, key);
     }
@@ -230,6 +234,10 @@ public final class PageFields {
   private static Optional<Highlight> highlight(JsonIn in, Bodies bodies) {
     if (in.isObject()) {
       return Optional.of(HIGHLIGHT.read(in, bodies, Highlight.newBuilder()).build());
+    }
+    if (in.isArray()) {
+      return Optional.of(
+          Highlight.newBuilder().addAllFields(PATHS.json().read(in, bodies)).build());
     }
     return in.bool() ? Optional.of(Highlight.getDefaultInstance()) : Optional.empty();
   }

@@ -4,7 +4,6 @@ import static io.vecraft.edge.body.Types.BOOL;
 import static io.vecraft.edge.body.Types.COLLECTION;
 import static io.vecraft.edge.body.Types.FILTER;
 import static io.vecraft.edge.body.Types.INCLUDE;
-import static io.vecraft.edge.body.Types.TEXT;
 import static io.vecraft.edge.body.Types.VECTOR;
 import static io.vecraft.edge.body.Types.number;
 import static io.vecraft.edge.body.Types.upTo;
@@ -17,6 +16,12 @@ import java.util.List;
 
 /** The body of a search. The hot path: the vector goes from the body into the query directly. */
 public final class SearchBody {
+  /** A text that may be blank, as that of an empty search box is. */
+  private static final Type<String> WORDS =
+      Type.ofText(
+          Schemas.of("type", "string", "maxLength", Limit.TEXT_BYTES),
+          (text, checks, path) -> text.isBlank() ? "" : checks.text(text, path));
+
   public static final Table<SearchParams> TABLE =
       new Table<SearchParams>("SearchRequest")
           .about("At least one of vector and text; both need a collection with text fields")
@@ -50,7 +55,7 @@ public final class SearchBody {
               "Where to search; when absent, the collection of the path, or else default")
           .field(
               "text",
-              TEXT,
+              WORDS,
               SearchParams::text,
               "The query, for the collection's text fields and its embedding")
           .take(ReadFields.TABLE, p -> p.read, "as_of")

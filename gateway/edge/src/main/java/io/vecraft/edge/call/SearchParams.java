@@ -63,6 +63,10 @@ public final class SearchParams {
     return page != null || sparse.isPresent() || !using.isEmpty();
   }
 
+  boolean hasBlankText() {
+    return text.isPresent() && text.get().isBlank();
+  }
+
   /** The most hits of one query. */
   long hits() {
     return page == null ? options.getK() : BatchLimits.hits(options.getK(), page);

@@ -52,6 +52,10 @@ enum SearchSources {
                       : "the mode " + search.mode + " has no words to search"),
           search.mode.isEmpty() ? textField : "mode");
     }
+    if (!hasVector && search.hasBlankText()) {
+      // It has no embedding either, and so matches nothing.
+      return TEXT;
+    }
     boolean vectorKnown = hasVector || !collection.getEmbeddingJson().isEmpty();
     if (search.mode.equals(HYBRID.mode) || (search.mode.isEmpty() && vectorKnown)) {
       return HYBRID;

@@ -119,6 +119,9 @@ public final class Searches {
     }
 
     private float[] embedded() {
+      if (params.hasBlankText()) {
+        throw Checks.invalid("the text is empty", "text");
+      }
       try {
         List<String> text = List.of(params.text.orElseThrow());
         return texts.embedQueries(call, params.collection, text, "text")[0];

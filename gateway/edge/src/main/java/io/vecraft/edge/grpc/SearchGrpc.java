@@ -108,7 +108,7 @@ final class SearchGrpc extends VectorSearchServiceGrpc.VectorSearchServiceImplBa
           checks.vector(Convert.floats(request.getVectorCount(), request::getVector), "vector"));
     }
     if (!request.getText().isEmpty()) {
-      params.text(checks.text(request.getText(), "text"));
+      TABLE.set("text", request.getText(), checks, params);
     }
     if (request.getK() != 0) {
       TABLE.set("k", request.getK(), checks, params);

@@ -212,6 +212,11 @@ public final class JsonIn implements AutoCloseable {
     return token != null && token.isNumeric();
   }
 
+  /** Whether the reader stands on an array. */
+  public boolean isArray() {
+    return parser.currentToken() == JsonToken.START_ARRAY;
+  }
+
   /** Whether the reader stands on an object. */
   public boolean isObject() {
     return parser.currentToken() == JsonToken.START_OBJECT;

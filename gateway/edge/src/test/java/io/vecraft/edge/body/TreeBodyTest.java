@@ -94,6 +94,8 @@ class TreeBodyTest {
           'facets': ['a']                   | 'facets': {'a': {'limit': 10, 'scope': 'matches'}}
           'order_by': 'a.b'                 | 'order_by': [{'field': 'a.b', 'direction': 'asc'}]
           'order_by': {'field': 'a'}        | 'order_by': ['a']
+          'order_by': ['-a']                | 'order_by': {'field': 'a', 'direction': 'desc'}
+          'highlight': ['a']                | 'highlight': {'fields': ['a']}
           'group_by': 'a'                   | 'group_by': {'field': 'a', 'size': 1}
           'highlight': true                 | 'highlight': {}
           'highlight': false, 'offset': 1   | 'offset': 1

@@ -159,6 +159,12 @@ class QueryApiTest {
   }
 
   @Test
+  void anEmptyTextFindsNothingWhereWordsAreSearched() {
+    assertThat(ids(post("notes/search", "{'text': ' '}"))).isEmpty();
+    assertThat(ids(post("shop/search", "{'text': '', 'vector': [1, 0]}"))).isEqualTo("a b c");
+  }
+
+  @Test
   void distanceAndThresholdReferToTheVectorInAHybridSearch() {
     Map<String, SearchHit> hits =
         client.search("shop", Search.hybrid("coat gift", 1, 0).scoreThreshold(0.9)).hits().stream()
@@ -289,6 +295,7 @@ class QueryApiTest {
           shop/search       | 'text': 'a', 'mode': 'hybrid'                    | text
           shop/search       | 'vector': [1, 0], 'mode': 'text'                 | text
           shop/search       | 'vector': [1, 0], 'using': 'none'                | using
+          embedded/search   | 'text': ' '                                      | text
           embedded/search   | 'text': 'a', 'mode': 'text'                      | mode
           embedded/search   | 'text': 'a', 'vector': [1]                       | text
           shop/search/batch | 'vectors': [[1, 0], [1]], 'offset': 1            | vectors[1]
