@@ -64,7 +64,7 @@ class Server:
     ) -> tuple[int, Any]:
         """Status and decoded body of one call, which is made with the administrator's key unless ``headers`` has one."""
         content = None if body is None else json.dumps(body).encode()
-        sent = {"X-Api-Key": self.key, "Content-Type": "application/json"} | (headers or {})
+        sent = ({"X-Api-Key": self.key} if self.key else {}) | {"Content-Type": "application/json"} | (headers or {})
         connection = http.client.HTTPConnection(self._address, timeout=CALL_SECONDS)
         with contextlib.closing(connection):
             connection.request(method, path, content, sent)

@@ -224,6 +224,8 @@ def broken(before: list[str], now: list[str]) -> list[str]:
         for line in now
         if line.startswith(REQUIRED)
         and line not in had
-        and line.removeprefix(REQUIRED).rsplit(" needs ", 1)[0] in had
+        and (place := line.removeprefix(REQUIRED).rsplit(" needs ", 1)[0]) in had
+        # What was a list may now be an object too; only that form has the fields.
+        and place + "[]" not in had
     ]
     return missing + demanded

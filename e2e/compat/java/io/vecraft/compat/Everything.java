@@ -11,10 +11,10 @@ public final class Everything {
 
   public static void main(String[] arguments) {
     try (VecraftClient client = VecraftClient.builder().endpoint(arguments[0]).build()) {
-      assertThat(client.listCollections())
+      assertThat(client.collections())
           .extracting(CollectionInfo::name)
           .contains("only-texts", "with-everything", "Any Name, \u00e4");
-      assertThat(client.getCollection("only-texts").dimension()).isZero();
+      assertThat(client.collection("only-texts").dimension()).isZero();
       assertThat(client.get("with-everything", "all").vector()).containsExactly(1, 0);
       assertThat(client.get("with-everything", "none").vector()).isEmpty();
     }
