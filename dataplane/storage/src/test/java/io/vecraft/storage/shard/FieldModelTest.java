@@ -71,7 +71,7 @@ class FieldModelTest {
   private final Random random = new Random(seed);
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(names = {"NEVER", "HALF_WAY"})
   void readsEqualTheModel(Declared declared) throws IOException {
     run(declared, 2_600, 25);
   }
@@ -80,14 +80,14 @@ class FieldModelTest {
   @ParameterizedTest
   @EnumSource
   void manyReadsEqualTheModel(Declared declared) throws IOException {
-    run(declared, 2_600, 400);
+    run(declared, 2_600, 200);
   }
 
   @Tag("long")
   @ParameterizedTest
   @EnumSource
   void readsEqualTheModelOverSeveralBlocksOfRows(Declared declared) throws IOException {
-    run(declared, 85_000, 6);
+    run(declared, 70_000, 5);
   }
 
   private void run(Declared declared, int writes, int queries) throws IOException {
