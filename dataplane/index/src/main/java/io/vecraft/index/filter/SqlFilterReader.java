@@ -10,7 +10,9 @@ import io.vecraft.index.filter.Filter.Words.Match;
 import io.vecraft.index.filter.grammar.FilterGrammarBaseVisitor;
 import io.vecraft.index.filter.grammar.FilterGrammarLexer;
 import io.vecraft.index.filter.grammar.FilterGrammarParser;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BiFunction;
@@ -46,13 +48,15 @@ final class SqlFilterReader extends FilterGrammarBaseVisitor<Filter> {
   private static void checkNesting(List<Token> tokens) {
     int open = 0;
     int negations = 0;
+    Deque<Integer> outer = new ArrayDeque<>();
     for (Token token : tokens) {
       switch (token.getType()) {
         case FilterGrammarLexer.LEFT -> {
+          outer.push(open);
           open += 1 + negations;
           negations = 0;
         }
-        case FilterGrammarLexer.RIGHT -> open = Math.max(0, open - 1);
+        case FilterGrammarLexer.RIGHT -> open = outer.isEmpty() ? 0 : outer.pop();
         case FilterGrammarLexer.NOT -> negations++;
         default -> negations = 0;
       }

@@ -244,6 +244,7 @@ class FilterParserTest {
   void depthIsLimitedInBothForms() {
     assertThat(FilterParser.fromSql("(".repeat(31) + "a = 1" + ")".repeat(31))).isNotNull();
     assertThat(FilterParser.fromSql("NOT ".repeat(31) + "a = 1")).isNotNull();
+    assertThat(FilterParser.fromSql("NOT (a = 1) AND ".repeat(100) + "b")).isNotNull();
     for (String sql :
         List.of(
             "(".repeat(33) + "a = 1" + ")".repeat(33),
