@@ -12,6 +12,7 @@ import io.vecraft.journal.api.RequestParts;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.Append;
 import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.OpenShard;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.storage.read.Include;
@@ -45,11 +46,11 @@ final class FilterWriter {
   /** Operations in one record of the journal. */
   static final int CHUNK = 5_000;
 
-  /** Of the patches in one record; a cluster takes records of 16 MiB. */
+  /** Of the patches in one record; a local cluster takes records of 8 MiB. */
   private static final int CHUNK_BYTES = 4 << 20;
 
-  /** Patches of a text in one record: each may become an upsert of its whole record. */
-  private static final int TEXT_CHUNK = 12;
+  /** Patches of a text in one record: their records are read whole, in one answer. */
+  private static final int TEXT_CHUNK = 50;
 
   private final ClusterAccess cluster;
   private final Appender appender;
@@ -250,7 +251,7 @@ final class FilterWriter {
       ItemOperations made = operations.of(context, collection);
       if (embeds(patch)) {
         return patch.texts().prepare(collection.getDefinition().getName(), patches).stream()
-            .map(item -> made.alone(item, "vectors[0]"))
+            .map(item -> made.alone(asPatch(item), "vectors[0]"))
             .toList();
       }
       // All share the checked metadata of the first.
@@ -310,6 +311,19 @@ final class FilterWriter {
       collection.getPlacementsList().forEach(p -> partitions.add(p.getPartition()));
       return partitions;
     }
+  }
+
+  /** An upsert that gives a patched record its new vector, without the rest of the record. */
+  private static WriteItem asPatch(WriteItem item) {
+    if (!(item instanceof WriteItem.Pinned(WriteItem.Patch asked, WriteItem.Upsert whole))) {
+      return item;
+    }
+    ByteString vector = ByteString.copyFrom(Operations.littleEndian(whole.vector()));
+    return new WriteItem.Patch(
+        asked.id(),
+        asked.metadata(),
+        whole.condition(),
+        List.of(NamedVector.newBuilder().setDense(vector).build()));
   }
 
   private static boolean isMoved(Outcome outcome) {

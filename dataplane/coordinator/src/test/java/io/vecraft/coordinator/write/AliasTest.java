@@ -20,7 +20,10 @@ import io.vecraft.coordinator.read.ScrollRequestSpec;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.CatalogSource;
+import io.vecraft.journal.catalog.CollectionHistory;
+import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.AliasAction;
+import io.vecraft.proto.journal.Record;
 import io.vecraft.storage.read.Include;
 import java.nio.file.Path;
 import java.util.List;
@@ -243,6 +246,21 @@ class AliasTest {
     f.cluster.admin.drop(f.next(), Optional.empty(), "swapped-1");
     assertThat(f.cluster.admin.aliases()).doesNotContainKey("swapped");
     f.create(definition("swapped", 1));
+  }
+
+  @Test
+  void theHistoryOfCollectionsNamesBothSidesOfAMove() {
+    pair("told");
+    change(set("told", "told-2"));
+    var history = new CollectionHistory();
+    List<CollectionHistory.Event> last = List.of();
+
+    for (Record record : f.cluster.lineage.records(Partitions.SYSTEM, 1, 10_000).getRecordsList()) {
+      last = history.add(record);
+    }
+
+    assertThat(last.stream().map(event -> event.kind() + " " + event.detail()))
+        .containsExactly("change_aliases has no alias", "change_aliases has told");
   }
 
   @Test

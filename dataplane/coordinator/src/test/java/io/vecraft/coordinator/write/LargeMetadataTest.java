@@ -17,6 +17,7 @@ import io.vecraft.coordinator.read.QueryCoordinator;
 import io.vecraft.coordinator.read.ScrollRequestSpec;
 import io.vecraft.coordinator.read.SearchRequestSpec;
 import io.vecraft.journal.api.FeatureLevels;
+import io.vecraft.proto.journal.AliasAction;
 import io.vecraft.proto.storage.SearchOptions;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.SearchSpec;
@@ -51,6 +52,9 @@ class LargeMetadataTest {
       assertThat(refused.outcome()).isEqualTo(ItemResult.Outcome.CONFLICT);
       assertThat(f.patch("docs", "a", "{'c':1}").outcome()).isEqualTo(ItemResult.Outcome.UPDATED);
       assertRefused(ErrorCode.CONFLICT, "", () -> f.upsert("docs", record("b", of("a", 70_000))));
+      var alias = List.of(AliasAction.newBuilder().setAlias("x").setCollection("docs").build());
+      assertRefused(
+          ErrorCode.CONFLICT, "actions", () -> f.cluster.admin.changeAliases(f.next(), alias));
       String text = "y".repeat(10_000);
       f.upsert(
           "docs",

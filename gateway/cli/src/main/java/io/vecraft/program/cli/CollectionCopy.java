@@ -22,7 +22,10 @@ import java.util.UUID;
  */
 final class CollectionCopy {
   private static final int BATCH = 500;
-  private static final int BATCH_BYTES = 8 << 20;
+
+  /** With the record that reaches it, a batch stays below the 8 MiB of a local cluster. */
+  private static final int BATCH_BYTES = 4 << 20;
+
   private static final int CONCURRENCY = 4;
   private static final byte[] START = "{\"vectors\":[".getBytes(StandardCharsets.UTF_8);
   private static final byte[] END = "]}".getBytes(StandardCharsets.UTF_8);

@@ -172,7 +172,7 @@ class WritesApiTest {
     ok("PUT notes", "{'embedding':{'provider':'hashing'},'dimension':64,'shards':1}");
     set("texts", "notes");
     String records =
-        IntStream.range(0, 15)
+        IntStream.range(0, 55)
             .mapToObj(i -> "{'id':'r%d','text':'secret %d','metadata':{'n':1}}".formatted(i, i))
             .collect(Collectors.joining(","));
     String own =
@@ -185,10 +185,10 @@ class WritesApiTest {
 
     JsonNode answer = ok("POST texts/vectors/patch", patch, "X-Request-Id: redact");
 
-    assertThat(answer.path("updated").asInt()).isEqualTo(16);
+    assertThat(answer.path("updated").asInt()).isEqualTo(56);
     assertThat(ok("POST texts/vectors/patch", patch, "X-Request-Id: redact")).isEqualTo(answer);
     JsonNode like = ok("GET texts/vectors/like", "", STRONG).path("vector");
-    for (int i = 0; i < 15; i++) {
+    for (int i = 0; i < 55; i += 9) {
       assertThat(ok("GET texts/vectors/r" + i, "", STRONG).path("vector")).isEqualTo(like);
     }
     assertThat(ok("GET texts/vectors/own", "", STRONG).path("vector").path(0).asInt()).isEqualTo(1);

@@ -54,8 +54,19 @@ record UndoRecords(RestClient api, String collection) {
     ObjectNode body = RestClient.object().put("as_of", Long.toString(stamp));
     ids.forEach(body.putArray("ids")::add);
     body.putArray("include").add("metadata").add("vector");
-    byte[] answer = api.bytes(RestClient.Call.of("POST", path("get")).body(body));
     var states = new HashMap<String, State>();
+    byte[] answer;
+    try {
+      answer = api.bytes(RestClient.Call.of("POST", path("get")).body(body));
+    } catch (ApiException e) {
+      if (ids.size() == 1 || !e.code().equals("limit_exceeded")) {
+        throw e;
+      }
+      // The records are too large for one answer.
+      states.putAll(at(ids.subList(0, ids.size() / 2), stamp).existing());
+      states.putAll(at(ids.subList(ids.size() / 2, ids.size()), stamp).existing());
+      return new States(states);
+    }
     try {
       ScrollPage.read(answer, json -> add(json, answer, states));
     } catch (IOException e) {

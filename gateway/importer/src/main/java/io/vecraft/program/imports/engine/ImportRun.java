@@ -21,6 +21,8 @@ final class ImportRun {
   /** A batch is cut here whatever its number of records, well below what the server takes. */
   private static final int BATCH_BYTES = 8 << 20;
 
+  private static final int LARGE_BYTES = 64 << 10;
+
   private static final int LOCAL_MODEL_TEXTS = 64;
 
   /** A part of a refused request: {@code vectors[12].metadata.year}. */
@@ -153,7 +155,8 @@ final class ImportRun {
       ids.add(record.id(), record.place().number());
       Item item = new Item(record, UpsertBody.packed(record));
       items.put(record.id(), item);
-      bytes += item.json().length;
+      // Large records count twice, so that the last one keeps the batch below the bound.
+      bytes += item.json().length > LARGE_BYTES ? 2L * item.json().length : item.json().length;
       records++;
       texts += record.vector().isEmpty() ? 1 : 0;
     }
