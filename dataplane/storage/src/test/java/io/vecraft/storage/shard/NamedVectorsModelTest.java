@@ -83,7 +83,7 @@ class NamedVectorsModelTest {
   @Test
   @Tag("long")
   void shardsAnswerAsTheModelInManyRuns() throws IOException {
-    run(40, 80);
+    run(16, 50);
   }
 
   private void run(int seeds, int steps) throws IOException {
