@@ -39,9 +39,10 @@ final class Segments implements AutoCloseable {
   private static final double MERGED_ALIKE_BELOW_MIB = 0.02;
 
   /** Larger segments are final. This bounds the memory of a merge and the files of a checkpoint. */
-  private static final double MERGED_BELOW_MIB = 32;
+  private static final double MERGED_BELOW_MIB = 64;
 
-  private static final int MERGE_FACTOR = 6;
+  /** Low, because a query looks up each term in each segment, and merges run in the background. */
+  private static final int MERGE_FACTOR = 3;
 
   /** The heap that the buffers of all indexes of the process take, and may take. */
   private static final AtomicLong BUFFERED = new AtomicLong();
