@@ -107,7 +107,7 @@ final class QuickstartCommand implements Callable<Integer> {
   private void run(URI server, Path home, Optional<Path> ownData) throws IOException {
     Optional<String> key = Optional.ofNullable(System.getenv("VECRAFT_API_KEY"));
     try (RestClient api =
-        new RestClient(server, key, Duration.ofSeconds(30), Duration.ofSeconds(20))) {
+        new RestClient(server, key, Duration.ofMinutes(2), Duration.ofSeconds(20))) {
       step("Create a collection that searches by words and by meaning");
       new QuickstartCollection(api, out, CHUNKS).prepare(!noModel, ownData);
       ObjectNode notes = RestClient.object();

@@ -30,6 +30,21 @@ class LocalClusterTest {
   }
 
   @Test
+  void onlyGatewaysGetTheModelsAndAClusterWithoutAnyKeepsItsFormerFile() throws IOException {
+    var with = new ClusterShape(1, 1, 1, 2, 0, 1, 0, 1, 0, "64m", 1_000, false, List.of("a/b"));
+    LocalCluster.create(directory, with, PRINTS_ITS_VARIABLES, Path.of("etcd"));
+    assertThat(LocalCluster.find(directory).orElseThrow().processes())
+        .filteredOn(process -> process.command().contains("--model=a/b"))
+        .extracting(LocalProcess::role)
+        .containsExactly("gateway", "gateway");
+
+    var without = new ClusterShape(1, 1, 1, 1, 0, 1, 0, 1, 0, "64m", 1_000, false, List.of());
+    LocalCluster.create(directory, without, PRINTS_ITS_VARIABLES, Path.of("etcd"));
+    assertThat(directory.resolve("cluster.json")).content().doesNotContain("\"models\"");
+    assertThat(LocalCluster.find(directory).orElseThrow().models()).isEmpty();
+  }
+
+  @Test
   void aPlaceWithAKeyIsRefusedAndNotStored() {
     var variables = new ArchiveVariables(directory);
     assertThatIllegalArgumentException()

@@ -24,9 +24,6 @@ import org.slf4j.LoggerFactory;
 public final class LocalModels implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LocalModels.class);
 
-  /** A request that waits for a model is answered so long before its deadline. */
-  private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-
   private final Map<String, ModelSource> named = new LinkedHashMap<>();
   private final Optional<AllowedModels> listed;
   private final HubSettings hub;
@@ -109,7 +106,7 @@ public final class LocalModels implements AutoCloseable {
       }
     }
     try {
-      return load.model.get(deadline.remainingNanos() - ANSWER_NANOS, TimeUnit.NANOSECONDS);
+      return load.model.get(answerBy(deadline).remainingNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException e) {
       throw error(
           name,
@@ -145,6 +142,11 @@ public final class LocalModels implements AutoCloseable {
                     name,
                     listed.isEmpty() ? "" : ", or run vecraft model allow " + name + " --data DIR",
                     named.isEmpty() ? "" : "; it allows " + String.join(", ", named.keySet()))));
+  }
+
+  /** Leaves a tenth of the time, so that the client gets a reason to retry and not a timeout. */
+  static Deadline answerBy(Deadline deadline) {
+    return new Deadline(deadline.nanos() - Math.max(0, deadline.remainingNanos()) / 10);
   }
 
   static VecraftException error(String name, ModelException failure) {

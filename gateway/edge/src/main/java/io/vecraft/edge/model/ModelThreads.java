@@ -2,8 +2,6 @@ package io.vecraft.edge.model;
 
 import com.google.common.base.Throwables;
 import io.vecraft.common.Deadline;
-import io.vecraft.common.error.ErrorCode;
-import io.vecraft.common.error.VecraftException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -66,12 +64,17 @@ final class ModelThreads implements AutoCloseable {
   Turn turn(boolean query, int texts, Deadline deadline) {
     boolean small = texts <= FEW_TEXTS;
     long rank = calls.incrementAndGet() + (small ? Long.MIN_VALUE : 0);
-    return new Turn(query && small ? queries : documents, rank, texts, deadline);
+    return new Turn(query && small ? queries : documents, rank, deadline);
   }
 
-  record Turn(ThreadPoolExecutor pool, long rank, int texts, Deadline deadline) {
-    /** Runs the parts of a step in parallel and waits; at a failure the others are dropped. */
-    void run(List<Runnable> parts) {
+  record Turn(ThreadPoolExecutor pool, long rank, Deadline deadline) {
+    /**
+     * Runs the parts of a step in parallel and waits. At a failure or the deadline, those that have
+     * not begun are dropped.
+     *
+     * @return false if the deadline has passed
+     */
+    boolean run(List<Runnable> parts) {
       var tasks = new ArrayList<Task>(parts.size());
       try {
         for (Runnable part : parts) {
@@ -81,11 +84,9 @@ final class ModelThreads implements AutoCloseable {
         for (Task task : tasks) {
           task.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
         }
+        return true;
       } catch (TimeoutException e) {
-        throw new VecraftException(
-            ErrorCode.DEADLINE_EXCEEDED,
-            "the deadline passed while the model embedded %d texts: send fewer at a time, or allow more time"
-                .formatted(texts));
+        return false;
       } catch (ExecutionException e) {
         Throwables.throwIfUnchecked(Throwables.getRootCause(e));
         throw new IllegalStateException(e);

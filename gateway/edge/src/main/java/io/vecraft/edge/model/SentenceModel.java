@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.stream.IntStream;
 
 /** A loaded model, which embeds texts as sentence-transformers does. Safe for many threads. */
@@ -22,6 +23,7 @@ public final class SentenceModel {
   private final String digest;
   private final Tokenizer tokenizer;
   private final OnnxGraph graph;
+  private final UnfinishedCalls unfinished = new UnfinishedCalls();
 
   SentenceModel(String name, ModelFiles files, ModelThreads threads) {
     this.name = name;
@@ -83,23 +85,37 @@ public final class SentenceModel {
    * Embeds texts. Those of similar length share a batch, which saves the work on padding. Blocks.
    *
    * @param query whether they are queries, not documents
+   * @throws io.vecraft.common.error.VecraftException {@code embedding_unavailable} shortly before
+   *     the deadline; the same call then continues with the texts that are left
    */
   public Vectors embed(List<String> texts, ModelOptions options, boolean query, Deadline deadline) {
-    ModelThreads.Turn turn = threads.turn(query, texts.size(), deadline);
+    ModelThreads.Turn turn = threads.turn(query, texts.size(), LocalModels.answerBy(deadline));
     String prefix = query ? options.queryPrefix() : options.documentPrefix();
     var tokens = new Tokenizer.Tokens[texts.size()];
-    float[][] vectors = new float[texts.size()][];
+    var vectors = new AtomicReferenceArray<float[]>(texts.size());
     try {
-      turn.run(tokenizing(texts, prefix, options.maxTokens(), tokens));
-      turn.run(
-          batches(tokens).stream()
+      if (!turn.run(tokenizing(texts, prefix, options.maxTokens(), tokens))) {
+        throw late(0, texts.size());
+      }
+      List<Integer> open = unfinished.resume(tokens, options, vectors);
+      if (!turn.run(
+          batches(open, tokens).stream()
               .<Runnable>map(batch -> () -> run(batch, tokens, options, vectors))
-              .toList());
+              .toList())) {
+        throw late(unfinished.keep(tokens, options, vectors), texts.size());
+      }
     } catch (ModelException e) {
       throw LocalModels.error(name, e);
     }
     return new Vectors(
-        vectors, IntStream.range(0, tokens.length).filter(i -> tokens[i].cut()).findFirst());
+        IntStream.range(0, tokens.length).mapToObj(vectors::get).toArray(float[][]::new),
+        IntStream.range(0, tokens.length).filter(i -> tokens[i].cut()).findFirst());
+  }
+
+  private static ModelException late(int done, int texts) {
+    return ModelException.temporary(
+        "the time ran out after %d of %d texts: repeat the request, which continues there, or send fewer at a time"
+            .formatted(done, texts));
   }
 
   private List<Runnable> tokenizing(
@@ -119,12 +135,9 @@ public final class SentenceModel {
   }
 
   /** The positions of the texts of each batch, the longest texts first. */
-  static List<List<Integer>> batches(Tokenizer.Tokens[] tokens) {
+  private static List<List<Integer>> batches(List<Integer> open, Tokenizer.Tokens[] tokens) {
     List<Integer> order =
-        IntStream.range(0, tokens.length)
-            .boxed()
-            .sorted(Comparator.comparingInt(i -> -tokens[i].ids().length))
-            .toList();
+        open.stream().sorted(Comparator.comparingInt(i -> -tokens[i].ids().length)).toList();
     var batches = new ArrayList<List<Integer>>();
     for (int from = 0; from < order.size(); ) {
       int width = Math.max(1, tokens[order.get(from)].ids().length);
@@ -141,11 +154,14 @@ public final class SentenceModel {
   }
 
   private void run(
-      List<Integer> batch, Tokenizer.Tokens[] tokens, ModelOptions options, float[][] into) {
+      List<Integer> batch,
+      Tokenizer.Tokens[] tokens,
+      ModelOptions options,
+      AtomicReferenceArray<float[]> into) {
     float[][] made =
         graph.run(batch.stream().map(i -> tokens[i].ids()).toList(), options.pooling());
     for (int i = 0; i < made.length; i++) {
-      into[batch.get(i)] = options.normalize() ? normalized(made[i]) : made[i];
+      into.set(batch.get(i), options.normalize() ? normalized(made[i]) : made[i]);
     }
   }
 

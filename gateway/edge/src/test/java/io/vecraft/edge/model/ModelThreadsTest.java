@@ -1,7 +1,6 @@
 package io.vecraft.edge.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.vecraft.common.Deadline;
@@ -42,8 +41,7 @@ class ModelThreadsTest {
       while (first.pool().getQueue().size() < 3) {
         Thread.yield();
       }
-      assertThatThrownBy(() -> threads.turn(false, 9, Deadline.afterMillis(1)).run(work("late")))
-          .hasMessageContaining("the deadline passed while the model embedded 9 texts");
+      assertThat(threads.turn(false, 9, Deadline.afterMillis(1)).run(work("late"))).isFalse();
 
       threads.turn(true, 1, deadline).run(work("query"));
       released.countDown();

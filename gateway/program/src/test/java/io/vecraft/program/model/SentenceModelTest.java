@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.within;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.vecraft.common.Deadline;
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
 import io.vecraft.edge.model.LocalModels;
 import io.vecraft.edge.model.ModelSource;
 import io.vecraft.edge.model.SentenceModel;
@@ -68,6 +70,30 @@ class SentenceModelTest {
               .sum();
       assertThat(cosine).as(texts[i]).isCloseTo(1, within(1e-4));
     }
+  }
+
+  @Test
+  void aCallWhoseTimeRunsOutContinuesWhenItIsRepeated() {
+    SentenceModel model = load(ModelSource.EXAMPLE);
+    List<String> texts = IntStream.range(0, 16).mapToObj(i -> i + " cat".repeat(250)).toList();
+    var finished = new ArrayList<Integer>();
+    float[][] vectors = null;
+    // The time grows until a batch fits. No attempt may then report fewer texts than before.
+    for (long ms = 1; vectors == null; ) {
+      try {
+        vectors = model.embed(texts, model.defaults(), false, Deadline.afterMillis(ms)).vectors();
+      } catch (VecraftException e) {
+        assertThat(e.code()).isEqualTo(ErrorCode.EMBEDDING_UNAVAILABLE);
+        int done = Integer.parseInt(e.reason().replaceAll(".* after (\\d+) of 16 texts.*", "$1"));
+        ms += finished.contains(done) || done == 0 ? 1 + ms / 4 : 0;
+        if (done > 0) {
+          finished.add(done);
+        }
+      }
+    }
+    assertThat(finished).isSorted();
+    assertThat(vectors[3])
+        .containsExactly(embed(model, false, texts.get(3)).vectors()[0], within(1e-5f));
   }
 
   @ParameterizedTest
