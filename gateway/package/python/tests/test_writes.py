@@ -40,11 +40,14 @@ def test_a_patch_by_filter_changes_what_matches(docs: vecraft.Collection) -> Non
     assert docs.patch_many({"all": 1}, filters={}).updated == 5
 
 
-def test_scrolls_and_histories_of_large_records_are_whole(docs: vecraft.Collection) -> None:
+def test_scrolls_and_histories_of_large_records_are_whole(
+    db: vecraft.Database, docs: vecraft.Collection
+) -> None:
     body = "x" * 1_000_000
     docs.upsert([{"id": i, "vector": [1, 0, 0, 0], "body": body} for i in range(20)])
     for n in range(19):
         docs.patch(0, {"n": n})
 
     assert [len(record.metadata["body"]) for record in docs.scroll()] == [len(body)] * 20
-    assert [v.metadata["n"] for v in docs.history("0", limit=19)] == list(reversed(range(19)))
+    versions = db.client.history(docs.name, "0", limit=19)
+    assert [v.metadata["n"] for v in versions] == list(reversed(range(19)))
