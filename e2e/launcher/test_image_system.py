@@ -43,6 +43,17 @@ def test_libraries_of_a_distributions_jdk_come_with_licences(tmp_path: Path) -> 
     assert list(licences.glob("zlib*"))
 
 
+def test_the_runtime_for_models_gets_what_it_is_linked_to(tmp_path: Path) -> None:
+    library = tmp_path / "libmodel.so"
+    linking = ["cc", "-shared", "-xc", "/dev/null", "-Wl,--no-as-needed", "-l:libz.so.1"]
+    subprocess.run([*linking, "-o", library], check=True)
+    root = tmp_path / "root"
+    for folder in ("bin", "lib"):
+        (root / "opt/java" / folder).mkdir(parents=True)
+    subprocess.run([SYSTEM, root, library], check=True)
+    assert list(root.rglob("libz.so.1"))
+
+
 def test_a_missing_library_stops_the_build(tmp_path: Path) -> None:
     library = tmp_path / "libelsewhere.so"
     subprocess.run(["cc", "-shared", "-xc", "/dev/null", "-o", library], check=True)

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -46,7 +47,18 @@ final class QuickstartCommand implements Callable<Integer> {
   private static final String NOTES = "notes";
   private static final String QUESTION = "how does a strong read see every write";
   private static final String OTHER_WORDS = "I erased something by accident and want it back";
-  private static final int BATCH = 64;
+  private static final int BATCH = 32;
+
+  /** The guide for users. With the references, a model would take a minute on two cores. */
+  private static final Pattern PAGES =
+      Pattern.compile(
+          "README\\.md|docs/(getting-started|collections|writing|search|models|consistency|recovery)\\.md");
+
+  /** On a busy machine a model needs several attempts for a batch, each of which gets further. */
+  private static final Duration INDEX_PATIENCE = Duration.ofMinutes(10);
+
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Path LAUNCHER =
       Path.of(System.getProperty("vecraft.launcher", "vecraft")).toAbsolutePath();
 
@@ -106,16 +118,17 @@ final class QuickstartCommand implements Callable<Integer> {
 
   private void run(URI server, Path home, Optional<Path> ownData) throws IOException {
     Optional<String> key = Optional.ofNullable(System.getenv("VECRAFT_API_KEY"));
-    try (RestClient api =
-        new RestClient(server, key, Duration.ofMinutes(2), Duration.ofSeconds(20))) {
+    try (RestClient api = new RestClient(server, key, TIMEOUT, PATIENCE)) {
       step("Create a collection that searches by words and by meaning");
       new QuickstartCollection(api, out, CHUNKS).prepare(!noModel, ownData);
       ObjectNode notes = RestClient.object();
       notes.putObject("embedding").put("provider", "hashing");
       api.send(RestClient.Call.of("PUT", RestClient.path(NOTES)).body(notes));
       Set<String> warnings = ConcurrentHashMap.newKeySet();
-      api.onWarning(warnings::add);
-      index(api, home);
+      try (RestClient patient = new RestClient(server, key, TIMEOUT, INDEX_PATIENCE)) {
+        patient.onWarning(warnings::add);
+        index(patient, home);
+      }
       warnings.forEach(warning -> out.line("Note: %s.", warning));
       show(api);
     }
@@ -143,8 +156,9 @@ final class QuickstartCommand implements Callable<Integer> {
   }
 
   private void index(RestClient api, Path home) throws IOException {
-    List<RepositoryTexts.Piece> pieces = RepositoryTexts.read(home);
-    step("Index " + pieces.size() + " chunks of the documentation in " + home);
+    List<RepositoryTexts.Piece> pieces =
+        RepositoryTexts.read(home).stream().filter(p -> PAGES.matcher(p.path()).matches()).toList();
+    step("Index " + pieces.size() + " chunks of the guide for users in " + home);
     long began = System.nanoTime();
     String run = UUID.randomUUID().toString();
     try (Progress progress = Progress.onStandardError("chunks", OptionalLong.of(pieces.size()));
