@@ -75,7 +75,7 @@ def test_a_definition_is_described_and_changed(make: Make) -> None:
         ({"embedding": "hashing", "text_fields": ["text"]}, {}),
     ],
 )
-def test_the_text_of_a_record_is_kept(
+def test_the_text_of_a_record_is_kept_and_found(
     make: Make, definition: dict[str, Any], more: dict[str, Any]
 ) -> None:
     notes = make(**definition)
@@ -85,7 +85,10 @@ def test_the_text_of_a_record_is_kept(
     assert first.metadata == {"text": 'red "shoes" \N{GRINNING FACE}', "year": 2024}
     assert second.metadata == {"text": "blue hat"}
     assert (first.vector is None) == (not definition)
+    assert [hit.id for hit in notes.search("shoe", mode="text")] == ["1"]
     notes.patch(1, {"text": "blue hat"})
+    assert [hit.id for hit in notes.search("shoe hats", mode="text")] == ["1", "2"]
+    assert not notes.search("shoe", mode="text")
     assert notes.get(1).vector == second.vector
     if not more:
         notes.upsert({"id": 3, "vectors": {}})
@@ -174,6 +177,7 @@ def test_a_name_is_text_everywhere(make: Make, db: vecraft.Database, name: str) 
     assert name in [collection.name for collection in db.collections()]
     assert (docs.search([1, 0])[0].id, docs.get("b").id, docs.count()) == ("a", "b", 2)
     assert len(docs.search([[1, 0], [0, 1]])) == 2
+    assert [hit.id for hit in docs.query({"nearest": {"vector": [0, 1]}}, k=1)] == ["b"]
     other = make(name.swapcase() + "2", dimension=2)
     key = db.client.create_key("reader", [f"read:{name}"])
     with VecraftClient(db.client._url.url, api_key=key.secret) as reader:
