@@ -91,7 +91,8 @@ final class ArchiveRepair {
   private void rebuild(ShardReplica replica, Opened opened, ReplicaGroup group) {
     replica.files().restored(opened.manifest());
     group.feed(replica);
-    if (replica.rebuild(opened.state(), group.replay())) {
+    CollectionState collection = group.withEarlierChanges(opened.collection());
+    if (replica.rebuild(opened.state(), collection, group.replay())) {
       notBefore.put(replica, System.nanoTime() + REBUILD_NANOS);
       LOG.warn(
           "shard {} of collection {} is rebuilt from the archive",

@@ -109,7 +109,7 @@ final class Replays implements AutoCloseable {
       PartitionMerge.Offsets from,
       long frontier,
       Catalog catalogThere) {
-    var target = new ReplicaGroup(partition, owner, takesNew);
+    var target = new ReplicaGroup(partition, owner, takesNew, catalogThere);
     var merge = new PartitionMerge(partition, from, catalogThere, frontier, target);
     target.attach(
         new PartitionReplay(
@@ -119,8 +119,7 @@ final class Replays implements AutoCloseable {
             merge,
             ReplaySettings.of(config.idleClose()),
             config.gate(),
-            new Hooks(target)),
-        catalogThere.stamp());
+            new Hooks(target)));
     return target;
   }
 

@@ -76,16 +76,31 @@ final class ReplicaGroup implements MergeTarget {
   /** Set once, by {@link #attach}. */
   private volatile Optional<PartitionReplay> replay = Optional.empty();
 
-  ReplicaGroup(int partition, Owner owner, boolean takesNew) {
+  /** The catalog at the place where the replay begins. */
+  private final Catalog first;
+
+  ReplicaGroup(int partition, Owner owner, boolean takesNew, Catalog first) {
+    this.first = first;
+    this.mergedStamp = first.stamp();
     this.partition = partition;
     this.owner = owner;
     this.takesNew = takesNew;
   }
 
-  /** Sets the replay that feeds the group; its catalog has that stamp. */
-  synchronized void attach(PartitionReplay feeding, long catalogStamp) {
+  /** Sets the replay that feeds the group. */
+  void attach(PartitionReplay feeding) {
     replay = Optional.of(feeding);
-    mergedStamp = catalogStamp;
+  }
+
+  /**
+   * The collection with the changes that the replay will not bring: the checkpoint of another node
+   * may be ahead of this node's catalog.
+   */
+  CollectionState withEarlierChanges(CollectionState collection) {
+    return first
+        .collection(collection.getId())
+        .filter(there -> there.getSchemaStamp() > collection.getSchemaStamp())
+        .orElse(collection);
   }
 
   /**

@@ -184,7 +184,7 @@ final class ReplicaLoader implements ReplicaGroup.Owner {
             opener.files(opened),
             node::damaged);
     replica.safePointState().window(ShardReplica.windowMs(opened.collection().getDefinition()));
-    replica.define(opened.collection());
+    replica.define(group.withEarlierChanges(opened.collection()));
     if (opened.problem().isEmpty()) {
       group.feed(replica);
     } else {

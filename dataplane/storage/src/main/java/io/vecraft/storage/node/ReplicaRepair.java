@@ -178,7 +178,8 @@ final class ReplicaRepair {
     // Fed before readers find the replay: a reader that waits for it applies on its own thread, and
     // what is applied before the shard is fed would be missing from it.
     separate.feed(replica);
-    if (replica.rebuild(opened.state(), separate.replay())) {
+    CollectionState collection = separate.withEarlierChanges(opened.collection());
+    if (replica.rebuild(opened.state(), collection, separate.replay())) {
       replays.keep(separate);
       separate.replay().start();
     } else {

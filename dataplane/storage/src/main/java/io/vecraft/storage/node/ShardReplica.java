@@ -43,8 +43,8 @@ import java.util.stream.IntStream;
 /**
  * A replica of a shard. While its stored blocks are damaged, or it is being rebuilt after that, it
  * answers {@code data_damaged} rather than anything else. Safe for concurrent use: the volatile
- * fields are read without a lock and written under the lock of this object, {@code schemaStamp} by
- * the replay alone.
+ * fields are read without a lock and written under the lock of this object, {@code defined} also
+ * by the replay that feeds it.
  *
  * <p>Invariant: the frontier that readers see never falls, though a rebuild replaces the state by
  * an older one.
@@ -70,7 +70,7 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
   private volatile ReplicaHealth health = ReplicaHealth.WHOLE;
   private volatile String damage = "";
   private volatile ErrorCode refusal = ErrorCode.DATA_DAMAGED;
-  private volatile long schemaStamp;
+  private volatile CollectionState defined = CollectionState.getDefaultInstance();
   private volatile boolean compacting;
   private volatile boolean diverged;
 
@@ -120,11 +120,15 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
 
   /** Takes a changed definition into use; an older one than it has is left alone. */
   void define(CollectionState collection) {
-    if (collection.getSchemaStamp() > schemaStamp) {
-      schemaStamp = collection.getSchemaStamp();
-      safePoint.window(windowMs(collection.getDefinition()));
-      mounted.state().define(ShardShape.of(collection.getDefinition()));
+    if (collection.getSchemaStamp() > defined.getSchemaStamp()) {
+      define(mounted.state(), collection);
     }
+  }
+
+  private void define(ShardState state, CollectionState collection) {
+    defined = collection;
+    safePoint.window(windowMs(collection.getDefinition()));
+    state.define(ShardShape.of(collection.getDefinition()));
   }
 
   /** Whether no state of it was found that the journal continues. */
@@ -302,8 +306,10 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
   /**
    * Puts an older state in the place of a damaged one, fed by a dedicated replay; false, and
    * nothing happens, when the replica was dropped meanwhile.
+   *
+   * @param collection not older than at the place where that replay begins
    */
-  synchronized boolean rebuild(ShardState older, PartitionReplay from) {
+  synchronized boolean rebuild(ShardState older, CollectionState collection, PartitionReplay from) {
     if (health == ReplicaHealth.DROPPED) {
       return false;
     }
@@ -311,10 +317,8 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
     // A state from a condensed archive shows no moment before the end of what is condensed.
     promised = Math.max(frontier(), older.compacted().stamp());
     MountedShard old = mounted;
-    // The text fields may have changed since it was opened, and no definition is applied twice.
-    if (!older.shape().textFields().equals(old.state().shape().textFields())) {
-      older.define(old.state().shape());
-    }
+    // No definition is applied twice, and a replica that nothing fed has missed some.
+    define(older, defined.getSchemaStamp() > collection.getSchemaStamp() ? defined : collection);
     base = older.appliedStamp();
     replay = from;
     mounted = new MountedShard(older);

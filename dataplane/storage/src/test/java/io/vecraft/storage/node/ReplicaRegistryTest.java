@@ -78,7 +78,7 @@ class ReplicaRegistryTest {
 
   @Test
   void catalogsAreMergedInTheirOrder() {
-    ReplicaGroup group = new ReplicaGroup(3, node.loader(), false);
+    ReplicaGroup group = new ReplicaGroup(3, node.loader(), false, Catalog.empty(journal.partitions));
     Catalog catalog = node.catalog();
     group.merged(catalog, PartitionMerge.Offsets.START);
     assertThatThrownBy(() -> group.merged(catalog, PartitionMerge.Offsets.START))

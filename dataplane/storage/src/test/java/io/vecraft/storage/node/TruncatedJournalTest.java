@@ -7,12 +7,14 @@ import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.proto.journal.AlterCollection;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.PartitionStatus;
 import io.vecraft.proto.journal.PlaceReplicas;
 import io.vecraft.proto.journal.ReplicaPlacement;
 import io.vecraft.proto.journal.ReplicaStage;
+import io.vecraft.proto.journal.TextField;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.replay.ReplayGate;
@@ -291,6 +293,26 @@ class TruncatedJournalTest {
     // On its own from here on.
     try (StorageNode node = open("node", List.of())) {
       same(node);
+    }
+  }
+
+  @Test
+  void aRestoredShardHasTheTextFieldThatWasAddedWhileItWasLost() {
+    checkpointAndCutWhileAway();
+    var peers = new CopyOnWriteArrayList<StorageNode>();
+    try (StorageNode node = open("node", peers)) {
+      var alter = AlterCollection.newBuilder().setCollectionId(collection.getId());
+      alter.setDefinition(
+          collection.getDefinition().toBuilder()
+              .putTextFields("t", TextField.getDefaultInstance()));
+      journal.append(
+          Partitions.SYSTEM, List.of(Operation.newBuilder().setAlterCollection(alter).build()));
+      checkpoint(steady);
+      peers.add(steady);
+      Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> tries(node));
+      assertThat(node.registry().all())
+          .hasSize(2)
+          .allSatisfy(r -> assertThat(r.state().shape().textFields()).containsOnlyKeys("t"));
     }
   }
 
