@@ -43,8 +43,8 @@ import java.util.stream.IntStream;
 /**
  * A replica of a shard. While its stored blocks are damaged, or it is being rebuilt after that, it
  * answers {@code data_damaged} rather than anything else. Safe for concurrent use: the volatile
- * fields are read without a lock and written under the lock of this object, {@code defined} also
- * by the replay that feeds it.
+ * fields are read without a lock and written under the lock of this object, {@code defined} also by
+ * the replay that feeds it.
  *
  * <p>Invariant: the frontier that readers see never falls, though a rebuild replaces the state by
  * an older one.

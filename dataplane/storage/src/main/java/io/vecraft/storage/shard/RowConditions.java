@@ -22,6 +22,7 @@ final class RowConditions implements FilterContext {
   private final ShardState state;
   private final long asOf;
   private final Deadline deadline;
+  private final String work;
   private final Map<Filter, RoaringBitmap> lookedUp = new IdentityHashMap<>(2);
   private long foundById;
 
@@ -29,6 +30,7 @@ final class RowConditions implements FilterContext {
     this.state = state;
     this.asOf = asOf;
     this.deadline = deadline;
+    this.work = "filtering shard " + state.id().shard();
   }
 
   @Override
@@ -36,7 +38,7 @@ final class RowConditions implements FilterContext {
     if (condition instanceof Filter.HasVector(String name)) {
       return Optional.of(state.hasVector(name));
     }
-    deadline.check("filtering shard " + state.id().shard());
+    deadline.check(work);
     Optional<RoaringBitmap> rows =
         switch (condition) {
           case Filter.Ids(List<String> ids) -> Optional.of(rowsOf(ids));
@@ -49,7 +51,12 @@ final class RowConditions implements FilterContext {
 
   @Override
   public Predicate<List<String>> byTexts(Filter.Words condition) {
-    return FilterWords.of(condition)::foundIn;
+    Words words = FilterWords.of(condition);
+    return texts -> {
+      // Each condition analyses up to a mebibyte, so a check every few rows comes minutes late.
+      deadline.check(work);
+      return words.foundIn(texts);
+    };
   }
 
   /** The rows that {@link #byRow} has found for a condition. */

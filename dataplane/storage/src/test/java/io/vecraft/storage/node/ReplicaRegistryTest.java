@@ -78,7 +78,8 @@ class ReplicaRegistryTest {
 
   @Test
   void catalogsAreMergedInTheirOrder() {
-    ReplicaGroup group = new ReplicaGroup(3, node.loader(), false, Catalog.empty(journal.partitions));
+    ReplicaGroup group =
+        new ReplicaGroup(3, node.loader(), false, Catalog.empty(journal.partitions));
     Catalog catalog = node.catalog();
     group.merged(catalog, PartitionMerge.Offsets.START);
     assertThatThrownBy(() -> group.merged(catalog, PartitionMerge.Offsets.START))

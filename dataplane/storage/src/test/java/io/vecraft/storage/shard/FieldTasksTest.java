@@ -133,6 +133,18 @@ class FieldTasksTest {
   }
 
   @Test
+  void noTextIsAnalysedAfterTheDeadline() {
+    try (FieldShard shard = shard(false)) {
+      var words = new Filter.Words(FieldPath.parse("tag"), Filter.Words.Match.ALL, "x");
+      var late = new RowConditions(shard.state(), 0, new Deadline(System.nanoTime() - 1));
+      assertThatThrownBy(() -> late.byTexts(words).test(List.of("x")))
+          .isInstanceOfSatisfying(
+              VecraftException.class,
+              e -> assertThat(e.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED));
+    }
+  }
+
+  @Test
   void anEmptyShardHasEmptyAnswers() {
     try (FieldShard shard = shard(true)) {
       assertThat(facet(shard)).isEqualTo(FacetCounts.newBuilder().setExact(true).build());
