@@ -19,7 +19,8 @@ import java.util.stream.Collectors;
 /**
  * Refuses what would make a storage node run out of memory or memory maps, before it is journaled:
  * every replica has to apply what the journal has, also after a restart, so the journal is too
- * late. Reads, deletes and retries of what the journal has are never refused here.
+ * late. Reads, deletes and retries of what the journal has are never refused here, except that a
+ * patch by filter stops between its chunks.
  *
  * <p>The figures are those that the nodes report; a node that reports none takes everything. Safe
  * for concurrent use.

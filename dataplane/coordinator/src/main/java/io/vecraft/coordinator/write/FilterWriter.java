@@ -225,6 +225,10 @@ final class FilterWriter {
       Set<Integer> shards = Set.of(shard.shard());
       for (int attempt = 1; ; attempt++) {
         List<Operation> chunk = operationsOf(records);
+        if (!written.isEmpty()) {
+          // A small request can add much data. As a part it does not pass for a retry of its mark.
+          capacity.check(context.part(part), chunk);
+        }
         int partition = collection.getPlacements(shard.shard()).getPartition();
         Outcome outcome = appender.append(partition, append(part, chunk), context.deadline());
         if (!isMoved(outcome) || MovedRetry.ends(attempt, collection, shards)) {

@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.index.filter.FilterParser;
+import io.vecraft.storage.read.ResourceUse;
+import io.vecraft.storage.read.ResourceUse.Resource;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +80,30 @@ class FilterPatchTest {
     assertThat(f.journalRecords() - before).isGreaterThan(3);
     assertThat(f.all("large").values().stream().filter(m -> m.startsWith("{'added'")).count())
         .isEqualTo(15);
+  }
+
+  @Test
+  void aPatchStopsWhenMemoryEndsAndARetryCompletesIt() {
+    f.create(definition("full", 1));
+    f.upsert(
+        "full",
+        IntStream.range(0, 8)
+            .mapToObj(i -> record("r" + i, "{'n':1}"))
+            .toArray(WriteItem.Upsert[]::new));
+    String large = "{'n':2,'added':'" + "x".repeat(1_000_000) + "'}";
+    f.before(
+        append -> append.getOperations(0).hasPatch(),
+        () -> f.cluster.resources = List.of(new ResourceUse(Resource.MEMORY, 90, 80, 100)));
+
+    try {
+      assertRefused(
+          ErrorCode.OUTCOME_UNKNOWN, "", () -> patch(request("fills"), "full", "n = 1", large));
+    } finally {
+      f.cluster.resources = List.of();
+    }
+
+    assertThat(f.all("full").values().stream().filter("{'n':1}"::equals).count()).isEqualTo(4);
+    assertThat(patch(request("fills"), "full", "n = 1", large).changed()).isEqualTo(8);
   }
 
   @Test
