@@ -216,6 +216,13 @@ class SearchDefinitionTest {
               () ->
                   cluster.admin.alter(
                       request("1"), Optional.empty(), "old", Alteration.of(parsed(TITLE))),
+              // A field text that is no keyword keeps the default text field away.
+              () ->
+                  cluster.admin.create(
+                      request("model"),
+                      parsed(
+                          "name: 'm' dimension: 2 schema {key: 'text' value: 'integer'}"
+                              + " embedding_json: '{\"provider\": \"onnx\"}'")),
               () -> cluster.admin.create(request("2"), parsed("name: 'notes'")),
               () -> cluster.admin.create(request("3"), parsed("name: 'My Notes' dimension: 2")),
               () ->

@@ -87,8 +87,11 @@ public final class FeatureLevels {
     if (!CollectionNames.isOfFirstLevel(definition.getName())) {
       return new Need(SEARCH, "the name \"" + definition.getName() + "\"", "name");
     }
-    return definition.getDimension() == 0
-        ? new Need(SEARCH, "a collection without a dimension", "dimension")
+    if (definition.getDimension() == 0) {
+      return new Need(SEARCH, "a collection without a dimension", "dimension");
+    }
+    return TextFields.hasLocalModel(definition)
+        ? new Need(SEARCH, "a local model", "embedding")
         : ofFields(definition);
   }
 

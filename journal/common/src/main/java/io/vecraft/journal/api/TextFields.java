@@ -17,7 +17,10 @@ public final class TextFields {
    * program does, so such a program keeps its scores.
    */
   public static boolean areImplied(CollectionDefinition definition) {
-    return definition.getDimension() == 0
-        || LOCAL_MODEL.matcher(definition.getEmbeddingJson()).find();
+    return definition.getDimension() == 0 || hasLocalModel(definition);
+  }
+
+  static boolean hasLocalModel(CollectionDefinition definition) {
+    return LOCAL_MODEL.matcher(definition.getEmbeddingJson()).find();
   }
 }
