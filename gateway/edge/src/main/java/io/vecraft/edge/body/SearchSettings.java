@@ -91,7 +91,10 @@ public final class SearchSettings {
               byName(TEXT_FIELD, TEXT_FIELDS_MAX),
               (in, bodies) ->
                   entries(
-                      in, bodies, (i, b) -> TEXT_FIELD.read(i, b, TextField.newBuilder()).build()))
+                      in,
+                      bodies,
+                      TEXT_FIELDS_MAX,
+                      (i, b) -> TEXT_FIELD.read(i, b, TextField.newBuilder()).build()))
           .named("TextFields");
 
   static final Type<Map<String, VectorDefinition>> VECTORS =
@@ -101,6 +104,7 @@ public final class SearchSettings {
                   entries(
                       in,
                       bodies,
+                      VECTORS_MAX,
                       (i, b) -> VECTOR.read(i, b, VectorDefinition.newBuilder()).build()))
           .named("VectorDefinitions");
 
@@ -138,16 +142,16 @@ public final class SearchSettings {
     return Schemas.of("type", "object", "additionalProperties", ref(table), "maxProperties", most);
   }
 
-  private static <V> Map<String, V> entries(JsonIn in, Bodies bodies, Type.Reader<V> entry) {
+  private static <V> Map<String, V> entries(
+      JsonIn in, Bodies bodies, int most, Type.Reader<V> entry) {
     var entries = new LinkedHashMap<String, V>();
-    in.openObject();
-    while (in.name()) {
-      String name = in.currentName();
-      in.value();
-      if (entries.put(name, entry.read(in, bodies)) != null) {
-        throw Checks.invalid("the name appears more than once", in.path());
-      }
-    }
+    Runnable one =
+        () -> {
+          if (entries.put(in.currentName(), entry.read(in, bodies)) != null) {
+            throw Checks.invalid("the name appears more than once", in.path());
+          }
+        };
+    Shapes.eachMember(in, most, "entries", one);
     return entries;
   }
 }
