@@ -71,15 +71,44 @@ spec:
                     minLength: 1
                     type: "string"
                   model:
-                    description: "Name of the model at the service."
+                    description: "Name of the model at the service, or one of spec.gateway.models\
+                      \ of the cluster."
                     maxLength: 256
                     minLength: 1
                     type: "string"
+                  options:
+                    description: "Settings of an ONNX model in place of those of its\
+                      \ files."
+                    properties:
+                      documentPrefix:
+                        description: "Is put before the text of each record."
+                        maxLength: 2048
+                        type: "string"
+                      maxTokens:
+                        description: "Tokens after which a text is cut."
+                        minimum: 1.0
+                        type: "integer"
+                      normalize:
+                        description: "Whether vectors get the length 1."
+                        type: "boolean"
+                      pooling:
+                        description: "How the vectors of tokens become one: mean,\
+                          \ cls, max, last or model."
+                        maxLength: 8
+                        pattern: "^(mean|cls|max|last|model)$"
+                        type: "string"
+                      queryPrefix:
+                        description: "Is put before each query."
+                        maxLength: 2048
+                        type: "string"
+                    type: "object"
                   provider:
                     description: "Hashing, which is built in and compares words and\
-                      \ parts of words, or OpenAI: a service with the OpenAI API."
+                      \ parts of words; OpenAI, a service with the OpenAI API; or\
+                      \ ONNX, a model that runs in the gateways."
                     enum:
                     - "Hashing"
+                    - "ONNX"
                     - "OpenAI"
                     type: "string"
                   sendDimension:
@@ -104,6 +133,12 @@ spec:
                     \ omit url, model, apiKey and sendDimension, or use OpenAI"
                   rule: "self.provider != 'Hashing' || !(has(self.url) || has(self.model)\
                     \ || has(self.apiKey) || self.sendDimension)"
+                - message: "the provider ONNX needs model, and calls no service: omit\
+                    \ url, apiKey and sendDimension"
+                  rule: "self.provider != 'ONNX' || (has(self.model) && !(has(self.url)\
+                    \ || has(self.apiKey) || self.sendDimension))"
+                - message: "only the provider ONNX has options"
+                  rule: "self.provider == 'ONNX' || !has(self.options)"
                 - message: "url is http:// or https://, a host, and where needed a\
                     \ port and a path, without user, query, fragment, '%', '..' or\
                     \ '//'"
@@ -691,14 +726,54 @@ spec:
                       rule: "has(self.storageClass) == has(oldSelf.storageClass) &&\
                         \ (!has(self.storageClass) || self.storageClass == oldSelf.storageClass)"
                 type: "object"
+              textFields:
+                additionalProperties:
+                  properties:
+                    language:
+                      description: "Language of stems and stop words, or none; english\
+                        \ when absent."
+                      type: "string"
+                    weight:
+                      description: "Multiplies the field's part of a score; 1 when\
+                        \ absent."
+                      exclusiveMinimum: true
+                      maximum: 1000000.0
+                      minimum: 0.0
+                      type: "number"
+                  type: "object"
+                description: "Fields of the metadata that are searched by their words.\
+                  \ When absent, a new collection without vector or with a local model\
+                  \ gets the field text."
+                type: "object"
               timeTravelWindowSeconds:
                 default: 3600
                 description: "Seconds that old versions of records can be read."
                 maximum: 3.1536E8
                 minimum: 1.0
                 type: "integer"
+              ttl:
+                description: "Deletes records when their time has passed."
+                properties:
+                  defaultSeconds:
+                    description: "Seconds until a record expires that is written without\
+                      \ the field; never when absent or 0."
+                    maximum: 3.1536E9
+                    minimum: 0.0
+                    type: "integer"
+                  field:
+                    description: "Datetime field of the metadata with a record's time\
+                      \ of expiry."
+                    type: "string"
+                  paused:
+                    description: "Pauses or resumes expiry. When absent it stays as\
+                      \ it is; a restore pauses it."
+                    type: "boolean"
+                required:
+                - "field"
+                type: "object"
               vector:
-                description: "Dimension, metric and encoding of the vectors."
+                description: "Dimension, metric and encoding of the default vector;\
+                  \ records have none when absent."
                 properties:
                   dimension:
                     description: "Number of components of each vector."
@@ -727,9 +802,43 @@ spec:
                 - message: "dimension, metric and encoding cannot be changed: create\
                     \ another collection and write the records to it"
                   rule: "self == oldSelf"
+              vectors:
+                additionalProperties:
+                  properties:
+                    dimension:
+                      description: "Components of a dense vector or of a row; not\
+                        \ for sparse."
+                      maximum: 65536.0
+                      minimum: 1.0
+                      type: "integer"
+                    kind:
+                      description: "dense, sparse or multi; dense when absent."
+                      enum:
+                      - "dense"
+                      - "multi"
+                      - "sparse"
+                      type: "string"
+                    metric:
+                      description: "cosine, dot or l2; cosine when absent. Not for\
+                        \ sparse."
+                      enum:
+                      - "cosine"
+                      - "dot"
+                      - "l2"
+                      type: "string"
+                    weighting:
+                      description: "With idf, rare indices of a sparse vector count\
+                        \ more."
+                      enum:
+                      - "idf"
+                      - "none"
+                      type: "string"
+                  type: "object"
+                description: "Further vectors of a record, by name; their settings\
+                  \ cannot be changed."
+                type: "object"
             required:
             - "cluster"
-            - "vector"
             type: "object"
             x-kubernetes-validations:
             - fieldPath: ".cluster"
@@ -738,9 +847,21 @@ spec:
             - message: "the name of a collection cannot be changed"
               rule: "has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name\
                 \ == oldSelf.name)"
-            - message: "the name of a collection has 1 to 63 lower case letters, digits,\
-                \ '_' and '-', and starts with a letter or a digit"
-              rule: "!has(self.name) || self.name.matches('^[a-z0-9][a-z0-9_-]{0,62}$')"
+            - message: "the name of a collection has 1 to 255 bytes, without control\
+                \ characters, dots, slashes, backslashes, colons, asterisks, question\
+                \ marks, double quotes, angle brackets and bars"
+              rule: "!has(self.name) || self.name.matches(r'^[^[:cntrl:]./\\\\:*?\"\
+                <>|]{1,255}$')"
+            - message: "vector cannot be added or removed: add a named vector to vectors"
+              rule: "has(self.vector) == has(oldSelf.vector)"
+            - message: "an embedding needs vector, with its dimension"
+              rule: "has(self.vector) || !has(self.embedding)"
+            - message: "text fields cannot be removed; they can be added and changed"
+              rule: "!has(oldSelf.textFields) || (has(self.textFields) && oldSelf.textFields.all(f,\
+                \ f in self.textFields))"
+            - message: "named vectors cannot be removed; new ones can be added"
+              rule: "!has(oldSelf.vectors) || (has(self.vectors) && oldSelf.vectors.all(v,\
+                \ v in self.vectors))"
             - fieldPath: ".shards"
               message: "the number of shards cannot be changed"
               rule: "self.shards == oldSelf.shards"

@@ -1292,6 +1292,16 @@ spec:
                         \ fragment, '%', '..' or '//'"
                       rule: "self.allowedUrls.all(u, u.matches(r'^https?://[A-Za-z0-9.-]+(:[0-9]{1,5})?(/[A-Za-z0-9._~:@+=,-]+)*/?$')\
                         \ && !u.contains('..'))"
+                  models:
+                    description: "Local models that collections may name, such as\
+                      \ Xenova/all-MiniLM-L6-v2. Each gateway downloads them from\
+                      \ Hugging Face at its start."
+                    items:
+                      maxLength: 256
+                      minLength: 1
+                      type: "string"
+                    maxItems: 16
+                    type: "array"
                   pods:
                     description: "Settings of the gateways, in addition to spec.pods\
                       \ of the cluster."
@@ -1857,6 +1867,10 @@ spec:
                       rule: "!(has(self.secret) && has(self.names) && self.names.size()\
                         \ > 0)"
                 type: "object"
+                x-kubernetes-validations:
+                - message: "each of models is OWNER/NAME or OWNER/NAME@REVISION of\
+                    \ Hugging Face, or an absolute path in the image"
+                  rule: "!has(self.models) || self.models.all(m, m.matches('^[A-Za-z0-9/][A-Za-z0-9._/@=-]*$'))"
               image:
                 description: "Image of Vecraft, for all roles."
                 maxLength: 512
