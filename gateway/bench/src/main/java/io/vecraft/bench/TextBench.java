@@ -84,7 +84,8 @@ public final class TextBench {
     search("new");
     load("replaced", plan.documents() / 4, false);
     search("a quarter replaced");
-    searchBesideWrites();
+    searchBesideWrites(/* warmUp= */ true);
+    searchBesideWrites(/* warmUp= */ false);
     writes.show();
     searches.show();
   }
@@ -157,7 +158,7 @@ public final class TextBench {
         .put("same scores %", 100 * same / compared);
   }
 
-  private void searchBesideWrites() throws IOException {
+  private void searchBesideWrites(boolean warmUp) throws IOException {
     report.screen().working("text: queries beside writes");
     int rounds = Math.max(1, plan.queries() / QUERIES_PER_WRITE);
     var single = new Times();
@@ -172,9 +173,13 @@ public final class TextBench {
         });
         search(shape, QUERIES_PER_WRITE, times);
       }
-      searched("beside writes", shape, times, rounds * QUERIES_PER_WRITE);
+      if (!warmUp) {
+        searched("beside writes", shape, times, rounds * QUERIES_PER_WRITE);
+      }
     }
-    written("one, refreshed", single, rounds * SHAPES.size());
+    if (!warmUp) {
+      written("one, refreshed", single, rounds * SHAPES.size());
+    }
   }
 
   /** The sums of both engines. */
