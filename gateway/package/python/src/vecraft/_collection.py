@@ -213,7 +213,8 @@ class Collection:
         if isinstance(query, Mapping) and "queries" in query:
             given: Any = {name: query[name] for name in query if name != "queries"} | options
             own = given.pop("k", None)
-            return self.query(query["queries"], own if k is None else k, **given)
+            pages: HitLists = self.query(query["queries"], own if k is None else k, **given)
+            return pages
         if isinstance(query, (str, Mapping)):
             return Hits.of(self._client.query(self.name, query, k=k, **options))  # type: ignore[arg-type]
         return HitLists(map(Hits.of, self._client.query_many(self.name, query, k=k, **options)))

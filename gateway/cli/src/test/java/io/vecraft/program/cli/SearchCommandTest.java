@@ -1,0 +1,88 @@
+package io.vecraft.program.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vecraft.client.CollectionSpec;
+import io.vecraft.client.Upsert;
+import io.vecraft.client.VecraftClient;
+import io.vecraft.program.standalone.Standalone;
+import io.vecraft.program.standalone.StandaloneConfig;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Searches by words and query trees on the command line. */
+class SearchCommandTest {
+  @TempDir static Path directory;
+  private static Standalone server;
+  private static String endpoint;
+
+  @BeforeAll
+  static void start() {
+    server = Standalone.start(StandaloneConfig.builder(directory.resolve("data")).port(0).build());
+    endpoint = "http://127.0.0.1:" + server.port();
+    try (VecraftClient client = VecraftClient.builder().endpoint(endpoint).build()) {
+      client.createCollection("shop", CollectionSpec.ofDimension(2).textField("text"));
+      client.upsert(
+          "shop",
+          Upsert.of("a", 1f, 0f).with("text", "😀 red shoes").with("price", 90),
+          Upsert.of("b", 0f, 1f).with("text", "a red coat for rain").with("price", 120));
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    server.close();
+  }
+
+  /** The exit code, a line end, and what the search prints. */
+  private static String search(String... arguments) {
+    var printed = new StringWriter();
+    var out = new PrintWriter(printed, true);
+    Stream<String> base = Stream.of("search", "shop", "--level=strong", "--endpoint=" + endpoint);
+    String[] all = Stream.concat(base, Stream.of(arguments)).toArray(String[]::new);
+    int code = Vecraft.commandLine().setOut(out).setErr(out).execute(all);
+    return code + "\n" + printed;
+  }
+
+  @Test
+  void wordsHavePassagesFacetsAndAnOrder() {
+    assertThat(search("red", "--highlight", "--facets=price", "--order-by=price:desc"))
+        .containsSubsequence(
+            "b, text: a **red** coat for rain",
+            "a, text: 😀 **red** shoes",
+            "price (matches): 90 [1], 120 [1]");
+    assertThat(search("red", "--order-by=-price", "--offset=1")).contains("shoes", "1 result,");
+  }
+
+  @Test
+  void aModeChoosesBetweenWordsAndAVector() {
+    assertThat(search("coat", "--like=a", "-k=1")).contains("coat");
+    assertThat(search("coat", "--like=a", "-k=1", "--mode=vector")).contains("shoes");
+  }
+
+  @Test
+  void aTreeComesAsJsonOrFromAFileAndOptionsReplaceItsFields() throws IOException {
+    assertThat(search("--query={\"text\": \"red\"}")).contains("2 results");
+    Path one = Files.writeString(directory.resolve("one.json"), "{\"k\": 1}");
+    assertThat(search("--query=" + one)).contains("1 result,").containsPattern("-  a ");
+    assertThat(search("--query=" + one, "-k=2")).contains("2 results");
+    assertThat(search("--query={\"queries\": [{\"k\": 1}, {\"k\": 0, \"facets\": [\"price\"]}]}"))
+        .containsSubsequence("Query 1", "shoes", "Query 2", "90 [1]");
+  }
+
+  @Test
+  void aBadTreeIsNamed() {
+    assertThat(search("--query={\"text\": \"a\"} x")).startsWith("2\n").contains("is not JSON");
+    assertThat(search("red", "--query={}")).startsWith("2\n").contains("--query excludes TEXT");
+    assertThat(search("--query=" + directory.resolve("none.json"))).contains("none.json");
+    assertThat(search("--query={\"fuse\": [{}]}")).contains("query.fuse[0]");
+  }
+}
