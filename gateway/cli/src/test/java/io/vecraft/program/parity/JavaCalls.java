@@ -5,6 +5,7 @@ import io.vecraft.client.Operations;
 import io.vecraft.client.PageOptions;
 import io.vecraft.client.Query;
 import io.vecraft.client.QueryNode;
+import io.vecraft.client.Search;
 import io.vecraft.client.VecraftClient;
 import io.vecraft.client.VecraftException;
 import io.vecraft.client.VectorValue;
@@ -48,6 +49,14 @@ final class JavaCalls {
           Map.entry(VectorValue.class, List.of(VectorValue.dense(0.5f), SPARSE)),
           Map.entry(QueryNode.class, nodes()),
           Map.entry(Filter.class, List.of(Filter.eq("a", 1))));
+
+  /** These builders have many options, which do not depend on how they begin. */
+  private static final Map<Class<?>, List<Object>> FEW_BASES =
+      Map.of(
+          Query.class,
+          List.of(Query.all()),
+          Search.class,
+          List.of(Search.text(Recorder.TEXT), Search.texts(List.of(Recorder.TEXT))));
 
   private JavaCalls() {}
 
@@ -128,8 +137,7 @@ final class JavaCalls {
       }
     }
     List<Object> all = new ArrayList<>(bases);
-    // The options of a query do not depend on its node.
-    for (Object base : type == Query.class ? bases.subList(0, 1) : bases) {
+    for (Object base : FEW_BASES.getOrDefault(type, bases)) {
       for (Method step : steps) {
         all.addAll(results(step, base));
       }
