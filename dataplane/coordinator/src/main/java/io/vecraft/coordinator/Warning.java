@@ -23,7 +23,7 @@ public record Warning(String code, String field, String message) {
   /** The answer comes from a replica that is starting or being rebuilt. */
   public static final String REPLICA_CATCHING_UP = "replica_catching_up";
 
-  /** A page reaches beyond the candidates of its query. */
+  /** A page, an order or a facet needs more records than the candidates of its query. */
   public static final String BEYOND_CANDIDATES = "beyond_candidates";
 
   /** A limit has ended the search for groups or for their records. */

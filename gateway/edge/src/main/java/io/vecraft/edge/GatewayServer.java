@@ -219,7 +219,9 @@ public final class GatewayServer implements AutoCloseable {
     var tokens = new SessionTokens(parts.clusterId(), parts.incarnation(), parts.ancestors());
     var inFlight = new InFlight(limits);
     QueryProcessor query = new MeasuredReads(parts.query(), parts.metrics());
-    var texts = new TextEmbedder(catalog, query, parts.embeddings(), inFlight.embeddings());
+    var texts =
+        new TextEmbedder(
+            catalog, parts.catalogs()::refresh, query, parts.embeddings(), inFlight.embeddings());
     parts
         .metrics()
         .gauge("vecraft_gateway_limit", "Limits of the edge", "limit", () -> values(limits));

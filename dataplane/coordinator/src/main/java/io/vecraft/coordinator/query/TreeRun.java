@@ -81,10 +81,13 @@ final class TreeRun {
   /** It never depends on the offset, so that all pages are cut from the same list. */
   private int defaultCandidates() {
     // Words alone are sorted and counted over all matches; a threshold comes as near as it can.
-    boolean wantsAll = request.getQuery().hasText() && (isSorted() || facets.countsMatches());
-    return wantsAll
+    return wantsAllMatches()
         ? QueryLimits.CANDIDATES_MAX
         : Math.max(QueryLimits.CANDIDATES_DEFAULT, request.getK());
+  }
+
+  private boolean wantsAllMatches() {
+    return request.getQuery().hasText() && (isSorted() || facets.countsMatches());
   }
 
   private boolean isSorted() {
@@ -142,13 +145,25 @@ final class TreeRun {
         depth,
         Optional.empty(),
         list -> {
-          facets.countCandidates(list.first(source.options().candidates()));
+          countCandidates(list.first(source.options().candidates()));
           cutPage(list, depth, Optional.of(source));
         });
   }
 
-  private void arrange(Ranking candidates) {
+  private void countCandidates(Ranking candidates) {
     facets.countCandidates(candidates);
+    if (candidates.cut() && wantsAllMatches() && !sources.getFirst().options().bounded()) {
+      tree.warn(
+          Warning.BEYOND_CANDIDATES,
+          place.at("query").at("min_score"),
+          ("order_by and facets cover only the best %d records, and more may reach min_score;"
+                  + " raise it, or leave it out to cover all matches")
+              .formatted(candidates.hits().size()));
+    }
+  }
+
+  private void arrange(Ranking candidates) {
+    countCandidates(candidates);
     int depth = sources.stream().mapToInt(s -> s.options().candidates()).max().orElseThrow();
     if (groups.isEmpty()) {
       warnOfEnd(candidates, depth);

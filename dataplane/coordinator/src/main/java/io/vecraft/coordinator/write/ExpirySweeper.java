@@ -214,7 +214,10 @@ public final class ExpirySweeper implements AutoCloseable {
         cluster
             .replicas()
             .read(
-                shard, asOf, deadline, r -> r.scroll(expired, after, STEP, asOf, Include.NOTHING));
+                shard,
+                asOf,
+                deadline,
+                r -> r.scroll(expired, after, STEP, asOf, Include.NOTHING, deadline));
     if (due.isEmpty()) {
       return false;
     }

@@ -49,7 +49,7 @@ final class FilterWriter {
   /** Of the patches in one record; a local cluster takes records of 8 MiB. */
   private static final int CHUNK_BYTES = 4 << 20;
 
-  /** Patches of a text in one record: their records are read whole, in one answer. */
+  /** Patches of a text in one record: their records are read whole. */
   private static final int TEXT_CHUNK = 50;
 
   private final ClusterAccess cluster;
@@ -254,8 +254,8 @@ final class FilterWriter {
               .toList();
       ItemOperations made = operations.of(context, collection);
       if (embeds(patch)) {
-        return patch.texts().prepare(collection.getDefinition().getName(), patches).stream()
-            .map(item -> made.alone(asPatch(item), "vectors[0]"))
+        return withVectors(patch, patches).stream()
+            .map(item -> made.alone(item, "vectors[0]"))
             .toList();
       }
       // All share the checked metadata of the first.
@@ -269,6 +269,22 @@ final class FilterWriter {
                           .setPrecondition(item.condition().toProto()))
                   .build())
           .toList();
+    }
+
+    /** Records with large named vectors do not fit into one answer, and are read in halves. */
+    private List<WriteItem> withVectors(FilterPatch patch, List<WriteItem.Patch> patches) {
+      try {
+        return patch.texts().prepare(collection.getDefinition().getName(), patches).stream()
+            .map(FilterWriter::asPatch)
+            .toList();
+      } catch (VecraftException e) {
+        if (e.code() != ErrorCode.LIMIT_EXCEEDED || patches.size() == 1) {
+          throw e;
+        }
+        return Lists.partition(patches, Math.ceilDiv(patches.size(), 2)).stream()
+            .flatMap(half -> withVectors(patch, half).stream())
+            .toList();
+      }
     }
 
     private Append append(int part, List<Operation> chunk) {

@@ -201,4 +201,19 @@ public record Manifest(
     return new Part(
         words[1], vector, Integer.parseInt(words[2]), words[3].equals(OPTIONAL), numbers, files);
   }
+
+  /** The same cut with other files. */
+  Manifest with(ShardContents other) {
+    return new Manifest(
+        cluster,
+        incarnation,
+        shard,
+        generation,
+        stamp,
+        catalogStamp,
+        safePoint,
+        partition,
+        offsets,
+        other);
+  }
 }

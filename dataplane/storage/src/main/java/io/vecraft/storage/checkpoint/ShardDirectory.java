@@ -4,6 +4,7 @@ import io.vecraft.index.memory.DamagedBlockException;
 import io.vecraft.index.memory.StoredFile;
 import io.vecraft.index.memory.StoredFiles;
 import io.vecraft.storage.read.ShardId;
+import io.vecraft.storage.shard.TextPart;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -228,7 +229,7 @@ public final class ShardDirectory {
   }
 
   /**
-   * Brings back the checkpoint before from files that were set aside, if all of it is whole.
+   * Brings back the checkpoint before from files that were set aside, as {@link #take} does.
    *
    * @return what counts now; empty, with nothing in the directory, if there is no such checkpoint
    */
@@ -238,8 +239,7 @@ public final class ShardDirectory {
       return Optional.empty();
     }
     try {
-      take(aside, previous.get());
-      return previous;
+      return Optional.of(take(aside, previous.get()));
     } catch (DamagedBlockException e) {
       LOG.warn("the checkpoint before is damaged as well: {}", e.getMessage());
       remove(path);
@@ -251,24 +251,39 @@ public final class ShardDirectory {
    * Copies a checkpoint from another directory, verifying all of it, and makes it the one that
    * counts here.
    *
-   * @throws DamagedBlockException if it is damaged; the directory is then to be removed
+   * @return what counts here: it lacks the text index if that is damaged
+   * @throws DamagedBlockException if another part is damaged; the directory is then to be removed
    */
-  public void take(Path from, Manifest manifest) throws IOException {
+  public Manifest take(Path from, Manifest manifest) throws IOException {
     remove(path);
     create();
+    Manifest taken = manifest;
     for (StoredFile file : manifest.contents().all()) {
-      Path copy = path.resolve(file.name());
       try {
-        Files.copy(from.resolve(file.name()), copy);
-      } catch (NoSuchFileException e) {
-        throw new DamagedBlockException(
-            from.resolve(file.name()), DamagedBlockException.WHOLE_FILE, "is missing");
+        copy(from, file);
+      } catch (DamagedBlockException e) {
+        if (!TextPart.isDamaged(manifest.contents(), e)) {
+          throw e;
+        }
+        LOG.warn("the text index is left out of the copy and rebuilt: {}", e.getMessage());
+        taken = manifest.with(TextPart.without(manifest.contents()));
       }
-      sync(copy);
-      // The copy, so that what was read is what is there.
-      StoredFiles.verify(path, file);
     }
-    commit(manifest, Optional.empty());
+    commit(taken, Optional.empty());
+    return taken;
+  }
+
+  private void copy(Path from, StoredFile file) throws IOException {
+    Path copy = path.resolve(file.name());
+    try {
+      Files.copy(from.resolve(file.name()), copy);
+    } catch (NoSuchFileException e) {
+      throw new DamagedBlockException(
+          from.resolve(file.name()), DamagedBlockException.WHOLE_FILE, "is missing");
+    }
+    sync(copy);
+    // The copy, so that what was read is what is there.
+    StoredFiles.verify(path, file);
   }
 
   /** Removes the files of a copy that did not succeed. */

@@ -189,10 +189,9 @@ final class CheckpointFiles {
 
   /** Copies the last checkpoint to another replica's directory; empty if there is none. */
   synchronized Optional<Manifest> copyTo(ShardDirectory other) throws IOException {
-    if (current.isPresent() && !removed) {
-      other.take(directory.path(), current.get());
-    }
-    return removed ? Optional.empty() : current;
+    return current.isPresent() && !removed
+        ? Optional.of(other.take(directory.path(), current.get()))
+        : Optional.empty();
   }
 
   /** Opens the last checkpoint for reading; empty if there is none. */

@@ -66,8 +66,7 @@ public final class RemoteCheckpoints implements CheckpointSource {
       incoming.discard();
       incoming.create();
       receive(parts, manifest, incoming.path());
-      into.take(incoming.path(), manifest);
-      return Optional.of(manifest);
+      return Optional.of(into.take(incoming.path(), manifest));
     } catch (StatusRuntimeException e) {
       throw new IOException("storage node " + name + ": " + e.getStatus(), e);
     } finally {

@@ -40,6 +40,13 @@ public final class TextPart implements AutoCloseable {
     return contents.of(KIND).stream().anyMatch(file -> damage.file().endsWith(file.name()));
   }
 
+  /** The other parts, from which the index is rebuilt. */
+  public static ShardContents without(ShardContents contents) {
+    return new ShardContents(
+        contents.compacted(),
+        contents.parts().stream().filter(part -> !part.kind().equals(KIND)).toList());
+  }
+
   /** Whether a checkpoint has exactly this already. */
   public boolean isIn(ShardContents contents) {
     return commit.map(c -> c.isStoredAs(contents.of(KIND))).orElse(contents.of(KIND).isEmpty());

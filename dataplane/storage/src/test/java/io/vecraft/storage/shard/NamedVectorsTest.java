@@ -10,6 +10,7 @@ import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.FilterParser;
+import io.vecraft.index.vector.Metric;
 import io.vecraft.index.vector.VectorIndex;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.NamedVector;
@@ -28,6 +29,7 @@ import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.SearchHits;
 import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.ShardId;
+import io.vecraft.storage.read.VectorKind;
 import io.vecraft.storage.read.WireFilters;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -257,5 +259,12 @@ class NamedVectorsTest {
     assertThat(shard.bytesWithoutVectors()).isGreaterThan(shard.named().bytes());
     assertThat(ShardCompaction.bytesOfCopy(shard, new Horizon(0, 0)))
         .isGreaterThan(shard.named().bytes());
+  }
+
+  @Test
+  void kindsAndMetricsKeepTheOrdinalsThatCheckpointsStore() {
+    assertThat(VectorKind.values())
+        .startsWith(VectorKind.DENSE, VectorKind.SPARSE, VectorKind.MULTI);
+    assertThat(Metric.values()).startsWith(Metric.COSINE, Metric.DOT, Metric.L2);
   }
 }

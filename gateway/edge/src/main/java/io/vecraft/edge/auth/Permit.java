@@ -38,6 +38,7 @@ public final class Permit {
   private final Endpoint endpoint;
   private final Supplier<Catalog> catalog;
   private volatile boolean checked;
+  private volatile boolean unknownName;
 
   /** By alias, the embedding of its collection when it was first checked. */
   private volatile Map<String, String> embeddings = Map.of();
@@ -101,11 +102,17 @@ public final class Permit {
   /** What must hold for the collections that the engine finds behind the checked names. */
   public AliasGuard aliases() {
     Optional<Set<String>> granted = principal.grants().only(endpoint.action());
-    // Below this level there are no aliases, and older processes refuse a read with a guard.
-    boolean needless =
-        (granted.isEmpty() && embeddings.isEmpty())
-            || catalog.get().featureLevel() < FeatureLevels.SEARCH;
+    boolean needless = granted.isEmpty() && embeddings.isEmpty();
     return needless ? AliasGuard.NONE : new AliasGuard(granted, embeddings);
+  }
+
+  /**
+   * The same for a read, which older processes refuse if it has a guard. Below the level of aliases
+   * it has one only for an unknown name, which may be an alias that the catalog does not have yet.
+   */
+  public AliasGuard aliasesOfRead() {
+    boolean needless = !unknownName && catalog.get().featureLevel() < FeatureLevels.SEARCH;
+    return needless ? AliasGuard.NONE : aliases();
   }
 
   /** Refuses a call whose check has not passed. */
@@ -145,6 +152,9 @@ public final class Permit {
 
   private void requireOn(String name) {
     Catalog known = catalog.get();
+    if (known.featureLevel() < FeatureLevels.SEARCH && known.resolve(name).isEmpty()) {
+      unknownName = true;
+    }
     boolean granted = principal.grants().allow(endpoint.action(), name);
     if (endpoint.followsAliases() && known.isAlias(name)) {
       CollectionDefinition behind = known.requireResolved(name).getDefinition();

@@ -49,8 +49,7 @@ public final class BatchSearches {
     int queries = params.vectors.map(List::size).orElse(words.size());
     limits.admit(call, shared.collection, queries, queries * shared.hits(), field);
     SearchSources sources =
-        SearchSources.of(
-            shared, ofTexts, !ofTexts, () -> texts.definition(shared.collection), TEXTS);
+        SearchSources.of(shared, ofTexts, !ofTexts, () -> texts.definition(shared, false), TEXTS);
     List<float[]> vectors =
         ofTexts && sources != SearchSources.TEXT
             ? List.of(texts.embedQueries(call, shared.collection, words, TEXTS))

@@ -82,6 +82,10 @@ public final class ReadParams {
     var unusedBound = boundIn(headers);
   }
 
+  boolean isStrong() {
+    return level.equals(Optional.of(ConsistencyLevel.STRONG));
+  }
+
   /** As the query processor needs it. */
   public ReadOptions options(Call call) {
     return new ReadOptions(
@@ -92,7 +96,7 @@ public final class ReadParams {
         asOf,
         allowPartial,
         call.deadline(),
-        call.permit().aliases());
+        call.permit().aliasesOfRead());
   }
 
   /** The name of a level in answers. */

@@ -65,8 +65,13 @@ enum SearchSources {
           "it refers to the vector, and this search has only words; a query has min_score for them",
           "score_threshold");
     }
-    if (!search.using.isEmpty() && !vectorKnown) {
+    if (!search.using.isEmpty()) {
       throw Checks.invalid("it names a vector, and this search has only words", "using");
+    }
+    if (search.options().getEf() != 0 || search.options().getExact()) {
+      throw Checks.invalid(
+          "it refers to the vector, and this search has only words",
+          search.options().getExact() ? "exact" : "ef");
     }
     return TEXT;
   }

@@ -78,7 +78,8 @@ public final class Searches {
       }
       boolean hasVector = params.vector.isPresent() || params.sparse.isPresent();
       SearchSources sources =
-          SearchSources.of(params, params.text.isPresent(), hasVector, this::definition, "text");
+          SearchSources.of(
+              params, params.text.isPresent(), hasVector, () -> definition(hasVector), "text");
       if (sources == SearchSources.VECTOR && !params.needsTree()) {
         return plain.apply(query.search(request(dense())));
       }
@@ -96,9 +97,9 @@ public final class Searches {
       return params.vector.orElseGet(this::embedded);
     }
 
-    private CollectionDefinition definition() {
+    private CollectionDefinition definition(boolean hasVector) {
       try {
-        return texts.definition(params.collection);
+        return texts.definition(params, hasVector);
       } catch (VecraftException e) {
         if (isMissingDefault(e)) {
           return CollectionDefinition.getDefaultInstance();

@@ -24,19 +24,23 @@ public final class TextEmbedder {
   private static final String TEXT_CUT = "text_cut";
 
   private final Supplier<Catalog> catalog;
+  private final Supplier<Catalog> newest;
   private final QueryProcessor query;
   private final EmbeddingProviders providers;
   private final InFlight.Gate waiting;
 
   /**
+   * @param newest asks the journal for the catalog
    * @param waiting bounds the calls that wait for another service, or behind other imports
    */
   public TextEmbedder(
       Supplier<Catalog> catalog,
+      Supplier<Catalog> newest,
       QueryProcessor query,
       EmbeddingProviders providers,
       InFlight.Gate waiting) {
     this.catalog = catalog;
+    this.newest = newest;
     this.query = query;
     this.providers = providers;
     this.waiting = waiting;
@@ -116,5 +120,23 @@ public final class TextEmbedder {
         // Our catalog may be behind; the query processor asks the journal before it gives up.
         .orElseGet(() -> query.describe(collection, Deadline.afterMillis(LOOKUP_MS)).state())
         .getDefinition();
+  }
+
+  /** The same with every change that was acknowledged before. Asks the journal. */
+  CollectionDefinition newestDefinition(String collection) {
+    return newest.get().requireResolved(collection).getDefinition();
+  }
+
+  /**
+   * The definition for a search with a text. Another gateway may have added text fields a moment
+   * ago, so the journal is asked before their absence refuses a search or narrows a strong one.
+   */
+  CollectionDefinition definition(SearchParams search, boolean hasVector) {
+    CollectionDefinition known = definition(search.collection);
+    boolean byEmbedding =
+        search.mode.isEmpty() && !hasVector && !known.getEmbeddingJson().isEmpty();
+    return known.getTextFieldsCount() > 0 || (byEmbedding && !search.read.isStrong())
+        ? known
+        : newestDefinition(search.collection);
   }
 }

@@ -6,11 +6,13 @@ import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.write.Condition;
 import io.vecraft.coordinator.write.RecordText;
 import io.vecraft.coordinator.write.WriteItem;
+import io.vecraft.edge.limits.Limit;
 import io.vecraft.index.metadata.MetadataException;
 import io.vecraft.index.metadata.MetadataJson;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.NamedVectors;
 import io.vecraft.storage.read.RecordView;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -33,10 +35,13 @@ final class TextPatches {
 
   private final QueryProcessor query;
   private final TextEmbedder texts;
+  private final Checks checks;
   private final int metadataBytesMax;
 
-  TextPatches(QueryProcessor query, TextEmbedder texts, int metadataBytesMax) {
-    this.metadataBytesMax = Math.max(metadataBytesMax, MetadataJson.BYTES_MAX);
+  TextPatches(QueryProcessor query, TextEmbedder texts, Checks checks) {
+    this.checks = checks;
+    this.metadataBytesMax =
+        Math.max(checks.limits().getInt(Limit.METADATA_BYTES), MetadataJson.BYTES_MAX);
     this.query = query;
     this.texts = texts;
   }
@@ -103,11 +108,11 @@ final class TextPatches {
             .filter(old -> !old.isBlank())
             .ifPresent(old -> {
               wanted.add(old);
-              wanted.add(changed.getOrDefault(id, old));
+              wanted.add(embeddable(changed.getOrDefault(id, old)));
             }));
     current.values().stream()
         .filter(TextPatches::getsItsFirstText)
-        .forEach(record -> wanted.add(changed.getOrDefault(record.id(), "")));
+        .forEach(record -> wanted.add(embeddable(changed.getOrDefault(record.id(), ""))));
     wanted.removeIf(String::isBlank);
     var vectors = new HashMap<String, float[]>();
     if (!wanted.isEmpty()) {
@@ -118,6 +123,12 @@ final class TextPatches {
       }
     }
     return vectors;
+  }
+
+  /** Empty for a text above the limit, which is refused only if its record needs its vector. */
+  private String embeddable(String text) {
+    int bytes = text.getBytes(StandardCharsets.UTF_8).length;
+    return bytes > checks.limits().get(Limit.TEXT_BYTES) ? "" : text;
   }
 
   private WriteItem item(
@@ -147,7 +158,7 @@ final class TextPatches {
     if (!first && (old == null || !same(old, record.vector()))) {
       return unchanged; // the vector is not that of the text
     }
-    float[] vector = vectors.get(text);
+    float[] vector = text.isBlank() ? null : vectors.get(checks.text(text, field + ".text"));
     if (vector == null) {
       throw Checks.invalid(
           "the vector of record "

@@ -12,7 +12,6 @@ import io.vecraft.coordinator.write.WriteAnswer;
 import io.vecraft.coordinator.write.WriteContext;
 import io.vecraft.coordinator.write.WriteItem;
 import io.vecraft.coordinator.write.WritePath;
-import io.vecraft.edge.limits.Limit;
 import io.vecraft.index.filter.Filter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -35,7 +34,7 @@ public final class Writes {
   public Writes(WritePath writes, TextEmbedder texts, QueryProcessor query, Checks checks) {
     this.writes = writes;
     this.upserts = new Upserts(texts, query, checks);
-    this.patches = new TextPatches(query, texts, checks.limits().getInt(Limit.METADATA_BYTES));
+    this.patches = new TextPatches(query, texts, checks);
   }
 
   /** One operation of a transaction before its texts are vectors. */

@@ -180,7 +180,7 @@ public final class LocalModels implements AutoCloseable {
         var loaded = new SentenceModel(source.name(), files, threads);
         LOG.info("loaded model {} with digest {}", source.text(), loaded.digest());
         model.complete(loaded);
-      } catch (RuntimeException | LinkageError e) {
+      } catch (RuntimeException | Error e) {
         loads.remove(source.name());
         model.completeExceptionally(e);
       }

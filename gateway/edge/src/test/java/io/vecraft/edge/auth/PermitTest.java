@@ -1,10 +1,12 @@
 package io.vecraft.edge.auth;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -58,5 +60,13 @@ class PermitTest {
     for (Permit permit : List.of(search, new Permit(Principal.NOBODY, Endpoint.HEALTH))) {
       assertThatThrownBy(permit::requireCheckedToWrite).hasMessageContaining("declared to read");
     }
+  }
+
+  @Test
+  void aNameThatALaggingCatalogLacksIsGuardedAsItMayBeAnAlias() {
+    var permit = new Permit(new Principal("k", Grants.parse(List.of("read:a"))), Endpoint.SEARCH);
+    permit.check("a");
+    assertThat(permit.aliases().granted()).contains(Set.of("a"));
+    assertThat(permit.aliasesOfRead()).isEqualTo(permit.aliases());
   }
 }

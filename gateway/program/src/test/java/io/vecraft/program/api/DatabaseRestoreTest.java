@@ -182,6 +182,10 @@ class DatabaseRestoreTest {
             () -> snapshots().create("latest", Optional.empty(), Optional.empty(), Duration.ZERO))
         .hasMessageContaining("begins with a letter");
 
+    var latest = DatabaseRestore.of(new Past(archive(), "latest", Optional.empty()));
+    var shownEnd = new Past(archive(), latest.newest().toString(), Optional.empty());
+    assertThat(DatabaseRestore.of(shownEnd).records()).isEqualTo(latest.records());
+
     restore("before-migration", "restored");
     try (Standalone server = start("restored", false)) {
       var http = new RawHttp(server.port());

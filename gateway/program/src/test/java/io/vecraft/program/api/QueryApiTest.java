@@ -292,6 +292,9 @@ class QueryApiTest {
           shop/search       | 'text': 'a', 'vector': [1]                       | vector
           shop/search       | 'text': 'a', 'score_threshold': 0.5              | score_threshold
           shop/search       | 'text': 'a', 'using': 'terms'                    | using
+          shop/search       | 'text': 'a', 'ef': 50                            | ef
+          shop/search       | 'text': 'a', 'exact': true                       | exact
+          notes/search      | 'text': 'a', 'mode': 'text', 'using': 'terms'    | using
           shop/search       | 'text': 'a', 'mode': 'hybrid'                    | text
           shop/search       | 'vector': [1, 0], 'mode': 'text'                 | text
           shop/search       | 'vector': [1, 0], 'using': 'none'                | using
@@ -309,6 +312,14 @@ class QueryApiTest {
   void anErrorNamesTheFieldOfTheRequest(String path, String fields, String field) {
     JsonNode answer = post(path, "{" + fields + "}");
     assertThat(answer.at("/error/field").asText()).as(answer.toString()).isEqualTo(field);
+  }
+
+  @Test
+  void aPatchedTextThatIsEmbeddedHasTheLimitOfTexts() {
+    String patch = "{'metadata': {'text': '" + "long ".repeat(14_000) + "'}}";
+    JsonNode error = send("PATCH", "embedded/vectors/log", patch).path("error");
+    assertThat(error.path("code").asText()).as(error.toString()).isEqualTo("limit_exceeded");
+    assertThat(error.path("field").asText()).isEqualTo("metadata.text");
   }
 
   @Test

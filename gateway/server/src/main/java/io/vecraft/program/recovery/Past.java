@@ -9,6 +9,7 @@ import io.vecraft.journal.archive.ClusterArchive;
 import io.vecraft.journal.archive.Fork;
 import io.vecraft.journal.archive.RecoverablePoint;
 import io.vecraft.journal.archive.format.Snapshot;
+import io.vecraft.journal.clock.Stamp;
 import io.vecraft.program.assembly.ArchiveSettings;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -77,7 +78,11 @@ public record Past(
       return point.mark().stamp();
     }
     if (!Snapshot.isName(moment)) {
-      return StampText.parse(moment, "moment");
+      long end = StampText.parse(moment, "moment");
+      // The end of the archive is shown as a time, though it lies within that millisecond.
+      boolean isShownEnd =
+          !StampText.isDecimal(moment) && Stamp.instant(end).equals(point.instant());
+      return isShownEnd ? point.mark().stamp() : end;
     }
     // A snapshot may be called "yesterday".
     Optional<Snapshot> snapshot = point.archive().snapshot(moment);
