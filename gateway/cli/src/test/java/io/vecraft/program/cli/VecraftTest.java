@@ -78,9 +78,8 @@ class VecraftTest {
         "nonsense",
         "collection",
         "collection create",
-        "collection create x",
         "search x",
-        "search x text --like y",
+        "search x --vector 1 --like y",
         "search x --vector 1,two",
         "search x --vector 1,,0",
         "search x --vector 1e99",
@@ -113,7 +112,7 @@ class VecraftTest {
 
   @Test
   void aCollectionIsMadeAsAsked() throws IOException {
-    server.answer(request -> new FakeServer.Reply(201, "{}"));
+    server.answer(request -> new FakeServer.Reply(201, "{\"dimension\":4}"));
     int exit =
         call(
             "collection",

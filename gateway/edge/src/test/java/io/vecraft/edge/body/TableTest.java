@@ -149,7 +149,7 @@ class TableTest {
   void aMissingFieldIsNamedWithItsPath() {
     assertThat(error(() -> read(TABLE, "{}"))).isEqualTo("invalid_argument dimension: needed");
     assertThat(error(() -> new RecordBody(BODIES).patchOne(json("{}"))))
-        .isEqualTo("invalid_argument id: needed");
+        .isEqualTo("invalid_argument id: either id or filters is needed");
     byte[] body = json("{'operations': [{'delete': {'id': 'a'}}, {'patch': {'id': 'b'}}]}");
     assertThat(error(() -> new TransactionBody(BODIES).read(body)))
         .isEqualTo("invalid_argument operations[1].patch.metadata: needed");
