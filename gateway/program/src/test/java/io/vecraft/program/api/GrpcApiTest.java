@@ -569,7 +569,7 @@ class GrpcApiTest {
             "score_threshold"),
         bad(
             "name",
-            () -> search(good().setCollection("A b")),
+            () -> search(good().setCollection("a/b")),
             invalid,
             "invalid_argument",
             "collection"),
