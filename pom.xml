@@ -50,6 +50,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
     <compiler.modules>jdk.incubator.vector</compiler.modules>
+    <errorprone.warnings>-XepDisableWarningsInGeneratedCode</errorprone.warnings>
     <jvm.modules>--add-modules jdk.incubator.vector</jvm.modules>
     <jvm.quiet>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.quiet>
     <!-- JaCoCo and others may prepend to it; surefire needs it defined. -->
@@ -346,7 +347,7 @@
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                    <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.vecraft -XepOpt:NullAway:UnannotatedSubPackages=io.vecraft.proto -XepOpt:NullAway:TreatGeneratedAsUnannotated=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                    <arg>-Xplugin:ErrorProne ${errorprone.warnings} -XepExcludedPaths:.*/target/generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.vecraft -XepOpt:NullAway:UnannotatedSubPackages=io.vecraft.proto -XepOpt:NullAway:TreatGeneratedAsUnannotated=true -XepOpt:NullAway:JSpecifyMode=true</arg>
                     <!-- Under an older JDK the compiler is a process of its own. Otherwise .mvn/jvm.config applies. -->
                     <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                     <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
