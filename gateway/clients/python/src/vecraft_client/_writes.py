@@ -104,7 +104,8 @@ def content_of(
             if len(_values.encode(with_text)) <= METADATA_BYTES_MAX:
                 kept = with_text
             else:
-                warn(f"{at}text is searched but not kept: metadata has {METADATA_BYTES_MAX} bytes")
+                fate = "searched but not kept" if vector is None else "neither searched nor kept"
+                warn(f"{at}text is {fate}: metadata has {METADATA_BYTES_MAX} bytes")
     if kept:
         content["metadata"] = kept
     return content
