@@ -158,6 +158,36 @@ public record CollectionSpec(
     this.ttl = ttl;
   }
 
+  /** A collection without text fields, named vectors and expiry. */
+  public CollectionSpec(
+      String cluster,
+      @Nullable String name,
+      VectorSpec vector,
+      @Nullable EmbeddingSpec embedding,
+      @Nullable Map<String, FieldType> schema,
+      int shards,
+      @Nullable Integer replicas,
+      @Nullable StorageSpec storage,
+      @Nullable IndexSpec index,
+      long timeTravelWindowSeconds,
+      @Nullable DeletionPolicy deletionPolicy) {
+    this(
+        cluster,
+        name,
+        vector,
+        embedding,
+        schema,
+        shards,
+        replicas,
+        storage,
+        index,
+        timeTravelWindowSeconds,
+        deletionPolicy,
+        null,
+        null,
+        null);
+  }
+
   /** Converts texts to vectors, where it is configured. */
   public Optional<EmbeddingSpec> texts() {
     return Optional.ofNullable(embedding);
