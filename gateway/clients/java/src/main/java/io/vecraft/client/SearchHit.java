@@ -15,21 +15,25 @@ import org.jspecify.annotations.Nullable;
  * @param score the larger, the better; NaN in a {@link Query#all query without a node}
  * @param distance to the vector of a search, by the metric of the collection; NaN if the search or
  *     the record has no vector, and in a {@link Query}
- * @param scores in each source that found it, such as {@code text} and {@code vector}; none in a
- *     plain search by vector
- * @param highlights by field
- * @param group its value of the field that the results are grouped by
  */
-public record SearchHit(
-    StoredRecord record,
-    double score,
-    double distance,
-    Map<String, Double> scores,
-    Map<String, List<Passage>> highlights,
-    Optional<Object> group) {
-  /** A hit of a plain search by vector. */
-  public SearchHit(StoredRecord record, double score, double distance) {
-    this(record, score, distance, Map.of(), Map.of(), Optional.empty());
+public record SearchHit(StoredRecord record, double score, double distance) {
+  /** A hit with {@link #scores}, {@link #highlights} and a {@link #group}. */
+  public SearchHit(
+      StoredRecord record,
+      double score,
+      double distance,
+      Map<String, Double> scores,
+      Map<String, List<Passage>> highlights,
+      Optional<Object> group) {
+    this(with(record, new LaterParts.OfHit(scores, highlights, group)), score, distance);
+  }
+
+  private static StoredRecord with(StoredRecord record, LaterParts.OfHit parts) {
+    return new StoredRecord(
+        record.id(),
+        record.version(),
+        LaterParts.with(record.metadata(), record.vectors(), parts),
+        record.vector());
   }
 
   static SearchHit of(JsonNode hit) {
@@ -79,5 +83,37 @@ public record SearchHit(
   /** The metadata of the record. */
   public Map<String, @Nullable Object> metadata() {
     return record.metadata();
+  }
+
+  /**
+   * The score in each source that found it, such as {@code text} and {@code vector}; none in a
+   * plain search by vector.
+   */
+  public Map<String, Double> scores() {
+    return LaterParts.of(this).scores();
+  }
+
+  /** The passages in which the words occur, by field. */
+  public Map<String, List<Passage>> highlights() {
+    return LaterParts.of(this).highlights();
+  }
+
+  /** Its value of the field that the results are grouped by. */
+  public Optional<Object> group() {
+    return LaterParts.of(this).group();
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof SearchHit hit
+        && record.equals(hit.record)
+        && Double.compare(score, hit.score) == 0
+        && Double.compare(distance, hit.distance) == 0
+        && LaterParts.of(this).equals(LaterParts.of(hit));
+  }
+
+  @Override
+  public int hashCode() {
+    return record.hashCode() * 31 + Double.hashCode(score);
   }
 }

@@ -2,9 +2,11 @@ package io.vecraft.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a search or a query.
@@ -15,7 +17,6 @@ import java.util.Map;
  * @param took the time in the server
  * @param warnings why the result is probably not what was meant
  * @param sessionToken continues this read in another session
- * @param facets by field
  */
 public record SearchResponse(
     List<SearchHit> hits,
@@ -23,18 +24,23 @@ public record SearchResponse(
     boolean isExact,
     Duration took,
     List<ResponseWarning> warnings,
-    String sessionToken,
-    Map<String, Facet> facets)
+    String sessionToken)
     implements Iterable<SearchHit> {
-  /** A result without facets. */
+  /** A result with facets. */
   public SearchResponse(
       List<SearchHit> hits,
       ConsistencyInfo consistency,
       boolean isExact,
       Duration took,
       List<ResponseWarning> warnings,
-      String sessionToken) {
-    this(hits, consistency, isExact, took, warnings, sessionToken, Map.of());
+      String sessionToken,
+      Map<String, Facet> facets) {
+    this(LaterParts.with(hits, facets), consistency, isExact, took, warnings, sessionToken);
+  }
+
+  /** The facets, by field. */
+  public Map<String, Facet> facets() {
+    return LaterParts.facets(this);
   }
 
   static SearchResponse of(Answer answer) {
@@ -60,5 +66,19 @@ public record SearchResponse(
   @Override
   public Iterator<SearchHit> iterator() {
     return hits.iterator();
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof SearchResponse response && parts().equals(response.parts());
+  }
+
+  @Override
+  public int hashCode() {
+    return parts().hashCode();
+  }
+
+  private List<Object> parts() {
+    return Arrays.asList(hits, consistency, isExact, took, warnings, sessionToken, facets());
   }
 }

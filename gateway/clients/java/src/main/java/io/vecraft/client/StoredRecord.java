@@ -13,19 +13,23 @@ import org.jspecify.annotations.Nullable;
  * @param metadata texts, {@link Long}, {@link Double}, {@link Boolean}, null, lists and maps; whole
  *     numbers of more than 64 bits are {@link java.math.BigInteger}
  * @param vector not a copy; empty if the record has none or the call asked for none
- * @param vectors the named ones, which come with the vector
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record StoredRecord(
-    String id,
-    long version,
-    Map<String, @Nullable Object> metadata,
-    float[] vector,
-    Map<String, VectorValue> vectors) {
-  /** A record without named vectors. */
+    String id, long version, Map<String, @Nullable Object> metadata, float[] vector) {
+  /** A record with named vectors. */
   public StoredRecord(
-      String id, long version, Map<String, @Nullable Object> metadata, float[] vector) {
-    this(id, version, metadata, vector, Map.of());
+      String id,
+      long version,
+      Map<String, @Nullable Object> metadata,
+      float[] vector,
+      Map<String, VectorValue> vectors) {
+    this(id, version, LaterParts.with(metadata, vectors, LaterParts.OfHit.NONE), vector);
+  }
+
+  /** The named vectors, which come with the vector. */
+  public Map<String, VectorValue> vectors() {
+    return LaterParts.vectors(this);
   }
 
   static StoredRecord of(JsonNode record) {
@@ -44,7 +48,7 @@ public record StoredRecord(
         && version == record.version
         && metadata.equals(record.metadata)
         && Arrays.equals(vector, record.vector)
-        && vectors.equals(record.vectors);
+        && vectors().equals(record.vectors());
   }
 
   @Override

@@ -5,6 +5,7 @@ import static io.vecraft.client.MockServer.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import java.lang.reflect.RecordComponent;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -99,5 +100,51 @@ class NewerServerTest {
     assertThat(List.of(Metric.L2, FieldType.DATETIME, ConsistencyLevel.STRONG))
         .extracting(constant -> constant.ordinal())
         .containsExactly(2, 4, 3);
+  }
+
+  /** A record pattern names all components. */
+  @Test
+  void releasedRecordsKeepTheirComponents() {
+    assertThat(StoredRecord.class.getRecordComponents())
+        .extracting(RecordComponent::getName)
+        .containsExactly("id", "version", "metadata", "vector");
+    assertThat(SearchHit.class.getRecordComponents())
+        .extracting(RecordComponent::getName)
+        .containsExactly("record", "score", "distance");
+    assertThat(SearchResponse.class.getRecordComponents())
+        .extracting(RecordComponent::getName)
+        .containsExactly("hits", "consistency", "isExact", "took", "warnings", "sessionToken");
+  }
+
+  @Test
+  void laterPartsAreReadAndComparedButAreNoMetadata() {
+    String answer =
+        """
+        {"results": [{"id": "a", "score": 1, "version": "7", "metadata": {"tag": "x"},
+           "vectors": {"image": [2]}, "scores": {"text": 3.5}, "group": "x",
+           "highlights": {"text": [{"text": "red hat", "ranges": [[0, 3]], "start": 0}]}}],
+         "facets": {"tag": {"values": [{"value": "x", "count": 4}], "scope": "matches"}},
+         "consistency_info": {"level_requested": "strong", "level_achieved": "strong"}}
+        """;
+    server.answer(
+        ok(answer),
+        ok(answer),
+        ok(answer.replace("[2]", "[5]")),
+        ok(answer.replace("3.5", "5.5")),
+        ok(answer.replace(": 4", ": 5")));
+    SearchResponse response = client.search("a", Search.text("red"));
+    SearchHit hit = response.hits().get(0);
+    assertThat(hit.metadata()).isEqualTo(Map.of("tag", "x"));
+    assertThat(hit.record().vectors()).isEqualTo(Map.of("image", VectorValue.dense(2)));
+    assertThat(hit.scores()).isEqualTo(Map.of("text", 3.5));
+    assertThat(hit.group()).contains("x");
+    assertThat(hit.highlights()).containsOnlyKeys("text");
+    assertThat(response.facets().values())
+        .extracting(Facet::counts)
+        .containsExactly(Map.of("x", 4L));
+    assertThat(client.search("a", Search.text("red"))).isEqualTo(response);
+    for (int changed = 0; changed < 3; changed++) {
+      assertThat(client.search("a", Search.text("red"))).isNotEqualTo(response);
+    }
   }
 }

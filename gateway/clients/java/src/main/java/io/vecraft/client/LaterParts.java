@@ -1,0 +1,91 @@
+package io.vecraft.client;
+
+import java.util.AbstractList;
+import java.util.AbstractMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.RandomAccess;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds what released records have gained. A further component would break the record patterns of
+ * their callers, so these parts travel in the map or the list of a released component.
+ */
+final class LaterParts {
+  private LaterParts() {}
+
+  /** What a hit has besides its record, score and distance. */
+  record OfHit(
+      Map<String, Double> scores, Map<String, List<Passage>> highlights, Optional<Object> group) {
+    static final OfHit NONE = new OfHit(Map.of(), Map.of(), Optional.empty());
+  }
+
+  /** The metadata of a record, with its named vectors and the parts of its hit. */
+  private static final class Metadata extends AbstractMap<String, @Nullable Object> {
+    private final Map<String, @Nullable Object> fields;
+    private final Map<String, VectorValue> vectors;
+    private final OfHit hit;
+
+    Metadata(Map<String, @Nullable Object> fields, Map<String, VectorValue> vectors, OfHit hit) {
+      this.fields = fields;
+      this.vectors = vectors;
+      this.hit = hit;
+    }
+
+    @Override
+    public Set<Map.Entry<String, @Nullable Object>> entrySet() {
+      return fields.entrySet();
+    }
+
+    @Override
+    public @Nullable Object get(@Nullable Object key) {
+      return fields.get(key);
+    }
+  }
+
+  /** The hits of a response, with its facets. */
+  private static final class Hits extends AbstractList<SearchHit> implements RandomAccess {
+    private final List<SearchHit> hits;
+    private final Map<String, Facet> facets;
+
+    Hits(List<SearchHit> hits, Map<String, Facet> facets) {
+      this.hits = hits;
+      this.facets = facets;
+    }
+
+    @Override
+    public SearchHit get(int index) {
+      return hits.get(index);
+    }
+
+    @Override
+    public int size() {
+      return hits.size();
+    }
+  }
+
+  static Map<String, @Nullable Object> with(
+      Map<String, @Nullable Object> metadata, Map<String, VectorValue> vectors, OfHit hit) {
+    Map<String, @Nullable Object> plain = metadata instanceof Metadata all ? all.fields : metadata;
+    return vectors.isEmpty() && hit.equals(OfHit.NONE) ? plain : new Metadata(plain, vectors, hit);
+  }
+
+  static List<SearchHit> with(List<SearchHit> hits, Map<String, Facet> facets) {
+    List<SearchHit> plain = hits instanceof Hits all ? all.hits : hits;
+    return facets.isEmpty() ? plain : new Hits(plain, facets);
+  }
+
+  static Map<String, VectorValue> vectors(StoredRecord record) {
+    return record.metadata() instanceof Metadata all ? all.vectors : Map.of();
+  }
+
+  static OfHit of(SearchHit hit) {
+    return hit.metadata() instanceof Metadata all ? all.hit : OfHit.NONE;
+  }
+
+  static Map<String, Facet> facets(SearchResponse response) {
+    return response.hits() instanceof Hits all ? all.facets : Map.of();
+  }
+}
