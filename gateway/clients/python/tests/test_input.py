@@ -6,6 +6,7 @@ import copy
 import json
 import math
 from collections.abc import Callable
+from dataclasses import asdict
 from datetime import date, datetime, time, timedelta, timezone
 from decimal import Decimal
 from enum import Enum
@@ -22,6 +23,8 @@ from vecraft_client import (
     Delete,
     InvalidArgumentError,
     Patch,
+    Record,
+    SearchResult,
     Upsert,
     VecraftClient,
     VecraftError,
@@ -154,6 +157,45 @@ def test_records_that_were_read_can_be_written() -> None:
     assert sent([record]) == sent([line]) == expected
     mine = {"id": "a", "vector": [1], "metadata": {"n": 1}, "version": "1.2"}
     assert sent([mine]) == [{"id": "a", "vector": [1], "metadata": {"n": 1, "version": "1.2"}}]
+
+
+def test_the_version_of_a_record_without_a_vector_is_not_metadata() -> None:
+    written = {"id": "a", "metadata": {"text": "words"}}
+    line = {**written, "version": "942472288736903172"}
+    assert sent([line]) == [written]
+    read = Record.from_json(line, with_vectors=False)
+    assert sent([asdict(read) | {"vector": [1]}]) == [{**written, "vector": [1]}]
+
+
+def test_a_hit_without_its_vectors_is_not_written_over_them() -> None:
+    hit = {"id": "a", "score": 1, "metadata": {"n": 1}}
+    with pytest.raises(InvalidArgumentError, match="read without its vectors"):
+        sent([SearchResult.from_json(hit)])
+    whole = SearchResult.from_json(hit | {"vector": [1]})
+    assert sent([whole]) == [{"id": "a", "vector": [1], "metadata": {"n": 1}}]
+
+
+def test_records_differ_by_their_named_vectors() -> None:
+    line = {"id": "a", "version": "7", "vector": [1]}
+    assert Record.from_json(line) == Record("a", 7, {}, [1])
+    assert Record.from_json(line) != Record("a", 8, {}, [1])
+    assert Record.from_json(line | {"vectors": {"image": [2]}}) != Record("a", 7, {}, [1])
+
+
+def test_a_masked_number_is_refused_and_not_filled_in() -> None:
+    matrix = np.ma.masked_equal([[1.0, 2.0], [3.0, 0.0]], 0)
+    client = Server(ok(BATCH)).client()
+    calls: dict[str, Callable[[], Any]] = {
+        "vector[1]": lambda: client.vector_search(matrix[1]),
+        "vectors[1][1]": lambda: client.search_many(matrix, collection="c"),
+        "vectors[0].vector[1]": lambda: client.upsert("c", [{"id": 1, "vector": matrix[1]}]),
+        "vectors.tokens[1][1]": lambda: client.patch("c", 1, vectors={"tokens": matrix}),
+    }
+    for field, call in calls.items():
+        with pytest.raises(InvalidArgumentError, match="not a number") as refused:
+            call()
+        assert refused.value.field == field
+    assert sent([{"id": 1, "vector": matrix[0]}])[0]["vector"] == [1, 2]
 
 
 def test_a_text_is_kept_as_import_keeps_it() -> None:

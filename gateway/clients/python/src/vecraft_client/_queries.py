@@ -125,7 +125,7 @@ class Queries:
             rows = rows.toarray()
         elif hasattr(rows, "detach"):
             rows = rows.float().numpy()
-        if _kind(rows) in _NUMBERS and rows.ndim == 2 and rows.size:
+        if _kind(rows) in _NUMBERS and rows.ndim == 2 and rows.size and not _values.is_masked(rows):
             floats = rows.astype("<f4")
             # Otherwise the slow way names the number that is not finite.
             if math.isfinite(floats.min()) and math.isfinite(floats.max()):

@@ -273,12 +273,18 @@ def floats_of(vector: Any, field: str = "vector") -> array[float]:
 
 
 def _is_number_array(value: Any) -> bool:
-    """Whether it is an array of NumPy with one dimension, and no booleans or objects in it."""
+    """Whether it is an array of NumPy with one dimension, and nothing but numbers in it."""
     return (
         hasattr(value, "tobytes")
         and _size(value) == 1
         and getattr(value.dtype, "kind", None) in ("f", "i", "u")
+        and not is_masked(value)
     )
+
+
+def is_masked(value: Any) -> bool:
+    """Whether it is a masked array of NumPy, whose bytes have a fill value in place of a gap."""
+    return hasattr(value, "fill_value") and hasattr(value, "mask")
 
 
 def _is_row(value: Any) -> bool:

@@ -280,9 +280,13 @@ def record_of(record: Any, at: str, needs_vector: Callable[[], bool] = lambda: F
         )
     given = {name: value for name, value in record.items() if name in _FIELDS}
     others = {name: value for name, value in record.items() if name not in _FIELDS}
-    is_export = record.keys() > _EXPORTED and record.keys() - _EXPORTED <= {"vector", "vectors"}
+    expects_vector = bool(others) or "vector" in record
+    is_export = record.keys() - {"vector", "vectors"} == _EXPORTED
     if is_export and _VERSION.fullmatch(str(record["version"])):
         del others["version"]
+        # So dataclasses.asdict() has a record that was read without its vectors.
+        if others.get("vectors") is None:
+            others.pop("vectors", None)
     if others and (named := _take_named(others)) is not None:
         given["vectors"] = named
     for name in ("vector", "text", "metadata", "if_version"):
@@ -295,7 +299,7 @@ def record_of(record: Any, at: str, needs_vector: Callable[[], bool] = lambda: F
         raise _values.refused(f"the record has no id; its fields are {_names(record)}", f"{at}id")
     if all(given.get(name) is None for name in ("vector", "vectors", "text")):
         is_empty = not others and given.get("metadata") is None
-        if is_empty or ((others or "vector" in record) and needs_vector()):
+        if is_empty or (expects_vector and needs_vector()):
             raise _values.refused(
                 f"the record has neither vector nor text; its fields are {_names(record)}."
                 ' If that is intended, give it "vectors": {}',
@@ -314,6 +318,9 @@ def record_of(record: Any, at: str, needs_vector: Callable[[], bool] = lambda: F
 
 def _as_read(record: Any, at: str) -> Json:
     vectors = getattr(record, "vectors", None)
+    if hasattr(record, "score") and not vectors:
+        # A hit does not say whether it has no vectors or came without them.
+        vectors = None
     if record.vector is None and vectors is None:
         # Writing it would remove the vectors that it has.
         raise _values.refused(

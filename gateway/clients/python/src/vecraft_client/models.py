@@ -327,6 +327,13 @@ class Record:
             vectors=read_vectors(body.get("vectors")) if with_vectors else None,
         )
 
+    def __eq__(self, other: object) -> bool:
+        # A record that a program makes without named vectors equals the one that it reads.
+        if not isinstance(other, Record):
+            return NotImplemented
+        mine, theirs = ({**vars(one), "vectors": one.vectors or {}} for one in (self, other))
+        return mine == theirs
+
     def __repr__(self) -> str:
         named = {"vectors": _show.short(list(self.vectors))} if self.vectors else {}
         return _show.fields(
