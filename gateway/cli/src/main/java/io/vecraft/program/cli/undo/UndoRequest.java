@@ -240,8 +240,8 @@ record UndoRequest(String id, List<Write> writes) {
               .formatted(name, restore, quoted(name + "-before"));
     } else if (first.kind().equals("create_collection")) {
       what =
-          "created collection %s. To remove it with all its records:%n  vecraft collection drop %1$s"
-              .formatted(name);
+          "created collection %s. To remove it with all its records:%n  vecraft collection drop %s"
+              .formatted(name, quoted(name));
     } else {
       what = "is a %s; only changes of records can be undone".formatted(first.kind());
     }
