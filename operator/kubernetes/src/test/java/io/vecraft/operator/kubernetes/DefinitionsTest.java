@@ -120,6 +120,10 @@ class DefinitionsTest {
           collection-everything | {"embedding":{"sendDimension":null}} | embedding cannot be added, changed or removed
           collection-everything | {"embedding":null} | embedding cannot be added, changed or removed
           collection-vector-alone | {"embedding":{"provider":"Hashing"}} | embedding cannot be added, changed or removed
+          collection-texts | {"vector":{"dimension":3}} | vector cannot be added or removed
+          collection-texts | {"textFields":{"title":null}} | text fields cannot be removed
+          collection-texts | {"vectors":{"image":null}} | named vectors cannot be removed
+          collection-texts | {"textFields":{"body":{"weight":3}},"vectors":{"more":{"dimension":2}},"ttl":null} |
           collection-hashing | {"embedding":{"sendDimension":null},"timeTravelWindowSeconds":60} |
           collection-everything | {"schema":{"year":"float"}} | declared fields cannot be removed
           collection-everything | {"schema":{"year":null}} | declared fields cannot be removed
