@@ -152,6 +152,7 @@ class TableTest {
         .isEqualTo("invalid_argument id: either id or filters is needed");
     byte[] body = json("{'operations': [{'delete': {'id': 'a'}}, {'patch': {'id': 'b'}}]}");
     assertThat(error(() -> new TransactionBody(BODIES).read(body)))
-        .isEqualTo("invalid_argument operations[1].patch.metadata: needed");
+        .isEqualTo(
+            "invalid_argument operations[1].patch.metadata: metadata, vector or vectors is needed");
   }
 }
