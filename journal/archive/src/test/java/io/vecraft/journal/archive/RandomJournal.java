@@ -215,18 +215,6 @@ final class RandomJournal implements AutoCloseable {
     if (current != 1) {
       read.add(current);
     }
-    if (!read.isEmpty() && random.nextInt(8) == 0) {
-      long version = read.get(Math.max(0, read.size() - 1 - random.nextInt(2)));
-      return placed(
-          Operation.newBuilder()
-              .setCollectionId(collection.getId())
-              .setShardEpoch(1)
-              .setDelete(
-                  Delete.newBuilder()
-                      .setId(id)
-                      .setVersionRead(true)
-                      .setPrecondition(precondition.setIfVersion(version))));
-    }
     switch (random.nextInt(9)) {
       case 0 -> precondition.setIfAbsent(true);
       case 1 -> precondition.setIfPresent(true);
@@ -244,7 +232,7 @@ final class RandomJournal implements AutoCloseable {
               Patch.newBuilder()
                   .setId(id)
                   .setPrecondition(precondition)
-                  .addAllVectors(vectors(true))
+                  .addAllVectors(vectors(collection, true))
                   .setMetadata(ByteString.copyFromUtf8("{\"p\":" + random.nextInt(99) + "}")));
       default ->
           operation.setUpsert(
@@ -252,8 +240,17 @@ final class RandomJournal implements AutoCloseable {
                   .setId(id)
                   .setPrecondition(precondition)
                   .setVector(number(random.nextInt(9)))
-                  .addAllNamedVectors(vectors(false))
+                  .addAllNamedVectors(vectors(collection, false))
                   .setMetadata(metadata));
+    }
+    // A separate generator, so that the other operations of a seed do not depend on sweeps.
+    var sweeps = new Random(17 * millis + position);
+    if (operation.hasDelete() && !read.isEmpty() && sweeps.nextInt(3) > 0) {
+      long version = read.get(Math.max(0, read.size() - 1 - sweeps.nextInt(3) / 2));
+      operation
+          .getDeleteBuilder()
+          .setVersionRead(true)
+          .setPrecondition(Precondition.newBuilder().setIfVersion(version));
     }
     return placed(operation);
   }
@@ -264,7 +261,11 @@ final class RandomJournal implements AutoCloseable {
   }
 
   /** Some of the named vectors; a patch may also name the default one, and remove any. */
-  private List<NamedVector> vectors(boolean patch) {
+  private List<NamedVector> vectors(CollectionState collection, boolean patch) {
+    // Each replay of a shard with named vectors sets up their indexes, which takes time.
+    if (collection.getId() % 4 != 1) {
+      return List.of();
+    }
     // A separate generator, so that the operations of a seed do not depend on their vectors.
     var values = new Random(31 * millis + stamps.size());
     int which = values.nextInt(1, 99);
