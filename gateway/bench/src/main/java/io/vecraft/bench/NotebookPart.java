@@ -1,9 +1,10 @@
 package io.vecraft.bench;
 
+import static io.vecraft.bench.PythonDatabases.OURS;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,8 +17,7 @@ import java.util.Map;
  * own process with all cores, in turns, and times are those of the clock on the wall.
  */
 final class NotebookPart {
-  private static final String SCRIPT = "notebook_run.py";
-  private static final String OURS = "vecraft";
+  static final String SCRIPT = "notebook_run.py";
   private static final List<String> PEERS =
       List.of("qdrant-edge-py", "chromadb", "lancedb", "zvec");
   private static final int DIMENSION = 384;
@@ -39,16 +39,16 @@ final class NotebookPart {
           new Contest("reopened P50 ms", "reopened recall", false));
 
   private final BenchPlan plan;
-  private final PythonSide python;
+  private final PythonDatabases databases;
   private final Path scratch;
   private final Report report;
 
   /** The figures of each round, by the name of the package. */
   private final Map<String, List<JsonNode>> rounds = new LinkedHashMap<>();
 
-  private NotebookPart(BenchPlan plan, PythonSide python, Path scratch, Report report) {
+  private NotebookPart(BenchPlan plan, PythonDatabases databases, Path scratch, Report report) {
     this.plan = plan;
-    this.python = python;
+    this.databases = databases;
     this.scratch = scratch;
     this.report = report;
   }
@@ -58,27 +58,18 @@ final class NotebookPart {
    * @param scratch for the data set and the databases
    */
   static void run(BenchPlan plan, Path kept, Path scratch, Report report) throws IOException {
-    Path home = Path.of(System.getProperty("vecraft.home", ".")).toAbsolutePath().normalize();
-    Path sources = home.resolve("gateway/package/python");
-    boolean checkout = Files.isDirectory(sources);
-    if (!checkout && !Files.exists(home.resolveSibling("__init__.py"))) {
-      String missing = "notebook needs the Python package: run it from a checkout or the wheel";
+    if (!PythonDatabases.available()) {
+      String missing = "notebook" + PythonDatabases.MISSING;
       if (plan.parts().size() == 1) {
         throw new IOException(missing);
       }
       report.screen().line("Not measured: " + missing);
       return;
     }
-    // The peers need other versions of some packages than the libraries of the index do.
-    PythonSide python = PythonSide.open(kept.resolve("notebook"), report.screen());
-    python.install(List.of("numpy"));
-    if (checkout) {
-      python.installAgain(List.of("-e", sources.toString()));
-    }
-    var part = new NotebookPart(plan, python, scratch, report);
+    var part = new NotebookPart(plan, PythonDatabases.open(kept, report.screen()), scratch, report);
     part.installPeers();
     Path set = part.dataSet(kept);
-    part.measure(set, checkout ? List.of() : List.of(home.resolve("../..").toString()));
+    part.measure(set);
     WorkDirectory.delete(set);
   }
 
@@ -86,7 +77,7 @@ final class NotebookPart {
     rounds.put(OURS, new ArrayList<>());
     for (String peer : PEERS) {
       try {
-        python.install(List.of("--only-binary", peer, peer));
+        databases.install(peer);
         rounds.put(peer, new ArrayList<>());
       } catch (IOException e) {
         report.screen().line("Not compared: " + peer + ": " + e.getMessage());
@@ -97,7 +88,8 @@ final class NotebookPart {
   private Path dataSet(Path kept) throws IOException {
     BenchPlan.Comparison wanted = plan.comparison();
     if (wanted.embeddings().isPresent()) {
-      return EmbeddingSets.take(python, plan, wanted.embeddings().get(), scratch).getFirst();
+      return EmbeddingSets.take(databases.python(), plan, wanted.embeddings().get(), scratch)
+          .getFirst();
     }
     if (wanted.notebookSentences() > 0) {
       try {
@@ -115,18 +107,17 @@ final class NotebookPart {
     return DataSet.generated(plan, DIMENSION).save(scratch);
   }
 
-  /**
-   * @param path where else Python finds packages
-   */
-  private void measure(Path set, List<String> path) throws IOException {
+  private void measure(Path set) throws IOException {
     JsonNode size =
-        python.script(SCRIPT, List.of("split", set.toString(), "" + plan.size().queries()));
+        databases
+            .python()
+            .script(SCRIPT, List.of("split", set.toString(), "" + plan.size().queries()));
     int last = plan.size().rounds();
     for (int round = 1; round <= last; round++) {
       for (String name : List.copyOf(rounds.keySet())) {
         report.screen().working("Notebook, round %d of %d: %s".formatted(round, last, name));
         try {
-          JsonNode figures = turn(name, set, path);
+          JsonNode figures = turn(name, set);
           rounds.computeIfAbsent(name, _ -> new ArrayList<>()).add(figures);
         } catch (IOException e) {
           if (name.equals(OURS)) {
@@ -141,13 +132,11 @@ final class NotebookPart {
     showRatios();
   }
 
-  private JsonNode turn(String name, Path set, List<String> path) throws IOException {
+  private JsonNode turn(String name, Path set) throws IOException {
     Path folder = scratch.resolve(name);
     ObjectNode figures = Report.JSON.createObjectNode();
     for (String step : List.of("fill", "reopen")) {
-      var arguments = new ArrayList<>(List.of(step, set.toString(), name, folder.toString()));
-      arguments.addAll(path);
-      figures.setAll((ObjectNode) python.script(SCRIPT, arguments));
+      figures.setAll((ObjectNode) databases.script(SCRIPT, step, "" + set, name, "" + folder));
     }
     WorkDirectory.delete(folder);
     return figures;

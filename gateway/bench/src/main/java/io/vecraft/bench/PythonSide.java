@@ -70,13 +70,18 @@ final class PythonSide {
     run(command);
   }
 
-  /** Runs one of the scripts beside this class; returns its result. */
-  JsonNode script(String name, List<String> arguments) throws IOException {
-    Path file = directory.resolve(name);
+  /** Puts one of the scripts beside this class where Python can run or import it. */
+  void place(String name) throws IOException {
     try (InputStream script =
         Objects.requireNonNull(PythonSide.class.getResourceAsStream(name), name)) {
-      Files.write(file, script.readAllBytes());
+      Files.write(directory.resolve(name), script.readAllBytes());
     }
+  }
+
+  /** Runs one of the scripts beside this class; returns its result. */
+  JsonNode script(String name, List<String> arguments) throws IOException {
+    place(name);
+    Path file = directory.resolve(name);
     List<String> command = new ArrayList<>(List.of(python.toString(), file.toString()));
     command.addAll(arguments);
     return run(command);

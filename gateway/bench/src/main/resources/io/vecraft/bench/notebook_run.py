@@ -20,7 +20,7 @@ import sys
 import time
 from collections.abc import Iterator
 from pathlib import Path
-from typing import Any, Protocol
+from typing import Any, Protocol, TextIO
 
 import numpy as np
 from numpy.typing import NDArray
@@ -313,9 +313,14 @@ def reopen(searches: Searches, name: str, folder: str) -> Figures:
     }
 
 
-def main() -> None:
+def result_stream() -> TextIO:
     result = os.fdopen(os.dup(1), "w")
     os.dup2(2, 1)  # What a library prints is no result.
+    return result
+
+
+def main() -> None:
+    result = result_stream()
     step, directory, *rest = sys.argv[1:]
     if step == "split":
         figures = split(Path(directory), int(rest[0]))

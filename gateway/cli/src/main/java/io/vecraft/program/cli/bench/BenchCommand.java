@@ -1,5 +1,6 @@
 package io.vecraft.program.cli.bench;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.bench.Bench;
 import io.vecraft.bench.BenchPlan;
 import io.vecraft.bench.ReportOutput;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Spec;
       BenchMillionCommand.class,
       BenchMatrixCommand.class,
       BenchTextCommand.class,
+      BenchHybridCommand.class,
       BenchRelevanceCommand.class
     })
 public final class BenchCommand implements Callable<Integer> {
@@ -119,10 +121,7 @@ public final class BenchCommand implements Callable<Integer> {
     var report =
         Bench.run(
             plan(), work.orElseGet(BenchCommand::usualWork), screen(spec), BenchCommand::start);
-    if (json.isPresent()) {
-      Files.write(
-          json.get(), RestClient.JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(report));
-    }
+    save(report, json);
     return ExitCodes.OK;
   }
 
@@ -146,6 +145,14 @@ public final class BenchCommand implements Callable<Integer> {
           throw new UsageException(problem);
         });
     return plan;
+  }
+
+  /** Writes a report to the file of {@code --json}, if there is one. */
+  static void save(JsonNode report, Optional<Path> json) throws IOException {
+    if (json.isPresent()) {
+      Files.write(
+          json.get(), RestClient.JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(report));
+    }
   }
 
   /** Where to write while measuring, unless told otherwise. */

@@ -6,7 +6,6 @@ import io.vecraft.program.cli.arguments.ModelArgument;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.output.ModelDownloads;
 import io.vecraft.program.failure.UsageException;
-import io.vecraft.program.rest.RestClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,10 +66,7 @@ final class BenchRelevanceCommand implements Callable<Integer> {
             set.toAbsolutePath().normalize(), model, ModelDownloads.download(model), !noPeers);
     var report =
         Relevance.run(plan, work.orElseGet(BenchCommand::usualWork), BenchCommand.screen(spec));
-    if (json.isPresent()) {
-      Files.write(
-          json.get(), RestClient.JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(report));
-    }
+    BenchCommand.save(report, json);
     return ExitCodes.OK;
   }
 }

@@ -3,8 +3,6 @@ package io.vecraft.program.cli.bench;
 import io.vecraft.bench.TextBench;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.failure.UsageException;
-import io.vecraft.program.rest.RestClient;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -65,10 +63,7 @@ final class BenchTextCommand implements Callable<Integer> {
             new TextBench.Plan(documents, queries, seed),
             work.orElseGet(BenchCommand::usualWork),
             BenchCommand.screen(spec));
-    if (json.isPresent()) {
-      Files.write(
-          json.get(), RestClient.JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(report));
-    }
+    BenchCommand.save(report, json);
     return ExitCodes.OK;
   }
 }
