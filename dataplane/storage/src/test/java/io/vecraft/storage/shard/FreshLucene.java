@@ -29,20 +29,20 @@ import org.apache.lucene.search.TermQuery;
 import org.apache.lucene.store.ByteBuffersDirectory;
 
 /** A Lucene index with default settings that has only ever seen some records: the reference. */
-final class FreshLucene implements AutoCloseable {
+public final class FreshLucene implements AutoCloseable {
   /** The order of an answer, for ids in ASCII. */
-  static final Comparator<Hit> BEST_FIRST =
+  public static final Comparator<Hit> BEST_FIRST =
       Comparator.comparing(Hit::score).reversed().thenComparing(Hit::id);
 
   /** Records compare floats by their bits. */
-  record Hit(String id, float score) {}
+  public record Hit(String id, float score) {}
 
   private final DirectoryReader reader;
 
   /**
    * @param records by id, the strings of each field
    */
-  FreshLucene(Map<String, TextField> fields, Map<String, Map<String, List<String>>> records)
+  public FreshLucene(Map<String, TextField> fields, Map<String, Map<String, List<String>>> records)
       throws IOException {
     var directory = new ByteBuffersDirectory();
     try (var writer = new IndexWriter(directory, new IndexWriterConfig())) {
@@ -63,7 +63,7 @@ final class FreshLucene implements AutoCloseable {
   }
 
   /** All records that have a term, best first. */
-  List<Hit> search(TextQuery query) throws IOException {
+  public List<Hit> search(TextQuery query) throws IOException {
     var any = new BooleanQuery.Builder();
     for (TextQuery.Field field : query.getFieldsList()) {
       float weight = field.getDefinition().getWeight();

@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /** What the tests of text do with shards. */
-final class TextShards {
+public final class TextShards {
   private TextShards() {}
 
   static ShardShape shape(Map<String, TextField> fields) {
@@ -38,7 +38,7 @@ final class TextShards {
     return ShardState.create(new ShardId(1, 0), shape(fields));
   }
 
-  static TextField language(String language) {
+  public static TextField language(String language) {
     return TextField.newBuilder().setLanguage(language).setRevision(1).build();
   }
 
@@ -47,7 +47,7 @@ final class TextShards {
   }
 
   /** The query as a coordinator makes it. */
-  static TextQuery query(Map<String, TextField> fields, String words) {
+  public static TextQuery query(Map<String, TextField> fields, String words) {
     var query = TextQuery.newBuilder();
     new TreeMap<>(fields)
         .forEach((path, field) ->

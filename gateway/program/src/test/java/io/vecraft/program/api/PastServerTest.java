@@ -322,6 +322,49 @@ class PastServerTest {
   }
 
   @Test
+  void itNeverDeletesExpiredRecords() {
+    String swept = "vecraft_gateway_expired_records_total";
+    String due = "/v1/collections/a/vectors/due";
+    try (Standalone live = live()) {
+      var present = new RawHttp(live.port());
+      String definition =
+          "{\"dimension\":2,\"schema\":{\"until\":\"datetime\"},\"ttl\":{\"field\":\"until\"}}";
+      assertThat(present.send("PUT", "/v1/collections/a", definition).status()).isEqualTo(201);
+      long written = writeExpired(present, "due");
+      awaitArchived(written);
+
+      try (Standalone server = past(Long.toString(written))) {
+        // The live server's sweeps of two more records give this one the time for a sweep.
+        for (String id : List.of("second", "third")) {
+          writeExpired(present, id);
+        }
+        var past = new RawHttp(server.port());
+        assertThat(past.send("GET", due, "").status()).isEqualTo(200);
+        assertThat(past.send("GET", due + "/history", "").text()).doesNotContain("delete");
+        assertThat(present.send("GET", due + "/history", "").text()).contains("delete");
+        // The journal is read-only, so only the metrics would show a sweeper that tries.
+        assertThat(past.send("GET", "/metrics", "").text()).doesNotContain(swept);
+        assertThat(present.send("GET", "/metrics", "").text()).contains(swept);
+      }
+    }
+  }
+
+  /** Writes a record whose time has passed, waits until it is deleted, and returns its version. */
+  private static long writeExpired(RawHttp http, String id) {
+    String vectors = "/v1/collections/a/vectors";
+    String body =
+        """
+        {"ack":"applied",
+         "vectors":[{"id":"%s","vector":[1,2],"metadata":{"until":"2020-01-01T00:00:00Z"}}]}
+        """
+            .formatted(id);
+    RawHttp.Response written = http.send("POST", vectors, body);
+    assertThat(written.status()).as(written.text()).isEqualTo(200);
+    await().atMost(PATIENCE).until(() -> http.send("GET", vectors + "/" + id, "").status() == 404);
+    return ErrorAnswers.json(written).required("hlc").asLong();
+  }
+
+  @Test
   void anArchiveThatCannotBeWrittenIsNoReasonToStop() throws IOException {
     Files.writeString(directory.resolve("archive"), "a file where a directory should be");
     try (Standalone server = live()) {
