@@ -84,6 +84,7 @@ public final class CollectionHistory {
         id,
         "alter_collection",
         CollectionDefinition.getDescriptor().getFields().stream()
+            .filter(f -> !old.getField(f).equals(now.getField(f)))
             // Unlike the values of their fields, messages compare maps without regard to order.
             .filter(f -> !old.toBuilder().setField(f, now.getField(f)).build().equals(old))
             .map(field -> field.getName())
