@@ -37,6 +37,8 @@ final class LevelRaiser implements LevelGate {
   private static final Logger LOG = LoggerFactory.getLogger(LevelRaiser.class);
   private static final long PATIENCE_MS = 5_000;
 
+  private static final int SMALL_PATCH_BYTES = 1 << 10;
+
   /** So long a write does without a new default, before the processes are asked again. */
   private static final long DEFAULTS_PAUSE_MS = 5_000;
 
@@ -81,13 +83,23 @@ final class LevelRaiser implements LevelGate {
                 .formatted(needed.feature(), needed.level(), partition));
       }
     }
-    if (!isInForce(partition, wanted.level()) && defaultsPause.passed()) {
+    boolean due = isInForce(Partitions.SYSTEM, wanted.level()) || hasLargePatch(append);
+    if (!isInForce(partition, wanted.level()) && due && defaultsPause.passed()) {
       raiseForDefault(caller, wanted.level());
       if (!isInForce(partition, wanted.level())) {
         defaultsPause = Deadline.afterMillis(DEFAULTS_PAUSE_MS);
       }
     }
     return isInForce(partition, wanted.level()) ? append : former.build();
+  }
+
+  /**
+   * A raised level ends the way back to an earlier release, so the usual calls of a released
+   * program do not raise it. Only a large patch is likely to need the larger limit of metadata.
+   */
+  private static boolean hasLargePatch(Append append) {
+    return append.getOperationsList().stream()
+        .anyMatch(operation -> operation.getPatch().getMetadata().size() > SMALL_PATCH_BYTES);
   }
 
   private void raiseForDefault(Caller caller, int level) {

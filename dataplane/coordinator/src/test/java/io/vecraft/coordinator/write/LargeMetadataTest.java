@@ -76,6 +76,23 @@ class LargeMetadataTest {
   }
 
   @Test
+  void onlyALargePatchRaisesTheLevel() {
+    try (var f = new WritesFixture(directory)) {
+      f.create(definition("docs", 1));
+      f.upsert("docs", record("a", of("a", 60_000)));
+      f.patch("docs", "a", "{'c':1}");
+      assertThat(f.cluster.access.catalogs().refresh().featureLevel())
+          .isLessThan(FeatureLevels.SEARCH);
+      assertThat(f.patch("docs", "a", of("b", 10_000)).outcome())
+          .isEqualTo(ItemResult.Outcome.UPDATED);
+    }
+    try (var restarted = new WritesFixture(directory)) {
+      assertThat(restarted.patch("docs", "a", "{'d':1}").outcome())
+          .isEqualTo(ItemResult.Outcome.UPDATED);
+    }
+  }
+
+  @Test
   void largeRecordsEndPagesEarlyAndBoundOtherAnswers() {
     try (var f = new WritesFixture(directory)) {
       f.create(definition("docs", 1));
