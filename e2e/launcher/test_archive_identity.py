@@ -146,6 +146,7 @@ def test_a_fork_is_reported_with_the_last_common_version(program: Program, tmp_p
     program.run("snapshot", "verify", "--from", "A")
 
 
+@pytest.mark.long
 def test_a_vanished_archive_is_a_problem(program: Program, tmp_path: Path) -> None:
     place = tmp_path / "A"
     server = serve(program, "d")

@@ -108,6 +108,7 @@ def test_an_upsert_is_undone_except_for_what_was_changed_since(server: Server) -
     assert content(server, "upserts") == expected
 
 
+@pytest.mark.long
 def test_a_delete_by_filter_is_listed_and_undone_whole(server: Server) -> None:
     # A shard's deletes are journaled in parts of 5,000.
     server.call("PUT", "/v1/collections/many", {"dimension": 2, "shards": 1})

@@ -76,7 +76,7 @@ def _interfaces() -> Iterator[Suite]:
     yield from _by_tags(Suite("launcher", Tier.DEFAULT), _sources("e2e/launcher/test_*.py"))
     yield from _by_tags(Suite("python", Tier.QUICK), _sources("gateway/*/python/tests/test_*.py"))
     yield Suite("compat", Tier.DEFAULT)
-    yield Suite("api", Tier.DEFAULT)
+    yield Suite("api", Tier.ALL)
     yield Suite("examples", Tier.DEFAULT, frozenset([Need.CURL]))
     yield Suite("package", Tier.ALL)
     yield Suite("cluster", Tier.ALL, etcd)
