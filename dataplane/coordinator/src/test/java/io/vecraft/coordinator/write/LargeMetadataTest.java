@@ -1,5 +1,6 @@
 package io.vecraft.coordinator.write;
 
+import static io.vecraft.coordinator.write.RealCluster.request;
 import static io.vecraft.coordinator.write.RealCluster.strong;
 import static io.vecraft.coordinator.write.WritesFixture.assertRefused;
 import static io.vecraft.coordinator.write.WritesFixture.definition;
@@ -87,8 +88,10 @@ class LargeMetadataTest {
           .isEqualTo(ItemResult.Outcome.UPDATED);
     }
     try (var restarted = new WritesFixture(directory)) {
-      assertThat(restarted.patch("docs", "a", "{'d':1}").outcome())
-          .isEqualTo(ItemResult.Outcome.UPDATED);
+      var small = new WriteItem.Patch("a", json("{'d':1}"), Condition.NONE);
+      var context = request("after-restart");
+      var answer = restarted.cluster.writes.patch(context, "docs", small, Ack.APPLIED);
+      assertThat(answer.results().getFirst().outcome()).isEqualTo(ItemResult.Outcome.UPDATED);
     }
   }
 
