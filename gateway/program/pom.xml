@@ -43,6 +43,8 @@
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
+          <!-- The manifest lists all dependencies, which change without any file of this module. -->
+          <forceCreation>true</forceCreation>
           <archive>
             <manifest>
               <mainClass>io.vecraft.program.cli.Vecraft</mainClass>

@@ -63,6 +63,8 @@
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
+          <!-- The manifest lists all dependencies, which change without any file of this module. -->
+          <forceCreation>true</forceCreation>
           <archive>
             <manifest>
               <mainClass>io.vecraft.operator.Main</mainClass>
