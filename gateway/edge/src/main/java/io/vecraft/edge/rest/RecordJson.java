@@ -83,6 +83,8 @@ final class RecordJson {
       }
       case PUT_KEY -> out.text("key", operation.getPutKey().getKey().getId());
       case REVOKE_KEY -> out.text("key", operation.getRevokeKey().getKeyId());
+      case PUT_CREDENTIAL -> out.text("key", operation.getPutCredential().getCredential().getId());
+      case REVOKE_CREDENTIAL -> out.text("key", operation.getRevokeCredential().getId());
       case OPEN_SHARD -> out.number("epoch", operation.getOpenShard().getEpoch());
       case RAISE_FEATURE_LEVEL -> out.number("level", operation.getRaiseFeatureLevel().getLevel());
       case PLACE_REPLICAS ->
@@ -116,6 +118,8 @@ final class RecordJson {
       case SEAL_SHARD -> out.number("epoch", operation.getSealShard().getEpoch());
       case REMEMBER_REQUESTS ->
           out.number("requests", operation.getRememberRequests().getRequestsCount());
+      // Reading the journal gives no right to read roles and identities.
+      case PUT_ROLE, DELETE_ROLE, PUT_IDENTITY, DELETE_IDENTITY, EXPECT_ACCESS -> {}
       case CREATE_COLLECTION,
           ALTER_COLLECTION,
           DROP_COLLECTION,

@@ -5,10 +5,10 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.api.RecordFilters;
 import io.vecraft.journal.archive.store.StoreException;
+import io.vecraft.journal.catalog.AccessState;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.Stamp;
-import io.vecraft.proto.journal.ApiKey;
 import io.vecraft.proto.journal.Append;
 import io.vecraft.proto.journal.AppendBatchRequest;
 import io.vecraft.proto.journal.AppendBatchResponse;
@@ -34,7 +34,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -126,16 +125,14 @@ public final class ArchivedJournal implements JournalApi {
 
   /**
    * The same without API keys that are not valid at a later moment: a key that was revoked since
-   * must not be valid again, and one that was created since never existed. No key is valid if
-   * revocations may be in a gap. This is the journal of another database, so expiry is paused.
+   * must not be valid again, and one that was created since never existed. The same holds for roles
+   * and identities, which are as they are then. None is valid if revocations may be in a gap. This
+   * is the journal of another database, so expiry is paused.
    */
   public ArchivedJournal withKeysOf(ArchivedJournal later) {
-    Set<String> valid =
-        point.isBeforeSystemGap()
-            ? Set.of()
-            : later.catalog().keys().stream().map(ApiKey::getId).collect(Collectors.toSet());
+    AccessState valid = point.isBeforeSystemGap() ? AccessState.EMPTY : later.catalog().access();
     return new ArchivedJournal(
-        point, end, partitions, new PortableOperations(valid::contains, true), written);
+        point, end, partitions, new PortableOperations(Optional.of(valid), true), written);
   }
 
   /**

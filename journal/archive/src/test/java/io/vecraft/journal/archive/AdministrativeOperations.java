@@ -4,8 +4,13 @@ import io.vecraft.proto.journal.AliasAction;
 import io.vecraft.proto.journal.ApiKey;
 import io.vecraft.proto.journal.BeginControl;
 import io.vecraft.proto.journal.ChangeAliases;
+import io.vecraft.proto.journal.Credential;
+import io.vecraft.proto.journal.DeleteIdentity;
+import io.vecraft.proto.journal.DeleteRole;
 import io.vecraft.proto.journal.DropCollection;
+import io.vecraft.proto.journal.ExpectAccess;
 import io.vecraft.proto.journal.FenceCollection;
+import io.vecraft.proto.journal.Identity;
 import io.vecraft.proto.journal.JournalGroup;
 import io.vecraft.proto.journal.JournalMember;
 import io.vecraft.proto.journal.OpenDataPartitions;
@@ -13,13 +18,18 @@ import io.vecraft.proto.journal.OpenShard;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.PartitionGroup;
 import io.vecraft.proto.journal.PlaceReplicas;
+import io.vecraft.proto.journal.PutCredential;
+import io.vecraft.proto.journal.PutIdentity;
 import io.vecraft.proto.journal.PutKey;
+import io.vecraft.proto.journal.PutRole;
 import io.vecraft.proto.journal.RaiseFeatureLevel;
 import io.vecraft.proto.journal.RehomeShard;
 import io.vecraft.proto.journal.RememberRequests;
 import io.vecraft.proto.journal.ReplicaPlacement;
 import io.vecraft.proto.journal.ReplicaStage;
+import io.vecraft.proto.journal.RevokeCredential;
 import io.vecraft.proto.journal.RevokeKey;
+import io.vecraft.proto.journal.Role;
 import io.vecraft.proto.journal.SealShard;
 import io.vecraft.proto.journal.SetJournalGroup;
 import io.vecraft.proto.journal.SetNodeLeaving;
@@ -53,8 +63,26 @@ final class AdministrativeOperations {
                         AliasAction.newBuilder()
                             .setAlias("live")
                             .setCollection(journal.newest()))));
+    changeAccess(journal);
     changeNodes(journal);
     moveShard(journal, journal.create());
+  }
+
+  private static void changeAccess(RandomJournal journal) {
+    journal.system(operation().setExpectAccess(ExpectAccess.getDefaultInstance()));
+    journal.system(
+        operation().setPutRole(PutRole.newBuilder().setRole(Role.newBuilder().setName("r"))));
+    journal.system(operation().setDeleteRole(DeleteRole.newBuilder().setName("r")));
+    journal.system(
+        operation()
+            .setPutIdentity(
+                PutIdentity.newBuilder().setIdentity(Identity.newBuilder().setName("i"))));
+    journal.system(operation().setDeleteIdentity(DeleteIdentity.newBuilder().setName("i")));
+    journal.system(
+        operation()
+            .setPutCredential(
+                PutCredential.newBuilder().setCredential(Credential.newBuilder().setId("c"))));
+    journal.system(operation().setRevokeCredential(RevokeCredential.newBuilder().setId("c")));
   }
 
   private static void changeNodes(RandomJournal journal) {

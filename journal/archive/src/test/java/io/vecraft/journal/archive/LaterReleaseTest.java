@@ -55,7 +55,7 @@ class LaterReleaseTest {
             write().setDelete(Delete.newBuilder().setId("r").setPrecondition(precondition))),
         arguments(Partitions.SYSTEM, "field 99 of ApiKey", Operation.newBuilder().setPutKey(key)),
         arguments(
-            DATA, "an operation of feature level 4", write().setUpsert(upsert().setExpiresAtMs(1))),
+            DATA, "an operation of feature level 5", write().setUpsert(upsert().setExpiresAtMs(1))),
         arguments(
             DATA,
             "an operation of feature level 9",

@@ -8,6 +8,7 @@ import com.google.common.collect.ImmutableMap;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.FeatureLevels;
+import io.vecraft.proto.journal.AccessSnapshot;
 import io.vecraft.proto.journal.ApiKey;
 import io.vecraft.proto.journal.ChangeAliases;
 import io.vecraft.proto.journal.ClusterState;
@@ -27,9 +28,9 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
- * The state of the SYSTEM log at one stamp: collections, placements, keys, and which controller may
- * change placements. Immutable; {@link #apply} is a pure function, so all replicas have the same
- * catalog at the same stamp.
+ * The state of the SYSTEM log at one stamp: collections, placements, access, and which controller
+ * may change placements. Immutable; {@link #apply} is a pure function, so all replicas have the
+ * same catalog at the same stamp.
  *
  * <p>Invariants: names are unique among the collections that exist and their aliases; ids are dense
  * from 1 and never used again; every shard of a collection has a placement ({@link ReplicaMap}).
@@ -44,7 +45,7 @@ public final class Catalog {
   private final ImmutableMap<Long, CollectionState> byId;
   private final ImmutableMap<String, Long> byName;
   private final ImmutableMap<String, Long> byAlias;
-  private final ImmutableMap<String, ApiKey> keys;
+  private final AccessState access;
   private final ClusterState cluster;
 
   private Catalog(
@@ -52,13 +53,13 @@ public final class Catalog {
       long stamp,
       long nextId,
       ImmutableMap<Long, CollectionState> byId,
-      ImmutableMap<String, ApiKey> keys,
+      AccessState access,
       ClusterState cluster) {
     this.made = made;
     this.stamp = stamp;
     this.nextId = nextId;
     this.byId = byId;
-    this.keys = keys;
+    this.access = access;
     this.cluster = cluster;
     var names = ImmutableMap.<String, Long>builder();
     byId.forEach((id, c) -> names.put(c.getDefinition().getName(), id));
@@ -77,7 +78,7 @@ public final class Catalog {
    */
   public static Catalog empty(Partitions made) {
     return new Catalog(
-        made, 0, 1, ImmutableMap.of(), ImmutableMap.of(), ClusterState.getDefaultInstance());
+        made, 0, 1, ImmutableMap.of(), AccessState.EMPTY, ClusterState.getDefaultInstance());
   }
 
   /**
@@ -94,10 +95,8 @@ public final class Catalog {
       ClusterState cluster) {
     var byId = new TreeMap<Long, CollectionState>();
     collections.forEach(c -> byId.put(c.getId(), c));
-    var byKey = new TreeMap<String, ApiKey>();
-    keys.forEach(k -> byKey.put(k.getId(), k));
-    return new Catalog(
-        made, stamp, nextId, ImmutableMap.copyOf(byId), ImmutableMap.copyOf(byKey), cluster);
+    AccessState access = AccessState.restore(keys, AccessSnapshot.getDefaultInstance());
+    return new Catalog(made, stamp, nextId, ImmutableMap.copyOf(byId), access, cluster);
   }
 
   /**
@@ -127,8 +126,15 @@ public final class Catalog {
               at);
       case DROP_COLLECTION -> drop(operation.getDropCollection().getCollectionId());
       case CHANGE_ALIASES -> changeAliases(operation.getChangeAliases(), at);
-      case PUT_KEY -> putKey(operation.getPutKey().getKey());
-      case REVOKE_KEY -> revokeKey(operation.getRevokeKey().getKeyId());
+      case PUT_KEY,
+          REVOKE_KEY,
+          PUT_ROLE,
+          DELETE_ROLE,
+          PUT_IDENTITY,
+          DELETE_IDENTITY,
+          PUT_CREDENTIAL,
+          REVOKE_CREDENTIAL ->
+          changeAccess(operation, at);
       case PLACE_REPLICAS -> placeReplicas(operation.getPlaceReplicas(), at);
       case BEGIN_CONTROL ->
           with(ClusterChanges.beginControl(cluster, operation.getBeginControl().getEpoch()));
@@ -182,42 +188,38 @@ public final class Catalog {
     }
     var next = new TreeMap<>(byId);
     next.put(nextId, state.build());
-    return new Catalog(made, stamp, nextId + 1, ImmutableMap.copyOf(next), keys, cluster);
+    return new Catalog(made, stamp, nextId + 1, ImmutableMap.copyOf(next), access, cluster);
   }
 
   private Catalog alter(long id, CollectionDefinition definition, long at) {
     CollectionState old = require(id);
     var next = new TreeMap<>(byId);
     next.put(id, old.toBuilder().setDefinition(definition).setSchemaStamp(at).build());
-    return new Catalog(made, stamp, nextId, ImmutableMap.copyOf(next), keys, cluster);
+    return new Catalog(made, stamp, nextId, ImmutableMap.copyOf(next), access, cluster);
   }
 
   private Catalog drop(long id) {
     require(id);
     var next = new TreeMap<>(byId);
     next.remove(id);
-    return new Catalog(made, stamp, nextId, ImmutableMap.copyOf(next), keys, cluster);
+    return new Catalog(made, stamp, nextId, ImmutableMap.copyOf(next), access, cluster);
   }
 
   private Catalog changeAliases(ChangeAliases change, long at) {
     var next = new TreeMap<>(byId);
     Aliases.changed(this, change, at).forEach(state -> next.put(state.getId(), state));
-    return new Catalog(made, stamp, nextId, ImmutableMap.copyOf(next), keys, cluster);
+    return new Catalog(made, stamp, nextId, ImmutableMap.copyOf(next), access, cluster);
   }
 
-  private Catalog putKey(ApiKey key) {
-    var next = new TreeMap<>(keys);
-    next.put(key.getId(), key);
-    return new Catalog(made, stamp, nextId, byId, ImmutableMap.copyOf(next), cluster);
+  private Catalog changeAccess(Operation operation, long at) {
+    // Earlier releases keep no such stamp, and replicas must agree on it whichever they ran.
+    long changed = featureLevel() >= FeatureLevels.ACCESS ? at : 0;
+    return with(access.apply(operation, changed));
   }
 
-  private Catalog revokeKey(String id) {
-    if (!keys.containsKey(id)) {
-      throw new VecraftException(NOT_FOUND, "no key " + id, "key");
-    }
-    var next = new TreeMap<>(keys);
-    next.remove(id);
-    return new Catalog(made, stamp, nextId, byId, ImmutableMap.copyOf(next), cluster);
+  /** The same with other roles, identities and keys. */
+  public Catalog with(AccessState changed) {
+    return new Catalog(made, stamp, nextId, byId, changed, cluster);
   }
 
   private Catalog raise(int level) {
@@ -225,7 +227,7 @@ public final class Catalog {
   }
 
   private Catalog at(long newStamp) {
-    return new Catalog(made, newStamp, nextId, byId, keys, cluster);
+    return new Catalog(made, newStamp, nextId, byId, access, cluster);
   }
 
   private Catalog placeReplicas(PlaceReplicas change, long at) {
@@ -259,7 +261,7 @@ public final class Catalog {
     ShardPlacement changed = change.apply(requireShard(collection, shard));
     var next = new TreeMap<>(byId);
     next.put(collection, require(collection).toBuilder().setPlacements(shard, changed).build());
-    return new Catalog(made, stamp, nextId, ImmutableMap.copyOf(next), keys, cluster);
+    return new Catalog(made, stamp, nextId, ImmutableMap.copyOf(next), access, cluster);
   }
 
   /**
@@ -283,7 +285,7 @@ public final class Catalog {
     assert changed.getControlEpoch() >= cluster.getControlEpoch()
             && changed.getDataPartitions() >= cluster.getDataPartitions()
         : changed + " cannot follow " + cluster;
-    return new Catalog(made, stamp, nextId, byId, keys, changed);
+    return new Catalog(made, stamp, nextId, byId, access, changed);
   }
 
   private CollectionState require(long id) {
@@ -377,8 +379,13 @@ public final class Catalog {
     return byId.values();
   }
 
-  /** All keys by id. */
+  /** The keys that every release reads, by id; {@link #access} has the others too. */
   public Collection<ApiKey> keys() {
-    return keys.values();
+    return access.keys().values();
+  }
+
+  /** Roles, identities and keys. */
+  public AccessState access() {
+    return access;
   }
 }

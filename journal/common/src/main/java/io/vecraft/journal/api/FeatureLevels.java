@@ -22,6 +22,7 @@ import io.vecraft.proto.journal.Upsert;
  *   <tr><td>2</td><td>definitions with the layout {@code auto}</td></tr>
  *   <tr><td>3</td><td>text fields, named vectors, expiry, aliases; collections without a dimension or
  *       with any name; larger metadata</td></tr>
+ *   <tr><td>4</td><td>roles, identities, keys with restrictions; tenants; the audit log</td></tr>
  * </table>
  */
 public final class FeatureLevels {
@@ -32,8 +33,10 @@ public final class FeatureLevels {
 
   public static final int SEARCH = 3;
 
+  public static final int ACCESS = 4;
+
   /** The highest level that this program knows. */
-  public static final int SUPPORTED = SEARCH;
+  public static final int SUPPORTED = ACCESS;
 
   /** Of what is declared and has no meaning yet: an upsert's expiry, encryption at rest. */
   private static final int LATER = SUPPORTED + 1;
@@ -118,6 +121,11 @@ public final class FeatureLevels {
       case CREATE_COLLECTION -> ofFields(operation.getCreateCollection().getDefinition());
       case ALTER_COLLECTION -> ofFields(operation.getAlterCollection().getDefinition());
       case CHANGE_ALIASES -> new Need(SEARCH, "an alias", "actions");
+      case PUT_ROLE, DELETE_ROLE -> new Need(ACCESS, "a custom role", "");
+      case PUT_IDENTITY, DELETE_IDENTITY -> new Need(ACCESS, "a user or group", "");
+      case PUT_CREDENTIAL, REVOKE_CREDENTIAL ->
+          new Need(ACCESS, "a key with an expiry, an owner, a rotation or such a grant", "");
+      case EXPECT_ACCESS -> new Need(ACCESS, "this change of access", "");
       case UPSERT -> ofFields(operation.getUpsert());
       case PATCH -> ofFields(operation.getPatch());
       case DELETE ->

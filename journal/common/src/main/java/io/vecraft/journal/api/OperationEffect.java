@@ -77,6 +77,13 @@ public enum OperationEffect {
           WANT_PARTITION_IN,
           SET_PARTITION_GROUP,
           CHANGE_ALIASES,
+          PUT_ROLE,
+          DELETE_ROLE,
+          PUT_IDENTITY,
+          DELETE_IDENTITY,
+          PUT_CREDENTIAL,
+          REVOKE_CREDENTIAL,
+          EXPECT_ACCESS,
           KIND_NOT_SET ->
           NONE;
     };

@@ -1,9 +1,11 @@
 package io.vecraft.journal.catalog.store;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.vecraft.journal.catalog.AccessState;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.catalog.store.MetaStore.Entry;
+import io.vecraft.proto.journal.AccessSnapshot;
 import io.vecraft.proto.journal.ApiKey;
 import io.vecraft.proto.journal.ClusterState;
 import io.vecraft.proto.journal.CollectionState;
@@ -19,8 +21,9 @@ import java.util.TreeMap;
 /**
  * The catalog as entries of a {@link MetaStore}.
  *
- * <p>Keys: {@code collections/ID}, {@code keys/ID}, {@code system/cluster} (protobuf), {@code
- * system/position} (next offset, stamp, next collection id, control epoch; four 64-bit numbers).
+ * <p>Keys: {@code collections/ID}, {@code keys/ID}, {@code access/...} (each a part of one {@link
+ * AccessSnapshot}), {@code system/cluster} (protobuf), {@code system/position} (next offset, stamp,
+ * next collection id, control epoch; four 64-bit numbers).
  *
  * <p>Invariant: while the position names an offset, the other entries are the catalog of exactly
  * the records below it. A change that fits into one transaction is made in one, together with the
@@ -35,6 +38,7 @@ final class StoredCatalog {
   static final String CLUSTER = "system/cluster";
   static final String COLLECTIONS = "collections/";
   static final String KEYS = "keys/";
+  static final String ACCESS = "access/";
   private static final int TRIES = 4;
 
   private final MetaStore store;
@@ -67,6 +71,7 @@ final class StoredCatalog {
     knownOffset = 0;
     var collections = new ArrayList<CollectionState>();
     var keys = new ArrayList<ApiKey>();
+    var access = AccessSnapshot.newBuilder();
     var cluster = ClusterState.newBuilder();
     try {
       Optional<Entry> state = store.get(CLUSTER);
@@ -81,6 +86,10 @@ final class StoredCatalog {
       for (Entry e : store.list(KEYS)) {
         known.put(e.key(), e.value());
         keys.add(ApiKey.parseFrom(e.value()));
+      }
+      for (Entry e : store.list(ACCESS)) {
+        known.put(e.key(), e.value());
+        access.mergeFrom(e.value());
       }
     } catch (InvalidProtocolBufferException e) {
       throw new MetaStoreException("the projection in the metadata store cannot be read", e);
@@ -102,7 +111,8 @@ final class StoredCatalog {
         : Optional.of(
             new Position(
                 next,
-                Catalog.restore(partitions, stamp, nextId, collections, keys, cluster.build())));
+                Catalog.restore(partitions, stamp, nextId, collections, keys, cluster.build())
+                    .with(AccessState.restore(keys, access.build()))));
   }
 
   /**
@@ -192,11 +202,33 @@ final class StoredCatalog {
     var entries = new TreeMap<String, byte[]>();
     catalog.collections().forEach(c -> entries.put(COLLECTIONS + c.getId(), c.toByteArray()));
     catalog.keys().forEach(k -> entries.put(KEYS + k.getId(), k.toByteArray()));
+    accessParts(catalog.access())
+        .forEach((key, part) -> entries.put(ACCESS + key, part.build().toByteArray()));
     ClusterState cluster = catalog.cluster().toBuilder().clearControlEpoch().build();
     if (cluster.getSerializedSize() > 0) {
       entries.put(CLUSTER, cluster.toByteArray());
     }
     return entries;
+  }
+
+  private static Map<String, AccessSnapshot.Builder> accessParts(AccessState access) {
+    var parts = new TreeMap<String, AccessSnapshot.Builder>();
+    if (access.stamp() != 0) {
+      parts.put("stamp", AccessSnapshot.newBuilder().setStamp(access.stamp()));
+    }
+    access
+        .roles()
+        .forEach(
+            (name, role) -> parts.put("roles/" + name, AccessSnapshot.newBuilder().addRoles(role)));
+    access
+        .identities()
+        .forEach((name, identity) ->
+            parts.put("identities/" + name, AccessSnapshot.newBuilder().addIdentities(identity)));
+    access
+        .credentials()
+        .forEach((id, key) ->
+            parts.put("credentials/" + id, AccessSnapshot.newBuilder().addCredentials(key)));
+    return parts;
   }
 
   private static Transaction.Change position(long nextOffset, Catalog catalog) {

@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.FeatureLevels;
+import io.vecraft.journal.catalog.AccessState;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.QuorumClock;
@@ -45,7 +46,7 @@ import java.util.Optional;
  *       another body; {@code moved} when its shards were written in different records, as after a
  *       move from another partition: each has to be requested alone
  *   <li>a shard that is not open here at the epoch named, a fenced collection, a schema older than
- *       the one in force: {@code moved}
+ *       the one in force, access that has changed since it was checked: {@code moved}
  *   <li>SYSTEM: a change that the catalog refuses
  *   <li>accepted, with the smallest stamp of the partition's slot that is not below the proposed,
  *       and above the last, the closed and {@code min_stamp}
@@ -100,14 +101,15 @@ public final class PartitionState {
       CatalogSnapshot c = snapshot.getCatalog();
       state.catalog =
           Catalog.restore(
-              settings.partitions(),
-              c.getStamp(),
-              c.getNextId(),
-              c.getCollectionsList(),
-              c.getKeysList(),
-              c.hasCluster()
-                  ? c.getCluster()
-                  : ClusterState.newBuilder().setControlEpoch(c.getControlEpoch()).build());
+                  settings.partitions(),
+                  c.getStamp(),
+                  c.getNextId(),
+                  c.getCollectionsList(),
+                  c.getKeysList(),
+                  c.hasCluster()
+                      ? c.getCluster()
+                      : ClusterState.newBuilder().setControlEpoch(c.getControlEpoch()).build())
+              .with(AccessState.restore(c.getKeysList(), c.getAccess()));
     }
     remembered.forEach(state.requests::add);
     state.requests.evict(state.lastStamp);
@@ -133,6 +135,9 @@ public final class PartitionState {
               .addAllCollections(catalog.collections())
               .addAllKeys(catalog.keys())
               .setCluster(catalog.cluster()));
+      if (catalog.access().stamp() != 0) {
+        snapshot.getCatalogBuilder().setAccess(catalog.access().snapshot());
+      }
     }
     return snapshot.build();
   }
@@ -160,7 +165,8 @@ public final class PartitionState {
             .or(() -> decidedTransaction(append).map(Decision.class::cast))
             .or(() -> remembered(requestKeys))
             .or(() -> fences.refuse(append.getOperationsList()))
-            .or(() -> refuseStaleDefinition(append));
+            .or(() -> refuseStaleDefinition(append))
+            .or(() -> refuseStaleAccess(append));
     if (refused.isPresent()) {
       return refused.get();
     }
@@ -356,6 +362,13 @@ public final class PartitionState {
           CHANGE_ALIASES,
           PUT_KEY,
           REVOKE_KEY,
+          PUT_ROLE,
+          DELETE_ROLE,
+          PUT_IDENTITY,
+          DELETE_IDENTITY,
+          PUT_CREDENTIAL,
+          REVOKE_CREDENTIAL,
+          EXPECT_ACCESS,
           PLACE_REPLICAS,
           BEGIN_CONTROL,
           SET_NODE_LEAVING,
@@ -442,6 +455,13 @@ public final class PartitionState {
       }
     }
     return Optional.empty();
+  }
+
+  private Optional<Decision> refuseStaleAccess(Append append) {
+    Operation first = append.getOperations(0);
+    return first.hasExpectAccess() && first.getExpectAccess().getStamp() != catalog.access().stamp()
+        ? rejected(MOVED, "roles, identities or keys have changed", "")
+        : Optional.empty();
   }
 
   private static boolean makesCollection(Append append) {

@@ -1,0 +1,50 @@
+package io.vecraft.edge.auth;
+
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Verifies the tokens that trusted issuers sign. The caller keeps each result until the token ends,
+ * and derives the rights from it. Implementations are safe for concurrent use.
+ */
+public interface SignedTokens {
+  /** Of a gateway that trusts no issuer. */
+  SignedTokens NONE =
+      token -> {
+        throw new VecraftException(ErrorCode.UNAUTHENTICATED, "the key is not valid");
+      };
+
+  /**
+   * What a valid token says. The rights are those of {@code grants}, or without that claim those of
+   * the identity {@code ISSUER:SUBJECT} and its groups; in both cases only within {@code
+   * mostGrants}.
+   *
+   * @param issuer the name in the gateway's settings
+   * @param groups as the claim has them; their identities are named {@code ISSUER/GROUP}
+   * @param tenant the value of {@code $tenant}, and the only tenant that the caller may name
+   * @param expiresMs from when on it is refused, tolerance included; milliseconds since the epoch
+   */
+  record Claims(
+      String issuer,
+      String subject,
+      List<String> groups,
+      Optional<String> tenant,
+      Optional<List<String>> grants,
+      List<String> mostGrants,
+      long expiresMs) {}
+
+  /**
+   * Checks signature and claims. It may block to fetch an issuer's keys.
+   *
+   * @throws VecraftException {@code unauthenticated}; {@code unavailable} if the keys are missing.
+   *     The message never contains the token
+   */
+  Claims verify(String token);
+
+  /** Changes when an issuer's keys do; tokens are then verified again. It never blocks. */
+  default long generation() {
+    return 0;
+  }
+}
