@@ -2,6 +2,7 @@ package io.vecraft.coordinator.read;
 
 import io.vecraft.common.Deadline;
 import io.vecraft.coordinator.AliasGuard;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -16,6 +17,7 @@ import java.util.OptionalLong;
  * @param allowPartial answer from the shards that could be read instead of failing
  * @param deadline when the answer is due
  * @param aliases what must hold if the collection is named by an alias
+ * @param tenant whose records are read; present exactly if the collection has tenancy
  */
 public record ReadOptions(
     ConsistencyLevel level,
@@ -25,7 +27,8 @@ public record ReadOptions(
     OptionalLong asOf,
     boolean allowPartial,
     Deadline deadline,
-    AliasGuard aliases) {
+    AliasGuard aliases,
+    Optional<String> tenant) {
 
   /** For a caller that may read every collection. */
   public ReadOptions(
@@ -44,7 +47,22 @@ public record ReadOptions(
         asOf,
         allowPartial,
         deadline,
-        AliasGuard.NONE);
+        AliasGuard.NONE,
+        Optional.empty());
+  }
+
+  /** The same for the records of a tenant. */
+  public ReadOptions ofTenant(Optional<String> other) {
+    return new ReadOptions(
+        level,
+        maxStalenessMs,
+        minRequiredStamp,
+        sessionStamp,
+        asOf,
+        allowPartial,
+        deadline,
+        aliases,
+        other);
   }
 
   /** A read at the level with no further demands. */
@@ -68,19 +86,36 @@ public record ReadOptions(
         OptionalLong.of(stamp),
         allowPartial,
         deadline,
-        aliases);
+        aliases,
+        tenant);
   }
 
   /** The same within a session. */
   public ReadOptions inSession(long stamp) {
     return new ReadOptions(
-        level, maxStalenessMs, minRequiredStamp, stamp, asOf, allowPartial, deadline, aliases);
+        level,
+        maxStalenessMs,
+        minRequiredStamp,
+        stamp,
+        asOf,
+        allowPartial,
+        deadline,
+        aliases,
+        tenant);
   }
 
   /** The same with another deadline. */
   ReadOptions until(Deadline other) {
     return new ReadOptions(
-        level, maxStalenessMs, minRequiredStamp, sessionStamp, asOf, allowPartial, other, aliases);
+        level,
+        maxStalenessMs,
+        minRequiredStamp,
+        sessionStamp,
+        asOf,
+        allowPartial,
+        other,
+        aliases,
+        tenant);
   }
 
   /**
@@ -89,6 +124,14 @@ public record ReadOptions(
    */
   ReadOptions withAllShards() {
     return new ReadOptions(
-        level, maxStalenessMs, minRequiredStamp, sessionStamp, asOf, false, deadline, aliases);
+        level,
+        maxStalenessMs,
+        minRequiredStamp,
+        sessionStamp,
+        asOf,
+        false,
+        deadline,
+        aliases,
+        tenant);
   }
 }

@@ -3,6 +3,7 @@ package io.vecraft.coordinator.write;
 import io.vecraft.common.Deadline;
 import io.vecraft.coordinator.AliasGuard;
 import io.vecraft.journal.api.RequestParts;
+import java.util.Optional;
 
 /**
  * Who writes, and within what.
@@ -14,6 +15,7 @@ import io.vecraft.journal.api.RequestParts;
  * @param sessionStamp stamp of the session's token, 0 without one: the write comes after it
  * @param deadline when the answer is due
  * @param aliases what must hold if a collection is named by an alias
+ * @param tenant whose records are written; present exactly if their collections have tenancy
  */
 public record WriteContext(
     String requestId,
@@ -22,12 +24,21 @@ public record WriteContext(
     String traceId,
     long sessionStamp,
     Deadline deadline,
-    AliasGuard aliases) {
+    AliasGuard aliases,
+    Optional<String> tenant) {
 
   /** Under an id that the client gave. */
   public WriteContext(
       String requestId, String principal, String traceId, long sessionStamp, Deadline deadline) {
-    this(requestId, true, principal, traceId, sessionStamp, deadline, AliasGuard.NONE);
+    this(
+        requestId,
+        true,
+        principal,
+        traceId,
+        sessionStamp,
+        deadline,
+        AliasGuard.NONE,
+        Optional.empty());
   }
 
   /** For a part of the request that is journaled with a body of its own. */
@@ -39,6 +50,13 @@ public record WriteContext(
         traceId,
         sessionStamp,
         deadline,
-        aliases);
+        aliases,
+        tenant);
+  }
+
+  /** The same for the records of a tenant. */
+  public WriteContext ofTenant(Optional<String> other) {
+    return new WriteContext(
+        requestId, idGiven, principal, traceId, sessionStamp, deadline, aliases, other);
   }
 }

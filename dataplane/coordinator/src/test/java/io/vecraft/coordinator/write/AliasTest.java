@@ -151,7 +151,8 @@ class AliasTest {
 
     Map.of(granted, ErrorCode.PERMISSION_DENIED, embedded, ErrorCode.UNAVAILABLE)
         .forEach((guard, code) -> {
-          var context = new WriteContext("g", false, "p", "", 0, RealCluster.soon(), guard);
+          var context =
+              new WriteContext("g", false, "p", "", 0, RealCluster.soon(), guard, Optional.empty());
           assertRefused(
               code,
               "",
@@ -165,7 +166,8 @@ class AliasTest {
                   OptionalLong.empty(),
                   false,
                   RealCluster.soon(),
-                  guard);
+                  guard,
+                  Optional.empty());
           assertRefused(code, "", () -> f.all("guarded", read));
         });
     assertThat(f.all("guarded-1")).isEmpty();

@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param traceId W3C trace id, or empty
  * @param sessionStamp stamp of the session's token, 0 without one
  * @param owner the resource on whose behalf collections are made and changed
+ * @param tenant that the header {@code X-Tenant} names
  * @param deadline when the answer is due
  * @param warnings what the gateway adds to the answer
  */
@@ -25,6 +26,7 @@ public record Call(
     String traceId,
     long sessionStamp,
     Optional<String> owner,
+    Optional<String> tenant,
     Deadline deadline,
     CallWarnings warnings) {
 
@@ -36,8 +38,18 @@ public record Call(
       String traceId,
       long sessionStamp,
       Optional<String> owner,
+      Optional<String> tenant,
       Deadline deadline) {
-    this(requestId, idGiven, permit, traceId, sessionStamp, owner, deadline, new CallWarnings());
+    this(
+        requestId,
+        idGiven,
+        permit,
+        traceId,
+        sessionStamp,
+        owner,
+        tenant,
+        deadline,
+        new CallWarnings());
   }
 
   /** Who is calling. */
@@ -56,7 +68,14 @@ public record Call(
   public WriteContext writeContext() {
     permit.requireCheckedToWrite();
     return new WriteContext(
-        requestId, idGiven, principal().name(), traceId, sessionStamp, deadline, permit.aliases());
+        requestId,
+        idGiven,
+        principal().name(),
+        traceId,
+        sessionStamp,
+        deadline,
+        permit.aliases(),
+        tenant);
   }
 
   /** The same call with a session of at least that stamp. */
@@ -68,6 +87,7 @@ public record Call(
         traceId,
         Math.max(sessionStamp, stamp),
         owner,
+        tenant,
         deadline,
         warnings);
   }

@@ -16,6 +16,7 @@ import io.vecraft.edge.auth.Principal;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.limits.Limits;
 import io.vecraft.edge.limits.RateLimiter;
+import io.vecraft.journal.api.Tenants;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
@@ -123,7 +124,7 @@ public final class CallFactory {
       InetAddress client) {
     if (endpoint.isPublic()) {
       var open = new Permit(Principal.NOBODY, endpoint);
-      return new Call(requestId, false, open, "", 0, Optional.empty(), deadline);
+      return new Call(requestId, false, open, "", 0, Optional.empty(), Optional.empty(), deadline);
     }
     Principal principal = authenticate(headers, client);
     rates.take(principal.name());
@@ -132,7 +133,15 @@ public final class CallFactory {
     long stamp = token == null ? 0 : tokens.decode(token, "X-Session-Token");
     boolean given = headers.contains(HeaderNames.REQUEST_ID);
     Permit permit = keys.permit(principal, endpoint);
-    return new Call(requestId, given, permit, traceId(headers), stamp, owner(headers), deadline);
+    return new Call(
+        requestId,
+        given,
+        permit,
+        traceId(headers),
+        stamp,
+        owner(headers),
+        tenant(headers),
+        deadline);
   }
 
   /** Takes back a call that will be made again, so that it counts once against its key's rate. */
@@ -282,6 +291,14 @@ public final class CallFactory {
       throw invalid(HeaderNames.COLLECTION_OWNER, "a text of the form " + OWNER + " is needed");
     }
     return owner;
+  }
+
+  private static Optional<String> tenant(RequestHeaders headers) {
+    String tenant = value(headers, HeaderNames.TENANT);
+    if (tenant != null && !Tenants.isName(tenant)) {
+      throw invalid(HeaderNames.TENANT, Tenants.RULE);
+    }
+    return Optional.ofNullable(tenant);
   }
 
   private static boolean isHex(String text, int from, int to) {

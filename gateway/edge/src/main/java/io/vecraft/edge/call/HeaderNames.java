@@ -2,6 +2,7 @@ package io.vecraft.edge.call;
 
 import com.linecorp.armeria.common.HttpHeaderNames;
 import io.netty.util.AsciiString;
+import io.vecraft.journal.api.Tenants;
 
 /** Names of headers; gRPC metadata has the same. */
 public final class HeaderNames {
@@ -13,6 +14,7 @@ public final class HeaderNames {
   /** Who owns the collection that is made, changed or dropped. */
   public static final AsciiString COLLECTION_OWNER = HttpHeaderNames.of("x-collection-owner");
 
+  public static final AsciiString TENANT = HttpHeaderNames.of(Tenants.HEADER);
   public static final AsciiString TRACEPARENT = HttpHeaderNames.of("traceparent");
   public static final AsciiString CONSISTENCY_LEVEL = HttpHeaderNames.of("x-consistency-level");
   public static final AsciiString MAX_STALENESS_MS = HttpHeaderNames.of("x-max-staleness-ms");

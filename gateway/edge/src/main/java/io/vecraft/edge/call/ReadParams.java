@@ -96,7 +96,8 @@ public final class ReadParams {
         asOf,
         allowPartial,
         call.deadline(),
-        call.permit().aliasesOfRead());
+        call.permit().aliasesOfRead(),
+        call.tenant());
   }
 
   /** The name of a level in answers. */

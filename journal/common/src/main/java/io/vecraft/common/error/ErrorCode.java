@@ -21,6 +21,7 @@ public enum ErrorCode {
   INVALID_HEADER("invalid_header", 400, "INVALID_ARGUMENT"),
   INVALID_TOKEN("invalid_token", 400, "INVALID_ARGUMENT"),
   STAMP_IN_FUTURE("stamp_in_future", 400, "INVALID_ARGUMENT"),
+  TENANT_REQUIRED("tenant_required", 400, "INVALID_ARGUMENT"),
   UNAUTHENTICATED("unauthenticated", 401, "UNAUTHENTICATED"),
   PERMISSION_DENIED("permission_denied", 403, "PERMISSION_DENIED"),
   NOT_FOUND("not_found", 404, "NOT_FOUND"),

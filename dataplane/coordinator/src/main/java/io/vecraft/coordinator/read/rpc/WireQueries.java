@@ -13,6 +13,7 @@ import io.vecraft.coordinator.read.ReadOptions;
 import io.vecraft.coordinator.read.ScrollRequestSpec;
 import io.vecraft.coordinator.read.SearchRequestSpec;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.journal.api.Tenants;
 import io.vecraft.proto.query.CollectionCount;
 import io.vecraft.proto.query.CollectionGet;
 import io.vecraft.proto.query.CollectionQuery;
@@ -70,6 +71,7 @@ final class WireQueries {
         .granted()
         .ifPresent(names -> wire.getGrantedBuilder().addAllCollections(names));
     wire.putAllEmbeddings(options.aliases().embeddings());
+    options.tenant().ifPresent(wire::setTenant);
     return wire.build();
   }
 
@@ -96,7 +98,10 @@ final class WireQueries {
             options.hasGranted()
                 ? Optional.of(Set.copyOf(options.getGranted().getCollectionsList()))
                 : Optional.empty(),
-            options.getEmbeddingsMap()));
+            options.getEmbeddingsMap()),
+        options.hasTenant()
+            ? Optional.of(Tenants.check(options.getTenant(), "tenant"))
+            : Optional.empty());
   }
 
   static CollectionSearch toWire(SearchRequestSpec request) {
