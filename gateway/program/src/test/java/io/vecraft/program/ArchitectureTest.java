@@ -1,13 +1,25 @@
 package io.vecraft.program;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaConstructorCall;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.vecraft.coordinator.AliasGuard;
+import io.vecraft.coordinator.read.QueryProcessor;
+import io.vecraft.coordinator.read.ReadOptions;
+import io.vecraft.coordinator.write.CollectionAdmin;
+import io.vecraft.coordinator.write.Lineage;
+import io.vecraft.coordinator.write.WriteContext;
+import io.vecraft.coordinator.write.WritePath;
+import io.vecraft.edge.auth.CallScope;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
@@ -121,6 +133,47 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .resideInAPackage("picocli..")
         .check(classes);
+  }
+
+  @Test
+  void onlyTheServicesOfCallsUseTheEngine() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(
+            "io.vecraft.edge.rest..", "io.vecraft.edge.grpc..", "io.vecraft.edge.body..")
+        .should()
+        .dependOnClassesThat(
+            equivalentTo(QueryProcessor.class)
+                .or(equivalentTo(WritePath.class))
+                .or(equivalentTo(Lineage.class))
+                .or(equivalentTo(CollectionAdmin.class)))
+        .check(classes);
+  }
+
+  @Test
+  void theGatewayReadsAndWritesOnlyWithTheScopeOfACheckedCall() {
+    assertThat(makersInTheGateway(AliasGuard.class)).containsExactly("Permit");
+    assertThat(makersInTheGateway(CallScope.class)).containsExactly("Permit");
+    assertThat(makersInTheGateway(ReadOptions.class)).containsExactly("ReadParams");
+    assertThat(makersInTheGateway(WriteContext.class)).containsExactly("Call");
+  }
+
+  /** The classes that use a constructor, a static method or a constant of the type. */
+  private static Set<String> makersInTheGateway(Class<?> type) {
+    var makers = new TreeSet<String>();
+    for (JavaAccess<?> access : classes.get(type).getAccessesToSelf()) {
+      boolean makes =
+          access instanceof JavaConstructorCall
+              || access
+                  .getTarget()
+                  .resolveMember()
+                  .filter(member -> member.getModifiers().contains(JavaModifier.STATIC))
+                  .isPresent();
+      if (makes && access.getOriginOwner().getPackageName().startsWith("io.vecraft.edge")) {
+        makers.add(access.getOriginOwner().getSimpleName());
+      }
+    }
+    return makers;
   }
 
   @Test

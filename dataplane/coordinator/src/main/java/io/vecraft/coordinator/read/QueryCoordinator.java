@@ -95,6 +95,7 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
     int total = plan.collection().getPlacementsCount();
     Map<Integer, List<String>> idsByShard =
         request.ids().stream().collect(Collectors.groupingBy(id -> ShardHash.shardOf(id, total)));
+    RoleFilter role = RoleFilter.of(plan, request.options());
     record Part(List<String> asked, List<RecordView> found) {}
     ShardFanOut.Parts<Part> parts =
         reads.run(
@@ -103,7 +104,9 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
             PartKind.GET,
             (target, reader) -> {
               List<String> asked = idsByShard.getOrDefault(target.id().shard(), List.of());
-              return new Part(asked, reader.get(asked, plan.asOf(), request.include()));
+              List<String> visible =
+                  role.visible(asked, reader, plan.asOf(), request.options().deadline());
+              return new Part(asked, reader.get(visible, plan.asOf(), request.include()));
             });
     var found = new HashMap<String, RecordView>();
     var asked = new HashSet<String>();
@@ -133,7 +136,7 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
   @Override
   public CountAnswer count(CountRequestSpec request) {
     ReadPlan plan = planner.plan(request.collection(), request.options(), ShardChoice.ALL);
-    CheckedFilter checked = CheckedFilter.of(request.filter(), plan.collection());
+    CheckedFilter checked = plan.checked(request.filter(), request.options());
     ShardFanOut.Parts<Long> parts =
         reads.run(
             plan,

@@ -1,7 +1,9 @@
 package io.vecraft.coordinator.read;
 
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.CheckedFilter;
 import io.vecraft.coordinator.Warning;
+import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
@@ -35,6 +37,11 @@ record ReadPlan(
   /** The warnings of the plan, then others. */
   List<Warning> warningsAnd(List<Warning> others) {
     return warnings.isEmpty() ? others : Stream.concat(warnings.stream(), others.stream()).toList();
+  }
+
+  /** A request's filter as the shards get it, with that of the caller's roles. */
+  CheckedFilter checked(Optional<Filter> filter, ReadOptions options) {
+    return RoleFilter.of(this, options).and(CheckedFilter.of(filter, collection));
   }
 
   /** The same plan for those of its shards whose numbers pass. */

@@ -71,9 +71,15 @@ final class ResultCache {
    * A query tree against one state of a collection.
    *
    * @param tree as a message, so that no option can be left out
+   * @param roleFilter differs from the same filter in the tree: it also hides examples
    * @param applied operations applied, by shard
    */
-  record TreeKey(long collectionId, long schemaStamp, ByteString tree, List<Long> applied) {}
+  record TreeKey(
+      long collectionId,
+      long schemaStamp,
+      ByteString tree,
+      ByteString roleFilter,
+      List<Long> applied) {}
 
   /** A result of the kind that belongs to its key; both kinds share the bound. */
   private record Entry(Object result, long bytes) {}
@@ -107,6 +113,7 @@ final class ResultCache {
   void put(TreeKey key, QueryExecutor.Result result) {
     if (cache.isPresent() && admits(key.hashCode())) {
       long bytes = ENTRY_BYTES + key.tree().size() + 8L * key.applied().size() + result.bytes();
+      bytes += key.roleFilter().size();
       for (QueryPage page : result.pages()) {
         long values =
             page.getFacetsList().stream().mapToInt(f -> f.getCounts().getValuesCount()).sum();

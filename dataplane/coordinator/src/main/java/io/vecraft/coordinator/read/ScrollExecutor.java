@@ -41,8 +41,8 @@ final class ScrollExecutor implements AutoCloseable {
   private ScrollAnswer firstPage(ScrollRequestSpec request) {
     ReadPlan plan =
         planner.plan(request.collection(), request.options().withAllShards(), ShardChoice.ALL);
-    CheckedFilter checked = CheckedFilter.of(request.filter(), plan.collection());
-    long filter = ScrollCursor.digest(request.filter());
+    CheckedFilter checked = plan.checked(request.filter(), request.options());
+    long filter = digest(request, plan);
     var start = new ScrollCursor(plan.collection().getId(), plan.asOf(), 0, filter, 0, "");
     long name = pins.open(replicas(plan, request.options().deadline()), plan.asOf());
     return page(request, checked, plan, start, name);
@@ -52,17 +52,22 @@ final class ScrollExecutor implements AutoCloseable {
     ReadOptions options = request.options().at(cursor.asOf()).withAllShards();
     ReadPlan plan = planner.plan(collection(request, cursor), options, ShardChoice.ALL);
     if (plan.collection().getId() != cursor.collectionId()
-        || cursor.filterDigest() != ScrollCursor.digest(request.filter())
+        || cursor.filterDigest() != digest(request, plan)
         || cursor.shard() < 0
         || cursor.shard() >= plan.targets().size()) {
       throw ScrollCursor.invalid();
     }
-    CheckedFilter checked = CheckedFilter.of(request.filter(), plan.collection());
+    CheckedFilter checked = plan.checked(request.filter(), request.options());
     long name =
         pins.touch(cursor.pins())
             ? cursor.pins()
             : pins.open(replicas(plan, options.deadline()), plan.asOf());
     return page(request, checked, plan, cursor, name);
+  }
+
+  /** It covers the filter of the caller's roles, so a scroll ends when they change. */
+  private static long digest(ScrollRequestSpec request, ReadPlan plan) {
+    return ScrollCursor.digest(RoleFilter.of(plan, request.options()).and(request.filter()));
   }
 
   /** A scroll through an alias stays with the collection in which it began. */

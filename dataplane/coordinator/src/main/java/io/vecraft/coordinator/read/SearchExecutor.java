@@ -61,7 +61,10 @@ final class SearchExecutor {
     Optional<ReadPlan> plan;
     try {
       plan = planner.withoutWaiting(request.collection(), request.options(), started);
-      if (plan.isEmpty() || !isShort(plan.get(), request.search().options())) {
+      // The filter of a role may make a search scan, as that of a request may.
+      if (plan.isEmpty()
+          || !isShort(plan.get(), request.search().options())
+          || request.options().aliases().filterIn(plan.get().collection()).isPresent()) {
         return Optional.empty();
       }
     } catch (VecraftException e) {
@@ -122,6 +125,7 @@ final class SearchExecutor {
     Metric metric = CollectionMetric.of(plan.collection().getDefinition());
     return answer(
         merge(search.options(), metric, parts.parts()),
+        RoleFilter.of(plan, options),
         ConsistencyInfo.of(plan, options, parts.indexVersion(), parts.parts().size(), false),
         plan.warningsAnd(filter.warnings()),
         started);
@@ -164,10 +168,13 @@ final class SearchExecutor {
   }
 
   private SearchAnswer searched(SearchRequestSpec request, ReadPlan plan, long started) {
-    CheckedFilter checked = CheckedFilter.of(request.search().filter(), plan.collection());
+    RoleFilter role = RoleFilter.of(plan, request.options());
+    CheckedFilter checked =
+        role.and(CheckedFilter.of(request.search().filter(), plan.collection()));
+    SearchSpec search = request.search().with(checked.filter());
     Optional<ResultCache.Key> key =
         cache.enabled()
-            ? plan.knownOperations().map(applied -> key(request, plan, applied))
+            ? plan.knownOperations().map(applied -> key(search, plan, applied))
             : Optional.empty();
     Optional<ResultCache.Result> cached = key.flatMap(cache::get);
     if (cached.isPresent()) {
@@ -175,18 +182,18 @@ final class SearchExecutor {
       ConsistencyInfo info =
           ConsistencyInfo.of(
               plan, request.options(), k.operationsApplied(), plan.targets().size(), true);
-      return answer(cached.get(), info, plan.warningsAnd(checked.warnings()), started);
+      return answer(cached.get(), role, info, plan.warningsAnd(checked.warnings()), started);
     }
     Metric metric = CollectionMetric.of(plan.collection().getDefinition());
-    SearchSpec search = request.search().with(checked.filter());
     ShardFanOut.Parts<SearchHits> parts = parts(search, plan, request.options());
     ResultCache.Result result = merge(search.options(), metric, parts.parts());
     if (cache.enabled() && parts.parts().size() == plan.shardsTotal()) {
       // What a shard had applied at the plan's stamp is the same before and after the search.
-      cache.put(key.orElseGet(() -> key(request, plan, Longs.toArray(parts.applied()))), result);
+      cache.put(key.orElseGet(() -> key(search, plan, Longs.toArray(parts.applied()))), result);
     }
     return answer(
         result,
+        role,
         ConsistencyInfo.of(
             plan, request.options(), parts.indexVersion(), parts.parts().size(), false),
         plan.warningsAnd(checked.warnings()),
@@ -195,19 +202,21 @@ final class SearchExecutor {
 
   private static SearchAnswer answer(
       ResultCache.Result result,
+      RoleFilter role,
       ConsistencyInfo consistency,
       List<Warning> warnings,
       long started) {
     return new SearchAnswer(
         result.hits(),
         consistency,
-        new SearchInfo(result.exact(), result.strategy(), result.visited(), micros(started)),
+        role.shown(
+            new SearchInfo(result.exact(), result.strategy(), result.visited(), micros(started))),
         warnings);
   }
 
-  private static ResultCache.Key key(SearchRequestSpec request, ReadPlan plan, long[] applied) {
+  private static ResultCache.Key key(SearchSpec search, ReadPlan plan, long[] applied) {
     return new ResultCache.Key(
-        plan.collection().getId(), plan.collection().getSchemaStamp(), request.search(), applied);
+        plan.collection().getId(), plan.collection().getSchemaStamp(), search, applied);
   }
 
   private static ResultCache.Result merge(

@@ -42,6 +42,7 @@ final class ShardRounds implements Shards {
 
   private final ShardFanOut fanOut;
   private final ReadOptions options;
+  private final RoleFilter role;
   private final SortedMap<Integer, Long> applied = new TreeMap<>();
   private ReadPlan plan;
   private List<Integer> readable;
@@ -52,6 +53,7 @@ final class ShardRounds implements Shards {
   ShardRounds(ShardFanOut fanOut, ReadPlan plan, ReadOptions options) {
     this.fanOut = fanOut;
     this.options = options;
+    this.role = RoleFilter.of(plan, options);
     this.plan = plan;
     this.readable = numbers(plan);
   }
@@ -147,7 +149,7 @@ final class ShardRounds implements Shards {
       int shard = target.id().shard();
       try {
         TaskResults results =
-            reader.run(Objects.requireNonNull(tasks.get(shard)), asOf, options.deadline());
+            role.run(Objects.requireNonNull(tasks.get(shard)), reader, asOf, options.deadline());
         bytesByShard.put(shard, contentBytes(results));
         AnswerSize.check(bytes());
         return new Reply(shard, results);

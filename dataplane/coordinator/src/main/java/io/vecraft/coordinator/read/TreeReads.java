@@ -41,34 +41,40 @@ final class TreeReads {
         planner
             .withoutWaiting(request.collection(), options, started)
             .orElseGet(() -> planner.plan(request.collection(), options, ShardChoice.ALL));
+    RoleFilter role = RoleFilter.of(plan, options);
     // A batch would evict what single queries repeat.
     Optional<ByteString> tree =
         cache.enabled() && request.trees().size() == 1
             ? Optional.of(request.trees().getFirst().toByteString())
             : Optional.empty();
-    Optional<Found> cached = tree.flatMap(bytes -> cached(bytes, plan));
+    Optional<Found> cached = tree.flatMap(bytes -> cached(bytes, role, plan));
     Found found = cached.orElseGet(() -> pinned(request, plan));
     int answered = found.applied().length;
     if (cached.isEmpty() && tree.isPresent() && answered == plan.shardsTotal()) {
-      cache.put(key(tree.get(), plan, found.applied()), found.result());
+      cache.put(key(tree.get(), role, plan, found.applied()), found.result());
     }
     long indexVersion = Arrays.stream(found.applied()).sum();
     return new QueryAnswer(
-        found.result().pages(),
+        role.shown(found.result().pages()),
         ConsistencyInfo.of(plan, options, indexVersion, answered, cached.isPresent()),
         TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - started),
         plan.warningsAnd(found.result().warnings()));
   }
 
-  private Optional<Found> cached(ByteString tree, ReadPlan plan) {
+  private Optional<Found> cached(ByteString tree, RoleFilter role, ReadPlan plan) {
     return plan.knownOperations()
-        .flatMap(
-            applied -> cache.get(key(tree, plan, applied)).map(hit -> new Found(hit, applied)));
+        .flatMap(applied ->
+            cache.get(key(tree, role, plan, applied)).map(hit -> new Found(hit, applied)));
   }
 
-  private static ResultCache.TreeKey key(ByteString tree, ReadPlan plan, long[] applied) {
+  private static ResultCache.TreeKey key(
+      ByteString tree, RoleFilter role, ReadPlan plan, long[] applied) {
     return new ResultCache.TreeKey(
-        plan.collection().getId(), plan.collection().getSchemaStamp(), tree, Longs.asList(applied));
+        plan.collection().getId(),
+        plan.collection().getSchemaStamp(),
+        tree,
+        role.bytes(),
+        Longs.asList(applied));
   }
 
   /** Runs the query while no compaction removes what it reads. */

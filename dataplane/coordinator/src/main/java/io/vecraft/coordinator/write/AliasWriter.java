@@ -4,6 +4,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.write.Appender.Outcome;
+import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.proto.journal.AliasAction;
 import io.vecraft.proto.journal.ChangeAliases;
 import io.vecraft.proto.journal.CollectionState;
@@ -31,6 +32,7 @@ final class AliasWriter {
 
   /** See {@link CollectionAdmin#changeAliases}. */
   long change(WriteContext context, List<AliasAction> actions) {
+    requireGrantsBehind(context, actions);
     String[] texts =
         actions.stream()
             .flatMap(action -> Stream.of(action.getAlias(), action.getCollection()))
@@ -46,6 +48,24 @@ final class AliasWriter {
           ("the aliases are changed, but a partition may still take writes for the former"
                   + " collection: %s; retry with the same request id")
               .formatted(e.reason()));
+    }
+  }
+
+  /** Moving or removing an alias takes the readers and writers of its collection away. */
+  private void requireGrantsBehind(WriteContext context, List<AliasAction> actions) {
+    if (context.aliases().granted().isEmpty()) {
+      return;
+    }
+    Catalog catalog = cluster.catalogs().refresh();
+    for (AliasAction action : actions) {
+      String alias = action.getAlias();
+      if (catalog.isAlias(alias)
+          && !context.aliases().accepts(alias, catalog.requireResolved(alias))) {
+        throw new VecraftException(
+            ErrorCode.PERMISSION_DENIED,
+            "the caller %s lacks the permission collection.manage on the collection behind the alias %s"
+                .formatted(context.principal(), alias));
+      }
     }
   }
 

@@ -68,6 +68,10 @@ final class CollectionRouter {
             .setDimension(dimension)
             .build();
     // A request that is refused must not leave a collection behind.
+    context
+        .aliases()
+        .check(
+            definition.getName(), CollectionState.newBuilder().setDefinition(definition).build());
     var validation = new WriteValidation(DefinitionRules.complete(definition), metadataBytesMax);
     for (int i = 0; i < items.size(); i++) {
       var unused = validation.checked(items.get(i), "vectors[" + i + "]");

@@ -9,15 +9,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.coordinator.AliasGuard;
+import io.vecraft.coordinator.Allowance;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.read.ConsistencyLevel;
 import io.vecraft.coordinator.read.CountRequestSpec;
 import io.vecraft.coordinator.read.QueryConfig;
 import io.vecraft.coordinator.read.QueryCoordinator;
+import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.ReadOptions;
 import io.vecraft.coordinator.read.ScrollAnswer;
 import io.vecraft.coordinator.read.ScrollRequestSpec;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.index.filter.FilterParser;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.CatalogSource;
 import io.vecraft.journal.catalog.CollectionHistory;
@@ -30,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -141,12 +143,74 @@ class AliasTest {
     }
   }
 
+  private static AliasGuard guard(Allowance... granted) {
+    return new AliasGuard(Optional.of(List.of(granted)), Map.of());
+  }
+
+  private static Allowance only(String collections, String filter) {
+    return new Allowance(
+        collections, Allowance.EVERY_TENANT, Optional.of(FilterParser.fromSql(filter)));
+  }
+
+  private static long count(QueryProcessor query, String name, AliasGuard guard) {
+    var read =
+        new ReadOptions(
+            ConsistencyLevel.STRONG,
+            0,
+            0,
+            0,
+            OptionalLong.empty(),
+            false,
+            RealCluster.soon(),
+            guard,
+            Optional.empty());
+    return query.count(new CountRequestSpec(name, Optional.empty(), read)).count();
+  }
+
+  @Test
+  void theFilterIsThatOfTheCollectionWhichIsRead() throws Exception {
+    pair("roles");
+    for (String name : List.of("roles-1", "roles-2")) {
+      f.upsert(name, record("a", "{'n':1}"), record("b", "{'n':2}"), record("c", "{'n':2}"));
+    }
+    AliasGuard guard = guard(only("roles-*", "n = 1"), only("roles-2", "n = 2"));
+    try (var wiring = new QueryWiring(f.cluster)) {
+      QueryProcessor remote = wiring.remote(f.cluster.query);
+      assertThat(count(remote, "roles", guard)).isEqualTo(1);
+      change(set("roles", "roles-2"));
+      assertThat(count(remote, "roles", guard)).isEqualTo(3);
+      assertThat(count(remote, "roles", guard(only("roles-2", "n = 2")))).isEqualTo(2);
+      // The gateway took the name for a collection, or the collection for an alias.
+      for (String name : List.of("roles", "roles-1")) {
+        AliasGuard stale = guard(Allowance.of(name.equals("roles") ? "roles" : "roles-2"));
+        assertRefused(ErrorCode.PERMISSION_DENIED, "", () -> count(remote, name, stale));
+      }
+    }
+  }
+
+  @Test
+  void anAliasIsMovedOrRemovedOnlyWithAGrantOnItsCollection() {
+    pair("taken");
+    AliasGuard guard = guard(Allowance.of("taken"), Allowance.of("taken-2"));
+    var context =
+        new WriteContext("t", false, "p", "", 0, RealCluster.soon(), guard, Optional.empty());
+    for (String target : List.of("taken-2", "")) {
+      assertRefused(
+          ErrorCode.PERMISSION_DENIED,
+          "",
+          () -> f.cluster.admin.changeAliases(context, List.of(set("taken", target))));
+    }
+    assertThat(f.cluster.admin.aliases()).containsEntry("taken", "taken-1");
+  }
+
   @Test
   void aRequestIsNotCarriedToACollectionThatItWasNotCheckedFor() {
     pair("guarded");
     WritePath gateway = writes(lagging());
     change(set("guarded", "guarded-2"));
-    var granted = new AliasGuard(Optional.of(Set.of("guarded-1", "guarded")), Map.of());
+    var granted =
+        new AliasGuard(
+            Optional.of(List.of(Allowance.of("guarded-1"), Allowance.of("guarded"))), Map.of());
     var embedded = new AliasGuard(Optional.empty(), Map.of("guarded", "{}"));
 
     Map.of(granted, ErrorCode.PERMISSION_DENIED, embedded, ErrorCode.UNAVAILABLE)

@@ -33,8 +33,8 @@ public final class ApiKeys {
   private static final Pattern ID = Pattern.compile("[0-9a-f]{" + ID_CHARS + "}");
   private static final String ADMIN = "admin";
 
-  /** Bytes of a hash that distinguish two first keys. */
-  private static final int CREDENTIAL_BYTES = 8;
+  /** The id of the first key as a credential. */
+  public static final String BOOTSTRAP = "bootstrap";
 
   private final Supplier<Catalog> catalog;
   private final Supplier<Optional<String>> adminKey;
@@ -111,13 +111,21 @@ public final class ApiKeys {
     }
     String key = now.get();
     Optional<AdminKey> known = knownAdminKey;
-    if (known.isEmpty() || !known.get().key.equals(key)) {
-      String credential = HexFormat.of().formatHex(hash(key), 0, CREDENTIAL_BYTES);
-      var principal = new Principal(ADMIN, Grants.ALL, credential);
-      known = Optional.of(new AdminKey(key, key.getBytes(StandardCharsets.UTF_8), principal));
-      knownAdminKey = known;
+    return known.isPresent() && known.get().key.equals(key) ? known : replaceAdminKey(key);
+  }
+
+  private synchronized Optional<AdminKey> replaceAdminKey(String key) {
+    if (knownAdminKey.filter(known -> known.key.equals(key)).isEmpty()) {
+      // A separate Access makes this principal unequal to that of the former key.
+      var principal = new Principal(ADMIN, access(List.of("admin")), BOOTSTRAP);
+      knownAdminKey =
+          Optional.of(new AdminKey(key, key.getBytes(StandardCharsets.UTF_8), principal));
     }
-    return known;
+    return knownAdminKey;
+  }
+
+  private static Access access(List<String> grants) {
+    return Access.of(grants, Roles.PREDEFINED, Subject.NONE);
   }
 
   /** The id in a key of the usual form. */
@@ -171,8 +179,8 @@ public final class ApiKeys {
   }
 
   /** The permit of a caller for one call. */
-  public Permit permit(Principal principal, Endpoint endpoint) {
-    return new Permit(principal, endpoint, catalog);
+  public Permit permit(Principal principal, Endpoint endpoint, Optional<String> tenant) {
+    return new Permit(principal, endpoint, tenant, catalog);
   }
 
   private static Ring ring(Catalog catalog) {
@@ -182,7 +190,7 @@ public final class ApiKeys {
           key.getId(),
           new Entry(
               key.getSha256().toByteArray(),
-              new Principal(key.getId(), Grants.parse(key.getGrantsList()))));
+              new Principal(key.getId(), access(key.getGrantsList()), key.getId())));
     }
     return new Ring(catalog, byId);
   }
@@ -191,7 +199,7 @@ public final class ApiKeys {
    * Makes a key.
    *
    * @param name for people
-   * @param grants checked by {@link Grants#parse}
+   * @param grants checked by {@link Access#requireMayGive}
    * @param nowMs milliseconds since the epoch
    */
   public static NewKey make(String name, List<String> grants, long nowMs, SecureRandom random) {

@@ -1,14 +1,23 @@
 package io.vecraft.edge.auth;
 
-import static io.vecraft.edge.auth.Action.ADMIN;
-import static io.vecraft.edge.auth.Action.READ;
-import static io.vecraft.edge.auth.Action.WRITE;
+import static io.vecraft.edge.auth.Permission.ACCESS_MANAGE;
+import static io.vecraft.edge.auth.Permission.CLUSTER_MANAGE;
+import static io.vecraft.edge.auth.Permission.CLUSTER_READ;
+import static io.vecraft.edge.auth.Permission.COLLECTION_MANAGE;
+import static io.vecraft.edge.auth.Permission.COLLECTION_READ;
+import static io.vecraft.edge.auth.Permission.JOURNAL_READ;
+import static io.vecraft.edge.auth.Permission.RECORDS_DELETE;
+import static io.vecraft.edge.auth.Permission.RECORDS_HISTORY;
+import static io.vecraft.edge.auth.Permission.RECORDS_READ;
+import static io.vecraft.edge.auth.Permission.RECORDS_WRITE;
 import static io.vecraft.edge.auth.Scope.CLUSTER;
 import static io.vecraft.edge.auth.Scope.COLLECTION;
 import static io.vecraft.edge.auth.Scope.COLLECTIONS;
 import static io.vecraft.edge.auth.Scope.COLLECTION_OR_CLUSTER;
+import static io.vecraft.edge.auth.Scope.DEFINITION;
 import static io.vecraft.edge.auth.Scope.PUBLIC;
 import static io.vecraft.edge.auth.Scope.VISIBLE;
+import static io.vecraft.edge.auth.Scope.WHOLE_COLLECTION;
 
 import java.util.Arrays;
 import java.util.List;
@@ -17,81 +26,98 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The table of access: every call of the API with the action and the scope that it needs, and its
- * gRPC methods. A REST route names its row; a gRPC method that no row names is refused. {@link
+ * The table of access: every call of the API with the permission and the scope that it needs, and
+ * its gRPC methods. A REST route names its row; a gRPC method that no row names is refused. {@link
  * Permit} enforces the row.
  */
 public enum Endpoint {
   SEARCH(
-      READ,
+      RECORDS_READ,
       COLLECTION,
       "vecraft.v1.VectorSearchService/Search",
       "vecraft.v1.VectorSearchService/SearchMany",
       "vecraft.v1.QueryService/Query",
       "vecraft.v1.QueryService/Analyze"),
-  GET_RECORDS(READ, COLLECTION, "vecraft.v1.RecordService/Get"),
-  SCROLL(READ, COLLECTION, "vecraft.v1.RecordService/Scroll"),
-  COUNT(READ, COLLECTION, "vecraft.v1.RecordService/Count"),
-  HISTORY(READ, COLLECTION, "vecraft.v1.LineageService/History"),
-  UPSERT(WRITE, COLLECTION, "vecraft.v1.RecordService/Insert", "vecraft.v1.RecordService/Upsert"),
+  GET_RECORDS(RECORDS_READ, COLLECTION, "vecraft.v1.RecordService/Get"),
+  SCROLL(RECORDS_READ, COLLECTION, "vecraft.v1.RecordService/Scroll"),
+  COUNT(RECORDS_READ, COLLECTION, "vecraft.v1.RecordService/Count"),
+  HISTORY(RECORDS_HISTORY, COLLECTION, "vecraft.v1.LineageService/History"),
+  UPSERT(
+      RECORDS_WRITE,
+      COLLECTION,
+      "vecraft.v1.RecordService/Insert",
+      "vecraft.v1.RecordService/Upsert"),
   PATCH_RECORD(
-      WRITE, COLLECTION, "vecraft.v1.RecordService/Patch", "vecraft.v1.RecordService/PatchMany"),
+      RECORDS_WRITE,
+      COLLECTION,
+      "vecraft.v1.RecordService/Patch",
+      "vecraft.v1.RecordService/PatchMany"),
   DELETE_RECORDS(
-      WRITE, COLLECTION, "vecraft.v1.RecordService/Delete", "vecraft.v1.RecordService/DeleteMany"),
-  TRANSACTION(WRITE, COLLECTIONS, "vecraft.v1.TransactionService/Commit"),
+      RECORDS_DELETE,
+      COLLECTION,
+      "vecraft.v1.RecordService/Delete",
+      "vecraft.v1.RecordService/DeleteMany"),
+  TRANSACTION(RECORDS_WRITE, COLLECTIONS, "vecraft.v1.TransactionService/Commit"),
 
-  LIST_COLLECTIONS(READ, VISIBLE, "vecraft.v1.CollectionService/ListCollections"),
-  GET_COLLECTION(READ, COLLECTION, "vecraft.v1.CollectionService/GetCollection"),
-  CHECKSUMS(READ, COLLECTION),
-  CREATE_COLLECTION(ADMIN, COLLECTION, "vecraft.v1.CollectionService/CreateCollection"),
-  ALTER_COLLECTION(ADMIN, COLLECTION, "vecraft.v1.CollectionService/AlterCollection"),
-  DROP_COLLECTION(ADMIN, COLLECTION, "vecraft.v1.CollectionService/DropCollection"),
-  COMPACT_COLLECTION(ADMIN, COLLECTION, "vecraft.v1.CollectionService/CompactCollection"),
-  SWAP_COLLECTIONS(ADMIN, COLLECTIONS, "vecraft.v1.CollectionService/SwapCollections"),
-  CHANGE_ALIASES(ADMIN, COLLECTIONS, "vecraft.v1.CollectionService/ChangeAliases"),
-  LIST_ALIASES(READ, VISIBLE, "vecraft.v1.CollectionService/ListAliases"),
-  WATCH_CATALOG(READ, CLUSTER, "vecraft.v1.MetaService/WatchCatalog"),
+  LIST_COLLECTIONS(COLLECTION_READ, VISIBLE, "vecraft.v1.CollectionService/ListCollections"),
+  GET_COLLECTION(COLLECTION_READ, DEFINITION, "vecraft.v1.CollectionService/GetCollection"),
+  CHECKSUMS(COLLECTION_READ, WHOLE_COLLECTION),
+  CREATE_COLLECTION(
+      COLLECTION_MANAGE, WHOLE_COLLECTION, "vecraft.v1.CollectionService/CreateCollection"),
+  ALTER_COLLECTION(
+      COLLECTION_MANAGE, WHOLE_COLLECTION, "vecraft.v1.CollectionService/AlterCollection"),
+  DROP_COLLECTION(
+      COLLECTION_MANAGE, WHOLE_COLLECTION, "vecraft.v1.CollectionService/DropCollection"),
+  COMPACT_COLLECTION(
+      COLLECTION_MANAGE, WHOLE_COLLECTION, "vecraft.v1.CollectionService/CompactCollection"),
+  SWAP_COLLECTIONS(COLLECTION_MANAGE, COLLECTIONS, "vecraft.v1.CollectionService/SwapCollections"),
+  CHANGE_ALIASES(COLLECTION_MANAGE, COLLECTIONS, "vecraft.v1.CollectionService/ChangeAliases"),
+  LIST_ALIASES(COLLECTION_READ, VISIBLE, "vecraft.v1.CollectionService/ListAliases"),
+  WATCH_CATALOG(COLLECTION_READ, CLUSTER, "vecraft.v1.MetaService/WatchCatalog"),
 
-  GET_OPERATION(READ, VISIBLE, "vecraft.v1.LineageService/GetOperation"),
-  TAIL(READ, COLLECTION_OR_CLUSTER, "vecraft.v1.LineageService/Tail"),
-  LIST_PARTITIONS(READ, CLUSTER, "vecraft.v1.LineageService/ListPartitions"),
-  READ_PARTITION(READ, CLUSTER, "vecraft.v1.LineageService/ReadPartition"),
-  GROW_JOURNAL(ADMIN, CLUSTER),
-  PLACE_PARTITION(ADMIN, CLUSTER),
+  GET_OPERATION(RECORDS_HISTORY, VISIBLE, "vecraft.v1.LineageService/GetOperation"),
+  TAIL(RECORDS_HISTORY, COLLECTION_OR_CLUSTER, "vecraft.v1.LineageService/Tail"),
+  LIST_PARTITIONS(JOURNAL_READ, CLUSTER, "vecraft.v1.LineageService/ListPartitions"),
+  READ_PARTITION(JOURNAL_READ, CLUSTER, "vecraft.v1.LineageService/ReadPartition"),
+  GROW_JOURNAL(CLUSTER_MANAGE, CLUSTER),
+  PLACE_PARTITION(CLUSTER_MANAGE, CLUSTER),
 
   GET_CLUSTER(
-      READ, CLUSTER, "vecraft.v1.MetaService/GetCluster", "vecraft.v1.MetaService/WatchCluster"),
-  MOVE_SHARD(ADMIN, CLUSTER),
-  DRAIN_NODE(ADMIN, CLUSTER),
-  KEEP_NODE(ADMIN, CLUSTER),
+      CLUSTER_READ,
+      CLUSTER,
+      "vecraft.v1.MetaService/GetCluster",
+      "vecraft.v1.MetaService/WatchCluster"),
+  MOVE_SHARD(CLUSTER_MANAGE, CLUSTER),
+  DRAIN_NODE(CLUSTER_MANAGE, CLUSTER),
+  KEEP_NODE(CLUSTER_MANAGE, CLUSTER),
 
-  CREATE_KEY(ADMIN, CLUSTER, "vecraft.v1.MetaService/CreateKey"),
-  LIST_KEYS(ADMIN, CLUSTER, "vecraft.v1.MetaService/ListKeys"),
-  REVOKE_KEY(ADMIN, CLUSTER, "vecraft.v1.MetaService/RevokeKey"),
+  CREATE_KEY(ACCESS_MANAGE, CLUSTER, "vecraft.v1.MetaService/CreateKey"),
+  LIST_KEYS(ACCESS_MANAGE, CLUSTER, "vecraft.v1.MetaService/ListKeys"),
+  REVOKE_KEY(ACCESS_MANAGE, CLUSTER, "vecraft.v1.MetaService/RevokeKey"),
 
-  GET_ARCHIVE(ADMIN, CLUSTER, "vecraft.v1.ArchiveService/GetArchive"),
-  CREATE_SNAPSHOT(ADMIN, CLUSTER, "vecraft.v1.ArchiveService/CreateSnapshot"),
-  GET_SNAPSHOT(ADMIN, CLUSTER, "vecraft.v1.ArchiveService/GetSnapshot"),
-  LIST_SNAPSHOTS(ADMIN, CLUSTER, "vecraft.v1.ArchiveService/ListSnapshots"),
-  DELETE_SNAPSHOT(ADMIN, CLUSTER, "vecraft.v1.ArchiveService/DeleteSnapshot"),
+  GET_ARCHIVE(CLUSTER_MANAGE, CLUSTER, "vecraft.v1.ArchiveService/GetArchive"),
+  CREATE_SNAPSHOT(CLUSTER_MANAGE, CLUSTER, "vecraft.v1.ArchiveService/CreateSnapshot"),
+  GET_SNAPSHOT(CLUSTER_MANAGE, CLUSTER, "vecraft.v1.ArchiveService/GetSnapshot"),
+  LIST_SNAPSHOTS(CLUSTER_MANAGE, CLUSTER, "vecraft.v1.ArchiveService/ListSnapshots"),
+  DELETE_SNAPSHOT(CLUSTER_MANAGE, CLUSTER, "vecraft.v1.ArchiveService/DeleteSnapshot"),
 
-  HEALTH(READ, PUBLIC, "grpc.health.v1.Health/Check", "grpc.health.v1.Health/Watch"),
-  METRICS(READ, PUBLIC),
-  API_DESCRIPTION(READ, PUBLIC, "grpc.reflection.v1.ServerReflection/ServerReflectionInfo");
+  HEALTH(CLUSTER_READ, PUBLIC, "grpc.health.v1.Health/Check", "grpc.health.v1.Health/Watch"),
+  METRICS(CLUSTER_READ, PUBLIC),
+  API_DESCRIPTION(CLUSTER_READ, PUBLIC, "grpc.reflection.v1.ServerReflection/ServerReflectionInfo");
 
   private static final Map<String, Endpoint> BY_GRPC_METHOD =
       Arrays.stream(values())
           .flatMap(row -> row.grpcMethods.stream().map(method -> Map.entry(method, row)))
           .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
 
-  private final Action action;
+  private final Permission permission;
   private final Scope scope;
 
   @SuppressWarnings("ImmutableEnumChecker") // List.of returns an immutable list.
   private final List<String> grpcMethods;
 
-  Endpoint(Action action, Scope scope, String... grpcMethods) {
-    this.action = action;
+  Endpoint(Permission permission, Scope scope, String... grpcMethods) {
+    this.permission = permission;
     this.scope = scope;
     this.grpcMethods = List.of(grpcMethods);
   }
@@ -101,8 +127,21 @@ public enum Endpoint {
     return Optional.ofNullable(BY_GRPC_METHOD.get(method));
   }
 
-  public Action action() {
-    return action;
+  /** What the call needs; a public one needs nothing. */
+  public Permission permission() {
+    return permission;
+  }
+
+  /** What it needs where it names no collection: the history of everything is the journal. */
+  public Permission permissionOnCluster() {
+    return permission == RECORDS_HISTORY ? JOURNAL_READ : permission;
+  }
+
+  Decision.Extent extent() {
+    if (scope == WHOLE_COLLECTION || !permission.isOnTenants()) {
+      return Decision.Extent.WHOLE;
+    }
+    return scope == DEFINITION ? Decision.Extent.ANY_PART : Decision.Extent.TENANT;
   }
 
   public Scope scope() {
@@ -136,15 +175,21 @@ public enum Endpoint {
   }
 
   /** What a caller needs, in Markdown, for the reference. */
-  public String permission() {
-    String grant = "`" + action.grant() + "`";
+  public String requirement() {
+    String grant = "`" + permission.text() + "`";
+    if (this == TRANSACTION) {
+      return grant + " or `records.delete` for each operation";
+    }
     return switch (scope) {
       case PUBLIC -> "no key";
+      case CALLER -> "any key; for others " + grant + " on the cluster";
       case CLUSTER -> grant + " on the cluster";
-      case COLLECTION -> grant + " on the collection";
+      case COLLECTION, DEFINITION -> grant + " on the collection";
+      case WHOLE_COLLECTION -> grant + " on the whole collection";
       case COLLECTIONS -> grant + " on each collection";
-      case COLLECTION_OR_CLUSTER -> grant + " on the collection, or on the cluster without one";
-      case VISIBLE -> "any key; shows what it may " + grant;
+      case COLLECTION_OR_CLUSTER ->
+          "%s on the collection; without one `%s`".formatted(grant, permissionOnCluster().text());
+      case VISIBLE -> "any key; shows where it has " + grant;
     };
   }
 }

@@ -3,17 +3,23 @@ package io.vecraft.edge.auth;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.AliasGuard;
-import io.vecraft.journal.api.FeatureLevels;
+import io.vecraft.coordinator.Allowance;
+import io.vecraft.edge.auth.Decision.Extent;
+import io.vecraft.journal.api.Tenants;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.journal.CollectionState;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,14 +27,15 @@ import org.slf4j.LoggerFactory;
  * Enforces the {@link Endpoint} of one call.
  *
  * <p>The collections of a call are known only when its body has been read, so the service supplies
- * them, through the check that belongs to the declared scope. The action always comes from the
- * table. Until that check has passed, the call has no deadline and no write context, which the
- * engine needs, and neither REST nor gRPC sends its answer.
+ * them, through the check that belongs to the declared scope. Until that check has passed, the call
+ * has no deadline and no {@link CallScope}, which the engine needs, and neither REST nor gRPC sends
+ * its answer.
  *
- * <p>Grants apply to the collection behind an alias. The alias may change after the check, so the
- * engine gets an {@link AliasGuard} with the request.
+ * <p>Grants apply to the collection behind an alias. A name may change its meaning after the check,
+ * so the scope has an {@link AliasGuard}, by which the engine decides again, and which gives it the
+ * filter of the collection that it really reads.
  *
- * <p>Every refusal is {@code permission_denied}. Safe for concurrent use.
+ * <p>Safe for concurrent use.
  */
 public final class Permit {
   private static final Logger LOG = LoggerFactory.getLogger(Permit.class);
@@ -36,22 +43,43 @@ public final class Permit {
 
   private final Principal principal;
   private final Endpoint endpoint;
+  private final Optional<String> namedTenant;
   private final Supplier<Catalog> catalog;
   private volatile boolean checked;
-  private volatile boolean unknownName;
+
+  // The lock of this object guards the others.
+  private final List<Passed> passed = new ArrayList<>(1);
+  private Optional<String> tenant;
+  private Optional<String> refused = Optional.empty();
+  private boolean passedOnCluster;
+  private boolean byFilter;
+  private @Nullable CallScope scope;
 
   /** By alias, the embedding of its collection when it was first checked. */
-  private volatile Map<String, String> embeddings = Map.of();
+  private Map<String, String> embeddings = Map.of();
 
-  /** For a database without aliases. */
+  /** A permission that a step of a transaction needs on a name. */
+  public record Need(String collection, Permission permission) {}
+
+  private record Passed(Need need, Decision decision) {}
+
+  /** For a database without collections. */
   public Permit(Principal principal, Endpoint endpoint) {
-    this(principal, endpoint, () -> NO_COLLECTIONS);
+    this(principal, endpoint, Optional.empty(), () -> NO_COLLECTIONS);
   }
 
-  public Permit(Principal principal, Endpoint endpoint, Supplier<Catalog> catalog) {
+  /**
+   * The permit of one call.
+   *
+   * @param tenant that the call names, of a valid form
+   */
+  public Permit(
+      Principal principal, Endpoint endpoint, Optional<String> tenant, Supplier<Catalog> catalog) {
     this.catalog = catalog;
     this.principal = principal;
     this.endpoint = endpoint;
+    this.namedTenant = tenant;
+    this.tenant = tenant;
     this.checked = endpoint.isPublic();
   }
 
@@ -59,60 +87,159 @@ public final class Permit {
     return principal;
   }
 
-  /** The check of {@link Scope#CLUSTER}. */
-  public void checkCluster() {
-    expect(Scope.CLUSTER);
+  public Endpoint endpoint() {
+    return endpoint;
+  }
+
+  /** The tenant that the call names; after its check, also one that its caller's grants imply. */
+  public synchronized Optional<String> tenant() {
+    return tenant;
+  }
+
+  /** The names that the call has asked for, also one that was refused. */
+  public synchronized List<String> collections() {
+    return Stream.concat(passed.stream().map(check -> check.need().collection()), refused.stream())
+        .distinct()
+        .toList();
+  }
+
+  /** The check of {@link Scope#CALLER} for a call about the caller itself. */
+  public void checkCaller() {
+    expect(Scope.CALLER);
+    checked = true;
+  }
+
+  /** The check of {@link Scope#CLUSTER}, and of {@link Scope#CALLER} for a call about others. */
+  public synchronized void checkCluster() {
+    expect(endpoint.scope() == Scope.CALLER ? Scope.CALLER : Scope.CLUSTER);
     requireOnCluster();
     checked = true;
   }
 
-  /** The check of {@link Scope#COLLECTION}. */
-  public void check(String collection) {
+  /** The check of the scopes that name one collection. */
+  public synchronized void check(String collection) {
+    if (endpoint.scope() != Scope.WHOLE_COLLECTION && endpoint.scope() != Scope.DEFINITION) {
+      expect(Scope.COLLECTION);
+    }
+    require(new Need(collection, endpoint.permission()));
+    checked = true;
+  }
+
+  /** The same for a write by filter, whose count reveals what matches among all records. */
+  public synchronized void checkByFilter(String collection) {
     expect(Scope.COLLECTION);
-    requireOn(collection);
+    byFilter = true;
+    require(new Need(collection, endpoint.permission()));
+    require(new Need(collection, Permission.RECORDS_READ));
     checked = true;
   }
 
   /** The check of {@link Scope#COLLECTIONS}; the error names the first that is refused. */
   public void checkEach(List<String> collections) {
+    checkSteps(collections.stream().map(name -> new Need(name, endpoint.permission())).toList());
+  }
+
+  /** The same where the permission depends on the step. */
+  public synchronized void checkSteps(List<Need> steps) {
     expect(Scope.COLLECTIONS);
-    collections.forEach(this::requireOn);
+    steps.stream().distinct().forEach(this::require);
     checked = true;
   }
 
   /** The check of {@link Scope#COLLECTION_OR_CLUSTER}. */
-  public void checkCollectionOrCluster(Optional<String> collection) {
+  public synchronized void checkCollectionOrCluster(Optional<String> collection) {
     expect(Scope.COLLECTION_OR_CLUSTER);
-    collection.ifPresentOrElse(this::requireOn, this::requireOnCluster);
+    collection.ifPresentOrElse(
+        name -> require(new Need(name, endpoint.permission())), this::requireOnCluster);
     checked = true;
   }
 
-  /**
-   * The check of {@link Scope#VISIBLE}: a test of the names of collections, by which the service
-   * filters its answer. The empty name stands for the cluster.
-   */
+  /** The check of {@link Scope#VISIBLE} for a list of collections: a test of their names. */
   public Predicate<String> visible() {
     expect(Scope.VISIBLE);
     checked = true;
-    Grants grants = principal.grants();
-    Action action = endpoint.action();
-    return name -> name.isEmpty() ? grants.allow(action) : grants.allow(action, name);
-  }
-
-  /** What must hold for the collections that the engine finds behind the checked names. */
-  public AliasGuard aliases() {
-    Optional<Set<String>> granted = principal.grants().only(endpoint.action());
-    boolean needless = granted.isEmpty() && embeddings.isEmpty();
-    return needless ? AliasGuard.NONE : new AliasGuard(granted, embeddings);
+    Rights held = principal.access().of(endpoint.permission());
+    Catalog known = catalog.get();
+    return name -> {
+      Optional<CollectionDefinition> found =
+          known.collection(name).map(CollectionState::getDefinition);
+      return Decision.of(held, Extent.ANY_PART, name, found, Optional.empty()).allowed();
+    };
   }
 
   /**
-   * The same for a read, which older processes refuse if it has a guard. Below the level of aliases
-   * it has one only for an unknown name, which may be an alias that the catalog does not have yet.
+   * The check of {@link Scope#VISIBLE} for operations on records: a test of collection and tenant.
+   * The empty collection stands for the cluster, the empty tenant for none.
    */
-  public AliasGuard aliasesOfRead() {
-    boolean needless = !unknownName && catalog.get().featureLevel() < FeatureLevels.SEARCH;
-    return needless ? AliasGuard.NONE : aliases();
+  public BiPredicate<String, String> visibleRecords() {
+    expect(Scope.VISIBLE);
+    checked = true;
+    Access access = principal.access();
+    Rights held = access.of(endpoint.permission()).unfiltered();
+    return (collection, ofRecord) ->
+        collection.isEmpty()
+            ? access.allows(endpoint.permissionOnCluster())
+            : !held.on(collection, ofRecord).isEmpty();
+  }
+
+  /** Whether no tenant or filter hides records of a collection, so that counts may be shown. */
+  public boolean seesAllOf(CollectionDefinition collection) {
+    Rights held = principal.access().of(endpoint.permission()).unfiltered();
+    return Decision.of(
+            held, Extent.WHOLE, collection.getName(), Optional.of(collection), Optional.empty())
+        .allowed();
+  }
+
+  /** What the passed checks of collections have decided, in their order. */
+  public synchronized List<Decision> decisions() {
+    return passed.stream().map(Passed::decision).toList();
+  }
+
+  /** The grant that allowed the call; empty if it needed none, or was refused. */
+  public synchronized Optional<String> grant() {
+    if (passedOnCluster) {
+      return principal.access().of(endpoint.permissionOnCluster()).onCluster().map(Right::grant);
+    }
+    return checked && !passed.isEmpty() ? passed.getFirst().decision().grant() : Optional.empty();
+  }
+
+  /** What the engine needs to read; refused until the check has passed. */
+  public synchronized CallScope readScope() {
+    requireChecked();
+    if (scope == null) {
+      scope = new CallScope(tenant, guard());
+    }
+    return scope;
+  }
+
+  /** What the engine needs to write; also refused if the call is declared to read. */
+  public CallScope writeScope() {
+    requireChecked();
+    if (!endpoint.permission().writes()) {
+      throw defect(endpoint + " is declared to read, but writes");
+    }
+    return readScope();
+  }
+
+  /**
+   * Repeats the passed checks for a call that takes long.
+   *
+   * @param now the caller, as its credential is verified now
+   * @throws VecraftException {@code permission_denied}
+   */
+  public synchronized void requireStillAllowed(Principal now) {
+    var again = new Permit(now, endpoint, tenant, catalog);
+    if (passedOnCluster) {
+      again.requireOnCluster();
+    }
+    if (!passed.isEmpty()) {
+      // The call stays with the collection that it found last, wherever an alias has moved.
+      Passed last = passed.getLast();
+      again.require(new Need(last.decision().collection(), last.need().permission()));
+      if (!again.tenant.equals(tenant)) {
+        throw denied(lacks(last.need().permission()) + " on all tenants");
+      }
+    }
   }
 
   /** Refuses a call whose check has not passed. */
@@ -122,66 +249,124 @@ public final class Permit {
     }
   }
 
-  /** Refuses a call whose check has not passed, or that is declared to read. */
-  public void requireCheckedToWrite() {
-    requireChecked();
-    if (endpoint.action() == Action.READ) {
-      throw defect(endpoint + " is declared to read, but writes");
-    }
-  }
-
   /** Logs a mistake in the server's own declarations or checks, and returns the caller's error. */
   public static VecraftException defect(String problem) {
     LOG.error("a call was refused: {}", problem);
     return denied(problem + "; this is a defect of the server, please report it");
   }
 
-  private void expect(Scope scope) {
-    if (endpoint.scope() != scope) {
+  private void expect(Scope wanted) {
+    if (endpoint.scope() != wanted) {
       throw defect(
           "%s is declared with the scope %s, but checks %s"
-              .formatted(endpoint, endpoint.scope(), scope));
+              .formatted(endpoint, endpoint.scope(), wanted));
     }
   }
 
   private void requireOnCluster() {
-    if (!principal.grants().allow(endpoint.action())) {
-      throw denied(noGrant());
+    if (!principal.access().allows(endpoint.permissionOnCluster())) {
+      throw denied(lacks(endpoint.permissionOnCluster()) + " on the cluster");
     }
+    passedOnCluster = true;
   }
 
-  private void requireOn(String name) {
+  private Rights held(Permission permission) {
+    Rights held = principal.access().of(permission);
+    return byFilter || endpoint.extent() == Extent.WHOLE ? held.unfiltered() : held;
+  }
+
+  private void require(Need need) {
+    String name = need.collection();
     Catalog known = catalog.get();
-    if (known.featureLevel() < FeatureLevels.SEARCH && known.resolve(name).isEmpty()) {
-      unknownName = true;
+    Optional<CollectionDefinition> found =
+        (endpoint.followsAliases() ? known.resolve(name) : known.collection(name))
+            .map(CollectionState::getDefinition);
+    String own = found.isPresent() ? found.get().getName() : name;
+    // One call has one tenant, so a later step continues with that of an earlier one.
+    Decision decision = Decision.of(held(need.permission()), endpoint.extent(), own, found, tenant);
+    if (!decision.allowed()) {
+      refused = Optional.of(name);
+      throw refusal(need, decision);
     }
-    boolean granted = principal.grants().allow(endpoint.action(), name);
-    if (endpoint.followsAliases() && known.isAlias(name)) {
-      CollectionDefinition behind = known.requireResolved(name).getDefinition();
-      if (principal.grants().allow(endpoint.action(), behind.getName())) {
-        remember(name, behind);
-        return;
-      }
-      if (granted) {
-        throw denied(noGrant() + " on the collection behind the alias " + name);
-      }
+    if (!own.equals(name) && endpoint.mayEmbed()) {
+      remember(name, found.orElseThrow());
     }
-    if (!granted) {
-      throw denied(noGrant() + " on collection " + name);
+    tenant = decision.tenant();
+    passed.add(new Passed(need, decision));
+    scope = null;
+  }
+
+  /** A caller without any grant on the name gets one answer, whatever exists. */
+  private VecraftException refusal(Need need, Decision decision) {
+    String name = need.collection();
+    if (decision.needsTenant()) {
+      return new VecraftException(
+          ErrorCode.TENANT_REQUIRED,
+          "%s may be several tenants of collection %s; name one in the header %s"
+              .formatted(principal.name(), name, Tenants.HEADER),
+          Tenants.HEADER);
     }
+    String lacks = lacks(need.permission());
+    if (principal.access().of(need.permission()).on(name).isEmpty()) {
+      return denied(lacks + " on collection " + name);
+    }
+    if (!decision.collection().equals(name)) {
+      return denied(lacks + " on the collection behind the alias " + name);
+    }
+    boolean ofTenant = endpoint.extent() == Extent.TENANT && !byFilter && namedTenant.isPresent();
+    String part = ofTenant ? "tenant " + namedTenant.orElseThrow() : "all records";
+    return denied("%s on %s of collection %s".formatted(lacks, part, name));
   }
 
   /** A vector of one model is wrong, without any sign, in a collection of another. */
-  private synchronized void remember(String alias, CollectionDefinition behind) {
-    if (endpoint.mayEmbed()) {
-      var more = new HashMap<>(embeddings);
-      more.putIfAbsent(alias, behind.getEmbeddingJson());
-      embeddings = Map.copyOf(more);
-    }
+  private void remember(String alias, CollectionDefinition behind) {
+    var more = new HashMap<>(embeddings);
+    more.putIfAbsent(alias, behind.getEmbeddingJson());
+    embeddings = Map.copyOf(more);
   }
 
-  private String noGrant() {
-    return "the key " + principal.name() + " has no grant " + endpoint.action().grant();
+  private AliasGuard guard() {
+    Permission first =
+        passed.isEmpty() ? endpoint.permission() : passed.getFirst().need().permission();
+    Rights all = held(first);
+    Map<String, String> pinned = Map.of();
+    for (Passed check : passed) {
+      if (check.need().permission() != first) {
+        Rights other = held(check.need().permission());
+        if (byFilter) {
+          all = all.and(other);
+        } else if (!all.covers(other) || !other.covers(all)) {
+          // The permissions hold in different places, so no name may lead to another collection.
+          all = all.or(other);
+          pinned = pinned.isEmpty() ? checkedCollections() : pinned;
+        }
+      }
+    }
+    Optional<List<Allowance>> granted =
+        switch (endpoint.extent()) {
+          case ANY_PART -> all.allowances();
+          case WHOLE -> all.forTenant(Optional.empty()).allowances();
+          case TENANT -> all.forTenant(tenant).allowances();
+        };
+    boolean needless = granted.isEmpty() && embeddings.isEmpty() && pinned.isEmpty();
+    return needless ? AliasGuard.NONE : new AliasGuard(granted, embeddings, pinned);
+  }
+
+  private Map<String, String> checkedCollections() {
+    var byName = new HashMap<String, String>();
+    for (Passed check : passed) {
+      String before = byName.put(check.need().collection(), check.decision().collection());
+      if (before != null && !before.equals(check.decision().collection())) {
+        throw new VecraftException(
+            ErrorCode.UNAVAILABLE,
+            "alias " + check.need().collection() + " has just moved; try again");
+      }
+    }
+    return byName;
+  }
+
+  private String lacks(Permission permission) {
+    return "the caller " + principal.name() + " lacks the permission " + permission.text();
   }
 
   private static VecraftException denied(String reason) {

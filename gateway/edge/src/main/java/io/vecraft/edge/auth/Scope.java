@@ -4,10 +4,16 @@ package io.vecraft.edge.auth;
 public enum Scope {
   /** The call needs no key. */
   PUBLIC,
-  /** The call needs a grant that is not limited to a collection. */
+  /** Every caller may ask about itself; about others, it needs the permission on the cluster. */
+  CALLER,
+  /** The call needs a grant without a pattern. */
   CLUSTER,
-  /** The call names one collection. */
+  /** The call names one collection, and stays within a tenant and the filters of roles. */
   COLLECTION,
+  /** The call names one collection, and concerns all its tenants and records. */
+  WHOLE_COLLECTION,
+  /** The call names one collection, and a grant on any part of it is enough. */
+  DEFINITION,
   /** The call names several collections, and needs a grant for each. */
   COLLECTIONS,
   /** The call names one collection, or else concerns the cluster. */

@@ -1,6 +1,6 @@
 package io.vecraft.edge.body;
 
-import io.vecraft.edge.auth.Grants;
+import io.vecraft.edge.auth.Grant;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.json.JsonIn;
 import java.util.ArrayList;
@@ -78,12 +78,12 @@ public final class KeyBody {
     if (key.grants().isEmpty()) {
       throw Checks.invalid("at least one grant is needed", "grants");
     }
-    Grants.parse(key.grants());
-    for (int i = 0; i < key.grants().size(); i++) {
-      String grant = key.grants().get(i);
-      int colon = grant.indexOf(':');
-      if (colon >= 0) {
-        checks.collection(grant.substring(colon + 1), "grants[" + i + "]");
+    List<Grant> grants = Grant.parse(key.grants());
+    for (int i = 0; i < grants.size(); i++) {
+      if (!grants.get(i).isOfFirstLevel()) {
+        throw Checks.invalid(
+            "a grant is read, write or admin, each alone or followed by :COLLECTION",
+            "grants[" + i + "]");
       }
     }
     return key;

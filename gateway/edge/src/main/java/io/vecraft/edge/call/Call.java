@@ -2,6 +2,7 @@ package io.vecraft.edge.call;
 
 import io.vecraft.common.Deadline;
 import io.vecraft.coordinator.write.WriteContext;
+import io.vecraft.edge.auth.CallScope;
 import io.vecraft.edge.auth.Permit;
 import io.vecraft.edge.auth.Principal;
 import java.util.Optional;
@@ -66,7 +67,7 @@ public record Call(
 
   /** As the write path needs it; refused until the grants have been checked. */
   public WriteContext writeContext() {
-    permit.requireCheckedToWrite();
+    CallScope scope = permit.writeScope();
     return new WriteContext(
         requestId,
         idGiven,
@@ -74,8 +75,8 @@ public record Call(
         traceId,
         sessionStamp,
         deadline,
-        permit.aliases(),
-        tenant);
+        scope.guard(),
+        scope.tenant());
   }
 
   /** The same call with a session of at least that stamp. */

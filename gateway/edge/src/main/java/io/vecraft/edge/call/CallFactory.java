@@ -132,16 +132,10 @@ public final class CallFactory {
     ReadParams.check(headers);
     long stamp = token == null ? 0 : tokens.decode(token, "X-Session-Token");
     boolean given = headers.contains(HeaderNames.REQUEST_ID);
-    Permit permit = keys.permit(principal, endpoint);
+    Optional<String> tenant = tenant(headers);
+    Permit permit = keys.permit(principal, endpoint, tenant);
     return new Call(
-        requestId,
-        given,
-        permit,
-        traceId(headers),
-        stamp,
-        owner(headers),
-        tenant(headers),
-        deadline);
+        requestId, given, permit, traceId(headers), stamp, owner(headers), tenant, deadline);
   }
 
   /** Takes back a call that will be made again, so that it counts once against its key's rate. */

@@ -7,6 +7,7 @@ import io.vecraft.coordinator.read.CollectionDescription;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.write.CollectionAdmin;
 import io.vecraft.edge.auth.ApiKeys;
+import io.vecraft.edge.auth.Roles;
 import io.vecraft.edge.embedding.EmbeddingProviders;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.journal.catalog.Catalog;
@@ -131,7 +132,7 @@ public final class CollectionService {
     // A description, which asks every replica, also finds what was created a moment ago.
     CollectionState found =
         catalog.get().resolve(name).orElseGet(() -> query.describe(name, call.deadline()).state());
-    long id = call.permit().aliases().check(name, found).getId();
+    long id = call.permit().readScope().guard().check(name, found).getId();
     var failures = new ArrayList<VecraftException>();
     for (StorageNodeView node : storage.get()) {
       try {
@@ -196,6 +197,7 @@ public final class CollectionService {
   /** Makes a key; its text is told this once. */
   public MadeKey createKey(Call call, String name, List<String> grants) {
     call.permit().checkCluster();
+    call.principal().access().requireMayGive(grants, Roles.PREDEFINED);
     ApiKeys.NewKey key = ApiKeys.make(name, grants, wall.millis(), random);
     return new MadeKey(key, admin.putKey(call.writeContext(), key.key()));
   }

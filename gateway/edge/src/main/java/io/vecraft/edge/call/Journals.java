@@ -14,6 +14,7 @@ import io.vecraft.proto.journal.StatusResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -46,12 +47,12 @@ public final class Journals {
     if (!CallFactory.isRequestId(requestId)) {
       throw Checks.invalid("a request id is 1 to 128 of A-Z a-z 0-9 . _ : -", "request_id");
     }
-    Predicate<String> mayRead = call.permit().visible();
-    Predicate<Lineage.DecidedOperation> visible = o -> mayRead.test(o.collection());
+    BiPredicate<String, String> mayRead = call.permit().visibleRecords();
+    Predicate<Lineage.DecidedOperation> visible = o -> mayRead.test(o.collection(), "");
     Lineage.RequestTrace trace =
         page.map(wanted -> lineage.operation(requestId, visible, wanted))
             .orElseGet(() -> lineage.operation(requestId, visible));
-    if (trace.operations().isEmpty() && !mayRead.test("")) {
+    if (trace.operations().isEmpty() && !mayRead.test("", "")) {
       // The error of an unknown request: the caller must not learn that this one exists.
       throw new VecraftException(
           ErrorCode.REQUEST_NOT_FOUND, "the journal knows no request " + requestId, "request_id");

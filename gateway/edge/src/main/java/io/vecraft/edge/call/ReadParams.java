@@ -5,6 +5,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.read.ConsistencyLevel;
 import io.vecraft.coordinator.read.ReadOptions;
+import io.vecraft.edge.auth.CallScope;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -88,6 +89,7 @@ public final class ReadParams {
 
   /** As the query processor needs it. */
   public ReadOptions options(Call call) {
+    CallScope scope = call.permit().readScope();
     return new ReadOptions(
         level.orElse(ConsistencyLevel.EVENTUAL),
         maxStalenessMs.orElse(DEFAULT_MAX_STALENESS_MS),
@@ -96,8 +98,8 @@ public final class ReadParams {
         asOf,
         allowPartial,
         call.deadline(),
-        call.permit().aliasesOfRead(),
-        call.tenant());
+        scope.guard(),
+        scope.tenant());
   }
 
   /** The name of a level in answers. */

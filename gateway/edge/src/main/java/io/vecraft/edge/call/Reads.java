@@ -16,6 +16,7 @@ import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.ScrollAnswer;
 import io.vecraft.coordinator.read.ScrollRequestSpec;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.storage.read.Include;
 import java.util.List;
 import java.util.Optional;
@@ -85,8 +86,8 @@ public final class Reads {
   public CollectionDescription describe(Call call, String collection) {
     call.permit().check(collection);
     CollectionDescription description = query.describe(collection, call.deadline());
-    var unused = call.permit().aliases().check(collection, description.state());
-    return description;
+    var unused = call.permit().readScope().guard().check(collection, description.state());
+    return shown(call, description);
   }
 
   /** The collections that the caller may read. */
@@ -94,6 +95,22 @@ public final class Reads {
     Predicate<String> visible = call.permit().visible();
     return query.list(call.deadline()).stream()
         .filter(d -> visible.test(d.state().getDefinition().getName()))
+        .map(d -> shown(call, d))
         .toList();
+  }
+
+  /** The counts cover all records, so a caller who may read only some does not get them. */
+  private static CollectionDescription shown(Call call, CollectionDescription description) {
+    CollectionDefinition definition = description.state().getDefinition();
+    if (call.permit().seesAllOf(definition)) {
+      return description;
+    }
+    var hidden =
+        new Warning(
+            "counts_hidden",
+            "records",
+            "the caller may read only a part of collection %s, so its counts are not shown; use count"
+                .formatted(definition.getName()));
+    return new CollectionDescription(description.state(), 0, List.of(), List.of(hidden));
   }
 }

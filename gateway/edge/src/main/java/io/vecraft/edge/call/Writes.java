@@ -12,6 +12,8 @@ import io.vecraft.coordinator.write.WriteAnswer;
 import io.vecraft.coordinator.write.WriteContext;
 import io.vecraft.coordinator.write.WriteItem;
 import io.vecraft.coordinator.write.WritePath;
+import io.vecraft.edge.auth.Permission;
+import io.vecraft.edge.auth.Permit;
 import io.vecraft.index.filter.Filter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -116,14 +118,14 @@ public final class Writes {
   }
 
   public FilterAnswer deleteByFilter(Call call, String collection, Filter filter, Ack ack) {
-    call.permit().check(collection);
+    call.permit().checkByFilter(collection);
     return writes.deleteByFilter(call.writeContext(), collection, filter, ack);
   }
 
   /** Patches the metadata of all records that match. */
   public FilterAnswer patchByFilter(
       Call call, String collection, Filter filter, byte[] metadata, Ack ack) {
-    call.permit().check(collection);
+    call.permit().checkByFilter(collection);
     var patch =
         new FilterPatch(
             filter, metadata, (name, items) -> patches.prepare(call, name, items, i -> "metadata"));
@@ -135,7 +137,7 @@ public final class Writes {
   }
 
   public WriteAnswer transaction(Call call, List<Step> steps, Ack ack) {
-    call.permit().checkEach(steps.stream().map(Step::collection).toList());
+    call.permit().checkSteps(steps.stream().map(Writes::need).toList());
     Map<Integer, WriteItem> records = upserts(call, steps);
     for (int attempt = 0; ; attempt++) {
       List<TransactionOperation> operations = operations(call, steps, records);
@@ -147,6 +149,12 @@ public final class Writes {
         }
       }
     }
+  }
+
+  private static Permit.Need need(Step step) {
+    boolean deletes = step instanceof Step.Other(String _, WriteItem.Delete _);
+    return new Permit.Need(
+        step.collection(), deletes ? Permission.RECORDS_DELETE : Permission.RECORDS_WRITE);
   }
 
   /** Whether a transaction has failed since a record that was read for it has changed. */

@@ -2,7 +2,6 @@ package io.vecraft.edge.rest;
 
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpResponse;
-import io.vecraft.edge.auth.Action;
 import io.vecraft.edge.auth.Endpoint;
 import java.util.List;
 
@@ -11,7 +10,7 @@ import java.util.List;
  *
  * @param method of HTTP
  * @param template of the path; {@code {name}} stands for one segment
- * @param endpoint the action and the scope that a caller needs
+ * @param endpoint the permission and the scope that a caller needs
  * @param query names of the query parameters that it knows
  * @param handler what answers
  */
@@ -61,7 +60,7 @@ record Route(
 
   /** Whether the call changes something, so that an unexpected failure has an unknown outcome. */
   boolean writes() {
-    return endpoint.action() != Action.READ && method != HttpMethod.GET;
+    return endpoint.permission().writes() && method != HttpMethod.GET;
   }
 
   /** Whether the call has a body. */

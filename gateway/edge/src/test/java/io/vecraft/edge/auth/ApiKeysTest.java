@@ -38,10 +38,13 @@ class ApiKeysTest {
   void aKeyIsItsPrincipal() {
     Principal principal = keys.authenticate(Optional.of(key.text()));
     assertThat(principal.name()).isEqualTo(key.key().getId());
-    assertThat(principal.grants().allow(Action.READ)).isTrue();
-    assertThat(principal.grants().allow(Action.WRITE)).isFalse();
-    assertThat(principal.grants().allow(Action.WRITE, "docs")).isTrue();
-    assertThat(principal.grants().allow(Action.ADMIN, "docs")).isFalse();
+    Access access = principal.access();
+    assertThat(access.allows(Permission.RECORDS_READ)).isTrue();
+    assertThat(access.allows(Permission.RECORDS_WRITE)).isFalse();
+    assertThat(access.rights(Permission.RECORDS_WRITE))
+        .extracting(right -> right.records().collections())
+        .containsExactly("docs");
+    assertThat(access.rights(Permission.COLLECTION_MANAGE)).isEmpty();
   }
 
   @Test
@@ -72,7 +75,7 @@ class ApiKeysTest {
 
   @Test
   void theFirstKeyMayDoEverything() {
-    assertThat(keys.authenticate(Optional.of("first")).grants().allow(Action.ADMIN)).isTrue();
+    assertThat(keys.authenticate(Optional.of("first")).access().covers(Access.ALL)).isTrue();
   }
 
   @Test
@@ -128,7 +131,7 @@ class ApiKeysTest {
   @Test
   void badGrantsAreNamed() {
     for (String bad : List.of("", "root", "read:", "READ", "write docs")) {
-      assertThatThrownBy(() -> Grants.parse(List.of("read", bad)))
+      assertThatThrownBy(() -> Access.ALL.requireMayGive(List.of("read", bad), Roles.PREDEFINED))
           .isInstanceOfSatisfying(
               VecraftException.class, e -> assertThat(e.field()).contains("grants[1]"));
     }

@@ -3,10 +3,10 @@ package io.vecraft.edge.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vecraft.coordinator.Allowance;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -46,10 +46,10 @@ class PermitTest {
 
   @Test
   void aCheckThatFailsLeavesTheCallUnchecked() {
-    var writer = new Principal("k", Grants.parse(List.of("write:a")));
+    var writer = caller("write:a");
     var permit = new Permit(writer, Endpoint.TRANSACTION);
     assertThatThrownBy(() -> permit.checkEach(List.of("a", "b")))
-        .hasMessageContaining("the key k has no grant write on collection b");
+        .hasMessageContaining("the caller k lacks the permission records.write on collection b");
     assertThatThrownBy(permit::requireChecked).hasMessageContaining("has not checked");
   }
 
@@ -58,15 +58,18 @@ class PermitTest {
     var search = new Permit(Principal.LOCAL, Endpoint.SEARCH);
     search.check("a");
     for (Permit permit : List.of(search, new Permit(Principal.NOBODY, Endpoint.HEALTH))) {
-      assertThatThrownBy(permit::requireCheckedToWrite).hasMessageContaining("declared to read");
+      assertThatThrownBy(permit::writeScope).hasMessageContaining("declared to read");
     }
   }
 
   @Test
   void aNameThatALaggingCatalogLacksIsGuardedAsItMayBeAnAlias() {
-    var permit = new Permit(new Principal("k", Grants.parse(List.of("read:a"))), Endpoint.SEARCH);
+    var permit = new Permit(caller("read:a"), Endpoint.SEARCH);
     permit.check("a");
-    assertThat(permit.aliases().granted()).contains(Set.of("a"));
-    assertThat(permit.aliasesOfRead()).isEqualTo(permit.aliases());
+    assertThat(permit.readScope().guard().granted()).contains(List.of(Allowance.of("a")));
+  }
+
+  private static Principal caller(String... grants) {
+    return new Principal("k", Access.of(List.of(grants), Roles.PREDEFINED, Subject.NONE), "k");
   }
 }

@@ -120,7 +120,7 @@ class OpenApiTest {
   void theReferencePageIsCurrent() throws IOException {
     assertCurrent(
         Path.of("../../docs/rest.md"),
-        RestPage.of(GENERATED, route -> service.endpoints().get(route).permission()));
+        RestPage.of(GENERATED, route -> service.endpoints().get(route).requirement()));
   }
 
   private static void assertCurrent(Path file, String text) throws IOException {

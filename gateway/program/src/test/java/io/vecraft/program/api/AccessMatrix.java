@@ -4,8 +4,9 @@ import static io.vecraft.program.api.ErrorAnswers.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vecraft.common.rpc.Tracing;
-import io.vecraft.edge.auth.Action;
 import io.vecraft.edge.auth.Endpoint;
+import io.vecraft.edge.auth.Permission;
+import io.vecraft.edge.auth.Roles;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.Health;
 import io.vecraft.edge.call.RequestSpans;
@@ -33,6 +34,7 @@ final class AccessMatrix {
   private static final int OK = 200;
   private static final int UNAUTHENTICATED = 401;
   private static final int DENIED = 403;
+  private static final List<String> ROLES = List.of("read", "write", "admin");
   private static final List<String> COLLECTIONS = List.of("first", "second");
 
   private final RawHttp http;
@@ -97,10 +99,10 @@ final class AccessMatrix {
     for (Optional<String> key : List.of(Optional.<String>empty(), Optional.of("no"))) {
       assertThat(caller.apply(key).status()).as(request).isEqualTo(UNAUTHENTICATED);
     }
-    var trial = new Trial(endpoint.action(), request, caller);
+    var trial = new Trial(endpoint, request, caller);
     switch (endpoint.scope()) {
       case CLUSTER -> trial.onCluster();
-      case COLLECTION -> trial.on(List.of("first"));
+      case COLLECTION, WHOLE_COLLECTION, DEFINITION -> trial.on(List.of("first"));
       case COLLECTIONS -> trial.on(COLLECTIONS);
       case COLLECTION_OR_CLUSTER -> {
         if (request.contains("first")) {
@@ -109,40 +111,49 @@ final class AccessMatrix {
           trial.onCluster();
         }
       }
+      case CALLER -> trial.served(List.of("read:third"));
       case VISIBLE -> trial.filtered();
       case PUBLIC -> throw new AssertionError(endpoint);
     }
   }
 
   private final class Trial {
-    private final Action action;
+    private final Permission permission;
+    private final String role;
     private final String request;
     private final Caller caller;
 
-    Trial(Action action, String request, Caller caller) {
-      this.action = action;
+    Trial(Endpoint endpoint, String request, Caller caller) {
+      if (endpoint == Endpoint.TRANSACTION && request.contains("delete")) {
+        this.permission = Permission.RECORDS_DELETE;
+      } else if (endpoint == Endpoint.TAIL && !request.contains("first")) {
+        this.permission = endpoint.permissionOnCluster();
+      } else {
+        this.permission = endpoint.permission();
+      }
+      this.role = ROLES.stream().filter(this::hasPermission).findFirst().orElseThrow();
       this.request = request;
       this.caller = caller;
     }
 
     void onCluster() {
       weaker().ifPresent(grant -> refused(List.of(grant), ""));
-      refused(grants(Action.ADMIN, COLLECTIONS.stream()), "");
-      served(List.of(action.grant()));
+      refused(grants("admin", COLLECTIONS.stream()), " on the cluster");
+      served(List.of(role));
     }
 
     void on(List<String> named) {
       weaker().ifPresent(grant -> refused(List.of(grant), " on collection first"));
       for (String missing : named) {
         Stream<String> others = COLLECTIONS.stream().filter(name -> !name.equals(missing));
-        refused(grants(Action.ADMIN, others), " on collection " + missing);
+        refused(grants("admin", others), " on collection " + missing);
       }
-      served(grants(action, named.stream()));
+      served(grants(role, named.stream()));
     }
 
     void filtered() {
-      assertThat(call(List.of(action.grant())).text()).as(request).contains("first", "second");
-      assertThat(call(grants(action, Stream.of("first"))).text())
+      assertThat(call(List.of(role)).text()).as(request).contains("first", "second");
+      assertThat(call(grants(role, Stream.of("first"))).text())
           .as(request)
           .contains("first")
           .doesNotContain("second");
@@ -153,12 +164,13 @@ final class AccessMatrix {
                   .doesNotContain("first", "second"));
     }
 
-    /** The strongest grant without the action; every key may read something. */
+    /** The strongest grant without the permission; every key may read something. */
     private Optional<String> weaker() {
-      return Stream.of(Action.values())
-          .filter(other -> other.compareTo(action) < 0)
-          .max(Action::compareTo)
-          .map(Action::grant);
+      return ROLES.reversed().stream().filter(name -> !hasPermission(name)).findFirst();
+    }
+
+    private boolean hasPermission(String name) {
+      return Roles.PREDEFINED.find(name).orElseThrow().permissions().contains(permission);
     }
 
     private void refused(List<String> grants, String where) {
@@ -166,7 +178,9 @@ final class AccessMatrix {
       assertThat(call(grants))
           .as("%s with %s (a new call may need a valid request in its test)", request, grants)
           .isEqualTo(
-              new Outcome(DENIED, "the key " + id + " has no grant " + action.grant() + where));
+              new Outcome(
+                  DENIED,
+                  "the caller " + id + " lacks the permission " + permission.text() + where));
     }
 
     /** The call may still fail: this server has no archive and no other node. */
@@ -175,7 +189,7 @@ final class AccessMatrix {
       assertThat(outcome.status())
           .as("%s with %s: %s", request, grants, outcome.text())
           .isNotIn(UNAUTHENTICATED, DENIED);
-      if (action != Action.READ && request.contains("first")) {
+      if (permission.writes() && request.contains("first")) {
         createCollections();
         write();
       }
@@ -186,8 +200,8 @@ final class AccessMatrix {
     }
   }
 
-  private static List<String> grants(Action action, Stream<String> collections) {
-    return collections.map(name -> action.grant() + ":" + name).toList();
+  private static List<String> grants(String role, Stream<String> collections) {
+    return collections.map(name -> role + ":" + name).toList();
   }
 
   private String key(List<String> grants) {

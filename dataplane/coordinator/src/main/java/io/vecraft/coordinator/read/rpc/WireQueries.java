@@ -4,6 +4,7 @@ import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.AliasGuard;
+import io.vecraft.coordinator.Allowance;
 import io.vecraft.coordinator.read.ConsistencyLevel;
 import io.vecraft.coordinator.read.CountRequestSpec;
 import io.vecraft.coordinator.read.GetRequestSpec;
@@ -19,6 +20,7 @@ import io.vecraft.proto.query.CollectionGet;
 import io.vecraft.proto.query.CollectionQuery;
 import io.vecraft.proto.query.CollectionScroll;
 import io.vecraft.proto.query.CollectionSearch;
+import io.vecraft.proto.query.Granted;
 import io.vecraft.proto.query.Level;
 import io.vecraft.proto.query.Options;
 import io.vecraft.proto.query.RecordHistory;
@@ -28,9 +30,10 @@ import io.vecraft.storage.read.OlderProcess;
 import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.WireFilters;
 import io.vecraft.storage.rpc.WireSearches;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 
 /** Requests of reads as messages. The deadline is the call's, not a field. */
 final class WireQueries {
@@ -66,10 +69,7 @@ final class WireQueries {
             .setSessionStamp(options.sessionStamp())
             .setAllowPartial(options.allowPartial());
     options.asOf().ifPresent(wire::setAsOf);
-    options
-        .aliases()
-        .granted()
-        .ifPresent(names -> wire.getGrantedBuilder().addAllCollections(names));
+    options.aliases().granted().ifPresent(allowances -> wire.setGranted(toWire(allowances)));
     wire.putAllEmbeddings(options.aliases().embeddings());
     options.tenant().ifPresent(wire::setTenant);
     return wire.build();
@@ -95,13 +95,38 @@ final class WireQueries {
         options.getAllowPartial(),
         deadline,
         new AliasGuard(
-            options.hasGranted()
-                ? Optional.of(Set.copyOf(options.getGranted().getCollectionsList()))
-                : Optional.empty(),
+            options.hasGranted() ? Optional.of(fromWire(options.getGranted())) : Optional.empty(),
             options.getEmbeddingsMap()),
         options.hasTenant()
             ? Optional.of(Tenants.check(options.getTenant(), "tenant"))
             : Optional.empty());
+  }
+
+  private static Granted toWire(List<Allowance> allowances) {
+    var wire = Granted.newBuilder();
+    for (Allowance allowance : allowances) {
+      Granted.Allowance.Builder one =
+          wire.addAllowancesBuilder()
+              .setCollections(allowance.collections())
+              .setTenant(allowance.tenant());
+      allowance.filter().map(WireFilters::toWire).ifPresent(one::setFilter);
+    }
+    return wire.build();
+  }
+
+  private static List<Allowance> fromWire(Granted granted) {
+    OlderProcess.refuseUnknownFields(PROCESS, granted);
+    var allowances = new ArrayList<Allowance>(granted.getAllowancesCount());
+    for (Granted.Allowance one : granted.getAllowancesList()) {
+      OlderProcess.refuseUnknownFields(PROCESS, one);
+      if (one.getCollections().isEmpty()) {
+        throw invalid("an allowance names no collection", "options");
+      }
+      allowances.add(
+          new Allowance(
+              one.getCollections(), one.getTenant(), filter(one.hasFilter(), one.getFilter())));
+    }
+    return allowances;
   }
 
   static CollectionSearch toWire(SearchRequestSpec request) {

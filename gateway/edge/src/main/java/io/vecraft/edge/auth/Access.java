@@ -1,0 +1,206 @@
+package io.vecraft.edge.auth;
+
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.Allowance;
+import io.vecraft.journal.api.Tenants;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a caller may do: for each permission the {@link Right}s that its grants give. Making one
+ * parses filters, so a verifier keeps it with its credential. Immutable.
+ */
+public final class Access {
+  private static final Logger LOG = LoggerFactory.getLogger(Access.class);
+
+  /** Everything. */
+  public static final Access ALL = of(List.of("admin"), Roles.PREDEFINED, Subject.NONE);
+
+  /** Nothing. */
+  public static final Access NONE = of(List.of(), Roles.PREDEFINED, Subject.NONE);
+
+  private final List<String> grants;
+  private final Subject subject;
+  private final Map<Permission, Rights> rights = new EnumMap<>(Permission.class);
+
+  private Access(List<String> grants, Subject subject, Function<Permission, Rights> rights) {
+    this.grants = grants;
+    this.subject = subject;
+    for (Permission permission : Permission.values()) {
+      this.rights.put(permission, rights.apply(permission));
+    }
+  }
+
+  /**
+   * The union of grants. One whose role does not exist allows nothing. A subject with a tenant
+   * keeps only permissions on records and descriptions: as that tenant, and in collections without
+   * tenants.
+   *
+   * @throws VecraftException {@code invalid_argument} about {@code grants[i]} if it is malformed
+   */
+  public static Access of(List<String> grants, Roles roles, Subject subject) {
+    var given = new EnumMap<Permission, List<Right>>(Permission.class);
+    for (Grant grant : Grant.parse(grants)) {
+      roles.find(grant.role()).ifPresent(role -> add(given, grant, role, subject));
+    }
+    return new Access(
+        grants.stream().distinct().toList(),
+        subject,
+        p -> confined(p, new Rights(given.getOrDefault(p, List.of())), subject));
+  }
+
+  private static void add(
+      Map<Permission, List<Right>> given, Grant grant, Role role, Subject subject) {
+    Optional<ReadFilter.Bound> filter;
+    try {
+      filter = role.readFilter().map(template -> template.bind(subject));
+    } catch (VecraftException e) {
+      LOG.warn("grant {} allows a caller nothing: {}", grant, e.reason());
+      return;
+    }
+    Right right =
+        Right.of(grant.allowance(), filter, grant.collections().isEmpty(), grant.toString());
+    role.permissions().stream()
+        .filter(grant::gives)
+        .forEach(
+            permission -> given.computeIfAbsent(permission, _ -> new ArrayList<>()).add(right));
+  }
+
+  private static Rights confined(Permission permission, Rights rights, Subject subject) {
+    if (subject.tenant().isEmpty()) {
+      return rights;
+    }
+    var most = new ArrayList<Right>();
+    if (permission.isOnTenants()) {
+      most.add(ofTenant(Allowance.NO_TENANT));
+      // A claim is any text, and must not be read as the mark for all tenants.
+      subject.tenant().filter(Tenants::isName).ifPresent(tenant -> most.add(ofTenant(tenant)));
+    }
+    return rights.and(new Rights(most));
+  }
+
+  private static Right ofTenant(String tenant) {
+    var records = new Allowance(Allowance.EVERY_COLLECTION, tenant, Optional.empty());
+    return new Right(records, "", false, "");
+  }
+
+  /**
+   * What both allow, as a key and its owner, or a token and the most that its issuer may give. The
+   * result has the grants and the subject of this one.
+   */
+  public Access and(Access most) {
+    return new Access(grants, subject, p -> of(p).and(most.of(p)));
+  }
+
+  /** As they were given; {@link #rights} has what is left of them. */
+  public List<String> grants() {
+    return grants;
+  }
+
+  public Subject subject() {
+    return subject;
+  }
+
+  /** Where the caller has a permission. */
+  public List<Right> rights(Permission permission) {
+    return of(permission).all();
+  }
+
+  Rights of(Permission permission) {
+    return rights.getOrDefault(permission, Rights.NONE);
+  }
+
+  /** Whether the caller has a permission on the whole cluster. */
+  public boolean allows(Permission permission) {
+    return of(permission).onCluster().isPresent();
+  }
+
+  /** Whether this allows all that the other does. A filter is covered by none or an equal one. */
+  public boolean covers(Access other) {
+    return lacking(other).isEmpty();
+  }
+
+  private Optional<Permission> lacking(Access other) {
+    return rights.keySet().stream().filter(p -> !of(p).covers(other.of(p))).findFirst();
+  }
+
+  /**
+   * Checks grants that the caller gives to a key, a user or a group, also by adding a member. A
+   * role with a filter needs the right to read without one, as the receiver has other values.
+   *
+   * @throws VecraftException {@code invalid_argument} or {@code permission_denied}, about {@code
+   *     grants[i]}
+   */
+  public void requireMayGive(List<String> given, Roles roles) {
+    requireCovers(
+        given,
+        roles,
+        grant -> {
+          var unfiltered = new Right(grant.allowance(), "", grant.collections().isEmpty(), "");
+          Role role = roles.find(grant.role()).orElseThrow();
+          return new Access(
+              List.of(),
+              Subject.NONE,
+              p ->
+                  role.permissions().contains(p) && grant.gives(p)
+                      ? new Rights(List.of(unfiltered))
+                      : Rights.NONE);
+        });
+  }
+
+  /**
+   * Checks the grants of a token that the caller makes for itself.
+   *
+   * @throws VecraftException as {@link #requireMayGive}
+   */
+  public void requireHas(List<String> wanted, Roles roles) {
+    requireCovers(wanted, roles, grant -> of(List.of(grant.toString()), roles, subject));
+  }
+
+  private void requireCovers(List<String> texts, Roles roles, Function<Grant, Access> access) {
+    List<Grant> parsed = Grant.parse(texts);
+    for (int i = 0; i < parsed.size(); i++) {
+      String field = "grants[" + i + "]";
+      Grant grant = parsed.get(i);
+      var unused = roles.require(grant, field);
+      Optional<Permission> lacking = lacking(access.apply(grant));
+      if (lacking.isPresent()) {
+        throw new VecraftException(
+            ErrorCode.PERMISSION_DENIED,
+            "the caller cannot give %s: it lacks the permission %s on a part of what that covers"
+                .formatted(grant, lacking.get().text()),
+            field);
+      }
+    }
+  }
+
+  /**
+   * Checks a role that the caller creates or changes. Any grant may name it, so the caller needs
+   * its permissions everywhere.
+   *
+   * @throws VecraftException {@code permission_denied}
+   */
+  public void requireMayDefine(Role role) {
+    for (Permission permission : role.permissions()) {
+      if (!allows(permission)) {
+        throw new VecraftException(
+            ErrorCode.PERMISSION_DENIED,
+            "the caller cannot define role %s: it lacks the permission %s on the cluster"
+                .formatted(role.name(), permission.text()),
+            "permissions");
+      }
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "Access" + grants;
+  }
+}
