@@ -366,6 +366,10 @@ public final class Permit {
   }
 
   private String lacks(Permission permission) {
+    return lacks(principal, permission);
+  }
+
+  static String lacks(Principal principal, Permission permission) {
     return "the caller " + principal.name() + " lacks the permission " + permission.text();
   }
 
