@@ -16,6 +16,7 @@ REPLACEMENTS = [
     ),
     (r"\bimport asyncio\b", "import time"),
     (r"\bawait asyncio\.sleep\b", "time.sleep"),
+    (r"\bawait asyncio\.to_thread\((\S+), ", r"\1("),
     (
         r"import AsyncIterator, Iterable, Mapping, Sequence",
         "import Iterable, Iterator, Mapping, Sequence",

@@ -11,6 +11,7 @@ from typing import Any, TypeVar, overload
 
 from . import _batches, _call, _calls, _trees, _values, _writes, models
 from ._connections import Connections
+from ._bearer import BearerSource, credential_of
 from ._call import Call
 from ._embedding import Embedding
 from ._endpoint import endpoint_of, no_connection
@@ -564,6 +565,8 @@ class VecraftClient(Operations):
         endpoint: str | None = None,
         *,
         api_key: str | None = None,
+        token_file: str | os.PathLike[str] | None = None,
+        token_command: str | None = None,
         timeout_seconds: float = 30.0,
         retries: RetryPolicy | None = None,
         verify: Any = True,
@@ -576,6 +579,10 @@ class VecraftClient(Operations):
             endpoint: where the server listens, such as ``http://127.0.0.1:8750`` or ``db:8750``;
                 without one, that of the environment's VECRAFT_ENDPOINT, else the local server.
             api_key: sent with every call; without one, that of the environment's VECRAFT_API_KEY.
+            token_file: has a token or a key, instead of ``api_key``; it is read again when it may
+                have changed. Environment: VECRAFT_TOKEN_FILE.
+            token_command: a command of the shell that prints a token, instead of ``api_key``; it
+                runs again before the token ends. Environment: VECRAFT_TOKEN_COMMAND.
             timeout_seconds: of one try.
             retries: how patient the client is.
             verify: as of httpx: True, False, or an ssl.SSLContext.
@@ -583,7 +590,10 @@ class VecraftClient(Operations):
             read_your_writes: whether reads wait for what this client wrote before; False takes the
                 fastest replica, whatever it has.
         """
-        key = os.environ.get("VECRAFT_API_KEY") if api_key is None else api_key
+        key = credential_of(api_key, token_file, token_command)
+        self._bearer = None
+        if isinstance(key, BearerSource):
+            self._bearer, key = key, None
         headers = {"Authorization": f"Bearer {_values.header(key, 'api_key')}"} if key else {}
         self._retries = retries or RetryPolicy()
         self._last_write = LastWrite() if read_your_writes else None
@@ -670,11 +680,18 @@ class VecraftClient(Operations):
         written = self._last_write.token if self._last_write else None
         added = written if session is None and call.sees_writes else None
         pauses = Pauses(self._retries)
+        source = self._bearer
+        # Whether the token was read for this call: if the server rejects it, there is no newer one.
+        bearer, is_new = None, False
         while True:
+            if source and not (bearer := source.fresh()):
+                bearer, is_new = source.get(None), True
             if self._sends_numbers and call.body and _writes.is_packed(call.body):
                 call = dataclasses.replace(call, body=_writes.unpacked(call.body))
             headers = call.all_headers(request_id, session or added, default_level)
             headers |= self._time_limit
+            if bearer:
+                headers["Authorization"] = f"Bearer {bearer}"
             response = self._exchange(call, request_id, headers)
             received: Mapping[str, str] | None = None
             if isinstance(response, VecraftError):
@@ -703,6 +720,10 @@ class VecraftClient(Operations):
                     # The server has another history now, in which that write may not exist.
                     added = self._last_write.forget(added)
                     continue
+                if source and response.status_code == 401 and not is_new:
+                    is_new = True
+                    if source.get(bearer) != bearer:
+                        continue
                 if self._time_limit and error.field in self._time_limit:
                     # This server is configured to allow less.
                     self._time_limit = {}

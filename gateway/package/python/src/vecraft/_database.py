@@ -33,6 +33,8 @@ def connect(
     target: str | os.PathLike[str],
     *,
     api_key: str | None = None,
+    token_file: str | os.PathLike[str] | None = None,
+    token_command: str | None = None,
     timeout_seconds: float = 30.0,
     start_timeout_seconds: float = 300.0,
     models: Iterable[str | os.PathLike[str]] = (),
@@ -45,6 +47,8 @@ def connect(
             machine alone, requires the key in ``admin.key`` of the folder, and ends with the last
             process that uses it. Reads see every write that was acknowledged before this call.
         api_key: of a server; without one, that of the environment's VECRAFT_API_KEY.
+        token_file: has a token or a key, instead of ``api_key``, and is read again when it changes.
+        token_command: prints a token, instead of ``api_key``, and runs again before that ends.
         timeout_seconds: of one request.
         start_timeout_seconds: how long a server may take to start. In a checkout it is built first.
         models: local models to allow for a folder, in the forms of ``--model``. Those that
@@ -58,17 +62,26 @@ def connect(
                 code="invalid_argument",
                 field="models",
             )
-        client = VecraftClient(target, api_key=api_key, timeout_seconds=timeout_seconds)
+        client = VecraftClient(
+            target,
+            api_key=api_key,
+            token_file=token_file,
+            token_command=token_command,
+            timeout_seconds=timeout_seconds,
+        )
         return Database(client, None)
     folder = folder_of(target)
     for name in names:
         _models.allow(folder.path, name)
     was_running = folder.attach(start_timeout_seconds)
     transport = FolderTransport(folder.path, start_timeout_seconds, folder)
+    has_credential = any(given is not None for given in (api_key, token_file, token_command))
     try:
         client = VecraftClient(
             folder.endpoint(start_timeout_seconds),
-            api_key=folder.api_key() if api_key is None else api_key,
+            api_key=api_key if has_credential else folder.api_key(),
+            token_file=token_file,
+            token_command=token_command,
             timeout_seconds=timeout_seconds,
             transport=transport,
         )

@@ -15,7 +15,10 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +47,12 @@ final class CallRun<T> {
 
   /** The part of it that this call sends: nothing, where a session has a token. */
   private String added;
+
+  /** The credential of the current attempt. */
+  private volatile String bearer = "";
+
+  /** Whether it was read for this call: if the server refuses it, there is no newer one. */
+  private volatile boolean isBearerNew;
 
   private volatile @Nullable CompletableFuture<?> exchange;
 
@@ -88,6 +97,39 @@ final class CallRun<T> {
 
   /** Sends the request; what it leads to happens on a thread of the client. */
   void attempt() {
+    if (takesFreshBearer()) {
+      send();
+    } else {
+      afterReading(connection.settings().credential()::get, token -> {
+        isBearerNew = true;
+        bearer = token;
+        send();
+      });
+    }
+  }
+
+  private boolean takesFreshBearer() {
+    Optional<String> fresh = connection.settings().credential().fresh();
+    fresh.ifPresent(token -> bearer = token);
+    return fresh.isPresent();
+  }
+
+  /** Reads a token on a thread of the client, because a command may take long. */
+  private void afterReading(Supplier<String> read, Consumer<String> then) {
+    try {
+      connection.threads().execute(() -> {
+        try {
+          then.accept(read.get());
+        } catch (RuntimeException | Error e) {
+          result.completeExceptionally(e);
+        }
+      });
+    } catch (RejectedExecutionException e) {
+      result.completeExceptionally(Connection.closed());
+    }
+  }
+
+  private void send() {
     if (result.isDone()) {
       return;
     }
@@ -128,6 +170,10 @@ final class CallRun<T> {
 
   /** Sends the request and waits for its response; further attempts go the other way. */
   void attemptOn(DirectConnections direct) {
+    if (!takesFreshBearer()) {
+      attempt();
+      return;
+    }
     CompletableFuture<Boolean> sent = new CompletableFuture<>();
     exchange = sent;
     if (result.isDone()) {
@@ -151,7 +197,7 @@ final class CallRun<T> {
   }
 
   /** The request without what a session and a level of consistency add to it. */
-  static HttpRequest.Builder http(Connection connection, RestRequest request) {
+  static HttpRequest.Builder http(Connection connection, RestRequest request, String bearer) {
     Connection.Settings settings = connection.settings();
     HttpRequest.Builder http = HttpRequest.newBuilder(settings.endpoint().resolve(request.path()));
     if (request.body().length > 0) {
@@ -160,8 +206,8 @@ final class CallRun<T> {
     } else {
       http.method(request.method(), HttpRequest.BodyPublishers.noBody());
     }
-    if (!settings.apiKey().isEmpty()) {
-      http.header("Authorization", "Bearer " + settings.apiKey());
+    if (!bearer.isEmpty()) {
+      http.header("Authorization", "Bearer " + bearer);
     }
     for (Map.Entry<String, String> header : request.headers().entrySet()) {
       try {
@@ -174,7 +220,7 @@ final class CallRun<T> {
   }
 
   private HttpRequest request() {
-    HttpRequest.Builder request = http(connection, call.request());
+    HttpRequest.Builder request = http(connection, call.request(), bearer);
     request.setHeader("X-Request-Id", requestId);
     Duration timeout = connection.settings().timeout();
     if (timeout.compareTo(SERVER_TIME) > 0
@@ -223,6 +269,10 @@ final class CallRun<T> {
         && request.headers().firstValue(TIME_LIMIT).isPresent()) {
       connection.asksForNoTime();
       attempt();
+    } else if (response.status() == 401
+        && !isBearerNew
+        && connection.settings().credential().isRenewable()) {
+      retryWithNewBearer(failure);
     } else {
       // A conflict reports data as well: later reads must not return an older state.
       note(response.header("X-Session-Token"), 0);
@@ -230,6 +280,19 @@ final class CallRun<T> {
         result.completeExceptionally(failure.exception());
       }
     }
+  }
+
+  /** A token may have been replaced since it was read. This is tried once for a call. */
+  private void retryWithNewBearer(Failure refusal) {
+    isBearerNew = true;
+    afterReading(() -> connection.settings().credential().after(bearer), token -> {
+      if (token.equals(bearer)) {
+        result.completeExceptionally(refusal.exception());
+      } else {
+        bearer = token;
+        send();
+      }
+    });
   }
 
   private void note(Optional<String> token, long stamp) {

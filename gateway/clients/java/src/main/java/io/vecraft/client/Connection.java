@@ -56,14 +56,13 @@ final class Connection implements AutoCloseable {
   /**
    * The settings of a client.
    *
-   * @param apiKey empty for none
    * @param timeout of one attempt
    * @param shared the caller's HTTP client, which is used instead of a new one and stays open
    * @param readsOwnWrites whether reads wait for what the client wrote
    */
   record Settings(
       Endpoint endpoint,
-      String apiKey,
+      BearerSource credential,
       Duration timeout,
       RetryPolicy retries,
       Optional<SSLContext> tls,
@@ -191,9 +190,13 @@ final class Connection implements AutoCloseable {
       throw closed();
     }
     try {
-      HttpResponse<InputStream> response =
-          client.send(
-              CallRun.http(this, request).build(), HttpResponse.BodyHandlers.ofInputStream());
+      BearerSource credential = settings.credential();
+      Optional<String> known = credential.fresh();
+      HttpResponse<InputStream> response = open(client, request, known.orElseGet(credential::get));
+      if (response.statusCode() == 401 && known.isPresent() && credential.isRenewable()) {
+        response.body().close();
+        response = open(client, request, credential.after(known.get()));
+      }
       if (response.statusCode() < 400) {
         return response.body();
       }
@@ -207,7 +210,13 @@ final class Connection implements AutoCloseable {
     }
   }
 
-  private static VecraftException closed() {
+  private HttpResponse<InputStream> open(HttpClient client, RestRequest request, String bearer)
+      throws IOException, InterruptedException {
+    return client.send(
+        CallRun.http(this, request, bearer).build(), HttpResponse.BodyHandlers.ofInputStream());
+  }
+
+  static VecraftException closed() {
     return Failure.local("client_closed", "the client is closed");
   }
 

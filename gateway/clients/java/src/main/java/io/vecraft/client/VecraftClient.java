@@ -12,8 +12,10 @@ import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
@@ -109,6 +111,8 @@ public final class VecraftClient extends Operations implements AutoCloseable {
     private final Map<String, String> environment;
     private @Nullable String endpoint;
     private @Nullable String apiKey;
+    private @Nullable Path tokenFile;
+    private @Nullable String tokenCommand;
     private @Nullable Path caFile;
     private Optional<SSLContext> tls = Optional.empty();
     private Optional<HttpClient> shared = Optional.empty();
@@ -136,6 +140,24 @@ public final class VecraftClient extends Operations implements AutoCloseable {
     /** The API key; empty for none. Environment: {@code VECRAFT_API_KEY}. */
     public Builder apiKey(String key) {
       apiKey = key;
+      return this;
+    }
+
+    /**
+     * A file with a token or a key, instead of {@link #apiKey}; it is read again when it may have
+     * changed. Environment: {@code VECRAFT_TOKEN_FILE}.
+     */
+    public Builder tokenFile(Path file) {
+      tokenFile = file;
+      return this;
+    }
+
+    /**
+     * A command of the shell that prints a token, instead of {@link #apiKey}; it runs again before
+     * the token ends. Environment: {@code VECRAFT_TOKEN_COMMAND}.
+     */
+    public Builder tokenCommand(String command) {
+      tokenCommand = command;
       return this;
     }
 
@@ -211,14 +233,13 @@ public final class VecraftClient extends Operations implements AutoCloseable {
           endpoint == null
               ? Endpoint.of(variable("VECRAFT_ENDPOINT").orElse(Endpoint.LOCAL), "VECRAFT_ENDPOINT")
               : Endpoint.of(endpoint, "endpoint");
-      String key = apiKey == null ? variable("VECRAFT_API_KEY").orElse("") : apiKey;
       Optional<Path> authorities =
           Optional.ofNullable(caFile).or(() -> variable("VECRAFT_CA_CERT").map(Path::of));
       return new VecraftClient(
           new Connection(
               new Connection.Settings(
                   server,
-                  key.isBlank() ? "" : Checks.header(key, "api_key"),
+                  credential(),
                   timeout,
                   retries,
                   shared.isPresent() ? tls : tls.or(() -> authorities.map(Builder::trusting)),
@@ -226,6 +247,22 @@ public final class VecraftClient extends Operations implements AutoCloseable {
                   readsOwnWrites,
                   onWarning)),
           limits);
+    }
+
+    /** The one that is set, else the first that the environment has. */
+    private BearerSource credential() {
+      if (Stream.of(apiKey, tokenFile, tokenCommand).filter(Objects::nonNull).count() > 1) {
+        throw Failure.invalid(
+            "api_key", "apiKey, tokenFile and tokenCommand exclude each other: set one of them");
+      }
+      return Optional.ofNullable(apiKey)
+          .map(BearerSource::ofKey)
+          .or(() -> Optional.ofNullable(tokenFile).map(BearerSource::ofFile))
+          .or(() -> Optional.ofNullable(tokenCommand).map(BearerSource::ofCommand))
+          .or(() -> variable("VECRAFT_API_KEY").map(BearerSource::ofKey))
+          .or(() -> variable("VECRAFT_TOKEN_FILE").map(Path::of).map(BearerSource::ofFile))
+          .or(() -> variable("VECRAFT_TOKEN_COMMAND").map(BearerSource::ofCommand))
+          .orElseGet(() -> BearerSource.ofKey(""));
     }
 
     private Optional<String> variable(String name) {

@@ -48,12 +48,14 @@ public final class RestClient implements AutoCloseable {
       Map.of(
           "ca_file", "--ca-cert ",
           "api_key", "--api-key: ",
+          "token_file", "--token-file: ",
+          "token_command", "--token-command: ",
           "endpoint", "--endpoint ",
           "timeout", "--timeout: ");
 
   private final VecraftClient client;
   private final URI endpoint;
-  private final boolean hasKey;
+  private final Bearer bearer;
   private final Set<String> warned = ConcurrentHashMap.newKeySet();
   private volatile Consumer<String> warnings = warning -> {};
 
@@ -78,14 +80,20 @@ public final class RestClient implements AutoCloseable {
       Duration timeout,
       Duration patience,
       Optional<Path> authority) {
+    this(endpoint, Bearer.ofKey(apiKey), timeout, patience, authority);
+  }
+
+  /** The same with any kind of credential. */
+  public RestClient(
+      URI endpoint, Bearer bearer, Duration timeout, Duration patience, Optional<Path> authority) {
     this.endpoint = endpoint;
-    this.hasKey = apiKey.isPresent();
+    this.bearer = bearer;
     VecraftClient.Builder builder =
         VecraftClient.builder()
             .endpoint(endpoint.toString())
-            .apiKey(apiKey.orElse(""))
             .timeout(timeout)
             .retries(new RetryPolicy(Integer.MAX_VALUE, patience, FIRST_PAUSE, LONGEST_PAUSE));
+    bearer.applyTo(builder);
     authority.ifPresent(builder::caFile);
     try {
       this.client = builder.build();
@@ -227,14 +235,12 @@ public final class RestClient implements AutoCloseable {
       String reason = e.reason().contains(" through the proxy ") ? e.reason() : reason(broken);
       return new ApiException(0, "unreachable", reason, "", requestId);
     }
-    String message = e.reason();
-    if (e.status() == 401) {
-      message =
-          hasKey
-              ? "the server does not accept this API key (VECRAFT_API_KEY or --api-key): " + message
-              : "the server requires an API key: set VECRAFT_API_KEY or use --api-key";
+    String field = e.field().orElse("");
+    if (e.status() == 0 && field.startsWith("token_")) {
+      throw new UsageException(OPTIONS.getOrDefault(field, "") + e.reason());
     }
-    return new ApiException(e.status(), e.code(), message, e.field().orElse(""), requestId);
+    String message = e.status() == 401 ? bearer.refusal(e.reason()) : e.reason();
+    return new ApiException(e.status(), e.code(), message, field, requestId);
   }
 
   private String reason(IOException e) {

@@ -104,9 +104,14 @@ public final class Defaults implements IDefaultValueProvider {
 
   @Override
   public @Nullable String defaultValue(ArgSpec argument) {
-    return argument instanceof OptionSpec option
-        ? setting(option).map(Setting::value).orElse(null)
-        : null;
+    if (!(argument instanceof OptionSpec option)) {
+      return null;
+    }
+    // Picocli replaces variables in a default, but those of a command belong to its shell.
+    boolean isCommand = option.longestName().equals("--token-command");
+    return setting(option)
+        .map(setting -> isCommand ? setting.value().replace("$", "$$") : setting.value())
+        .orElse(null);
   }
 
   /**

@@ -1,13 +1,19 @@
 package io.vecraft.program.cli.connection;
 
 import io.vecraft.program.failure.UsageException;
+import io.vecraft.program.rest.Bearer;
 import io.vecraft.program.rest.RestClient;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The options of every command that talks to a server. */
 public final class Connection {
@@ -23,6 +29,22 @@ public final class Connection {
       paramLabel = "KEY",
       description = "The API key; better given as environment VECRAFT_API_KEY.")
   Optional<String> apiKey = Optional.empty();
+
+  @Option(
+      names = "--token-file",
+      paramLabel = "FILE",
+      description =
+          "File with a token or a key, read again when it changes; environment"
+              + " VECRAFT_TOKEN_FILE.")
+  Optional<Path> tokenFile = Optional.empty();
+
+  @Option(
+      names = "--token-command",
+      paramLabel = "COMMAND",
+      description =
+          "Shell command that prints a token, run again before the token ends; environment"
+              + " VECRAFT_TOKEN_COMMAND.")
+  Optional<String> tokenCommand = Optional.empty();
 
   @Option(
       names = "--ca-cert",
@@ -42,6 +64,9 @@ public final class Connection {
   @Option(names = "--json", description = "Print the server's answer as JSON.")
   public boolean json;
 
+  @Spec(Spec.Target.MIXEE)
+  @Nullable CommandSpec command;
+
   /** A client that gives up after a few seconds, for commands that a person waits for. */
   public RestClient open() {
     return open(Duration.ofSeconds(2));
@@ -55,10 +80,36 @@ public final class Connection {
       throw new UsageException("--endpoint must start with http:// or https://, not be " + text);
     }
     URI base = URI.create(text.endsWith("/") ? text.substring(0, text.length() - 1) : text);
-    Optional<String> key =
+    Bearer bearer = bearer().orElse(Bearer.NONE);
+    return new RestClient(base, bearer, Duration.ofSeconds(timeoutSeconds), patience, authority);
+  }
+
+  /** The credential on the command line, else the first that the environment has. */
+  private Optional<Bearer> bearer() {
+    var byOption = new LinkedHashMap<String, Optional<Bearer>>();
+    byOption.put(
+        "--api-key",
         apiKey
             .or(() -> Optional.ofNullable(System.getenv("VECRAFT_API_KEY")))
-            .filter(k -> !k.isBlank());
-    return new RestClient(base, key, Duration.ofSeconds(timeoutSeconds), patience, authority);
+            .filter(key -> !key.isBlank())
+            .map(key -> Bearer.ofKey(Optional.of(key))));
+    byOption.put(
+        "--token-file", tokenFile.filter(file -> !file.toString().isBlank()).map(Bearer::ofFile));
+    byOption.put("--token-command", tokenCommand.filter(c -> !c.isBlank()).map(Bearer::ofCommand));
+    List<String> typed = byOption.keySet().stream().filter(this::isTyped).toList();
+    if (typed.size() > 1) {
+      throw new UsageException(String.join(" and ", typed) + " exclude each other");
+    }
+    if (!typed.isEmpty()) {
+      byOption.keySet().retainAll(typed);
+    }
+    return byOption.values().stream().flatMap(Optional::stream).findFirst();
+  }
+
+  private boolean isTyped(String option) {
+    return Optional.ofNullable(command)
+        .map(spec -> spec.commandLine().getParseResult())
+        .filter(result -> result.hasMatchedOption(option))
+        .isPresent();
   }
 }
