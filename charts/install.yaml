@@ -30,7 +30,7 @@ rules:
     resources: [vecraftclusters]
     verbs: [list, watch]
   - apiGroups: [vecraft.io]
-    resources: [collections]
+    resources: [collections, apikeys, accesspolicies]
     verbs: [get, list, watch, patch]
   - apiGroups: [vecraft.io]
     resources: [journalpartitions]
@@ -42,7 +42,7 @@ rules:
     resources: [vecraftsnapshotschedules]
     verbs: [list, watch]
   - apiGroups: [vecraft.io]
-    resources: [vecraftclusters/status, collections/status, journalpartitions/status, vecraftsnapshots/status, vecraftsnapshotschedules/status]
+    resources: [vecraftclusters/status, collections/status, journalpartitions/status, vecraftsnapshots/status, vecraftsnapshotschedules/status, apikeys/status, accesspolicies/status]
     verbs: [patch]
   # Owner references that block the deletion of the owner.
   - apiGroups: [vecraft.io]

@@ -27,3 +27,5 @@ data:
   resource.customizations.health.vecraft.io_JournalPartition: *health
   resource.customizations.health.vecraft.io_VecraftSnapshot: *health
   resource.customizations.health.vecraft.io_VecraftSnapshotSchedule: *health
+  resource.customizations.health.vecraft.io_ApiKey: *health
+  resource.customizations.health.vecraft.io_AccessPolicy: *health

@@ -77,3 +77,11 @@ spec:
       kind: VecraftSnapshotSchedule
       current: *current
       failed: *failed
+    - apiVersion: vecraft.io/v1alpha1
+      kind: ApiKey
+      current: *current
+      failed: *failed
+    - apiVersion: vecraft.io/v1alpha1
+      kind: AccessPolicy
+      current: *current
+      failed: *failed

@@ -24,7 +24,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
   resources: [vecraftclusters]
   verbs: [list, watch]
 - apiGroups: [vecraft.io]
-  resources: [collections]
+  resources: [collections, apikeys, accesspolicies]
   verbs: [get, list, watch, patch]
 - apiGroups: [vecraft.io]
   resources: [journalpartitions]
@@ -36,7 +36,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
   resources: [vecraftsnapshotschedules]
   verbs: [list, watch]
 - apiGroups: [vecraft.io]
-  resources: [vecraftclusters/status, collections/status, journalpartitions/status, vecraftsnapshots/status, vecraftsnapshotschedules/status]
+  resources: [vecraftclusters/status, collections/status, journalpartitions/status, vecraftsnapshots/status, vecraftsnapshotschedules/status, apikeys/status, accesspolicies/status]
   verbs: [patch]
 # Owner references that block the deletion of the owner.
 - apiGroups: [vecraft.io]
@@ -60,7 +60,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 - apiGroups: [""]
   resources: [secrets]
   verbs: [get, list, watch, create, patch]
-# The authority of the gateways, for clients; how members of etcd start.
+# The authority of the gateways, for clients; their issuers; how members of etcd start.
 - apiGroups: [""]
   resources: [configmaps]
   verbs: [get, create, patch]

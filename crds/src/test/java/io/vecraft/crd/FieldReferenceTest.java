@@ -125,6 +125,8 @@ class FieldReferenceTest {
                     field.path("description").asText().replace("|", "\\|")));
         if (descends) {
           add(prefix + name + ".", field);
+        } else if (!OF_KUBERNETES.contains(name) && field.path("items").has("properties")) {
+          add(prefix + name + "[].", field.path("items"));
         }
       }
     }

@@ -22,6 +22,8 @@ class GeneratedDefinitionsTest {
     List<String> made = names(MADE);
     assertThat(made)
         .containsExactly(
+            "accesspolicies.vecraft.io-v1.yml",
+            "apikeys.vecraft.io-v1.yml",
             "collections.vecraft.io-v1.yml",
             "journalpartitions.vecraft.io-v1.yml",
             "vecraftclusters.vecraft.io-v1.yml",

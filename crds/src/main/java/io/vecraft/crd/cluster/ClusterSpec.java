@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param clock of the machines
  * @param certificates of the processes
  * @param authentication of clients
+ * @param audit the audit log; null: the defaults of the processes
  * @param deletionPolicy whether volumes are retained or deleted with the resource
  * @param paused whether the operator changes nothing but certificates
  */
@@ -53,6 +54,8 @@ public record ClusterSpec(
         CertificatesSpec certificates,
     @Default("{}") @JsonPropertyDescription("Access to the gateways.")
         AuthenticationSpec authentication,
+    @JsonPropertyDescription("The audit log. With it, gateways also print its heads to their log.")
+        @Nullable AuditSpec audit,
     @Default("Retain")
         @JsonPropertyDescription(
             "Whether volumes, the authority and the first key are retained or deleted with this"

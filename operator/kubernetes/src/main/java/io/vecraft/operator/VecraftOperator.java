@@ -8,6 +8,8 @@ import io.javaoperatorsdk.operator.api.config.ControllerConfigurationOverrider;
 import io.javaoperatorsdk.operator.api.config.LeaderElectionConfiguration;
 import io.javaoperatorsdk.operator.processing.retry.GenericRetry;
 import io.prometheus.client.CollectorRegistry;
+import io.vecraft.operator.access.AccessPolicyReconciler;
+import io.vecraft.operator.access.ApiKeyReconciler;
 import io.vecraft.operator.apply.Labels;
 import io.vecraft.operator.cluster.ClusterReconciler;
 import io.vecraft.operator.collection.CollectionReconciler;
@@ -76,6 +78,11 @@ public final class VecraftOperator implements AutoCloseable {
     operator.register(
         new ScheduleReconciler(clock, shutdown, schedules),
         c -> configure(c, "vecraft-snapshot-schedule", settings));
+    operator.register(
+        new ApiKeyReconciler(clock, shutdown), c -> configure(c, "vecraft-api-key", settings));
+    operator.register(
+        new AccessPolicyReconciler(clock, shutdown),
+        c -> configure(c, "vecraft-access-policy", settings));
     OperatorOpsServer ops = OperatorOpsServer.start(settings.healthPort(), metrics);
     operator.start();
     ops.ready(true);

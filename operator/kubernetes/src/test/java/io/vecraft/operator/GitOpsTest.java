@@ -28,7 +28,9 @@ class GitOpsTest {
           "Collection",
           "JournalPartition",
           "VecraftSnapshot",
-          "VecraftSnapshotSchedule");
+          "VecraftSnapshotSchedule",
+          "ApiKey",
+          "AccessPolicy");
   private static final KubernetesSerialization YAML = new KubernetesSerialization();
   private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -100,11 +100,13 @@ final class CallRun<T> {
     if (takesFreshBearer()) {
       send();
     } else {
-      afterReading(connection.settings().credential()::get, token -> {
-        isBearerNew = true;
-        bearer = token;
-        send();
-      });
+      afterReading(
+          connection.settings().credential()::get,
+          token -> {
+            isBearerNew = true;
+            bearer = token;
+            send();
+          });
     }
   }
 
@@ -117,13 +119,15 @@ final class CallRun<T> {
   /** Reads a token on a thread of the client, because a command may take long. */
   private void afterReading(Supplier<String> read, Consumer<String> then) {
     try {
-      connection.threads().execute(() -> {
-        try {
-          then.accept(read.get());
-        } catch (RuntimeException | Error e) {
-          result.completeExceptionally(e);
-        }
-      });
+      connection
+          .threads()
+          .execute(() -> {
+            try {
+              then.accept(read.get());
+            } catch (RuntimeException | Error e) {
+              result.completeExceptionally(e);
+            }
+          });
     } catch (RejectedExecutionException e) {
       result.completeExceptionally(Connection.closed());
     }
@@ -285,14 +289,16 @@ final class CallRun<T> {
   /** A token may have been replaced since it was read. This is tried once for a call. */
   private void retryWithNewBearer(Failure refusal) {
     isBearerNew = true;
-    afterReading(() -> connection.settings().credential().after(bearer), token -> {
-      if (token.equals(bearer)) {
-        result.completeExceptionally(refusal.exception());
-      } else {
-        bearer = token;
-        send();
-      }
-    });
+    afterReading(
+        () -> connection.settings().credential().after(bearer),
+        token -> {
+          if (token.equals(bearer)) {
+            result.completeExceptionally(refusal.exception());
+          } else {
+            bearer = token;
+            send();
+          }
+        });
   }
 
   private void note(Optional<String> token, long stamp) {

@@ -20,7 +20,13 @@ public final class FakeServer implements AutoCloseable {
   private final List<Request> requests = Collections.synchronizedList(new ArrayList<>());
   private volatile Function<Request, Reply> handler = request -> ok("{}");
 
-  public record Request(String method, String path, String requestId, String level, String body, String authorization) {}
+  public record Request(
+      String method,
+      String path,
+      String requestId,
+      String level,
+      String body,
+      String authorization) {}
 
   public record Reply(int status, String body) {}
 
@@ -67,7 +73,8 @@ public final class FakeServer implements AutoCloseable {
               Optional.ofNullable(exchange.getRequestHeaders().getFirst("X-Request-Id")).orElse(""),
               Optional.ofNullable(exchange.getRequestHeaders().getFirst("X-Consistency-Level"))
                   .orElse(""),
-              new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8), String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")));
+              new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8),
+              String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")));
       requests.add(request);
       Reply reply = handler.apply(request);
       if (reply.status() == 0) {

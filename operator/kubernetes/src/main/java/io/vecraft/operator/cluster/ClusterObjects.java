@@ -16,6 +16,8 @@ import io.vecraft.crd.cluster.StorageSpec;
 import io.vecraft.crd.cluster.VecraftCluster;
 import io.vecraft.crd.cluster.VolumeSpec;
 import io.vecraft.operator.apply.Labels;
+import io.vecraft.operator.cluster.access.AuditArguments;
+import io.vecraft.operator.cluster.access.IssuerFiles;
 import io.vecraft.operator.cluster.etcd.EtcdObjects;
 import io.vecraft.operator.cluster.etcd.EtcdTemplate;
 import io.vecraft.operator.cluster.journal.JournalArchive;
@@ -180,7 +182,9 @@ final class ClusterObjects {
                     "--data=" + PodParts.DATA,
                     "--listen=0.0.0.0:" + Ports.INTERNAL,
                     "--advertise=" + self + ":" + Ports.INTERNAL),
-                PodParts.concat(arguments, archive.arguments())),
+                Stream.of(arguments, archive.arguments(), AuditArguments.ofJournalNodes(spec))
+                    .flatMap(List::stream)
+                    .toList()),
             JOURNAL_HEAP,
             List.of(
                 PodParts.port("internal", Ports.INTERNAL),
@@ -363,7 +367,10 @@ final class ClusterObjects {
                 gateway.service(),
                 publicPort(gateway.service())),
             Workloads.deployment(
-                names, Component.GATEWAY, gateway.replicas(), process.template(names, spec)),
+                names,
+                Component.GATEWAY,
+                gateway.replicas(),
+                IssuerFiles.mountedIn(process.template(names, spec), names, spec.authentication())),
             Networks.policy(
                 names, Component.GATEWAY, Networks.fromAnywhere(Ports.PUBLIC, Ports.OPS))),
         Networks.budget(names, Component.GATEWAY, gateway.replicas(), 1));
@@ -392,6 +399,7 @@ final class ClusterObjects {
           all.add("--embedding-key-dir=" + EmbeddingKeys.DIRECTORY);
         });
     spec.gateway().localModels().forEach(model -> all.add("--model=" + model));
+    all.addAll(AuditArguments.ofGateways(spec));
     return List.copyOf(all);
   }
 

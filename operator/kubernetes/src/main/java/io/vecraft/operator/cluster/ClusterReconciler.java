@@ -26,6 +26,7 @@ import io.vecraft.crd.common.ConditionState;
 import io.vecraft.crd.partition.JournalPartition;
 import io.vecraft.operator.apply.Labels;
 import io.vecraft.operator.apply.Refusals;
+import io.vecraft.operator.cluster.access.IssuersStep;
 import io.vecraft.operator.cluster.controller.ControlStep;
 import io.vecraft.operator.cluster.etcd.EtcdStep;
 import io.vecraft.operator.cluster.etcd.EtcdTemplate;
@@ -95,6 +96,7 @@ import org.slf4j.LoggerFactory;
  *   <li>etcd: a member that has lost its data is replaced ({@link EtcdStep}).
  *   <li>Storage: surplus nodes are drained ({@code StorageStep}), unused dedicated pools are
  *       removed ({@code PoolRemoval}).
+ *   <li>Issuers: their files, with the keys of the API server ({@link IssuersStep}).
  *   <li>Objects that differ from {@link ClusterObjects} are applied.
  *   <li>Monitoring: a ServiceMonitor where Kubernetes has that kind.
  *   <li>Partitions: missing ones are added, each with a resource ({@link PartitionsStep}); unused
@@ -264,6 +266,10 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
           () -> lostMember.set(lostMember(resource, names, etcdSet, context, events)));
       List<StorageSet.Planned> planned =
           storage.run(leaving, step -> attempt(Step.STORAGE, problems, step));
+      attempt(
+          Step.ISSUERS,
+          problems,
+          () -> IssuersStep.run(context.getClient(), names, resource.getSpec().authentication()));
       attempt(
           Step.OBJECTS,
           problems,

@@ -239,7 +239,7 @@ public final class Gateway {
   }
 
   /** The response; empty when the target does not exist. */
-  private Optional<JsonNode> call(String method, String path, Optional<ObjectNode> body)
+  Optional<JsonNode> call(String method, String path, Optional<ObjectNode> body)
       throws GatewayException {
     Answer answer = send(method, path, body);
     return answer.status() == NOT_FOUND ? Optional.empty() : Optional.of(answer.body());
@@ -310,7 +310,8 @@ public final class Gateway {
     throw new GatewayException(
         e.status(),
         "%s [%s]".formatted(e.reason(), field.isEmpty() ? e.code() : e.code() + ": " + field),
-        field);
+        field,
+        e.code());
   }
 
   private GatewayException noResponse(String cause) {

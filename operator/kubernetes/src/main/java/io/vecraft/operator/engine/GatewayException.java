@@ -5,6 +5,7 @@ public final class GatewayException extends Exception {
   private static final long serialVersionUID = 1L;
   private final int status;
   private final String field;
+  private final String code;
 
   /**
    * With the message of the gateway.
@@ -12,7 +13,7 @@ public final class GatewayException extends Exception {
    * @param status of HTTP; 0 when there was no response
    */
   public GatewayException(int status, String message) {
-    this(status, message, "");
+    this(status, message, "", "");
   }
 
   /**
@@ -20,11 +21,13 @@ public final class GatewayException extends Exception {
    *
    * @param status of HTTP; 0 when there was no response
    * @param field refused field of the request; empty if unknown
+   * @param code of the gateway's error; empty if unknown
    */
-  GatewayException(int status, String message, String field) {
+  GatewayException(int status, String message, String field, String code) {
     super(message);
     this.status = status;
     this.field = field;
+    this.code = code;
   }
 
   /** Without a response. */
@@ -35,6 +38,11 @@ public final class GatewayException extends Exception {
   /** The refused field of the request; empty if unknown. */
   public String field() {
     return field;
+  }
+
+  /** The code of the gateway's error; empty if unknown. */
+  public String code() {
+    return code;
   }
 
   /** Whether the gateways refused the key. */

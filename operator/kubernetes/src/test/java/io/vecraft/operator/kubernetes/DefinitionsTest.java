@@ -111,6 +111,11 @@ class DefinitionsTest {
           snapshot-everything | {"deletionPolicy":"Retain"} |
           schedule-everything | {"cluster":"other"} | cluster cannot be changed
           schedule-everything | {"schedule":"0 4 * * *","timeZone":null,"suspend":false} |
+          cluster-issuers | {"authentication":{"issuers":null},"audit":null} |
+          apikey-everything | {"secretName":"other"} | cluster and secretName cannot be changed
+          apikey-everything | {"grants":["read"],"rotateAfterDays":null,"rotationSerial":3} |
+          policy-everything | {"cluster":"other"} | cluster cannot be changed
+          policy-everything | {"roles":null,"groups":[]} |
           collection-everything | {"cluster":"other"} | cluster cannot be changed
           collection-everything | {"name":"other"} | the name of a collection cannot be changed
           collection-everything | {"vector":{"metric":"dot"}} | dimension, metric and encoding cannot be changed

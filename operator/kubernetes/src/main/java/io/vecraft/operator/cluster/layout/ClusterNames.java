@@ -54,6 +54,11 @@ public record ClusterNames(String namespace, String cluster, String uid, String 
     return cluster + "-etcd-start";
   }
 
+  /** ConfigMap with the issuers that the gateways trust. */
+  public String issuers() {
+    return cluster + "-issuers";
+  }
+
   /** Resource of a partition of the journal. */
   public String partition(int number) {
     return cluster + "-partition-" + number;

@@ -123,6 +123,7 @@ public final class ClusterReport {
     VOLUMES,
     ETCD,
     STORAGE,
+    ISSUERS,
     OBJECTS,
     MONITORING,
     PARTITIONS,

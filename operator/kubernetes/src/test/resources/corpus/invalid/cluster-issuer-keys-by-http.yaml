@@ -1,0 +1,5 @@
+# should match
+apiVersion: vecraft.io/v1alpha1
+kind: VecraftCluster
+metadata: {name: bad}
+spec: {image: "vecraft:1", authentication: {issuers: [{name: a, issuer: a, keysUrl: "http://a.example.org/keys", maxGrants: [read]}]}}

@@ -1,0 +1,5 @@
+# the API server has them
+apiVersion: vecraft.io/v1alpha1
+kind: VecraftCluster
+metadata: {name: bad}
+spec: {image: "vecraft:1", authentication: {issuers: [{name: a, kind: Kubernetes, keysUrl: "https://a.example.org/keys", maxGrants: [read]}]}}

@@ -1,0 +1,5 @@
+# at most one of issuers has the kind Kubernetes
+apiVersion: vecraft.io/v1alpha1
+kind: VecraftCluster
+metadata: {name: bad}
+spec: {image: "vecraft:1", authentication: {issuers: [{name: a, kind: Kubernetes, maxGrants: [read]}, {name: b, kind: Kubernetes, maxGrants: [read]}]}}

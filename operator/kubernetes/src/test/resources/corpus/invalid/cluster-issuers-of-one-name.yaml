@@ -1,0 +1,5 @@
+# each of issuers has another name
+apiVersion: vecraft.io/v1alpha1
+kind: VecraftCluster
+metadata: {name: bad}
+spec: {image: "vecraft:1", authentication: {issuers: [{name: a, issuer: a, keysUrl: "https://a.example.org/keys", maxGrants: [read]}, {name: a, issuer: b, keysUrl: "https://a.example.org/keys", maxGrants: [read]}]}}
