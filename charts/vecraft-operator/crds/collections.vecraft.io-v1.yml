@@ -48,6 +48,15 @@ spec:
         properties:
           spec:
             properties:
+              audit:
+                description: "What the audit log records: reads is each read, results\
+                  \ also what it returned. The level of the cluster holds if it is\
+                  \ higher."
+                enum:
+                - "access"
+                - "reads"
+                - "results"
+                type: "string"
               cluster:
                 description: "Name of the VecraftCluster, in the same namespace."
                 type: "string"

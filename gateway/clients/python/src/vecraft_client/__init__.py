@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 from ._many import SearchManyResponse
 from ._sync import Session, VecraftClient
 from ._upload import RejectedRow, UploadResult, upload
+from .audit import AuditEvent
 from .errors import (
     AuthenticationError,
     ConflictError,
@@ -73,6 +74,7 @@ __all__ = [
     "ApiKey",
     "AsyncSession",
     "AsyncVecraftClient",
+    "AuditEvent",
     "AuthenticationError",
     "BatchResult",
     "Collection",

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from types import TracebackType
 from typing import Any, TypeVar, overload
 
-from . import _batches, _call, _calls, _trees, _values, _writes, models
+from . import _batches, _call, _calls, _trees, _values, _writes, audit, models
 from ._connections import Connections
 from ._bearer import BearerSource, credential_of
 from ._call import Call
@@ -411,8 +411,37 @@ class Operations:
         return self._run(_calls.transact(operations, request_id=request_id))
 
     def operation(self, request_id: str) -> Json:
-        """Who did what when with this request, and which replicas have applied it."""
+        """Who did what when with this request, and which replicas have applied it. ``reads`` has
+        what the audit log has of its reads."""
         return self._run(_calls.operation(request_id))
+
+    def audit_events(
+        self,
+        *,
+        kind: str | None = None,
+        principal: str | None = None,
+        credential: str | None = None,
+        collection: str | None = None,
+        tenant: str | None = None,
+        record: str | None = None,
+        request_id: str | None = None,
+        start: Moment | None = None,
+        end: Moment | None = None,
+    ) -> Iterator[audit.AuditEvent]:
+        """The events of the audit log that meet all conditions, the oldest first.
+
+        ``record`` finds the reads that returned that id. It needs ``audit.read``.
+        """
+        texts = {"kind": kind, "principal": principal, "credential": credential, "record": record}
+        texts |= {"collection": collection, "tenant": tenant, "request_id": request_id}
+        query = audit.query_of(texts, start, end)
+        cursor: str | None = None
+        while True:
+            events, cursor = self._run(audit.page(query, cursor))
+            for event in events:
+                yield event
+            if cursor is None:
+                return
 
     def history(
         self, collection: str, id: str, *, limit: int | None = None

@@ -136,6 +136,8 @@ class CollectionChanges(TypedDict, total=False):
     """Storage nodes that have each shard."""
     pool: Annotated[str | None, _unchanged]
     """The pool of those nodes."""
+    audit: Annotated[Literal["access", "reads", "results"] | None, _unchanged]
+    """With ``reads`` the audit log records each read; with ``results`` also what it returned."""
     time_travel_window_s: Annotated[int | None, whole]
     """How far reads of the past go back."""
     index: Annotated[Mapping[str, Any] | None, metadata_of]

@@ -17,6 +17,7 @@ PASSING_CODES = frozenset(
         "rate_limited",
         "back_pressure",
         "embedding_unavailable",
+        "audit_unavailable",
     }
 )
 _PROXY_STATUSES = frozenset({502, 503, 504})

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param textFields fields of the metadata that are searched by their words
  * @param vectors further vectors of a record, by name
  * @param ttl the expiry of records; absent: none
+ * @param audit what the audit log records; absent: {@code access}
  */
 @ValidationRule(
     value = "self.cluster == oldSelf.cluster",
@@ -123,7 +124,11 @@ public record CollectionSpec(
             "Further vectors of a record, by name; their settings cannot be changed.")
         Map<String, NamedVectorSpec> vectors,
     @JsonPropertyDescription("Deletes records when their time has passed.")
-        @Nullable ExpirySpec ttl) {
+        @Nullable ExpirySpec ttl,
+    @JsonPropertyDescription(
+            "What the audit log records: reads is each read, results also what it returned. The"
+                + " level of the cluster holds if it is higher.")
+        @Nullable AuditLevel audit) {
   private static final long WINDOW_S = 3_600;
 
   public CollectionSpec(
@@ -140,7 +145,8 @@ public record CollectionSpec(
       @Nullable DeletionPolicy deletionPolicy,
       @Nullable Map<String, TextFieldSpec> textFields,
       @Nullable Map<String, NamedVectorSpec> vectors,
-      @Nullable ExpirySpec ttl) {
+      @Nullable ExpirySpec ttl,
+      @Nullable AuditLevel audit) {
     this.cluster = cluster;
     this.name = name;
     this.vector = vector;
@@ -156,6 +162,7 @@ public record CollectionSpec(
     this.textFields = textFields == null ? Map.of() : Map.copyOf(textFields);
     this.vectors = vectors == null ? Map.of() : Map.copyOf(vectors);
     this.ttl = ttl;
+    this.audit = audit;
   }
 
   /** A collection without text fields, named vectors and expiry. */
@@ -183,6 +190,7 @@ public record CollectionSpec(
         index,
         timeTravelWindowSeconds,
         deletionPolicy,
+        null,
         null,
         null,
         null);

@@ -39,6 +39,14 @@ final class SetupCalls implements AutoCloseable {
         path);
   }
 
+  JsonNode patch(String path, String body) {
+    return send(
+        HttpRequest.newBuilder(URI.create(endpoint + path))
+            .header("Content-Type", "application/json")
+            .method("PATCH", HttpRequest.BodyPublishers.ofString(body)),
+        path);
+  }
+
   JsonNode post(String path, String body, String level) {
     return send(
         HttpRequest.newBuilder(URI.create(endpoint + path))

@@ -33,6 +33,7 @@ import java.util.function.Supplier;
  * @param readiness what must hold for {@code /readyz} to answer 200, each by name
  * @param metrics of the process
  * @param tracing spans of requests
+ * @param audit the audit log
  */
 public record GatewayParts(
     QueryProcessor query,
@@ -49,4 +50,5 @@ public record GatewayParts(
     Supplier<? extends List<? extends StorageNodeView>> nodes,
     List<Health.Check> readiness,
     Metrics metrics,
-    Tracing tracing) {}
+    Tracing tracing,
+    AuditParts audit) {}

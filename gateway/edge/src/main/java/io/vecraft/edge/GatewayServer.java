@@ -8,9 +8,12 @@ import com.linecorp.armeria.server.grpc.GrpcService;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.opentelemetry.context.Context;
 import io.vecraft.coordinator.read.QueryProcessor;
+import io.vecraft.edge.audit.AuditWriter;
 import io.vecraft.edge.auth.ApiKeys;
 import io.vecraft.edge.auth.KeyRefresh;
 import io.vecraft.edge.call.Archives;
+import io.vecraft.edge.call.AuditRecorder;
+import io.vecraft.edge.call.AuditService;
 import io.vecraft.edge.call.CallFactory;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.Cluster;
@@ -19,6 +22,7 @@ import io.vecraft.edge.call.Health;
 import io.vecraft.edge.call.Journals;
 import io.vecraft.edge.call.MeasuredReads;
 import io.vecraft.edge.call.Nodes;
+import io.vecraft.edge.call.ReadPath;
 import io.vecraft.edge.call.Reads;
 import io.vecraft.edge.call.RequestSpans;
 import io.vecraft.edge.call.Searches;
@@ -72,13 +76,16 @@ public final class GatewayServer implements AutoCloseable {
   private final AtomicBoolean closing;
   private final long drainMs;
   private final InFlight inFlight;
+  private final AuditWriter audit;
 
   private GatewayServer(
       Server server,
       ExecutorService blocking,
       AtomicBoolean closing,
       long drainMs,
-      InFlight inFlight) {
+      InFlight inFlight,
+      AuditWriter audit) {
+    this.audit = audit;
     this.inFlight = inFlight;
     this.server = server;
     this.blocking = blocking;
@@ -113,7 +120,15 @@ public final class GatewayServer implements AutoCloseable {
   private static GatewayServer start(GatewayConfig config, GatewayParts parts, boolean logged) {
     var closing = new AtomicBoolean();
     var keys = new ApiKeys(parts.catalogs()::current, config.adminKey(), config.requireKeys());
-    Services services = services(config, parts, keys, closing, logged);
+    var writer =
+        new AuditWriter(
+            parts.audit().partition(),
+            parts.catalogs()::current,
+            parts.audit().settings(),
+            config.limits().get(Limit.AUDIT_BUFFER_BYTES),
+            System::currentTimeMillis);
+    writer.register(parts.metrics());
+    Services services = services(config, parts, keys, writer, closing, logged);
     ExecutorService blocking = Context.taskWrapping(Executors.newVirtualThreadPerTaskExecutor());
     var newKeys = new NewKeys(keys, new KeyRefresh(parts.catalogs(), blocking));
     RestService rest = RestInterface.build(services, blocking, closing::get);
@@ -169,8 +184,9 @@ public final class GatewayServer implements AutoCloseable {
     }
     Server server = builder.build();
     open(server, config);
+    writer.start();
     return new GatewayServer(
-        server, blocking, closing, config.drainMs(), services.traffic().inFlight());
+        server, blocking, closing, config.drainMs(), services.traffic().inFlight(), writer);
   }
 
   private static void open(Server server, GatewayConfig config) {
@@ -206,6 +222,7 @@ public final class GatewayServer implements AutoCloseable {
       GatewayConfig config,
       GatewayParts parts,
       ApiKeys keys,
+      AuditWriter writer,
       AtomicBoolean closing,
       boolean logged) {
     Supplier<Catalog> catalog = parts.catalogs()::current;
@@ -225,14 +242,17 @@ public final class GatewayServer implements AutoCloseable {
     parts
         .metrics()
         .gauge("vecraft_gateway_limit", "Limits of the edge", "limit", () -> values(limits));
+    var audit = new AuditRecorder(writer, parts.audit().settings(), parts.metrics());
+    var calls = new CallFactory(limits, keys, new RateLimiter(limits), tokens, audit);
+    var reads = new ReadPath(query, parts.catalogs(), audit);
     return new Services(
-        new CallFactory(limits, keys, new RateLimiter(limits), tokens),
+        calls,
         new Traffic(parts.metrics(), inFlight, new RequestSpans(parts.tracing()), logged),
         checks,
         tokens,
-        new Searches(query, texts),
+        new Searches(reads, texts),
         new Writes(parts.writes(), texts, query, checks),
-        new Reads(query),
+        new Reads(reads),
         new CollectionService(
             parts.collections(), query, parts.embeddings(), catalog, parts.nodes(), checks),
         new Journals(parts.lineage(), parts.collections(), catalog, keys, inFlight),
@@ -241,7 +261,8 @@ public final class GatewayServer implements AutoCloseable {
         new Archives(parts.archive(), parts.lineage()),
         new Health(readiness),
         parts.metrics(),
-        catalog);
+        catalog,
+        new AuditService(parts.audit().partition(), writer, calls, catalog, inFlight));
   }
 
   private static Map<String, Double> values(Limits limits) {
@@ -285,5 +306,6 @@ public final class GatewayServer implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+    audit.close();
   }
 }

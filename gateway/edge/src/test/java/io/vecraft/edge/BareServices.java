@@ -46,6 +46,7 @@ public final class BareServices {
         null,
         new Health(List.of()),
         metrics,
-        () -> catalog);
+        () -> catalog,
+        null);
   }
 }

@@ -10,6 +10,7 @@ import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.write.CollectionAdmin;
 import io.vecraft.coordinator.write.Lineage;
 import io.vecraft.coordinator.write.WritePath;
+import io.vecraft.edge.audit.AuditSettings;
 import io.vecraft.edge.auth.ApiKeys;
 import io.vecraft.edge.embedding.EmbeddingPolicy;
 import io.vecraft.edge.embedding.EmbeddingProviders;
@@ -139,7 +140,8 @@ class NewKeysTest {
             List::of,
             List.of(),
             new Metrics(),
-            Tracing.none()));
+            Tracing.none(),
+            new AuditParts(null, AuditSettings.READ_ONLY)));
   }
 
   private static CollectionAdmin keysOf(CatalogSource catalogs) {

@@ -232,6 +232,7 @@ public final class JournalLineage implements Lineage {
           SETTLE_SHARD,
           SEAL_SHARD,
           REMEMBER_REQUESTS,
+          BEGIN_AUDIT,
           KIND_NOT_SET ->
           true;
       default -> false;

@@ -9,6 +9,7 @@ import io.vecraft.edge.model.ModelSource;
 import io.vecraft.program.cli.connection.ClientCommand;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.output.Output;
+import io.vecraft.program.cli.serve.AuditLevels;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.rest.RestClient;
 import java.nio.file.Files;
@@ -113,6 +114,15 @@ final class CollectionCommand implements Runnable {
     Optional<String> pool = Optional.empty();
 
     @Option(
+        names = "--audit",
+        paramLabel = "LEVEL",
+        completionCandidates = AuditLevels.class,
+        description =
+            "What the audit log records: access, reads (each read) or results (also the ids and"
+                + " versions that it returned).")
+    Optional<String> audit = Optional.empty();
+
+    @Option(
         names = "--index",
         paramLabel = "SETTING=VALUE",
         split = ",",
@@ -155,6 +165,7 @@ final class CollectionCommand implements Runnable {
       timeTravelSeconds.ifPresent(seconds -> body.put("time_travel_window_s", seconds));
       replicas.ifPresent(count -> body.put("replicas", count));
       pool.ifPresent(name -> body.put("pool", name));
+      audit.ifPresent(level -> body.put("audit", level));
       textFields.ifPresent(text -> body.set("text_fields", DefinitionText.textFields(text)));
       vectors.ifPresent(text -> body.set("vectors", DefinitionText.vectors(text)));
       ttl.ifPresent(text -> body.set("ttl", DefinitionText.ttl(text)));
@@ -310,7 +321,7 @@ final class CollectionCommand implements Runnable {
   @Command(
       name = "alter",
       description =
-          "Add fields, text fields or named vectors; change expiry, window, replicas, pool or index.")
+          "Add fields, text fields or named vectors; change expiry, window, replicas, pool, index or audit.")
   static final class Alter extends ClientCommand {
     @Parameters(paramLabel = "NAME", description = "Its name.")
     String name = "";

@@ -6,6 +6,7 @@ import io.vecraft.program.cli.archive.ArchiveCommand;
 import io.vecraft.program.cli.archive.SnapshotCommand;
 import io.vecraft.program.cli.arguments.Defaults;
 import io.vecraft.program.cli.arguments.TypedText;
+import io.vecraft.program.cli.audit.AuditCommand;
 import io.vecraft.program.cli.bench.BenchCommand;
 import io.vecraft.program.cli.cluster.ClusterCommand;
 import io.vecraft.program.cli.cluster.NodeCommand;
@@ -75,6 +76,7 @@ public final class Vecraft implements Runnable {
           HistoryCommand.class,
           UndoCommand.class,
           JournalCommand.class,
+          AuditCommand.class,
           SnapshotCommand.class,
           ArchiveCommand.class,
           KeyCommand.class,

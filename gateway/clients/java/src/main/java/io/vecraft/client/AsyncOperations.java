@@ -644,6 +644,11 @@ public final class AsyncOperations {
             answer -> Json.map(answer.body())));
   }
 
+  /** See {@link Operations#audit}. */
+  public CompletableFuture<AuditPage> audit(AuditQuery query) {
+    return send(() -> Call.of(Call.Kind.INFO, query.request("/v1/audit"), AuditPage::of));
+  }
+
   /** See {@link Operations#cluster}. */
   public CompletableFuture<Map<String, @Nullable Object>> cluster() {
     return info("/v1/cluster", answer -> Json.map(answer.body()));

@@ -1,6 +1,7 @@
 package io.vecraft.client;
 
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +76,11 @@ public final class CollectionSpec {
   /** The number of storage nodes that have each shard. */
   public CollectionSpec replicas(int replicas) {
     return set("replicas", replicas);
+  }
+
+  /** What the audit log records of the collection. */
+  public CollectionSpec audit(AuditLevel level) {
+    return set("audit", level.name().toLowerCase(Locale.ROOT));
   }
 
   /** The storage nodes that have the shards. */

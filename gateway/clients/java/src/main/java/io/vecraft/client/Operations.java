@@ -502,7 +502,18 @@ public abstract class Operations {
     return await(async.archive());
   }
 
-  /** What a request wrote, who sent it, and which replicas have applied it. */
+  /**
+   * A page of the audit log; it needs {@code audit.read}. {@link VecraftClient#stream} opens its
+   * tail and its export.
+   */
+  public AuditPage audit(AuditQuery query) {
+    return await(async.audit(query));
+  }
+
+  /**
+   * What a request wrote, who sent it, and which replicas have applied it; in {@code reads}, what
+   * the audit log has of its reads.
+   */
   public Map<String, @Nullable Object> operation(String requestId) {
     return await(async.operation(requestId));
   }

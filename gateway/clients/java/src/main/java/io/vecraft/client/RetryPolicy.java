@@ -35,6 +35,7 @@ public record RetryPolicy(
           "rate_limited",
           "back_pressure",
           "embedding_unavailable",
+          "audit_unavailable",
           // Of proxies.
           "http_502",
           "http_503",

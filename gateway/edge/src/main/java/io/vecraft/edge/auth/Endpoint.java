@@ -1,6 +1,7 @@
 package io.vecraft.edge.auth;
 
 import static io.vecraft.edge.auth.Permission.ACCESS_MANAGE;
+import static io.vecraft.edge.auth.Permission.AUDIT_READ;
 import static io.vecraft.edge.auth.Permission.CLUSTER_MANAGE;
 import static io.vecraft.edge.auth.Permission.CLUSTER_READ;
 import static io.vecraft.edge.auth.Permission.COLLECTION_MANAGE;
@@ -94,6 +95,13 @@ public enum Endpoint {
   CREATE_KEY(ACCESS_MANAGE, CLUSTER, "vecraft.v1.MetaService/CreateKey"),
   LIST_KEYS(ACCESS_MANAGE, CLUSTER, "vecraft.v1.MetaService/ListKeys"),
   REVOKE_KEY(ACCESS_MANAGE, CLUSTER, "vecraft.v1.MetaService/RevokeKey"),
+
+  QUERY_AUDIT(
+      AUDIT_READ,
+      CLUSTER,
+      "vecraft.v1.AuditService/QueryAudit",
+      "vecraft.v1.AuditService/ExportAudit"),
+  TAIL_AUDIT(AUDIT_READ, CLUSTER, "vecraft.v1.AuditService/TailAudit"),
 
   GET_ARCHIVE(CLUSTER_MANAGE, CLUSTER, "vecraft.v1.ArchiveService/GetArchive"),
   CREATE_SNAPSHOT(CLUSTER_MANAGE, CLUSTER, "vecraft.v1.ArchiveService/CreateSnapshot"),

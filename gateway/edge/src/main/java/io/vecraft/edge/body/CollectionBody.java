@@ -109,6 +109,13 @@ public final class CollectionBody {
               POOL.documentedDefault(NodePool.SHARED),
               stored("pool"),
               "The storage nodes that have its shards")
+          .changeable()
+          .field(
+              "audit",
+              choice("access", "reads", "results").documentedDefault("access"),
+              stored("audit"),
+              "With reads, the audit log records each read; with results, also the ids and versions"
+                  + " that it returned. The server's own level holds if it is higher")
           .changeable();
 
   public static final Table<CollectionParams> CHANGES =

@@ -1,7 +1,6 @@
 package io.vecraft.edge.call;
 
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.SearchManyAnswer;
 import io.vecraft.coordinator.read.SearchManySpec;
 import io.vecraft.proto.journal.NamedVector;
@@ -17,12 +16,12 @@ public final class BatchSearches {
   private static final String VECTORS = SearchManySpec.FIELD;
   private static final String TEXTS = "texts";
 
-  private final QueryProcessor query;
+  private final ReadPath reads;
   private final TextEmbedder texts;
   private final BatchLimits limits;
 
-  BatchSearches(QueryProcessor query, TextEmbedder texts, BatchLimits limits) {
-    this.query = query;
+  BatchSearches(ReadPath reads, TextEmbedder texts, BatchLimits limits) {
+    this.reads = reads;
     this.texts = texts;
     this.limits = limits;
   }
@@ -57,7 +56,7 @@ public final class BatchSearches {
     if (sources == SearchSources.VECTOR && !shared.needsTree()) {
       return plain.apply(search(call, shared, vectors, field));
     }
-    var trees = new TreeSearches(query, shared, sources);
+    var trees = new TreeSearches(reads.of(call), shared, sources);
     for (int i = 0; i < queries; i++) {
       trees.add(
           ofTexts ? words.get(i) : "",
@@ -76,8 +75,9 @@ public final class BatchSearches {
       searches.add(new SearchSpec(vector, shared.filter, options));
     }
     try {
-      return query.searchMany(
-          new SearchManySpec(shared.collection, searches, shared.read.options(call)));
+      return reads
+          .of(call)
+          .searchMany(new SearchManySpec(shared.collection, searches, shared.read.options(call)));
     } catch (VecraftException e) {
       String about = e.field().orElse("");
       throw about.startsWith(VECTORS) ? e.about(field + about.substring(VECTORS.length())) : e;

@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param tenant that the header {@code X-Tenant} names
  * @param deadline when the answer is due
  * @param warnings what the gateway adds to the answer
+ * @param audit what the audit log learns of it
  */
 public record Call(
     String requestId,
@@ -29,7 +30,8 @@ public record Call(
     Optional<String> owner,
     Optional<String> tenant,
     Deadline deadline,
-    CallWarnings warnings) {
+    CallWarnings warnings,
+    CallAudit audit) {
 
   /** A call without warnings so far. */
   Call(
@@ -40,7 +42,8 @@ public record Call(
       long sessionStamp,
       Optional<String> owner,
       Optional<String> tenant,
-      Deadline deadline) {
+      Deadline deadline,
+      CallAudit audit) {
     this(
         requestId,
         idGiven,
@@ -50,7 +53,8 @@ public record Call(
         owner,
         tenant,
         deadline,
-        new CallWarnings());
+        new CallWarnings(),
+        audit);
   }
 
   /** Who is calling. */
@@ -90,6 +94,7 @@ public record Call(
         owner,
         tenant,
         deadline,
-        warnings);
+        warnings,
+        audit);
   }
 }

@@ -40,9 +40,25 @@ public final class CallFactory {
   private final ApiKeys keys;
   private final RateLimiter rates;
   private final SessionTokens tokens;
+  private final @Nullable AuditRecorder recorder;
   private final RequestIds requestIds = RequestIds.secure();
 
   public CallFactory(Limits limits, ApiKeys keys, RateLimiter rates, SessionTokens tokens) {
+    this(limits, keys, rates, tokens, null);
+  }
+
+  /**
+   * The same with an audit log.
+   *
+   * @param recorder null if nothing is recorded
+   */
+  public CallFactory(
+      Limits limits,
+      ApiKeys keys,
+      RateLimiter rates,
+      SessionTokens tokens,
+      @Nullable AuditRecorder recorder) {
+    this.recorder = recorder;
     this.limits = limits;
     this.keys = keys;
     this.rates = rates;
@@ -122,11 +138,19 @@ public final class CallFactory {
       String requestId,
       Deadline deadline,
       InetAddress client) {
+    var audit = new CallAudit(recorder, () -> origin(headers, client));
     if (endpoint.isPublic()) {
       var open = new Permit(Principal.NOBODY, endpoint);
-      return new Call(requestId, false, open, "", 0, Optional.empty(), Optional.empty(), deadline);
+      return new Call(
+          requestId, false, open, "", 0, Optional.empty(), Optional.empty(), deadline, audit);
     }
-    Principal principal = authenticate(headers, client);
+    Principal principal;
+    try {
+      principal = authenticate(headers, client);
+    } catch (VecraftException e) {
+      audit.unauthenticated(endpoint, requestId, traceId(headers), e);
+      throw e;
+    }
     rates.take(principal.name());
     String token = value(headers, HeaderNames.SESSION_TOKEN);
     ReadParams.check(headers);
@@ -135,7 +159,7 @@ public final class CallFactory {
     Optional<String> tenant = tenant(headers);
     Permit permit = keys.permit(principal, endpoint, tenant);
     return new Call(
-        requestId, given, permit, traceId(headers), stamp, owner(headers), tenant, deadline);
+        requestId, given, permit, traceId(headers), stamp, owner(headers), tenant, deadline, audit);
   }
 
   /** Takes back a call that will be made again, so that it counts once against its key's rate. */

@@ -5,10 +5,13 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.write.CollectionAdmin;
 import io.vecraft.coordinator.write.Lineage;
+import io.vecraft.edge.audit.AuditKind;
 import io.vecraft.edge.auth.ApiKeys;
 import io.vecraft.edge.limits.InFlight;
 import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.Operation;
+import io.vecraft.proto.journal.PartitionStatus;
 import io.vecraft.proto.journal.PullResponse;
 import io.vecraft.proto.journal.StatusResponse;
 import java.util.List;
@@ -65,6 +68,20 @@ public final class Journals {
     return lineage.status();
   }
 
+  /** The partitions in the lists for clients, who may fail on a role that they do not know. */
+  public static List<PartitionStatus> listed(StatusResponse status) {
+    return status.getPartitionsList().stream()
+        .filter(partition -> partition.getPartition() != Partitions.AUDIT)
+        .toList();
+  }
+
+  /** The partition of the audit log, once it exists. */
+  public static Optional<PartitionStatus> audit(StatusResponse status) {
+    return status.getPartitionsList().stream()
+        .filter(partition -> partition.getPartition() == Partitions.AUDIT)
+        .findFirst();
+  }
+
   /**
    * Lets there be so many DATA partitions; those that are missing are made, then get shards of new
    * collections. Returns the stamp.
@@ -100,7 +117,17 @@ public final class Journals {
     if (!catalog.get().partitionsWanted().all().contains(partition)) {
       throw new VecraftException(ErrorCode.NOT_FOUND, "no partition " + partition, "partition");
     }
-    return lineage.records(partition, from, limit);
+    PullResponse page = lineage.records(partition, from, limit);
+    call.audit()
+        .shows(
+            call,
+            AuditKind.JOURNAL_READ,
+            event ->
+                event
+                    .number("partition", partition)
+                    .number("offset", from)
+                    .number("count", page.getRecordsCount()));
+    return page;
   }
 
   /**
@@ -141,6 +168,7 @@ public final class Journals {
       // A tail stays with the collection that an alias stands for now.
       Optional<String> behind = collection.map(name -> admin.aliases().getOrDefault(name, name));
       call.permit().checkCollectionOrCluster(behind);
+      call.audit().shows(call, AuditKind.TAIL_OPENED, event -> {});
       Lineage.Tail tail = lineage.tail(behind, afterStamp);
       return new Guarded(tail, () -> keys.requireValid(call.principal()), leave);
     } catch (RuntimeException e) {

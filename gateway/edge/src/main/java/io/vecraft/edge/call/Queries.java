@@ -1,6 +1,5 @@
 package io.vecraft.edge.call;
 
-import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.QuerySpec;
 import io.vecraft.edge.call.QueryParams.Unembedded;
 import io.vecraft.proto.journal.NamedVector;
@@ -14,12 +13,12 @@ public final class Queries {
   private static final Pattern OF_A_TREE =
       Pattern.compile("(query|filters|k|offset|fields|facets|order_by|group_by|highlight)\\b.*");
 
-  private final QueryProcessor query;
+  private final ReadPath reads;
   private final TextEmbedder texts;
   private final BatchLimits limits;
 
-  Queries(QueryProcessor query, TextEmbedder texts, BatchLimits limits) {
-    this.query = query;
+  Queries(ReadPath reads, TextEmbedder texts, BatchLimits limits) {
+    this.reads = reads;
     this.texts = texts;
     this.limits = limits;
   }
@@ -34,7 +33,7 @@ public final class Queries {
     embed(call, collection, params.unembedded);
     List<QueryTree> trees = params.trees.stream().map(QueryTree.Builder::build).toList();
     var spec = new QuerySpec(collection, trees, read.options(call));
-    return TreeRuns.run(query, spec, "query", place -> field(place, params));
+    return TreeRuns.run(reads.of(call), spec, "query", place -> field(place, params));
   }
 
   private void embed(Call call, String collection, List<Unembedded> missing) {

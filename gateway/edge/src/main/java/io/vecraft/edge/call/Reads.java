@@ -12,7 +12,6 @@ import io.vecraft.coordinator.read.GetAnswer;
 import io.vecraft.coordinator.read.GetRequestSpec;
 import io.vecraft.coordinator.read.HistoryAnswer;
 import io.vecraft.coordinator.read.HistoryRequestSpec;
-import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.ScrollAnswer;
 import io.vecraft.coordinator.read.ScrollRequestSpec;
 import io.vecraft.index.filter.Filter;
@@ -24,10 +23,10 @@ import java.util.function.Predicate;
 
 /** Reads of records but for searches, for REST and gRPC alike. Calls block. */
 public final class Reads {
-  private final QueryProcessor query;
+  private final ReadPath reads;
 
-  public Reads(QueryProcessor query) {
-    this.query = query;
+  public Reads(ReadPath reads) {
+    this.reads = reads;
   }
 
   /** One record; {@code record_not_found} when it is not there. */
@@ -45,7 +44,7 @@ public final class Reads {
   public GetAnswer get(
       Call call, String collection, List<String> ids, Include include, ReadParams read) {
     call.permit().check(collection);
-    return query.get(new GetRequestSpec(collection, ids, include, read.options(call)));
+    return reads.of(call).get(new GetRequestSpec(collection, ids, include, read.options(call)));
   }
 
   public ScrollAnswer scroll(
@@ -57,13 +56,15 @@ public final class Reads {
       Include include,
       ReadParams read) {
     call.permit().check(collection);
-    return query.scroll(
-        new ScrollRequestSpec(collection, filter, limit, cursor, include, read.options(call)));
+    return reads
+        .of(call)
+        .scroll(
+            new ScrollRequestSpec(collection, filter, limit, cursor, include, read.options(call)));
   }
 
   public CountAnswer count(Call call, String collection, Optional<Filter> filter, ReadParams read) {
     call.permit().check(collection);
-    return query.count(new CountRequestSpec(collection, filter, read.options(call)));
+    return reads.of(call).count(new CountRequestSpec(collection, filter, read.options(call)));
   }
 
   public HistoryAnswer history(
@@ -74,18 +75,20 @@ public final class Reads {
       Optional<String> cursor,
       ReadParams read) {
     call.permit().check(collection);
-    return query.history(new HistoryRequestSpec(collection, id, limit, cursor, read.options(call)));
+    return reads
+        .of(call)
+        .history(new HistoryRequestSpec(collection, id, limit, cursor, read.options(call)));
   }
 
   /** Checksums of all replicas of a collection at one stamp. */
   public ChecksumAnswer checksums(Call call, String collection, ReadParams read) {
     call.permit().check(collection);
-    return query.checksums(new ChecksumRequestSpec(collection, read.options(call)));
+    return reads.of(call).checksums(new ChecksumRequestSpec(collection, read.options(call)));
   }
 
   public CollectionDescription describe(Call call, String collection) {
     call.permit().check(collection);
-    CollectionDescription description = query.describe(collection, call.deadline());
+    CollectionDescription description = reads.of(call).describe(collection, call.deadline());
     var unused = call.permit().readScope().guard().check(collection, description.state());
     return shown(call, description);
   }
@@ -93,7 +96,7 @@ public final class Reads {
   /** The collections that the caller may read. */
   public List<CollectionDescription> list(Call call) {
     Predicate<String> visible = call.permit().visible();
-    return query.list(call.deadline()).stream()
+    return reads.of(call).list(call.deadline()).stream()
         .filter(d -> visible.test(d.state().getDefinition().getName()))
         .map(d -> shown(call, d))
         .toList();

@@ -17,27 +17,28 @@ import java.util.function.Supplier;
 
 /** Searches, for REST and gRPC alike. Safe for concurrent use. */
 public final class Searches {
-  private final QueryProcessor query;
+  private final ReadPath reads;
   private final TextEmbedder texts;
 
-  public Searches(QueryProcessor query, TextEmbedder texts) {
-    this.query = query;
+  public Searches(ReadPath reads, TextEmbedder texts) {
+    this.reads = reads;
     this.texts = texts;
   }
 
   /** Several searches in one call, of the same engine. */
   BatchSearches batches(BatchLimits limits) {
-    return new BatchSearches(query, texts, limits);
+    return new BatchSearches(reads, texts, limits);
   }
 
   /** Query trees, of the same engine. */
   Queries queries(BatchLimits limits) {
-    return new Queries(query, texts, limits);
+    return new Queries(reads, texts, limits);
   }
 
   /** A search that was checked and may be run. */
   public final class Prepared {
     private final Call call;
+    private final QueryProcessor query;
     private final SearchParams params;
     private final SearchOptions options;
     private final ReadOptions read;
@@ -45,6 +46,7 @@ public final class Searches {
 
     private Prepared(Call call, SearchParams params) {
       this.call = call;
+      this.query = reads.of(call);
       this.params = params;
       this.options = params.options().build();
       this.read = params.read.options(call);

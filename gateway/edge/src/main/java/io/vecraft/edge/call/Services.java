@@ -20,7 +20,8 @@ public record Services(
     Archives archives,
     Health health,
     Metrics metrics,
-    Supplier<Catalog> catalog) {
+    Supplier<Catalog> catalog,
+    AuditService audit) {
 
   /** Several searches in one call. */
   public BatchSearches batchSearches() {

@@ -1,11 +1,14 @@
 package io.vecraft.edge.grpc;
 
+import com.google.protobuf.Message;
+import com.google.protobuf.TextFormat;
 import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.common.util.TimeoutMode;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -68,11 +71,13 @@ final class CallInterceptor implements ServerInterceptor {
       Deadline deadline = Deadline.afterMillis(timeoutMs);
       Call call = calls.call(endpoint, headers, requestId, deadline, context.clientAddress());
       GrpcCall grpc = new GrpcCall(call, headers, method, trace);
-      return Contexts.interceptCall(
-          Context.current().withValue(GrpcCall.KEY, grpc),
-          new Counted<>(server, grpc),
-          metadata,
-          next);
+      return new Noted<>(
+          Contexts.interceptCall(
+              Context.current().withValue(GrpcCall.KEY, grpc),
+              new Counted<>(server, grpc),
+              metadata,
+              next),
+          call);
     } catch (Throwable e) {
       if (entered) {
         services.traffic().inFlight().requests().leave(1);
@@ -86,6 +91,25 @@ final class CallInterceptor implements ServerInterceptor {
       trailers.put(GrpcCall.REQUEST_ID, requestId);
       server.close(status.getStatus(), trailers);
       return new ServerCall.Listener<>() {};
+    }
+  }
+
+  /** Lets the audit log have the request of a read. */
+  private static final class Noted<Q> extends SimpleForwardingServerCallListener<Q> {
+    private final Call call;
+
+    Noted(ServerCall.Listener<Q> next, Call call) {
+      super(next);
+      this.call = call;
+    }
+
+    @Override
+    public void onMessage(Q message) {
+      if (message instanceof Message request) {
+        call.audit()
+            .request(() -> TextFormat.printer().emittingSingleLine(true).printToString(request));
+      }
+      super.onMessage(message);
     }
   }
 
@@ -180,6 +204,7 @@ final class CallInterceptor implements ServerInterceptor {
         return;
       }
       services.traffic().inFlight().requests().leave(1);
+      grpc.call().audit().ended(grpc.call());
       services
           .traffic()
           .ended(

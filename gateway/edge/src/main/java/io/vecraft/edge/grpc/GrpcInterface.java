@@ -48,7 +48,9 @@ public final class GrpcInterface {
             new RecordGrpc(runner, convert, services.writes(), services.reads()),
             new TransactionGrpc(runner, convert, services.writes()),
             new CollectionGrpc(runner, convert, services.collections(), services.reads()),
-            new LineageGrpc(runner, convert, services.journals(), services.reads()),
+            new LineageGrpc(
+                runner, convert, services.journals(), services.reads(), services.audit()),
+            new AuditGrpc(runner, services.audit(), services.checks()),
             new ArchiveGrpc(runner, services.archives()),
             new MetaGrpc(
                 runner,

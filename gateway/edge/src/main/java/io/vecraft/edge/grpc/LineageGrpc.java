@@ -6,6 +6,7 @@ import io.vecraft.common.Deadline;
 import io.vecraft.coordinator.read.HistoryAnswer;
 import io.vecraft.coordinator.write.Lineage;
 import io.vecraft.edge.body.QueryBody;
+import io.vecraft.edge.call.AuditService;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.Journals;
 import io.vecraft.edge.call.Reads;
@@ -30,6 +31,7 @@ import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.PartitionStatus;
 import io.vecraft.proto.journal.PullResponse;
 import io.vecraft.proto.journal.Record;
+import io.vecraft.proto.journal.StatusResponse;
 import io.vecraft.storage.read.VersionView;
 import java.util.Locale;
 import java.util.Optional;
@@ -42,12 +44,15 @@ final class LineageGrpc extends LineageServiceGrpc.LineageServiceImplBase {
   private final Convert convert;
   private final Journals journals;
   private final Reads reads;
+  private final AuditService audit;
 
-  LineageGrpc(GrpcRunner runner, Convert convert, Journals journals, Reads reads) {
+  LineageGrpc(
+      GrpcRunner runner, Convert convert, Journals journals, Reads reads, AuditService audit) {
     this.runner = runner;
     this.convert = convert;
     this.journals = journals;
     this.reads = reads;
+    this.audit = audit;
   }
 
   @Override
@@ -60,9 +65,16 @@ final class LineageGrpc extends LineageServiceGrpc.LineageServiceImplBase {
               request.getLimit() == 0 && cursor.isEmpty()
                   ? Optional.empty()
                   : Optional.of(new Lineage.Page(limit(request.getLimit()), cursor));
-          Lineage.RequestTrace trace =
-              journals.operation(call.call(), request.getRequestId(), page);
+          AuditService.Operation found =
+              audit.operation(
+                  call.call(),
+                  request.getRequestId(),
+                  cursor.isEmpty(),
+                  () -> journals.operation(call.call(), request.getRequestId(), page));
+          Lineage.RequestTrace trace = found.trace();
           return RequestTrace.newBuilder()
+              .addAllReads(found.reads())
+              .setReadsIncomplete(found.readsIncomplete())
               .setRequestId(trace.requestId())
               .setPrincipal(trace.principal())
               .setTraceId(trace.traceId())
@@ -139,13 +151,13 @@ final class LineageGrpc extends LineageServiceGrpc.LineageServiceImplBase {
       ListPartitionsRequest request, StreamObserver<ListPartitionsResponse> out) {
     runner.read(
         out,
-        call ->
-            ListPartitionsResponse.newBuilder()
-                .addAllPartitions(
-                    journals.status(call.call()).getPartitionsList().stream()
-                        .map(LineageGrpc::partition)
-                        .toList())
-                .build());
+        call -> {
+          StatusResponse status = journals.status(call.call());
+          var response = ListPartitionsResponse.newBuilder();
+          Journals.listed(status).forEach(one -> response.addPartitions(partition(one)));
+          Journals.audit(status).ifPresent(log -> response.setAudit(partition(log)));
+          return response.build();
+        });
   }
 
   static Partition partition(PartitionStatus status) {

@@ -5,6 +5,7 @@ import io.vecraft.edge.body.KeyBody;
 import io.vecraft.edge.call.CallFactory;
 import io.vecraft.edge.call.Cluster;
 import io.vecraft.edge.call.CollectionService;
+import io.vecraft.edge.call.Journals;
 import io.vecraft.edge.limits.InFlight;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.proto.api.CatalogCollection;
@@ -143,9 +144,7 @@ final class MetaGrpc extends MetaServiceGrpc.MetaServiceImplBase {
                     .setValue(m.value())
                     .setMachineMs(m.machineMs())
                     .setOffsetMs(m.offsetMs())));
-    description
-        .journal()
-        .getPartitionsList()
+    Journals.listed(description.journal())
         .forEach(p -> message.addPartitions(LineageGrpc.partition(p)));
     description
         .journal()

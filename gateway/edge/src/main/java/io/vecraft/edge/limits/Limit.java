@@ -36,6 +36,12 @@ public enum Limit implements ConfigurableLimit {
   SUBSCRIPTIONS("max-subscriptions", 256, 0, 100_000, "tails and watches at the same time"),
   TAIL_STALL_MS(
       "max-tail-stall-ms", 30_000, 100, 3_600_000, "milliseconds that a tail's reader may stall"),
+  AUDIT_BUFFER_BYTES(
+      "max-audit-buffer-bytes",
+      32L << 20,
+      1L << 16,
+      1L << 32,
+      "bytes of audit events that are not durable yet"),
   REQUESTS_PER_SECOND(
       "max-requests-per-second", 100_000, 1, 10_000_000, "requests a second of one key"),
   WRONG_KEYS_PER_MINUTE(

@@ -8,6 +8,7 @@ import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.ReadParams;
 import io.vecraft.edge.call.StampText;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,13 @@ record Exchange(Call call, RequestHeaders headers, List<String> parameters, Quer
       }
     }
     return query;
+  }
+
+  /** Lets the audit log have the request of a read; one without a body is its target. */
+  void noteBody(byte[] body) {
+    call.audit()
+        .request(
+            () -> body.length == 0 ? headers.path() : new String(body, StandardCharsets.UTF_8));
   }
 
   String parameter(int position) {

@@ -5,14 +5,13 @@ import static com.linecorp.armeria.common.HttpMethod.POST;
 import static com.linecorp.armeria.common.HttpMethod.PUT;
 
 import com.linecorp.armeria.common.HttpResponse;
-import io.vecraft.common.Deadline;
 import io.vecraft.coordinator.write.Lineage;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.body.JournalBody;
 import io.vecraft.edge.body.PartitionBody;
+import io.vecraft.edge.call.AuditService;
 import io.vecraft.edge.call.CallFactory;
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.call.HeaderNames;
 import io.vecraft.edge.call.Journals;
 import io.vecraft.edge.call.StampText;
 import io.vecraft.edge.json.JsonOut;
@@ -23,6 +22,7 @@ import io.vecraft.journal.catalog.PartitionHomes;
 import io.vecraft.proto.journal.OwnPartition;
 import io.vecraft.proto.journal.PartitionStatus;
 import io.vecraft.proto.journal.PullResponse;
+import io.vecraft.proto.journal.StatusResponse;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -30,6 +30,7 @@ import java.util.function.Supplier;
 
 /** Who wrote what, and the journal itself. */
 final class LineageRoutes {
+  private final AuditService audit;
   private final Journals journals;
   private final JournalBody bodies;
   private final PartitionBody places;
@@ -39,6 +40,7 @@ final class LineageRoutes {
   private final Checks checks;
 
   LineageRoutes(
+      AuditService audit,
       Journals journals,
       JournalBody bodies,
       PartitionBody places,
@@ -46,6 +48,7 @@ final class LineageRoutes {
       TailStream tails,
       Writers writers,
       Checks checks) {
+    this.audit = audit;
     this.journals = journals;
     this.bodies = bodies;
     this.places = places;
@@ -102,7 +105,13 @@ final class LineageRoutes {
     Optional<String> cursor = x.queryText("cursor");
     Optional<Lineage.Page> page =
         x.queryText("limit").or(() -> cursor).map(asked -> new Lineage.Page(limit(x), cursor));
-    Lineage.RequestTrace trace = journals.operation(x.call(), requestId, page);
+    AuditService.Operation found =
+        audit.operation(
+            x.call(),
+            requestId,
+            cursor.isEmpty(),
+            () -> journals.operation(x.call(), requestId, page));
+    Lineage.RequestTrace trace = found.trace();
     JsonOut out = new JsonOut(2_048).object().text("request_id", trace.requestId());
     out.text("principal", trace.principal()).text("trace_id", trace.traceId());
     if (!trace.operations().isEmpty()) {
@@ -110,7 +119,14 @@ final class LineageRoutes {
     }
     out.array("operations");
     trace.operations().forEach(o -> RecordJson.placed(out, o));
-    return Answer.json(200, out.endArray().text("cursor", trace.cursor()).endObject());
+    out.endArray();
+    if (!found.reads().isEmpty()) {
+      AuditRoutes.events(out, "reads", found.reads());
+    }
+    if (found.readsIncomplete()) {
+      out.bool("reads_incomplete", true);
+    }
+    return Answer.json(200, out.text("cursor", trace.cursor()).endObject());
   }
 
   private int limit(Exchange x) {
@@ -121,10 +137,10 @@ final class LineageRoutes {
 
   private Answer partitions(Exchange x, byte[] body) {
     JsonOut out = new JsonOut(2_048).object().array("partitions");
-    for (PartitionStatus partition : journals.status(x.call()).getPartitionsList()) {
-      partition(out, partition, catalog.get());
-    }
+    StatusResponse status = journals.status(x.call());
+    Journals.listed(status).forEach(partition -> partition(out, partition, catalog.get()));
     size(out.endArray());
+    Journals.audit(status).ifPresent(log -> partition(out.name("audit"), log, catalog.get()));
     return Answer.json(200, out.endObject());
   }
 
@@ -212,11 +228,6 @@ final class LineageRoutes {
     long from = x.queryText("from").map(text -> StampText.before(text, "from")).orElse(0L);
     long after = CallFactory.lastEventId(x.headers()).orElse(from);
     Lineage.Tail tail = journals.tail(x.call(), collection, after);
-    // Without a timeout of its own a tail has no end.
-    Optional<Deadline> end =
-        x.headers().contains(HeaderNames.TIMEOUT_MS)
-            ? Optional.of(x.call().deadline())
-            : Optional.empty();
-    return tails.open(tail, x.call().requestId(), end);
+    return tails.open(tail, x.call().requestId(), TailStream.end(x));
   }
 }

@@ -120,6 +120,7 @@ final class RecordJson {
           out.number("requests", operation.getRememberRequests().getRequestsCount());
       // Reading the journal gives no right to read roles and identities.
       case PUT_ROLE, DELETE_ROLE, PUT_IDENTITY, DELETE_IDENTITY, EXPECT_ACCESS -> {}
+      case BEGIN_AUDIT, AUDIT_BATCH -> {}
       case CREATE_COLLECTION,
           ALTER_COLLECTION,
           DROP_COLLECTION,

@@ -51,6 +51,7 @@ final class RestCall {
   private boolean write;
   private boolean entered;
   private @Nullable Call session;
+  private volatile @Nullable Call admitted;
   private volatile boolean handlerBegan;
 
   RestCall(RestService.Tools tools, RequestHeaders headers) {
@@ -86,6 +87,7 @@ final class RestCall {
     Deadline deadline = Deadline.afterMillis(timeoutMs);
     Call call = tools.calls().call(route.endpoint(), headers, requestId, deadline, client);
     principal = call.principal().name();
+    admitted = call;
     if (!route.endpoint().isPublic()) {
       session = call;
     }
@@ -110,6 +112,7 @@ final class RestCall {
         identify();
         Exchange exchange = admit(match, null, client);
         admitBody(body.length);
+        exchange.noteBody(body);
         Route.Prepared prepared = handler.prepare(exchange, body);
         if (prepared.atOnce()) {
           return Optional.of(handled(prepared.run()));
@@ -215,6 +218,7 @@ final class RestCall {
       requestId = tools.calls().newRequestId();
     }
     VecraftException e = told(thrown);
+    Optional.ofNullable(admitted).ifPresent(call -> call.audit().failed(e));
     Answer answer = ErrorBody.answer(e, requestId);
     if (e.sessionStamp() > 0) {
       answer.header(HeaderNames.SESSION_TOKEN, tools.calls().sessionToken(e.sessionStamp()));
@@ -283,6 +287,10 @@ final class RestCall {
       return;
     }
     leave();
+    Call call = admitted;
+    if (call != null) {
+      call.audit().ended(call);
+    }
     tools
         .traffic()
         .ended(trace, "http", routeName, status, requestId, principal, System.nanoTime() - start);

@@ -69,6 +69,7 @@ public final class RestInterface {
             .routes());
     routes.addAll(
         new LineageRoutes(
+                services.audit(),
                 services.journals(),
                 new JournalBody(bodies),
                 new PartitionBody(bodies),
@@ -77,6 +78,7 @@ public final class RestInterface {
                 writers,
                 services.checks())
             .routes());
+    routes.addAll(new AuditRoutes(services.audit(), tails, services.checks()).routes());
     routes.addAll(new AliasRoutes(new AliasBody(bodies), services, writers).routes());
     routes.addAll(new ArchiveRoutes(services.archives(), new SnapshotBody(bodies)).routes());
     routes.addAll(

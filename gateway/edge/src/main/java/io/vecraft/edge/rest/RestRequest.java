@@ -106,6 +106,7 @@ final class RestRequest {
   }
 
   private HttpResponse run(Route route, Exchange exchange, byte[] body) {
+    exchange.noteBody(body);
     return switch (route.handler()) {
       case Route.Handler.Blocking handler -> onOwnThread(() -> handler.answer(exchange, body));
       case Route.Handler.Staged handler -> staged(handler, exchange, body);

@@ -11,6 +11,7 @@ import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.body.DrainBody;
 import io.vecraft.edge.call.Cluster;
 import io.vecraft.edge.call.Health;
+import io.vecraft.edge.call.Journals;
 import io.vecraft.edge.call.Nodes;
 import io.vecraft.edge.json.JsonOut;
 import io.vecraft.edge.metrics.Metrics;
@@ -115,7 +116,7 @@ final class SystemRoutes {
     }
     out.endArray().endObject().array("partitions");
     Catalog now = catalog.get();
-    journal.getPartitionsList().forEach(p -> LineageRoutes.partition(out, p, now));
+    Journals.listed(journal).forEach(p -> LineageRoutes.partition(out, p, now));
     out.endArray().array("journal_nodes");
     journal.getDisksList().forEach(disk -> journalNode(out, disk));
     return Answer.json(200, out.endArray().endObject());

@@ -22,19 +22,55 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends a tail as server-sent events. One batch is in memory at a time: the next is asked for when
- * the connection has taken the last, and a reader that does not take it within the limit is cut
- * off; it resumes by {@code Last-Event-ID}.
+ * Sends a tail as server-sent events, or an export as lines. One batch is in memory at a time: the
+ * next is asked for when the connection has taken the last, and a reader that does not take it
+ * within the limit is cut off; it resumes by {@code Last-Event-ID}.
  */
 final class TailStream {
   private static final Logger LOG = LoggerFactory.getLogger(TailStream.class);
   private static final long POLL_MS = 500;
   private static final long KEEP_ALIVE_NANOS = TimeUnit.SECONDS.toNanos(10);
-  private static final HttpData KEEP_ALIVE = HttpData.ofUtf8(": nothing new\n\n");
 
   private final Executor threads;
   private final BooleanSupplier closing;
   private final long stallMs;
+
+  /**
+   * The form of a stream.
+   *
+   * @param keepAlive is sent while there is nothing else, and means nothing
+   * @param beforeError and {@code afterError} enclose the JSON of an error
+   */
+  record Form(MediaType type, String keepAlive, String beforeError, String afterError) {
+    static final Form EVENTS =
+        new Form(MediaType.EVENT_STREAM, ": nothing new\n\n", "event: error\ndata: ", "\n\n");
+    static final Form LINES = new Form(MediaType.create("application", "x-ndjson"), "\n", "", "\n");
+  }
+
+  /** What is sent. */
+  interface Source extends AutoCloseable {
+    /** The next text; empty if there is none by the deadline. */
+    String next(Deadline deadline);
+
+    default boolean isDone() {
+      return false;
+    }
+
+    @Override
+    void close();
+  }
+
+  private record Records(Lineage.Tail tail) implements Source {
+    @Override
+    public String next(Deadline deadline) {
+      return events(tail.next(deadline));
+    }
+
+    @Override
+    public void close() {
+      tail.close();
+    }
+  }
 
   /**
    * @param closing whether the server wants to stop
@@ -52,34 +88,51 @@ final class TailStream {
    * @param end when to stop; never, unless the server does, where there is none
    */
   HttpResponse open(Lineage.Tail tail, String requestId, Optional<Deadline> end) {
+    return open(Form.EVENTS, new Records(tail), requestId, end);
+  }
+
+  /** Without a timeout of its own a tail has no end. */
+  static Optional<Deadline> end(Exchange x) {
+    return x.headers().contains(HeaderNames.TIMEOUT_MS)
+        ? Optional.of(x.call().deadline())
+        : Optional.empty();
+  }
+
+  /** The same for any source. */
+  HttpResponse open(Form form, Source source, String requestId, Optional<Deadline> end) {
     HttpResponseWriter writer = HttpResponse.streaming();
     writer.write(
         ResponseHeaders.builder(200)
-            .contentType(MediaType.EVENT_STREAM)
+            .contentType(form.type())
             .set("cache-control", "no-store")
             .set(HeaderNames.REQUEST_ID, requestId)
             .build());
     threads.execute(() -> {
-      try (tail) {
-        send(tail, writer, requestId, end);
+      try (source) {
+        send(form, source, writer, requestId, end);
       }
     });
     return writer;
   }
 
   private void send(
-      Lineage.Tail tail, HttpResponseWriter writer, String requestId, Optional<Deadline> end) {
+      Form form,
+      Source source,
+      HttpResponseWriter writer,
+      String requestId,
+      Optional<Deadline> end) {
     try {
       long lastSent = System.nanoTime();
       while (writer.isOpen()
+          && !source.isDone()
           && !closing.getAsBoolean()
           && !end.map(Deadline::passed).orElse(false)) {
-        List<Lineage.DecidedRecord> records = tail.next(poll(end));
+        String text = source.next(poll(end));
         boolean quiet = System.nanoTime() - lastSent > KEEP_ALIVE_NANOS;
-        if (records.isEmpty() && !quiet) {
+        if (text.isEmpty() && !quiet) {
           continue;
         }
-        if (!writer.tryWrite(records.isEmpty() ? KEEP_ALIVE : events(records))) {
+        if (!writer.tryWrite(HttpData.ofUtf8(text.isEmpty() ? form.keepAlive() : text))) {
           return;
         }
         writer.whenConsumed().get(stallMs, TimeUnit.MILLISECONDS);
@@ -97,7 +150,7 @@ final class TailStream {
       Thread.currentThread().interrupt();
       writer.close(e);
     } catch (RuntimeException e) {
-      fail(writer, Faults.of(e, false, requestId));
+      fail(form, writer, Faults.of(e, false, requestId));
     }
   }
 
@@ -107,15 +160,15 @@ final class TailStream {
   }
 
   /** The status is long sent: the error is the last event. */
-  private static void fail(HttpResponseWriter writer, VecraftException e) {
+  private static void fail(Form form, HttpResponseWriter writer, VecraftException e) {
     JsonOut out = new JsonOut().object().object("error").text("code", e.code().code());
     out.text("message", e.reason()).endObject().endObject();
-    if (writer.tryWrite(HttpData.ofUtf8("event: error\ndata: " + out.string() + "\n\n"))) {
+    if (writer.tryWrite(HttpData.ofUtf8(form.beforeError() + out.string() + form.afterError()))) {
       writer.close();
     }
   }
 
-  private static HttpData events(List<Lineage.DecidedRecord> records) {
+  private static String events(List<Lineage.DecidedRecord> records) {
     var text = new StringBuilder(256 * records.size());
     for (Lineage.DecidedRecord record : records) {
       JsonOut out = new JsonOut();
@@ -123,6 +176,6 @@ final class TailStream {
       text.append("id: ").append(Long.toUnsignedString(record.stamp())).append('\n');
       text.append("event: record\ndata: ").append(out.string()).append("\n\n");
     }
-    return HttpData.ofUtf8(text);
+    return text.toString();
   }
 }

@@ -71,6 +71,7 @@ class OpenApiTest {
             null,
             new Health(List.of()),
             metrics,
+            null,
             null),
         Runnable::run,
         () -> false);

@@ -207,8 +207,13 @@ public final class RestClient implements AutoCloseable {
 
   /** Opens a stream of server-sent events; the caller closes it. */
   public InputStream stream(String path) {
+    return stream(path, "text/event-stream");
+  }
+
+  /** The same with another media type. */
+  public InputStream stream(String path, String type) {
     try {
-      return client.stream(RestRequest.of("GET", path).header("Accept", "text/event-stream"));
+      return client.stream(RestRequest.of("GET", path).header("Accept", type));
     } catch (VecraftException e) {
       throw failure(e);
     }

@@ -82,6 +82,7 @@ final class AccessMatrix {
         null,
         new Health(List.of()),
         metrics,
+        null,
         null);
   }
 

@@ -130,7 +130,7 @@ class RestAccessTest {
             : List.of(path);
     List<String> bodies = BODIES.getOrDefault(route, List.of(method.startsWith("P") ? "{}" : ""));
     // A tail has no end without a timeout.
-    String timeout = "X-Timeout-Ms: " + (endpoint == Endpoint.TAIL ? 100 : 30_000);
+    String timeout = "X-Timeout-Ms: " + (path.endsWith("/tail") ? 100 : 30_000);
     for (String target : targets) {
       for (String quoted : bodies) {
         String body = quoted.replace('\'', '"');

@@ -87,17 +87,19 @@ public record ArchiveSettings(
    * Cleans the archive of a cluster.
    *
    * @param requests how long request ids are remembered
+   * @param audit how long audit events are kept
    * @param isResponsible whether this process is the one that should do it
    * @param time the clock of the machine
    */
   public ArchiveRetention retention(
       Supplier<ClusterArchive> cluster,
       Duration requests,
+      Duration audit,
       BooleanSupplier isResponsible,
       MachineTime time) {
     return new ArchiveRetention(
         cluster,
-        new ArchiveRetention.Rules(window, requests),
+        new ArchiveRetention.Rules(window, requests, audit),
         isResponsible,
         () -> Instant.ofEpochMilli(time.millis()));
   }

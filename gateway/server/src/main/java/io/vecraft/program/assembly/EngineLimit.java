@@ -1,6 +1,7 @@
 package io.vecraft.program.assembly;
 
 import io.vecraft.edge.limits.ConfigurableLimit;
+import io.vecraft.journal.archive.ArchiveRetention;
 import java.util.EnumMap;
 import java.util.Map;
 
@@ -38,6 +39,12 @@ public enum EngineLimit implements ConfigurableLimit {
       1L << 16,
       1L << 36,
       "bytes of deduplication entries a partition"),
+  AUDIT_KEEP_DAYS(
+      "audit-keep-days",
+      ArchiveRetention.Rules.AUDIT_DAYS_DEFAULT,
+      1,
+      36_500,
+      "days that audit events are kept, in the journal and in its archive"),
   CACHE_BYTES("max-cache-bytes", 64L << 20, 0, 1L << 40, "bytes of cached results; 0: no cache"),
   CURSORS("max-cursors", 1_000, 1, 1_000_000, "scrolls that are kept readable at one time"),
   CURSOR_IDLE_S(

@@ -3,15 +3,18 @@ package io.vecraft.program.assembly;
 import io.vecraft.common.rpc.Tracing;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.read.QueryProcessor;
+import io.vecraft.coordinator.write.AuditPartition;
 import io.vecraft.coordinator.write.ExpirySweeper;
 import io.vecraft.coordinator.write.JournalCollectionAdmin;
 import io.vecraft.coordinator.write.JournalLineage;
 import io.vecraft.coordinator.write.JournalWritePath;
 import io.vecraft.coordinator.write.NodeLevels;
 import io.vecraft.coordinator.write.RequestIdGuard;
+import io.vecraft.edge.AuditParts;
 import io.vecraft.edge.GatewayConfig;
 import io.vecraft.edge.GatewayParts;
 import io.vecraft.edge.GatewayServer;
+import io.vecraft.edge.audit.AuditSettings;
 import io.vecraft.edge.auth.KeyFile;
 import io.vecraft.edge.call.Health;
 import io.vecraft.edge.embedding.EmbeddingPolicy;
@@ -59,7 +62,8 @@ public record GatewayAssembly(
             EmbeddingPolicy.of(settings.embeddingUrls(), settings.embeddingKeys(), limits),
             settings.models());
     return GatewayServer.start(
-        config(settings), parts(query, cluster.catalogs(), embeddings, limits, metrics, tracing));
+        config(settings),
+        parts(query, cluster.catalogs(), embeddings, limits, metrics, tracing, settings.audit()));
   }
 
   /** Starts to delete the records that expire. The caller closes it. */
@@ -102,7 +106,14 @@ public record GatewayAssembly(
     return GatewayServer.startUnlogged(
         new GatewayConfig(
             "127.0.0.1", 0, true, List.of(), Optional.empty(), () -> Optional.of(key), limits, 0),
-        parts(reads, withoutKeys, embeddings, limits, new Metrics(), Tracing.none()));
+        parts(
+            reads,
+            withoutKeys,
+            embeddings,
+            limits,
+            new Metrics(),
+            Tracing.none(),
+            AuditSettings.READ_ONLY));
   }
 
   private GatewayParts parts(
@@ -111,7 +122,8 @@ public record GatewayAssembly(
       EmbeddingProviders embeddings,
       Limits limits,
       Metrics metrics,
-      Tracing tracing) {
+      Tracing tracing,
+      AuditSettings audit) {
     var collections = new JournalCollectionAdmin(cluster, requestIds, levels);
     return new GatewayParts(
         reads,
@@ -133,7 +145,8 @@ public record GatewayAssembly(
         nodes,
         readiness,
         metrics,
-        tracing);
+        tracing,
+        new AuditParts(new AuditPartition(cluster, collections.levels()), audit));
   }
 
   private static GatewayConfig config(GatewaySettings settings) {

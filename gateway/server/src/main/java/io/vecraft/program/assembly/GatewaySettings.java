@@ -1,6 +1,7 @@
 package io.vecraft.program.assembly;
 
 import io.vecraft.edge.TlsFiles;
+import io.vecraft.edge.audit.AuditSettings;
 import io.vecraft.edge.limits.Limits;
 import io.vecraft.edge.model.LocalModels;
 import java.net.URI;
@@ -22,6 +23,7 @@ import java.util.Optional;
  * @param models the local models that collections may name
  * @param limits what is refused
  * @param drainMs how long it keeps answering after the signal to end
+ * @param audit what it records
  */
 public record GatewaySettings(
     String host,
@@ -34,4 +36,5 @@ public record GatewaySettings(
     Optional<Path> embeddingKeys,
     LocalModels models,
     Limits limits,
-    long drainMs) {}
+    long drainMs,
+    AuditSettings audit) {}

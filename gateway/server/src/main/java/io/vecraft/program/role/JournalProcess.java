@@ -28,6 +28,7 @@ import io.vecraft.journal.log.server.JournalServer;
 import io.vecraft.journal.log.server.ReplicaConfig;
 import io.vecraft.journal.log.server.SpaceSettings;
 import io.vecraft.program.assembly.ArchiveSettings;
+import io.vecraft.program.assembly.AuditExpiry;
 import io.vecraft.program.assembly.EngineConfigs;
 import io.vecraft.program.assembly.EngineLimit;
 import io.vecraft.program.assembly.ProcessMetrics;
@@ -213,7 +214,15 @@ public final class JournalProcess implements AutoCloseable {
               public void wanted(int dataPartitions) {
                 maker.wanted(dataPartitions);
               }
+
+              @Override
+              public void audited() {
+                maker.audited();
+              }
             }));
+    node.add(
+        AuditExpiry.start(
+            journal, AuditExpiry.keep(settings.limits()), node.time(), settings.archiveCleaning()));
     server.add(new GrpcJournalService(new TimedAppends(journal, node.metrics())));
     server.add(new GrpcJournalAdmin(id, journal, maker::done));
     // Without its registration, writes would not reach it until another node leads.

@@ -10,6 +10,7 @@ import io.vecraft.journal.client.JournalConnection;
 import io.vecraft.journal.log.server.JournalServer;
 import io.vecraft.program.assembly.ArchiveSettings;
 import io.vecraft.program.assembly.ArchiverStatus;
+import io.vecraft.program.assembly.AuditExpiry;
 import io.vecraft.program.assembly.ClaimedArchive;
 import io.vecraft.program.assembly.DataDirectory;
 import io.vecraft.program.assembly.NoArchive;
@@ -52,7 +53,13 @@ final class NodeArchive {
             .guardedBy(opener);
     BooleanSupplier cleans = () -> journal.leads(Partitions.SYSTEM) && !archiver.isForked();
     ArchiveRetention retention =
-        node.add(archive.retention(opener, journal.dedupWindow(), cleans, node.time()))
+        node.add(
+                archive.retention(
+                    opener,
+                    journal.dedupWindow(),
+                    AuditExpiry.keep(settings.limits()),
+                    cleans,
+                    node.time()))
             .start(settings.archiveCleaning());
     // The next leader of SYSTEM finds a gap in the archive, so no node keeps it in a file.
     var rules =

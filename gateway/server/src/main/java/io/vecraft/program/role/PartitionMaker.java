@@ -103,6 +103,14 @@ final class PartitionMaker implements JournalGroups.Listener, AutoCloseable {
     }
   }
 
+  @Override
+  public void audited() {
+    if (shared) {
+      List<RaftMember> members = inForce;
+      make(Partitions.AUDIT, () -> journal.addPartition(Partitions.AUDIT, members));
+    }
+  }
+
   private void make(int partition, Runnable change) {
     thread.execute(() -> {
       try {

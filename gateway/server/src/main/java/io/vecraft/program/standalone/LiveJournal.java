@@ -27,6 +27,7 @@ import io.vecraft.journal.log.server.JournalConfig;
 import io.vecraft.journal.log.server.JournalServer;
 import io.vecraft.program.assembly.ArchiveSettings;
 import io.vecraft.program.assembly.ArchiverStatus;
+import io.vecraft.program.assembly.AuditExpiry;
 import io.vecraft.program.assembly.ClaimedArchive;
 import io.vecraft.program.assembly.DataDirectory;
 import io.vecraft.program.assembly.EngineConfigs;
@@ -199,11 +200,17 @@ final class LiveJournal implements ServedJournal {
             nodes,
             config.journalKeepBytes(),
             config.cleanup().journalPause()));
+    opened.add(
+        AuditExpiry.start(journal, auditKeep(), config.time(), config.cleanup().archivePause()));
     opened.add(ClockSampler.start(clock, ClockSampler.PAUSE));
     metrics.gauge(
         "vecraft_journal_in_flight_bytes",
         "Bytes of appends accepted and not yet answered",
         journal::inFlightBytes);
+  }
+
+  private Duration auditKeep() {
+    return AuditExpiry.keep(config.engineLimits());
   }
 
   /** The archive need not answer: the archiver opens it, and tries again when that fails. */
@@ -219,6 +226,7 @@ final class LiveJournal implements ServedJournal {
                 settings.retention(
                     opener,
                     Duration.ofSeconds(config.limit(EngineLimit.DEDUP_WINDOW_S)),
+                    auditKeep(),
                     () -> !archiver.isForked(),
                     config.time()))
             .start(config.cleanup().archivePause());

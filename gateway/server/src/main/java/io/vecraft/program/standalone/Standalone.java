@@ -8,6 +8,7 @@ import io.vecraft.coordinator.read.QueryCoordinator;
 import io.vecraft.coordinator.write.NodeLevels;
 import io.vecraft.coordinator.write.RequestIdGuard;
 import io.vecraft.edge.GatewayServer;
+import io.vecraft.edge.audit.AuditSettings;
 import io.vecraft.edge.call.Health;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.metrics.Metrics;
@@ -194,7 +195,8 @@ public final class Standalone implements AutoCloseable {
         config.embeddingKeys(),
         config.models(),
         config.limits(),
-        0);
+        0,
+        config.past().isPresent() ? AuditSettings.READ_ONLY : config.audit());
   }
 
   private static List<Health.Check> readiness(JournalApi journal) {

@@ -1,6 +1,7 @@
 package io.vecraft.program.standalone;
 
 import io.vecraft.edge.TlsFiles;
+import io.vecraft.edge.audit.AuditSettings;
 import io.vecraft.edge.limits.Limits;
 import io.vecraft.edge.model.LocalModels;
 import io.vecraft.journal.clock.MachineTime;
@@ -49,6 +50,7 @@ import java.util.function.Function;
  *     measurements
  * @param cleanup how disk space is freed; changed in tests only
  * @param warmUp how long the searches of a round of warming may take, 0 to 60 s; 0 for no warming
+ * @param audit what the gateway records
  */
 public record StandaloneConfig(
     Path dataDirectory,
@@ -73,7 +75,8 @@ public record StandaloneConfig(
     MachineTime time,
     Function<String, ReplayGate> gates,
     CleanupSettings cleanup,
-    Duration warmUp) {
+    Duration warmUp,
+    AuditSettings audit) {
 
   public static final int DEFAULT_PORT = 8750;
   public static final int MAX_REPLICAS = 8;
@@ -101,6 +104,11 @@ public record StandaloneConfig(
     requireRange("port", port, 0, 65_535);
     requireRange("data-partitions", dataPartitions, 1, 200);
     requireRange("replicas", replicas, 1, MAX_REPLICAS);
+    if (past.isPresent() && audit.isChosen()) {
+      throw new IllegalArgumentException(
+          "a server of the past accepts no writes, so it records nothing: leave out --audit and its"
+              + " other options");
+    }
     requireRange("warm-up-s", warmUp.toSeconds(), 0, WARM_UP_SECONDS_MAX);
     if (journalBytesMax < 1 << 20) {
       throw new IllegalArgumentException(
@@ -171,6 +179,7 @@ public record StandaloneConfig(
     private Function<String, ReplayGate> gates = node -> ReplayGate.OPEN;
     private CleanupSettings cleanup = CleanupSettings.DEFAULTS;
     private Duration warmUp = Duration.ZERO;
+    private AuditSettings audit = AuditSettings.DEFAULT;
 
     private Builder(Path dataDirectory) {
       this.dataDirectory = dataDirectory.toAbsolutePath().normalize();
@@ -283,6 +292,11 @@ public record StandaloneConfig(
       return this;
     }
 
+    public Builder audit(AuditSettings value) {
+      audit = value;
+      return this;
+    }
+
     public Builder warmUp(Duration value) {
       warmUp = value;
       return this;
@@ -317,7 +331,8 @@ public record StandaloneConfig(
           time,
           gates,
           cleanup,
-          warmUp);
+          warmUp,
+          audit);
     }
   }
 }

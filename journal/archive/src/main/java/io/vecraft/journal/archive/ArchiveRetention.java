@@ -75,8 +75,16 @@ public final class ArchiveRetention implements AutoCloseable {
    * @param window how far back every moment can be read; zero: without end, so that only snapshots
    *     are deleted
    * @param requests how long request ids are remembered
+   * @param audit how long audit events are kept, whatever moment needs them
    */
-  public record Rules(Duration window, Duration requests) {}
+  public record Rules(Duration window, Duration requests, Duration audit) {
+    public static final int AUDIT_DAYS_DEFAULT = 400;
+
+    /** With audit events for the usual time. */
+    public Rules(Duration window, Duration requests) {
+      this(window, requests, Duration.ofDays(AUDIT_DAYS_DEFAULT));
+    }
+  }
 
   /**
    * What has come of the runs.
@@ -195,7 +203,7 @@ public final class ArchiveRetention implements AutoCloseable {
     RecoverablePoint point = found.orElseGet(() -> RecoverablePoint.find(archive));
     long from = before(point, rules.window());
     List<Snapshot> snapshots = snapshots(archive);
-    var writer = new BaseWriter(point, from, snapshots, rules.requests(), limits);
+    var writer = new BaseWriter(point, from, snapshots, rules, limits);
     boolean isOneReplaced = !new GarbagePlan(point, from, snapshots).replacedBases().isEmpty();
     if (!isOneReplaced && writer.isDue()) {
       Base base = writer.write();

@@ -338,7 +338,9 @@ public final class ArchivedJournal implements JournalApi {
     Predicate<Record> matches = RecordFilters.ofTrace(request);
     var found = new ArrayList<TracedRecord>();
     partitions.forEach((number, partition) -> {
-      if (request.getPartitionsCount() > 0 && !request.getPartitionsList().contains(number)) {
+      if (request.getPartitionsCount() == 0
+          ? number == Partitions.AUDIT
+          : !request.getPartitionsList().contains(number)) {
         return;
       }
       var here = new ArrayList<TracedRecord>();
@@ -393,7 +395,12 @@ public final class ArchivedJournal implements JournalApi {
         StatusResponse.newBuilder()
             .setClusterId(point.archive().clusterId())
             .setIncarnation(point.archive().incarnation());
-    partitions.forEach((number, partition) ->
+    var shown = new TreeMap<>(partitions);
+    // A moment before the audit log began is restored as one that earlier releases can open.
+    shown
+        .entrySet()
+        .removeIf(p -> p.getKey() == Partitions.AUDIT && p.getValue().lastOffset() == 0);
+    shown.forEach((number, partition) ->
         status.addPartitions(
             PartitionStatus.newBuilder()
                 .setPartition(number)

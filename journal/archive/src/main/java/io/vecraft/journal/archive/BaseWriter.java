@@ -28,7 +28,8 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Writes a new {@link Base}: the log before the first needed moment without the {@link
- * ReplacedOperations}. SYSTEM and TRANSACTION are copied whole.
+ * ReplacedOperations}. SYSTEM and TRANSACTION are copied whole; of AUDIT it has the {@link
+ * ExpiredAudit}.
  *
  * <p>Every object is read again before the base is added, because others are deleted on its
  * account. Not thread-safe.
@@ -43,6 +44,7 @@ final class BaseWriter {
   private final RecoverablePoint point;
   private final Map<Integer, Coverage> coverage;
   private final NeededMoments moments;
+  private final long auditExpired;
   private final Limits limits;
   private final String id;
 
@@ -68,13 +70,12 @@ final class BaseWriter {
    *
    * @param from every moment from this stamp on stays readable
    * @param snapshots that stay readable, if they are
-   * @param requests how long requests are remembered
    */
   BaseWriter(
       RecoverablePoint point,
       long from,
       List<Snapshot> snapshots,
-      Duration requests,
+      ArchiveRetention.Rules rules,
       Limits limits) {
     this.point = point;
     this.coverage = point.log().at(point.mark().stamp());
@@ -90,7 +91,8 @@ final class BaseWriter {
                 .distinct()
                 .sorted()
                 .toList(),
-            requests.toMillis());
+            rules.requests().toMillis());
+    this.auditExpired = ArchiveRetention.before(point, rules.audit());
     this.limits = limits;
     this.id = Base.newId(System.currentTimeMillis(), ThreadLocalRandom.current());
   }
@@ -102,8 +104,10 @@ final class BaseWriter {
    */
   boolean isDue() {
     List<LogName> replaced =
-        coverage.values().stream()
-            .flatMap(c -> objects(c).stream().filter(o -> o.last() > c.endOfBase()))
+        coverage.entrySet().stream()
+            .flatMap(p ->
+                objects(p.getKey(), p.getValue()).stream()
+                    .filter(o -> o.last() > p.getValue().endOfBase()))
             .toList();
     long condensed =
         coverage.values().stream()
@@ -120,8 +124,10 @@ final class BaseWriter {
    * The objects that a base condenses: those of the base before, and older ones of the log. The
    * newest one of the log always stays: with it the archiver finds out where to continue.
    */
-  private List<LogName> objects(Coverage of) {
-    long upTo = moments.condensedUpTo();
+  private List<LogName> objects(int partition, Coverage of) {
+    long upTo =
+        Math.min(
+            moments.condensedUpTo(), partition == Partitions.AUDIT ? auditExpired : Stamp.INFINITY);
     return of.objects().stream()
         .takeWhile(o ->
             o.last() <= of.endOfBase()
@@ -151,7 +157,7 @@ final class BaseWriter {
     // objects.
     var plans = new TreeMap<Integer, Plan>();
     coverage.forEach((partition, of) -> {
-      List<LogName> objects = objects(of);
+      List<LogName> objects = objects(partition, of);
       if (!objects.isEmpty()) {
         plans.put(partition, plan(partition, objects, lives, catalog));
       }
@@ -210,8 +216,19 @@ final class BaseWriter {
     List<LogName> objects = plan.objects();
     ArchivedPartition reader = reader(partition);
     long first = coverage.getOrDefault(partition, Coverage.NONE).first();
-    var written = new PartWriter(point.archive(), id, partition, first, limits.offsets());
     Coverage of = coverage.getOrDefault(partition, Coverage.NONE);
+    if (partition == Partitions.AUDIT) {
+      LogName last = objects.getLast();
+      return ExpiredAudit.write(
+          point.archive(),
+          id,
+          EmptyRecords.of(last.last(), last.lastStamp()),
+          last.last() == of.endOfBase()
+              ? of.base().orElseThrow().part().total()
+              : reader.object(last).total(),
+          limits.offsets());
+    }
+    var written = new PartWriter(point.archive(), id, partition, first, limits.offsets());
     var leftOut =
         new HashMap<Base.Shard, Long>(of.base().map(b -> b.part().leftOut()).orElse(Map.of()));
     var lineage = new LineageWriter(point.archive(), partition, limits.offsets());

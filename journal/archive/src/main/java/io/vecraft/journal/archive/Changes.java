@@ -125,6 +125,7 @@ public final class Changes {
   /** How many objects {@link #find} reads. */
   public static long objects(RecoverablePoint point) {
     return point.log().at(point.mark().stamp()).entrySet().stream()
+        .filter(p -> p.getKey() != Partitions.AUDIT)
         .mapToLong(p ->
             p.getValue().objects().size()
                 + new EarlierChanges(point).objects(p.getKey()).size()
@@ -167,7 +168,7 @@ public final class Changes {
     Map<Integer, Coverage> log = point.log().at(point.mark().stamp());
     readCollections(reader(Partitions.SYSTEM, log));
     log.forEach((partition, coverage) -> {
-      if (partition == Partitions.SYSTEM) {
+      if (partition == Partitions.SYSTEM || partition == Partitions.AUDIT) {
         return;
       }
       for (LogName name : point.archive().lineage(partition)) {

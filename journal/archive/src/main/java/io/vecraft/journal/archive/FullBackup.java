@@ -45,6 +45,7 @@ import java.util.stream.Collectors;
  *   <li>SYSTEM is copied whole. The collections that exist at S get {@code history_from}, so that
  *       reads before S are refused.
  *   <li>Each shard is open in its partition at the end, at its epoch. No request is remembered.
+ *   <li>Of AUDIT it has only the {@link ExpiredAudit}; the archived log has all other events.
  * </ol>
  *
  * <p>Not thread-safe.
@@ -113,6 +114,8 @@ final class FullBackup {
                 : part(partition, last, shards));
       }
     });
+    ExpiredAudit.carryOver(archive, id, offsetsMax)
+        .ifPresent(part -> parts.put(Partitions.AUDIT, part));
     BaseWriter.requireInTime(began, "the full backup");
     var base = new Base(id, stamp, List.of(), parts, stamp);
     archive.write(base);

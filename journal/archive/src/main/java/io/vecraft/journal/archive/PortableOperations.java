@@ -98,6 +98,8 @@ record PortableOperations(Optional<AccessState> later, boolean pausesExpiry) {
           DELETE_IDENTITY,
           REVOKE_CREDENTIAL,
           EXPECT_ACCESS,
+          BEGIN_AUDIT,
+          AUDIT_BATCH,
           BEGIN_CONTROL,
           WANT_DATA_PARTITIONS,
           OPEN_DATA_PARTITIONS,

@@ -2,6 +2,7 @@ package io.vecraft.journal.archive;
 
 import io.vecraft.proto.journal.AliasAction;
 import io.vecraft.proto.journal.ApiKey;
+import io.vecraft.proto.journal.BeginAudit;
 import io.vecraft.proto.journal.BeginControl;
 import io.vecraft.proto.journal.ChangeAliases;
 import io.vecraft.proto.journal.Credential;
@@ -64,6 +65,8 @@ final class AdministrativeOperations {
                             .setAlias("live")
                             .setCollection(journal.newest()))));
     changeAccess(journal);
+    journal.system(operation().setBeginAudit(BeginAudit.getDefaultInstance()));
+    journal.audit();
     changeNodes(journal);
     moveShard(journal, journal.create());
   }

@@ -351,7 +351,9 @@ class ArchiveRetentionTest {
   private List<Record> base(RandomJournal journal, int partition) {
     RecoverablePoint point = RecoverablePoint.find(cluster(store));
     long from = Stamp.of(journal.millis() - WINDOW.toMillis(), 0, 0);
-    Base base = new BaseWriter(point, from, List.of(), REQUESTS, LIMITS).write();
+    Base base =
+        new BaseWriter(point, from, List.of(), new ArchiveRetention.Rules(WINDOW, REQUESTS), LIMITS)
+            .write();
     return base.parts().get(partition).objects().stream()
         .flatMap(name -> cluster(store).read(base.id(), partition, name).records().stream())
         .toList();

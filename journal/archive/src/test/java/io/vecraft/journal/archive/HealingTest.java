@@ -16,6 +16,7 @@ import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.PullResponse;
+import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.StatusResponse;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.ShardId;
@@ -38,6 +39,7 @@ class HealingTest {
   private static final long SEED = Long.getLong("vecraft.seed", 1);
   private static final int ROUNDS = Integer.getInteger("vecraft.healing.rounds", 1);
   private static final Duration WINDOW = Duration.ofHours(5);
+  private static final Duration AUDIT_KEEP = Duration.ofHours(12);
   private static final Partitions PARTITIONS = RandomJournal.PARTITIONS;
 
   @Test
@@ -80,6 +82,38 @@ class HealingTest {
       }
       assertThat(life.store.objects.keySet()).noneMatch(name -> name.endsWith("log/003/" + second));
       assertThat(life.changes(life.point())).containsAll(changes);
+      life.end();
+    }
+  }
+
+  @Test
+  void auditEventsStayForTheirTimeWhateverTheWindowAndThroughAFullBackup() {
+    try (var life = new Life(SEED)) {
+      for (int step = 0; step < 30; step++) {
+        life.write(12);
+        IntStream.range(0, 4).forEach(_ -> life.journal.audit());
+        if (step == 22) {
+          PARTITIONS.data().forEach(life::cut);
+          life.write(12);
+        }
+        life.archive();
+        life.heal();
+        life.clean();
+
+        long now = life.point().mark().stamp();
+        JournalApi restored = ArchivedJournal.at(life.point(), now).restorable();
+        List<Record> events =
+            restored
+                .pull(PullRequest.newBuilder().setPartition(Partitions.AUDIT).build())
+                .getRecordsList();
+        List<Record> written = life.journal.logs.getOrDefault(Partitions.AUDIT, List.of());
+        long kept = Stamp.of(Stamp.millis(now) - AUDIT_KEEP.toMillis(), 0, 0);
+        assertThat(events)
+            .hasSameSizeAs(written)
+            .containsAll(written.stream().filter(r -> r.getStamp() > kept).toList());
+        assertThat(step < 29 || events.getFirst().getOperationsCount() == 0).isTrue();
+      }
+      assertThat(life.cluster().log(Partitions.AUDIT, 1).getFirst().first()).isGreaterThan(1);
       life.end();
     }
   }
@@ -221,7 +255,7 @@ class HealingTest {
     void clean() {
       new ArchiveRetention(
               this::cluster,
-              new ArchiveRetention.Rules(WINDOW, Duration.ofMinutes(30)),
+              new ArchiveRetention.Rules(WINDOW, Duration.ofMinutes(30), AUDIT_KEEP),
               () -> true,
               () -> Instant.ofEpochMilli(journal.millis() * ArchiveRetention.GRACE.toHours()),
               new BaseWriter.Limits(8, 7))

@@ -8,6 +8,7 @@ import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.AlterCollection;
+import io.vecraft.proto.journal.AuditBatch;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.CreateCollection;
@@ -113,6 +114,14 @@ final class RandomJournal implements AutoCloseable {
     append(
         Partitions.TRANSACTION,
         List.of(Operation.newBuilder().setTransactionOutcome(outcome).build()));
+  }
+
+  /** Appends a batch of audit events; the first one creates their partition. */
+  void audit() {
+    logs.putIfAbsent(Partitions.AUDIT, new ArrayList<>());
+    totals.putIfAbsent(Partitions.AUDIT, new ArrayList<>(List.of(RecordSum.ZERO)));
+    var batch = AuditBatch.newBuilder().setEvents(ByteString.copyFromUtf8("{}\n"));
+    append(Partitions.AUDIT, List.of(Operation.newBuilder().setAuditBatch(batch).build()));
   }
 
   void system(Operation.Builder operation) {

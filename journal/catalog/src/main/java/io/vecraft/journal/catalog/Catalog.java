@@ -155,6 +155,7 @@ public final class Catalog {
       case WANT_SHARD_IN -> wantShardIn(operation.getWantShardIn());
       case REHOME_SHARD -> rehomeShard(operation.getRehomeShard(), at);
       case SETTLE_SHARD -> settleShard(operation.getSettleShard());
+      case BEGIN_AUDIT -> with(cluster.toBuilder().setAudited(true).build());
       case RAISE_FEATURE_LEVEL -> raise(operation.getRaiseFeatureLevel().getLevel());
       default -> this;
     };

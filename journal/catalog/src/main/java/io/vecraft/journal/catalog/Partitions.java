@@ -16,6 +16,12 @@ public record Partitions(int dataPartitions) {
   public static final int FIRST_DATA = 3;
   public static final int MAX_DATA_PARTITIONS = 200;
 
+  /**
+   * The audit log, once SYSTEM says that it has begun. It is in no list of this class, so no
+   * frontier and no list for clients has it.
+   */
+  public static final int AUDIT = 250;
+
   public Partitions {
     if (dataPartitions < 1 || dataPartitions > MAX_DATA_PARTITIONS) {
       throw new IllegalArgumentException(
@@ -40,13 +46,15 @@ public record Partitions(int dataPartitions) {
 
   /** Whether there can be a partition of that number. */
   public static boolean isNumber(int partition) {
-    return partition >= SYSTEM && partition < FIRST_DATA + MAX_DATA_PARTITIONS;
+    return partition == AUDIT
+        || (partition >= SYSTEM && partition < FIRST_DATA + MAX_DATA_PARTITIONS);
   }
 
   public static PartitionRole role(int partition) {
     return switch (partition) {
       case SYSTEM -> PartitionRole.SYSTEM;
       case TRANSACTION -> PartitionRole.TRANSACTION;
+      case AUDIT -> PartitionRole.AUDIT;
       default -> PartitionRole.DATA;
     };
   }

@@ -51,6 +51,9 @@ public final class JournalGroups implements AutoCloseable {
 
     /** So many DATA partitions get shards of new collections from here on. */
     default void open(int dataPartitions) {}
+
+    /** The journal has the AUDIT partition from here on. */
+    default void audited() {}
   }
 
   private JournalGroups(JournalApi journal, Listener listener) {
@@ -105,6 +108,7 @@ public final class JournalGroups implements AutoCloseable {
                 listener.wanted(operation.getWantDataPartitions().getCount());
             case OPEN_DATA_PARTITIONS ->
                 listener.open(operation.getOpenDataPartitions().getCount());
+            case BEGIN_AUDIT -> listener.audited();
             default -> {}
           }
         }

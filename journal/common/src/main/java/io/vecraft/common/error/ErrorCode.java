@@ -42,6 +42,7 @@ public enum ErrorCode {
   UNAVAILABLE("unavailable", 503, "UNAVAILABLE"),
   NOT_READY("not_ready", 503, "UNAVAILABLE"),
   EMBEDDING_UNAVAILABLE("embedding_unavailable", 503, "UNAVAILABLE"),
+  AUDIT_UNAVAILABLE("audit_unavailable", 503, "UNAVAILABLE"),
   DATA_DAMAGED("data_damaged", 503, "UNAVAILABLE"),
   STALENESS_EXCEEDED("staleness_exceeded", 503, "UNAVAILABLE"),
   OUTCOME_UNKNOWN("outcome_unknown", 503, "UNAVAILABLE"),

@@ -125,6 +125,7 @@ public final class FeatureLevels {
       case PUT_IDENTITY, DELETE_IDENTITY -> new Need(ACCESS, "a user or group", "");
       case PUT_CREDENTIAL, REVOKE_CREDENTIAL ->
           new Need(ACCESS, "a key with an expiry, an owner, a rotation or such a grant", "");
+      case BEGIN_AUDIT, AUDIT_BATCH -> new Need(ACCESS, "the audit log", "");
       case EXPECT_ACCESS -> new Need(ACCESS, "this change of access", "");
       case UPSERT -> ofFields(operation.getUpsert());
       case PATCH -> ofFields(operation.getPatch());
@@ -137,6 +138,9 @@ public final class FeatureLevels {
   }
 
   private static Need ofFields(CollectionDefinition definition) {
+    if (!definition.getAudit().isEmpty()) {
+      return new Need(ACCESS, "the audit of reads", "audit");
+    }
     if (definition.getTextFieldsCount() > 0) {
       return new Need(SEARCH, "a text field", "text_fields");
     }

@@ -84,6 +84,8 @@ public enum OperationEffect {
           PUT_CREDENTIAL,
           REVOKE_CREDENTIAL,
           EXPECT_ACCESS,
+          BEGIN_AUDIT,
+          AUDIT_BATCH,
           KIND_NOT_SET ->
           NONE;
     };

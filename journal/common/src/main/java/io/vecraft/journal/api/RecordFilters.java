@@ -44,12 +44,18 @@ public final class RecordFilters {
   /** Passes records that match every condition of a trace. */
   public static Predicate<Record> ofTrace(TraceRequest request) {
     return record ->
-        (request.getRequestId().isEmpty() || record.getRequestId().equals(request.getRequestId()))
+        (request.getRequestId().isEmpty() || isOf(record, request.getRequestId()))
             && (request.getPrincipal().isEmpty()
                 || record.getPrincipal().equals(request.getPrincipal()))
             && record.getStamp() >= request.getFromStamp()
             && (request.getToStamp() == 0 || record.getStamp() <= request.getToStamp())
             && (request.getRecordId().isEmpty() || touches(record, request));
+  }
+
+  private static boolean isOf(Record record, String requestId) {
+    return record.getRequestId().equals(requestId)
+        || (record.getOperationsCount() > 0
+            && record.getOperations(0).getAuditBatch().getRequestIdsList().contains(requestId));
   }
 
   private static boolean touches(Record record, TraceRequest request) {

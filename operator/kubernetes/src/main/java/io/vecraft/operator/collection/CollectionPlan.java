@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.crd.collection.AuditLevel;
 import io.vecraft.crd.collection.CollectionSpec;
 import io.vecraft.crd.collection.Encoding;
 import io.vecraft.crd.collection.Layout;
@@ -51,6 +52,8 @@ final class CollectionPlan {
         Setting.of("time_travel_window_s", spec.timeTravelWindowSeconds()),
         Setting.of("replicas", spec.replicas()),
         Setting.of("pool", pool).omittedAt(CaughtUp.SHARED),
+        Setting.of("audit", Objects.requireNonNullElse(spec.audit(), AuditLevel.ACCESS).text())
+            .omittedAt(AuditLevel.ACCESS.text()),
         Setting.of("index.m", spec.index().m()).fixed("index.m"),
         Setting.of("index.ef_construction", spec.index().efConstruction()),
         quantization(spec),

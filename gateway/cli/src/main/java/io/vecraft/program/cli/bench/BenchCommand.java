@@ -37,7 +37,8 @@ import picocli.CommandLine.Spec;
       BenchMatrixCommand.class,
       BenchTextCommand.class,
       BenchHybridCommand.class,
-      BenchRelevanceCommand.class
+      BenchRelevanceCommand.class,
+      BenchAccessCommand.class
     })
 public final class BenchCommand implements Callable<Integer> {
   @Spec CommandSpec spec = CommandSpec.create();

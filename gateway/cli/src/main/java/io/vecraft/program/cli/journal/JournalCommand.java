@@ -2,7 +2,9 @@ package io.vecraft.program.cli.journal;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.vecraft.program.cli.arguments.Moments;
+import io.vecraft.program.cli.audit.EventText;
 import io.vecraft.program.cli.connection.ClientCommand;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.output.Output;
@@ -46,7 +48,11 @@ public final class JournalCommand extends ClientCommand {
     if (connection.json) {
       out.json(answer);
     } else {
-      out.objects(answer.path("partitions"));
+      ArrayNode partitions = (ArrayNode) answer.path("partitions");
+      if (answer.has("audit")) {
+        partitions.add(answer.get("audit"));
+      }
+      out.objects(partitions);
     }
     return ExitCodes.OK;
   }
@@ -203,20 +209,25 @@ public final class JournalCommand extends ClientCommand {
 
   @Command(
       name = "operation",
-      description = "Show what a request did, when, where, and which replicas have it.")
+      description = "Show what a request wrote and which replicas have it, and what it read.")
   static final class Operation extends ClientCommand {
     @Parameters(paramLabel = "REQUEST", description = "The request's id.")
     String requestId = "";
 
     @Override
-    protected int run(RestClient api, Output out) {
+    protected int run(RestClient api, Output out) throws IOException {
       // As the end of a path these two would be taken for steps in it.
       JsonNode answer =
           requestId.equals(".") || requestId.equals("..")
               ? api.post("/v1/operations/get", RestClient.object().put("request_id", requestId))
               : api.get("/v1/operations/" + RestClient.encode(requestId));
+      if (answer.path("reads_incomplete").asBoolean()) {
+        new Output(commandLine().getErr())
+            .line(
+                "warning: the request may have more reads: see `vecraft audit query --request-id`");
+      }
       if (connection.json) {
-        out.json(answer);
+        out.line(EventText.json(answer));
         return ExitCodes.OK;
       }
       out.line("request    %s", answer.path("request_id").asText(requestId));
@@ -224,6 +235,10 @@ public final class JournalCommand extends ClientCommand {
       if (!answer.path("operations").isEmpty()) {
         out.line("");
         out.objects(answer.path("operations"));
+      }
+      for (JsonNode read : answer.path("reads")) {
+        out.line("");
+        EventText.printRead(read, out);
       }
       return ExitCodes.OK;
     }

@@ -27,6 +27,7 @@ public final class GatewayCommand implements Callable<Integer> {
 
   @Spec CommandSpec spec = CommandSpec.create();
   @Mixin EdgeOptions edge = new EdgeOptions();
+  @Mixin AuditOptions audit = new AuditOptions();
   @Mixin NodeOptions node = new NodeOptions();
 
   @Option(
@@ -70,7 +71,8 @@ public final class GatewayCommand implements Callable<Integer> {
                 edge.embeddingKeys,
                 models,
                 LimitOptions.edge(spec),
-                drainMs));
+                drainMs,
+                audit.settings()));
     Running running =
         Running.closing(() -> {
           try (models) {

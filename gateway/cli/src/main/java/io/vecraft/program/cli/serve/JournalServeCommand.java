@@ -38,7 +38,8 @@ public final class JournalServeCommand implements Callable<Integer> {
           EngineLimit.TAIL_CACHE_BYTES,
           EngineLimit.JOURNAL_TAILS,
           EngineLimit.DEDUP_WINDOW_S,
-          EngineLimit.DEDUP_BYTES);
+          EngineLimit.DEDUP_BYTES,
+          EngineLimit.AUDIT_KEEP_DAYS);
 
   @Spec CommandSpec spec = CommandSpec.create();
   @Mixin NodeOptions node = new NodeOptions();

@@ -38,6 +38,7 @@ public final class StandaloneCommand implements Callable<Integer> {
   Path data = Path.of(".vecraft/data");
 
   @Mixin EdgeOptions edge = new EdgeOptions();
+  @Mixin AuditOptions audit = new AuditOptions();
 
   @Option(
       names = "--replicas",
@@ -156,6 +157,7 @@ public final class StandaloneCommand implements Callable<Integer> {
               .archive(at.isPresent() ? Optional.empty() : archive.settings())
               .past(past())
               .acceptLoss(acceptLoss)
+              .audit(audit.settings())
               .warmUp(Duration.ofSeconds(warmUpSeconds))
               .time(clockOffset.<MachineTime>map(MovedClock::new).orElse(MachineTime.SYSTEM))
               .build();

@@ -70,7 +70,7 @@ public final class PartitionState {
   private long lastOffset;
   private long lastStamp;
   private long closed;
-  private int featureLevel = FeatureLevels.FIRST;
+  private int featureLevel;
 
   /** The state of an empty log. */
   public PartitionState(PartitionSettings settings) {
@@ -81,6 +81,8 @@ public final class PartitionState {
     this.fences = new Fences(role);
     this.outcomes = new DecidedTransactions(Math.min(MAX_OUTCOMES, settings.dedupEntries()));
     this.catalog = Catalog.empty(settings.partitions());
+    // SYSTEM has been raised before the audit log begins.
+    this.featureLevel = role == PartitionRole.AUDIT ? FeatureLevels.ACCESS : FeatureLevels.FIRST;
   }
 
   /**
@@ -175,7 +177,7 @@ public final class PartitionState {
         : "stamp %d at or below the closed %d".formatted(record.getStamp(), closed);
     long made = makesCollection(append) ? catalog.nextId() : 0;
     List<RequestEntry> entries =
-        TransferredRequests.any(record)
+        TransferredRequests.any(record) || AuditedRequests.any(record)
             ? requestEntries(settings.partition(), record)
             : requestKeys.entries(record.getOffset(), record.getStamp());
     try {
@@ -298,6 +300,9 @@ public final class PartitionState {
   public static List<RequestEntry> requestEntries(int partition, Record record) {
     List<RequestEntry> own =
         RequestKeys.of(partition, record).entries(record.getOffset(), record.getStamp());
+    if (AuditedRequests.any(record)) {
+      return AuditedRequests.entries(own, record);
+    }
     return TransferredRequests.any(record) ? TransferredRequests.entries(own, record) : own;
   }
 
@@ -353,7 +358,9 @@ public final class PartitionState {
 
   private boolean takes(Operation.KindCase kind) {
     return switch (kind) {
-      case UPSERT, PATCH, DELETE, OPEN_SHARD, FENCE_COLLECTION -> role != PartitionRole.SYSTEM;
+      case UPSERT, PATCH, DELETE, OPEN_SHARD, FENCE_COLLECTION ->
+          role == PartitionRole.DATA || role == PartitionRole.TRANSACTION;
+      case AUDIT_BATCH -> role == PartitionRole.AUDIT;
       case SEAL_SHARD, REMEMBER_REQUESTS -> role == PartitionRole.DATA;
       case TRANSACTION_OUTCOME -> role == PartitionRole.TRANSACTION;
       case CREATE_COLLECTION,
@@ -369,6 +376,7 @@ public final class PartitionState {
           PUT_CREDENTIAL,
           REVOKE_CREDENTIAL,
           EXPECT_ACCESS,
+          BEGIN_AUDIT,
           PLACE_REPLICAS,
           BEGIN_CONTROL,
           SET_NODE_LEAVING,

@@ -344,7 +344,7 @@ public final class JournalServer implements JournalApi, AutoCloseable {
             : Math.clamp(request.getLimit(), 1, TRACE_LIMIT_MAX);
     Collection<Partition> searched =
         request.getPartitionsCount() == 0
-            ? partitions.all()
+            ? partitions.ofWrites()
             : request.getPartitionsList().stream().map(partitions::get).toList();
     List<TracedRecord> found =
         searched.stream()
@@ -362,7 +362,7 @@ public final class JournalServer implements JournalApi, AutoCloseable {
   @Override
   public FindReuseResponse findReuse(FindReuseRequest request) {
     boolean reused =
-        partitions.all().stream()
+        partitions.ofWrites().stream()
             .anyMatch(p ->
                 p.log()
                     .isReused(
@@ -420,8 +420,8 @@ public final class JournalServer implements JournalApi, AutoCloseable {
   }
 
   /**
-   * Removes the oldest segments of a DATA partition or of TRANSACTION, never what the dedup window
-   * covers. SYSTEM is kept: it is small, and catalogs are made from its first record on.
+   * Removes the oldest segments of a partition, never what the dedup window covers. SYSTEM is kept:
+   * it is small, and catalogs are made from its first record on.
    *
    * @param belowOffset records before it are not needed any more
    * @param belowStamp records from this stamp on are kept

@@ -2,6 +2,7 @@ package io.vecraft.journal.log.server;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.log.raft.RaftMember;
 import java.util.Collection;
@@ -58,6 +59,11 @@ final class PartitionRegistry {
     return Collections.unmodifiableCollection(partitions.values());
   }
 
+  /** Those with the writes of clients: all but AUDIT. */
+  List<Partition> ofWrites() {
+    return all().stream().filter(partition -> partition.number() != Partitions.AUDIT).toList();
+  }
+
   Set<Integer> numbers() {
     return Set.copyOf(partitions.keySet());
   }
@@ -78,6 +84,11 @@ final class PartitionRegistry {
     if (partition == null && logs instanceof RaftLogs && Partitions.isNumber(number)) {
       throw notHere(number);
     }
+    if (partition == null
+        && number == Partitions.AUDIT
+        && get(Partitions.SYSTEM).log().featureLevel() >= FeatureLevels.ACCESS) {
+      return createAudit();
+    }
     if (partition == null) {
       throw new VecraftException(
           ErrorCode.INVALID_ARGUMENT,
@@ -86,6 +97,16 @@ final class PartitionRegistry {
           "partition");
     }
     return partition;
+  }
+
+  /** A journal with one replica has no members to agree on, so the first use creates it. */
+  private Partition createAudit() {
+    whileOpen(() -> {
+      if (!partitions.containsKey(Partitions.AUDIT)) {
+        put(opener.partition(Partitions.AUDIT, identity, logs));
+      }
+    });
+    return get(Partitions.AUDIT);
   }
 
   static VecraftException notHere(int partition) {
@@ -147,12 +168,16 @@ final class PartitionRegistry {
     if (!(logs instanceof RaftLogs replicated)) {
       throw new VecraftException(ErrorCode.INVALID_ARGUMENT, "this journal has one replica");
     }
+    whileOpen(() -> change.accept(replicated));
+  }
+
+  private void whileOpen(Runnable change) {
     changing.lock();
     try {
       if (closed) {
         throw new VecraftException(ErrorCode.UNAVAILABLE, "the journal is closed");
       }
-      change.accept(replicated);
+      change.run();
     } finally {
       changing.unlock();
     }

@@ -24,7 +24,10 @@ final class Tracer {
     var found = new ArrayList<TracedRecord>();
     if (!request.getRequestId().isEmpty()) {
       for (long offset : partition.store().findRequest(request.getRequestId())) {
-        offer(partition, partition.store().read(offset, 1, 1).getFirst(), matches, found, limit);
+        Record record = partition.store().read(offset, 1, 1).getFirst();
+        if (!offer(partition, record, matches, found, limit)) {
+          break;
+        }
       }
       return found;
     }

@@ -1,0 +1,89 @@
+package io.vecraft.program.cli.bench;
+
+import io.vecraft.bench.AccessBench;
+import io.vecraft.program.cli.output.ExitCodes;
+import io.vecraft.program.failure.UsageException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Measures what credentials and the audit log cost. */
+@Command(
+    name = "access",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    description =
+        "Measure the processor time of a search without a key, with a key, with a token and with"
+            + " auditing of reads, on one server.")
+final class BenchAccessCommand implements Callable<Integer> {
+  @Spec CommandSpec spec = CommandSpec.create();
+
+  @Option(
+      names = "--vectors",
+      defaultValue = "50000",
+      paramLabel = "N",
+      description = "100 to 200,000. Default: ${DEFAULT-VALUE}.")
+  int vectors = 50_000;
+
+  @Option(
+      names = "--dimension",
+      defaultValue = "384",
+      paramLabel = "N",
+      description = "2 to 1,024. Default: ${DEFAULT-VALUE}.")
+  int dimension = 384;
+
+  @Option(
+      names = "--searches",
+      defaultValue = "10000",
+      paramLabel = "N",
+      description = "Of each case in each round, at least 1,000. Default: ${DEFAULT-VALUE}.")
+  int searches = 10_000;
+
+  @Option(
+      names = "--rounds",
+      defaultValue = "12",
+      paramLabel = "N",
+      description = "Half as many warm the server up before them. Default: ${DEFAULT-VALUE}.")
+  int rounds = 12;
+
+  @Option(
+      names = "--seed",
+      defaultValue = "1",
+      paramLabel = "N",
+      description = "Of the vectors and the order of cases. Default: ${DEFAULT-VALUE}.")
+  long seed = 1;
+
+  @Option(names = "--json", paramLabel = "FILE", description = "Write all figures to a file.")
+  Optional<Path> json = Optional.empty();
+
+  @Option(
+      names = "--work",
+      paramLabel = "DIR",
+      description = "Where to write meanwhile. Default: .vecraft/bench.")
+  Optional<Path> work = Optional.empty();
+
+  @Override
+  public Integer call() throws Exception {
+    require("--vectors", vectors, 100, 200_000);
+    require("--dimension", dimension, 2, 1_024);
+    require("--searches", searches, 1_000, 10_000_000);
+    require("--rounds", rounds, 1, 1_000);
+    var report =
+        AccessBench.run(
+            new AccessBench.Plan(vectors, dimension, searches, rounds, seed),
+            work.orElseGet(BenchCommand::usualWork),
+            BenchCommand.screen(spec));
+    BenchCommand.save(report, json);
+    return ExitCodes.OK;
+  }
+
+  private static void require(String option, int value, int least, int most) {
+    if (value < least || value > most) {
+      throw new UsageException("%s %d is not in %d..%d".formatted(option, value, least, most));
+    }
+  }
+}

@@ -1,0 +1,7 @@
+package io.vecraft.edge;
+
+import io.vecraft.coordinator.write.AuditPartition;
+import io.vecraft.edge.audit.AuditSettings;
+
+/** The audit log that the edge writes to, and what it records there. */
+public record AuditParts(AuditPartition partition, AuditSettings settings) {}

@@ -1,0 +1,141 @@
+package io.vecraft.edge.audit;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.edge.json.JsonOut;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/** Which events are wanted: those that meet all conditions. Immutable. */
+public final class AuditQuery {
+  private static final String RECORD = "record";
+  private static final String REQUEST_ID = "request_id";
+
+  /** What can be asked for: fields of an event, and the id of one of its results. */
+  public static final List<String> CONDITIONS =
+      List.of("kind", "principal", "credential", "collection", "tenant", RECORD, REQUEST_ID);
+
+  /** The log is searched up to so long after the end of a range, for events that were delayed. */
+  static final Duration LATE = Duration.ofDays(1);
+
+  /** RFC 3339 has no later year. */
+  private static final long MILLIS_MAX = 253_402_300_799_999L;
+
+  /** Separate, so that the start of a server does not load the mapper. */
+  private static final class Mapper {
+    static final ObjectMapper JSON = new ObjectMapper();
+  }
+
+  private final Map<String, String> conditions;
+  private final OptionalLong from;
+  private final OptionalLong to;
+  private final String fromText;
+  private final String toText;
+
+  /** Texts that a matching line contains, so that most lines and batches are never parsed. */
+  private final List<String> needles = new ArrayList<>();
+
+  /**
+   * A query.
+   *
+   * @param conditions by the names of {@link #CONDITIONS}
+   * @param from the first millisecond that is wanted
+   * @param to the last one
+   */
+  public AuditQuery(Map<String, String> conditions, OptionalLong from, OptionalLong to) {
+    this.conditions = new TreeMap<>(conditions);
+    this.from = from;
+    this.to = to;
+    this.fromText = AuditChain.time(from.orElse(0));
+    this.toText = AuditChain.time(to.orElse(MILLIS_MAX));
+    conditions.forEach((name, value) -> {
+      JsonOut field = new JsonOut().object().text(name.equals(RECORD) ? "id" : name, value);
+      byte[] object = AuditChain.ascii(field.endObject().bytes());
+      needles.add(new String(object, 1, object.length - 2, StandardCharsets.US_ASCII));
+    });
+  }
+
+  /** The reads of one request. */
+  public static AuditQuery ofReads(String requestId) {
+    return new AuditQuery(
+        Map.of(REQUEST_ID, requestId, "kind", AuditKind.READ.text()),
+        OptionalLong.empty(),
+        OptionalLong.empty());
+  }
+
+  /** The event of a line. */
+  public static JsonNode parse(String line) {
+    try {
+      return Mapper.JSON.readTree(line);
+    } catch (JsonProcessingException e) {
+      throw new VecraftException(
+          ErrorCode.DATA_DAMAGED, "an audit event is not valid JSON: run `vecraft audit verify`");
+    }
+  }
+
+  Optional<String> requestId() {
+    return Optional.ofNullable(conditions.get(REQUEST_ID));
+  }
+
+  OptionalLong from() {
+    return from;
+  }
+
+  OptionalLong to() {
+    return to;
+  }
+
+  /** Whether it leaves out events within its range of time. */
+  boolean isFiltered() {
+    return !conditions.isEmpty();
+  }
+
+  /** False if none of these lines matches. */
+  boolean mayMatch(String lines) {
+    return needles.stream().allMatch(lines::contains);
+  }
+
+  boolean matches(String line) {
+    if (!mayMatch(line) || ((from.isPresent() || to.isPresent()) && !isInRange(line))) {
+      return false;
+    }
+    if (conditions.isEmpty()) {
+      return true;
+    }
+    JsonNode event = parse(line);
+    return conditions.entrySet().stream().allMatch(c -> holds(event, c.getKey(), c.getValue()));
+  }
+
+  private boolean isInRange(String line) {
+    int start = Math.min(line.length(), AuditChain.BEFORE_TIME.length());
+    String time = line.substring(start, Math.min(line.length(), start + fromText.length()));
+    return time.compareTo(fromText) >= 0 && time.compareTo(toText) <= 0;
+  }
+
+  private static boolean holds(JsonNode event, String name, String value) {
+    return name.equals(RECORD)
+        ? event.path("results").valueStream().anyMatch(r -> value.equals(r.path("id").textValue()))
+        : value.equals(event.path(name).textValue());
+  }
+
+  /** Writes the conditions into an open object, and ends it. */
+  public void describe(JsonOut out) {
+    conditions.forEach(out::text);
+    describeRange(out);
+    out.endObject();
+  }
+
+  void describeRange(JsonOut out) {
+    from.ifPresent(unused -> out.text("from", fromText));
+    to.ifPresent(unused -> out.text("to", toText));
+  }
+}

@@ -1,0 +1,111 @@
+package io.vecraft.edge.rest;
+
+import static com.linecorp.armeria.common.HttpMethod.GET;
+
+import com.linecorp.armeria.common.HttpHeaderNames;
+import com.linecorp.armeria.common.HttpResponse;
+import io.vecraft.common.Deadline;
+import io.vecraft.edge.audit.AuditQuery;
+import io.vecraft.edge.audit.AuditScan;
+import io.vecraft.edge.auth.Endpoint;
+import io.vecraft.edge.call.AuditService;
+import io.vecraft.edge.call.CallFactory;
+import io.vecraft.edge.call.Checks;
+import io.vecraft.edge.call.HeaderNames;
+import io.vecraft.edge.json.JsonOut;
+import io.vecraft.edge.limits.Limit;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The audit log: pages, exports and tails. */
+final class AuditRoutes {
+  private final AuditService audit;
+  private final TailStream streams;
+  private final Checks checks;
+
+  AuditRoutes(AuditService audit, TailStream streams, Checks checks) {
+    this.audit = audit;
+    this.streams = streams;
+    this.checks = checks;
+  }
+
+  List<Route> routes() {
+    return List.of(
+        route("/v1/audit", Endpoint.QUERY_AUDIT, this::query, "from", "to", "limit", "cursor"),
+        route("/v1/audit/tail", Endpoint.TAIL_AUDIT, this::tail, "from", "cursor"));
+  }
+
+  private static Route route(
+      String path, Endpoint endpoint, Route.Handler.Streaming handler, String... more) {
+    List<String> query = Stream.concat(AuditQuery.CONDITIONS.stream(), Stream.of(more)).toList();
+    return new Route(GET, path, endpoint, query, handler);
+  }
+
+  private HttpResponse query(Exchange x) {
+    String accepted = String.join(",", x.headers().getAll(HttpHeaderNames.ACCEPT));
+    if (accepted.toLowerCase(Locale.ROOT).contains(TailStream.Form.LINES.type().toString())) {
+      return export(x);
+    }
+    int limit =
+        x.queryNumber("limit")
+            .map(n -> checks.positive(Limit.PAGE, n, "limit"))
+            .orElse(Checks.DEFAULT_LIMIT);
+    AuditService.Page page = audit.page(x.call(), x::queryText, limit);
+    JsonOut out = events(new JsonOut(8_192).object(), "events", page.events()).name("cursor");
+    page.cursor().ifPresentOrElse(out::text, out::nothing);
+    return Answer.json(200, out.endObject())
+        .header(HeaderNames.REQUEST_ID, x.call().requestId())
+        .response();
+  }
+
+  /** Adds an array of events as they are stored. */
+  static JsonOut events(JsonOut out, String name, List<String> events) {
+    out.array(name);
+    events.forEach(event -> out.raw(event.getBytes(StandardCharsets.UTF_8)));
+    return out.endArray();
+  }
+
+  private HttpResponse export(Exchange x) {
+    if (x.queryText("limit").isPresent()) {
+      throw Checks.invalid("an export has all events; a page has a limit", "limit");
+    }
+    var source = new Source(audit.export(x.call(), x::queryText), event -> event.line() + "\n");
+    return streams.open(TailStream.Form.LINES, source, x.call().requestId(), Optional.empty());
+  }
+
+  private HttpResponse tail(Exchange x) {
+    Optional<String> last =
+        Optional.ofNullable(CallFactory.value(x.headers(), HeaderNames.LAST_EVENT_ID));
+    AuditService.Lines lines =
+        audit.tail(
+            x.call(), name -> name.equals("cursor") && last.isPresent() ? last : x.queryText(name));
+    var source =
+        new Source(
+            lines,
+            event -> "id: " + event.cursor() + "\nevent: audit\ndata: " + event.line() + "\n\n");
+    return streams.open(TailStream.Form.EVENTS, source, x.call().requestId(), TailStream.end(x));
+  }
+
+  private record Source(AuditService.Lines lines, Function<AuditScan.Event, String> text)
+      implements TailStream.Source {
+    @Override
+    public String next(Deadline deadline) {
+      return lines.next().stream().map(text).collect(Collectors.joining());
+    }
+
+    @Override
+    public boolean isDone() {
+      return lines.isDone();
+    }
+
+    @Override
+    public void close() {
+      lines.close();
+    }
+  }
+}

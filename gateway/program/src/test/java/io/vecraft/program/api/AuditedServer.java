@@ -1,0 +1,124 @@
+package io.vecraft.program.api;
+
+import static io.vecraft.program.api.ErrorAnswers.json;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.vecraft.edge.audit.AuditVerifier;
+import io.vecraft.program.standalone.Standalone;
+import io.vecraft.program.standalone.StandaloneConfig;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** A server that requires keys, and the calls that tests of its audit log share. */
+final class AuditedServer implements AutoCloseable {
+  final Standalone server;
+  final RawHttp http;
+  final String adminKey;
+
+  AuditedServer(Path data, UnaryOperator<StandaloneConfig.Builder> settings) {
+    server =
+        Standalone.start(
+            settings
+                .apply(
+                    StandaloneConfig.builder(data).port(0).requireKeys(true).warmUp(Duration.ZERO))
+                .build());
+    http = new RawHttp(server.port());
+    try {
+      adminKey = Files.readString(data.resolve("admin.key")).strip();
+    } catch (IOException e) {
+      server.close();
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  String endpoint() {
+    return "http://127.0.0.1:" + server.port();
+  }
+
+  RawHttp.Response send(String key, String method, String path, String body, String... headers) {
+    return http.send(
+        method,
+        path,
+        body,
+        Stream.concat(Stream.of("Authorization: Bearer " + key), Stream.of(headers))
+            .toArray(String[]::new));
+  }
+
+  /** A call with the first key, which must succeed. */
+  JsonNode admin(String method, String path, String body, String... headers) {
+    return ok(send(adminKey, method, path, body, headers));
+  }
+
+  static JsonNode ok(RawHttp.Response response) {
+    assertThat(response.status()).as(response.text()).isIn(200, 201);
+    return json(response);
+  }
+
+  /** A new key, with its {@code id} and its text {@code key}. */
+  JsonNode key(String grant) {
+    return admin("POST", "/v1/keys", "{\"name\":\"test\",\"grants\":[\"%s\"]}".formatted(grant));
+  }
+
+  /** A collection with the records a, b and c, which are ever further from [0,0]. */
+  void create(String name, String more) {
+    admin(
+        "PUT", "/v1/collections/" + name, "{\"dimension\":2,\"metric\":\"l2\"%s}".formatted(more));
+    admin(
+        "POST",
+        "/v1/collections/" + name + "/vectors",
+        """
+        {"vectors":[{"id":"a","vector":[1,0],"metadata":{"n":1}},
+                    {"id":"b","vector":[2,0],"metadata":{"n":2}},
+                    {"id":"c","vector":[3,0],"metadata":{"n":3}}]}
+        """);
+  }
+
+  /** Searches for the nearest two records. */
+  RawHttp.Response search(String key, String collection, String requestId) {
+    return send(
+        key,
+        "POST",
+        "/v1/collections/" + collection + "/search",
+        "{\"vector\":[0,0],\"k\":2}",
+        "X-Request-Id: " + requestId);
+  }
+
+  /** The events of all pages. */
+  List<JsonNode> events(String query) {
+    var events = new ArrayList<JsonNode>();
+    String cursor = "";
+    do {
+      JsonNode page = admin("GET", "/v1/audit?" + query + cursor, "");
+      page.path("events").forEach(events::add);
+      cursor = page.path("cursor").isNull() ? "" : "&cursor=" + page.path("cursor").asText();
+    } while (!cursor.isEmpty());
+    return events;
+  }
+
+  List<String> export() {
+    RawHttp.Response answer =
+        send(adminKey, "GET", "/v1/audit", "", "Accept: application/x-ndjson");
+    assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+    return answer.text().lines().toList();
+  }
+
+  static AuditVerifier.Report verify(List<String> export, List<String> heads) {
+    var verifier = new AuditVerifier();
+    heads.forEach(verifier::expect);
+    export.forEach(verifier::add);
+    return verifier.finish();
+  }
+
+  @Override
+  public void close() {
+    server.close();
+  }
+}
