@@ -21,7 +21,7 @@ TEN_YEARS_S = 10 * 365 * 24 * 3600
 STRONG = {"X-Consistency-Level": "strong"}
 
 # What an answer says about the server and the moment of the call, not about the data.
-VOLATILE = {"closed_stamp", "replicas", "search_info", "session_token", "shard_states"}
+VOLATILE = {"closed_stamp", "last_used", "replicas", "search_info", "session_token", "shard_states"}
 # Scores are sums of float32, whose order the processor's vector width decides.
 SCORE_TOLERANCE = 1e-5
 
@@ -98,6 +98,9 @@ def _about_data(answer: Any) -> Any:
     if not isinstance(answer, dict):
         return answer
     kept = {name: _about_data(value) for name, value in answer.items() if name not in VOLATILE}
+    if kept.get("code") == "permission_denied" and " on collection " in kept["message"]:
+        # A refusal names the missing permission where the releases named a grant. The collection stays.
+        kept["message"] = kept["message"][kept["message"].index(" on collection ") :]
     if "consistency_info" in kept:
         kept["consistency_info"] = {"index_version": kept["consistency_info"]["index_version"]}
     return kept

@@ -84,6 +84,7 @@ class OldData:
         replayed = self._start("killed", YEAR_MS)
         _compare("out of the journal alone", replayed, now)
         _fail("text search by a change", gains_text_search(replayed))
+        _fail("a key that is rotated", _rotated(replayed, self._made["calls"]))
         replayed.stop()
 
     def _restore(self, snapshot: str, before: Iterable[Answered]) -> None:
@@ -103,6 +104,22 @@ class OldData:
         clock.write_text(str(self._made["millis"] + later_ms - time.time_ns() // 1_000_000))
         options = ["--max-time-travel-window-s", str(TEN_YEARS_S), "--clock-offset-file", str(clock)]
         return Server(self._program, self._work / name, *options, *more)
+
+
+def _rotated(server: Server, calls: Iterable[Answered]) -> list[str]:
+    """A key of the release keeps its grants through a rotation, with both secrets until the overlap ends."""
+    old = next(call["headers"]["X-Api-Key"] for call in calls if "X-Api-Key" in call["headers"])
+    rotate = f"/v1/keys/{old[3:19]}/rotate"
+    new = server.done("POST", rotate, {})["key"]
+
+    def statuses(key: str) -> list[int]:
+        return [server.call("GET", f"/v1/collections/{name}", None, {"X-Api-Key": key})[0] for name in ("books", "notes")]
+
+    found = [statuses(old), statuses(new)]
+    server.done("POST", rotate, {"overlap_s": 0})
+    found.append(statuses(old))
+    expected = [[200, 403], [200, 403], [401, 401]]
+    return [] if found == expected else [f"statuses {found}, not {expected}"]
 
 
 def _compare(what: str, server: Server, before: Iterable[Answered]) -> None:

@@ -127,6 +127,7 @@ final class SlimJars {
         if (UNUSED.stream().anyMatch(name::startsWith)
             || REST_OF_DJL.matcher(name).matches()
             || unused.contains(name)
+            || UnusedClasses.isOmitted(jar.toString(), name)
             || (NATIVE.matcher(name).matches() && names(name, foreign))
             || isReplaced(name, newest)) {
           continue;
@@ -165,7 +166,8 @@ final class SlimJars {
         && Boolean.parseBoolean(jar.getManifest().getMainAttributes().getValue(Attributes.Name.MULTI_RELEASE))) {
       for (ZipEntry entry : Collections.list(jar.entries())) {
         Matcher versioned = VERSIONED.matcher(entry.getName());
-        if (versioned.matches() && Integer.parseInt(versioned.group(1)) <= Runtime.version().feature()) {
+        if (versioned.matches() && Integer.parseInt(versioned.group(1)) <= Runtime.version().feature()
+            && !UnusedClasses.isOmitted(jar.getName(), entry.getName())) {
           newest.merge(versioned.group(2), Integer.parseInt(versioned.group(1)), Math::max);
         }
       }

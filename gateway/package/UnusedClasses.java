@@ -34,7 +34,8 @@ final class UnusedClasses {
           "org/apache/commons/",
           "org/apache/ratis/thirdparty/com/",
           "org/apache/ratis/thirdparty/io/grpc/",
-          "org/apache/ratis/thirdparty/io/netty/handler/");
+          "org/apache/ratis/thirdparty/io/netty/handler/",
+          "org/bouncycastle/");
 
   /** Protobuf computes names, and programs that use the gRPC API are compiled against it. */
   private static final List<String> EXCEPTIONS =
@@ -50,6 +51,16 @@ final class UnusedClasses {
 
   private UnusedClasses() {}
 
+  /**
+   * Whether an entry is one that would keep all of Bouncy Castle, of which only Argon2 is used: its provider, its
+   * variants for later versions of Java, and its signature, which a changed jar would break.
+   */
+  static boolean isOmitted(String jar, String entry) {
+    return Path.of(jar).getFileName().toString().startsWith("bcprov-")
+        && entry.startsWith("META-INF/")
+        && !entry.startsWith("META-INF/LICENSE");
+  }
+
   /** Returns the names of their files in the jars. */
   static Set<String> of(Collection<Path> jars) throws IOException {
     UnusedClasses classes = new UnusedClasses();
@@ -58,6 +69,9 @@ final class UnusedClasses {
       try (JarFile jar = new JarFile(path.toFile())) {
         for (ZipEntry entry : Collections.list(jar.entries())) {
           String name = entry.getName();
+          if (isOmitted(path.toString(), name)) {
+            continue;
+          }
           if (name.endsWith(SUFFIX)) {
             classes.add(name, jar.getInputStream(entry).readAllBytes());
           } else if (name.startsWith("META-INF/services/")) {

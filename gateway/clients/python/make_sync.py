@@ -1,5 +1,5 @@
-"""Makes src/vecraft_client/_sync.py out of _async.py, and brings the version of the checkout into
-__init__.py; --check only says if both are up to date."""
+"""Makes _sync.py and _access.py of src/vecraft_client out of their asynchronous files, and brings
+the version of the checkout into __init__.py; --check only says if all are up to date."""
 
 import pathlib
 import re
@@ -7,6 +7,7 @@ import sys
 
 SOURCE = pathlib.Path(__file__).parent / "src/vecraft_client/_async.py"
 TARGET = SOURCE.with_name("_sync.py")
+ACCESS = SOURCE.with_name("_async_access.py")
 PACKAGE = SOURCE.with_name("__init__.py")
 
 REPLACEMENTS = [
@@ -54,6 +55,8 @@ def versioned(source: str) -> str:
 
 if __name__ == "__main__":
     made = {TARGET: synchronous(SOURCE.read_text()), PACKAGE: versioned(PACKAGE.read_text())}
+    calls = synchronous(ACCESS.read_text()).replace("of _async.py", f"of {ACCESS.name}", 1)
+    made[ACCESS.with_name("_access.py")] = calls.replace('"""\n', '"""\n\n# fmt: off\n', 1)
     for file, text in made.items():
         if file.read_text() != text:
             if "--check" in sys.argv:

@@ -112,7 +112,7 @@ def bodies_sent() -> dict[str, list[Any]]:
     """By the name of their schema; a header counts as the field of its name."""
     server = Server(failed(400, "invalid_argument"))
     client = server.client()
-    for name in (name for name in vars(Operations) if not name.startswith("_")):
+    for name in (name for name in dir(Operations) if not name.startswith("_")):
         for given in arguments(call := getattr(client, name)):
             with contextlib.suppress(InvalidArgumentError):
                 list(call(**given))

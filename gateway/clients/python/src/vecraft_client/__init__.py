@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 from ._many import SearchManyResponse
 from ._sync import Session, VecraftClient
 from ._upload import RejectedRow, UploadResult, upload
+from .access import AccessChange, AccessToken, Identity, Role
 from .audit import AuditEvent
 from .errors import (
     AuthenticationError,
@@ -70,6 +71,8 @@ else:
 
 
 __all__ = [
+    "AccessChange",
+    "AccessToken",
     "Analysis",
     "ApiKey",
     "AsyncSession",
@@ -87,6 +90,7 @@ __all__ = [
     "DeleteResult",
     "Facet",
     "FacetValue",
+    "Identity",
     "InvalidArgumentError",
     "ItemResult",
     "NotFoundError",
@@ -101,6 +105,7 @@ __all__ = [
     "ResponseTimeoutError",
     "ResponseWarning",
     "RetryPolicy",
+    "Role",
     "SearchInfo",
     "SearchManyResponse",
     "SearchResponse",

@@ -10,6 +10,7 @@ from types import TracebackType
 from typing import Any, TypeVar, overload
 
 from . import _batches, _call, _calls, _trees, _values, _writes, audit, models
+from ._async_access import AsyncAccessOperations
 from ._async_connections import AsyncConnections
 from ._bearer import BearerSource, credential_of
 from ._call import Call
@@ -40,14 +41,11 @@ from .retries import Pauses, RetryPolicy, passing
 T = TypeVar("T")
 
 
-class AsyncOperations:
+class AsyncOperations(AsyncAccessOperations):
     """Everything that a client and a session can do."""
 
     #: Whether vectors are sent as bytes. A transport of the caller may read them, and gets numbers.
     _packs_vectors = True
-
-    async def _run(self, call: Call[T]) -> T:
-        raise NotImplementedError
 
     # --- search ---
 
@@ -551,21 +549,6 @@ class AsyncOperations:
     async def delete_snapshot(self, name: str) -> None:
         """Deletes a snapshot; its moment can be restored until it leaves the archive's window."""
         return await self._run(_calls.delete_snapshot(name))
-
-    async def create_key(self, name: str, grants: Iterable[str] | str) -> models.ApiKey:
-        """Creates an API key; only this result has its ``secret``.
-
-        A grant is ``read``, ``write`` or ``admin``, alone or followed by ``:COLLECTION``.
-        """
-        return await self._run(_calls.create_key(name, grants))
-
-    async def list_keys(self) -> list[models.ApiKey]:
-        """The API keys, without their secrets."""
-        return await self._run(_calls.list_keys())
-
-    async def revoke_key(self, id: str) -> None:
-        """Revokes an API key."""
-        return await self._run(_calls.revoke_key(id))
 
     async def archive(self) -> Json:
         """What can be restored from the archive, and what is wrong with it."""

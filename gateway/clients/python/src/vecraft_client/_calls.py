@@ -493,27 +493,6 @@ def delete_snapshot(name: str) -> Call[None]:
     return Call("DELETE", path, lambda a: None, writes=True)
 
 
-def create_key(name: str, grants: Iterable[str] | str) -> Call[models.ApiKey]:
-    body = {"name": _values.text_of(name, "name"), "grants": _values.texts(grants, "grants")}
-    return Call(
-        "POST",
-        "/v1/keys",
-        lambda a: models.ApiKey.from_json(a.body),
-        body=_values.encode(body),
-        writes=True,
-    )
-
-
-def list_keys() -> Call[list[models.ApiKey]]:
-    return Call("GET", "/v1/keys", lambda a: [models.ApiKey.from_json(k) for k in a.body["keys"]])
-
-
-def revoke_key(id: str) -> Call[None]:
-    # With its dots encoded, no id can lead to another path.
-    name = quote(_values.text_of(id, "id"), safe="").replace(".", "%2E")
-    return Call("DELETE", f"/v1/keys/{name}", lambda a: None, writes=True)
-
-
 def archive() -> Call[Json]:
     return Call("GET", "/v1/archive", lambda a: a.body)
 

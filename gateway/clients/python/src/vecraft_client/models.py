@@ -585,16 +585,28 @@ class Snapshot:
 
 @dataclass(frozen=True)
 class ApiKey:
-    """An API key. ``secret`` is what clients send; only the call that creates the key has it."""
+    """An API key. ``secret`` is what clients send; only a creation or rotation returns it.
+
+    Times are RFC 3339 text. Only a list has ``last_used``, the beginning of that hour.
+    """
 
     id: str
     name: str
     grants: list[str]
     secret: str | None = field(default=None, repr=False)
+    owner: str | None = None
+    created: str | None = None
+    expires: str | None = None
+    rotated: str | None = None
+    previous_expires: str | None = None
+    last_used: str | None = field(default=None, compare=False)
 
     @classmethod
     def from_json(cls, body: Json) -> ApiKey:
-        return cls(body["id"], body["name"], list(body["grants"]), body.get("key"))
+        more = ("owner", "created", "expires", "rotated", "previous_expires", "last_used")
+        return cls(
+            body["id"], body["name"], list(body["grants"]), body.get("key"), *map(body.get, more)
+        )
 
 
 def moment(value: Moment) -> str:

@@ -10,9 +10,11 @@ import io.vecraft.edge.embedding.EmbeddingProviders;
 import io.vecraft.edge.metrics.Metrics;
 import io.vecraft.journal.api.ArchiveApi;
 import io.vecraft.journal.catalog.CatalogSource;
+import io.vecraft.journal.catalog.store.MetaStore;
 import io.vecraft.journal.clock.StampClock;
 import io.vecraft.storage.read.StorageNodeView;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -34,6 +36,7 @@ import java.util.function.Supplier;
  * @param metrics of the process
  * @param tracing spans of requests
  * @param audit the audit log
+ * @param store keeps sessions, tokens and the last uses of keys
  */
 public record GatewayParts(
     QueryProcessor query,
@@ -51,4 +54,5 @@ public record GatewayParts(
     List<Health.Check> readiness,
     Metrics metrics,
     Tracing tracing,
-    AuditParts audit) {}
+    AuditParts audit,
+    Optional<MetaStore> store) {}

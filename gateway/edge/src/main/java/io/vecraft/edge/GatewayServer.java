@@ -9,8 +9,10 @@ import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.opentelemetry.context.Context;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.edge.audit.AuditWriter;
-import io.vecraft.edge.auth.ApiKeys;
+import io.vecraft.edge.auth.Authenticator;
 import io.vecraft.edge.auth.KeyRefresh;
+import io.vecraft.edge.auth.SignedTokens;
+import io.vecraft.edge.call.AccessServices;
 import io.vecraft.edge.call.Archives;
 import io.vecraft.edge.call.AuditRecorder;
 import io.vecraft.edge.call.AuditService;
@@ -41,6 +43,7 @@ import io.vecraft.edge.rest.RestErrors;
 import io.vecraft.edge.rest.RestInterface;
 import io.vecraft.edge.rest.RestService;
 import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.journal.clock.Stamp;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -55,6 +58,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,16 +81,18 @@ public final class GatewayServer implements AutoCloseable {
   private final long drainMs;
   private final InFlight inFlight;
   private final AuditWriter audit;
+  private final Authenticator authenticator;
 
   private GatewayServer(
       Server server,
       ExecutorService blocking,
       AtomicBoolean closing,
       long drainMs,
-      InFlight inFlight,
+      Services services,
       AuditWriter audit) {
     this.audit = audit;
-    this.inFlight = inFlight;
+    this.inFlight = services.traffic().inFlight();
+    this.authenticator = services.access().authenticator();
     this.server = server;
     this.blocking = blocking;
     this.closing = closing;
@@ -119,7 +125,7 @@ public final class GatewayServer implements AutoCloseable {
 
   private static GatewayServer start(GatewayConfig config, GatewayParts parts, boolean logged) {
     var closing = new AtomicBoolean();
-    var keys = new ApiKeys(parts.catalogs()::current, config.adminKey(), config.requireKeys());
+    Authenticator keys = authenticator(config, parts);
     var writer =
         new AuditWriter(
             parts.audit().partition(),
@@ -130,7 +136,7 @@ public final class GatewayServer implements AutoCloseable {
     writer.register(parts.metrics());
     Services services = services(config, parts, keys, writer, closing, logged);
     ExecutorService blocking = Context.taskWrapping(Executors.newVirtualThreadPerTaskExecutor());
-    var newKeys = new NewKeys(keys, new KeyRefresh(parts.catalogs(), blocking));
+    var newKeys = new NewKeys(keys, new KeyRefresh(parts.catalogs(), blocking), blocking);
     RestService rest = RestInterface.build(services, blocking, closing::get);
     var errors = new RestErrors(services.calls(), rest);
     ServerBuilder builder = Server.builder();
@@ -183,10 +189,25 @@ public final class GatewayServer implements AutoCloseable {
       builder.decorator(guard);
     }
     Server server = builder.build();
-    open(server, config);
+    try {
+      open(server, config);
+    } catch (RuntimeException e) {
+      keys.close();
+      throw e;
+    }
     writer.start();
-    return new GatewayServer(
-        server, blocking, closing, config.drainMs(), services.traffic().inFlight(), writer);
+    return new GatewayServer(server, blocking, closing, config.drainMs(), services, writer);
+  }
+
+  private static Authenticator authenticator(GatewayConfig config, GatewayParts parts) {
+    // The quorum clock stands still while nothing is written, and never goes back.
+    LongSupplier nowMs =
+        () -> Math.max(System.currentTimeMillis(), Stamp.millis(parts.clock().latest()));
+    return new Authenticator(
+        parts.catalogs()::current,
+        config.adminKey(),
+        config.requireKeys(),
+        new Authenticator.Sources(parts.store(), SignedTokens.NONE, nowMs));
   }
 
   private static void open(Server server, GatewayConfig config) {
@@ -221,7 +242,7 @@ public final class GatewayServer implements AutoCloseable {
   private static Services services(
       GatewayConfig config,
       GatewayParts parts,
-      ApiKeys keys,
+      Authenticator keys,
       AuditWriter writer,
       AtomicBoolean closing,
       boolean logged) {
@@ -262,7 +283,8 @@ public final class GatewayServer implements AutoCloseable {
         new Health(readiness),
         parts.metrics(),
         catalog,
-        new AuditService(parts.audit().partition(), writer, calls, catalog, inFlight));
+        new AuditService(parts.audit().partition(), writer, calls, catalog, inFlight),
+        AccessServices.of(parts.collections(), parts.catalogs(), keys, audit));
   }
 
   private static Map<String, Double> values(Limits limits) {
@@ -307,5 +329,6 @@ public final class GatewayServer implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
     audit.close();
+    authenticator.close();
   }
 }

@@ -6,25 +6,36 @@ import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.server.DecoratingHttpServiceFunction;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import io.vecraft.edge.auth.ApiKeys;
+import io.vecraft.edge.auth.Authenticator;
 import io.vecraft.edge.auth.KeyRefresh;
 import io.vecraft.edge.call.CallFactory;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
-/** Lets a call with a key that is unknown here wait until the catalog is up to date. */
+/** Lets a call with a key or token that is unknown here wait until this process is up to date. */
 final class NewKeys implements DecoratingHttpServiceFunction {
-  private final ApiKeys keys;
+  private final Authenticator keys;
   private final KeyRefresh refresh;
+  private final Executor blocking;
 
-  NewKeys(ApiKeys keys, KeyRefresh refresh) {
+  NewKeys(Authenticator keys, KeyRefresh refresh, Executor blocking) {
     this.keys = keys;
     this.refresh = refresh;
+    this.blocking = blocking;
   }
 
   /** Whether a call with these headers has to wait. */
   boolean waits(RequestHeaders headers) {
     Optional<String> key = CallFactory.keyOf(headers);
-    return key.isPresent() && keys.isUnknown(key.get());
+    return key.isPresent() && (keys.needsLookup(key.get()) || keys.needsCatalog(key.get()));
+  }
+
+  private CompletableFuture<Void> catchUp(String key) {
+    return CompletableFuture.runAsync(() -> keys.lookUp(key), blocking)
+        .exceptionally(failure -> null)
+        .thenCompose(
+            _ -> keys.needsCatalog(key) ? refresh.join() : CompletableFuture.completedFuture(null));
   }
 
   @Override
@@ -34,8 +45,7 @@ final class NewKeys implements DecoratingHttpServiceFunction {
       return next.serve(context, request);
     }
     return HttpResponse.of(
-        refresh
-            .join()
+        catchUp(CallFactory.keyOf(request.headers()).orElseThrow())
             .thenApplyAsync(
                 done -> {
                   try {

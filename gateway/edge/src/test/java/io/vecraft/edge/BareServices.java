@@ -1,7 +1,7 @@
 package io.vecraft.edge;
 
 import io.vecraft.common.rpc.Tracing;
-import io.vecraft.edge.auth.ApiKeys;
+import io.vecraft.edge.auth.Authenticator;
 import io.vecraft.edge.call.CallFactory;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.Health;
@@ -30,7 +30,7 @@ public final class BareServices {
     Catalog catalog =
         Catalog.restore(
             new Partitions(1), 1, 1, List.of(), List.of(), ClusterState.getDefaultInstance());
-    var keys = new ApiKeys(() -> catalog, Optional::empty, false);
+    var keys = new Authenticator(() -> catalog, Optional::empty, false);
     return new Services(
         new CallFactory(limits, keys, new RateLimiter(limits), tokens),
         new Traffic(metrics, new InFlight(limits), new RequestSpans(Tracing.none())),
@@ -47,6 +47,7 @@ public final class BareServices {
         new Health(List.of()),
         metrics,
         () -> catalog,
+        null,
         null);
   }
 }

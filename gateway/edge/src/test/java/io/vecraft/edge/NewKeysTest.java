@@ -11,7 +11,7 @@ import io.vecraft.coordinator.write.CollectionAdmin;
 import io.vecraft.coordinator.write.Lineage;
 import io.vecraft.coordinator.write.WritePath;
 import io.vecraft.edge.audit.AuditSettings;
-import io.vecraft.edge.auth.ApiKeys;
+import io.vecraft.edge.auth.Secret;
 import io.vecraft.edge.embedding.EmbeddingPolicy;
 import io.vecraft.edge.embedding.EmbeddingProviders;
 import io.vecraft.edge.limits.Limits;
@@ -26,10 +26,10 @@ import io.vecraft.proto.api.MetaServiceGrpc.MetaServiceBlockingStub;
 import io.vecraft.proto.journal.ApiKey;
 import io.vecraft.proto.journal.ClusterState;
 import java.lang.reflect.Proxy;
-import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -37,8 +37,8 @@ import org.junit.jupiter.api.Test;
 
 /** A gateway whose catalog lacks a key that was just created at another gateway. */
 class NewKeysTest {
-  private final ApiKeys.NewKey created = key();
-  private final StaleCatalog catalogs = new StaleCatalog(catalog(created.key()));
+  private final Secret created = Secret.newKey();
+  private final StaleCatalog catalogs = new StaleCatalog(catalog(stored(created)));
   private final GatewayServer gateway = start(catalogs);
 
   /** Has no keys until it is refreshed. */
@@ -71,8 +71,8 @@ class NewKeysTest {
 
   @Test
   void aNewKeyWorksAtOnceOverRestAndCostsOneRefresh() {
-    assertThat(listKeys(created.text())).isEqualTo(HttpStatus.OK);
-    assertThat(listKeys(created.text())).isEqualTo(HttpStatus.OK);
+    assertThat(listAliases(created.text())).isEqualTo(HttpStatus.OK);
+    assertThat(listAliases(created.text())).isEqualTo(HttpStatus.OK);
     assertThat(catalogs.refreshes).hasValue(1);
   }
 
@@ -87,21 +87,21 @@ class NewKeysTest {
 
   @Test
   void aKeyThatWasNeverCreatedIsRefusedAfterARefresh() {
-    assertThat(listKeys(key().text())).isEqualTo(HttpStatus.UNAUTHORIZED);
+    assertThat(listAliases(Secret.newKey().text())).isEqualTo(HttpStatus.UNAUTHORIZED);
     assertThat(catalogs.refreshes).hasValue(1);
   }
 
   @Test
   void aMalformedKeyIsRefusedWithoutARefresh() {
-    assertThat(listKeys("vk_wrong")).isEqualTo(HttpStatus.UNAUTHORIZED);
+    assertThat(listAliases("vk_wrong")).isEqualTo(HttpStatus.UNAUTHORIZED);
     assertThat(catalogs.refreshes).hasValue(0);
   }
 
-  private HttpStatus listKeys(String key) {
+  private HttpStatus listAliases(String key) {
     return WebClient.of(uri())
         .blocking()
         .prepare()
-        .get("/v1/keys")
+        .get("/v1/aliases")
         .header("x-api-key", key)
         .execute()
         .status();
@@ -111,8 +111,13 @@ class NewKeysTest {
     return "http://127.0.0.1:" + gateway.port();
   }
 
-  private static ApiKeys.NewKey key() {
-    return ApiKeys.make("new", List.of("admin"), 1, new SecureRandom());
+  private static ApiKey stored(Secret secret) {
+    return ApiKey.newBuilder()
+        .setId(secret.id())
+        .setSha256(secret.sha256())
+        .setName("new")
+        .addGrants("admin")
+        .build();
   }
 
   private static Catalog catalog(ApiKey... keys) {
@@ -128,7 +133,7 @@ class NewKeysTest {
         new GatewayParts(
             unused(QueryProcessor.class),
             unused(WritePath.class),
-            keysOf(catalogs),
+            proxy(CollectionAdmin.class, Map.of("aliases", TreeMap::new)),
             unused(Lineage.class),
             unused(ArchiveApi.class),
             new EmbeddingProviders(EmbeddingPolicy.of(List.of(), Optional.empty(), limits)),
@@ -141,14 +146,11 @@ class NewKeysTest {
             List.of(),
             new Metrics(),
             Tracing.none(),
-            new AuditParts(null, AuditSettings.READ_ONLY)));
+            new AuditParts(null, AuditSettings.READ_ONLY),
+            Optional.empty()));
   }
 
-  private static CollectionAdmin keysOf(CatalogSource catalogs) {
-    return proxy(CollectionAdmin.class, Map.of("keys", () -> catalogs.current().keys()));
-  }
-
-  /** A part that listing keys does not call. */
+  /** A part that these lists do not call. */
   private static <T> T unused(Class<T> type) {
     return proxy(type, Map.of());
   }

@@ -46,7 +46,7 @@ class ArchitectureTest {
     INDEX("index"),
     STORAGE("storage proto.storage", COMMON, CLOCK, CATALOG, CLIENT, INDEX),
     COORDINATOR("coordinator proto.query", COMMON, CLOCK, CATALOG, CLIENT, INDEX, STORAGE),
-    EDGE("edge proto.api", COMMON, CLOCK, CATALOG, CLIENT, INDEX, STORAGE, COORDINATOR),
+    EDGE("edge proto.api proto.edge", COMMON, CLOCK, CATALOG, CLIENT, INDEX, STORAGE, COORDINATOR),
     CONTROL("control", COMMON, CLOCK, CATALOG, CLIENT, STORAGE),
     JAVA_CLIENT("client"),
     BENCH("bench", COMMON, CLOCK, CATALOG, LOG, CLIENT, INDEX, STORAGE, COORDINATOR, EDGE),

@@ -3,12 +3,12 @@ package io.vecraft.coordinator.write;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.proto.journal.AliasAction;
-import io.vecraft.proto.journal.ApiKey;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
-import java.util.Collection;
+import io.vecraft.proto.journal.Operation;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 
@@ -76,11 +76,14 @@ public interface CollectionAdmin {
    */
   Dropped drop(WriteContext context, Optional<String> owner, String name);
 
-  /** Stores a key, given by its hash. Returns the stamp. */
-  long putKey(WriteContext context, ApiKey key);
-
-  /** Revokes a key; {@code not_found} when there is none with that id. Returns the stamp. */
-  long revokeKey(WriteContext context, String keyId);
+  /**
+   * Journals changes of roles, identities and keys as one record.
+   *
+   * @param request the name and the arguments of the call, by which a retry is recognised
+   * @return the stamp, once the catalog here includes it; empty if access was not as an {@code
+   *     ExpectAccess} among the operations says
+   */
+  OptionalLong changeAccess(WriteContext context, List<Operation> operations, List<String> request);
 
   /**
    * Marks a node as leaving the cluster, or takes the mark back. Returns the stamp.
@@ -116,9 +119,6 @@ public interface CollectionAdmin {
    *     io.vecraft.journal.catalog.ShardHomes#require} for a partition that it cannot be in
    */
   long wantShardIn(WriteContext context, String name, int shard, int partition);
-
-  /** The keys that are in force. */
-  Collection<ApiKey> keys();
 
   /** Raises the feature level for the writes of records. */
   LevelGate levels();

@@ -3,24 +3,24 @@ package io.vecraft.coordinator.write;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.proto.journal.AliasAction;
-import io.vecraft.proto.journal.ApiKey;
 import io.vecraft.proto.journal.CollectionDefinition;
-import java.util.Collection;
+import io.vecraft.proto.journal.Operation;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 
 /**
  * The administration of collections, keys and the cluster as SYSTEM records: {@link
- * CollectionWriter}, {@link KeyWriter} and {@link ClusterWriter} behind one interface.
+ * CollectionWriter}, {@link AccessWriter} and {@link ClusterWriter} behind one interface.
  */
 public final class JournalCollectionAdmin implements CollectionAdmin {
   private final CollectionWriter collections;
   private final LevelRaiser levels;
   private final NameSwap names;
   private final AliasWriter aliases;
-  private final KeyWriter keys;
+  private final AccessWriter keys;
   private final ClusterWriter cluster;
 
   public JournalCollectionAdmin(ClusterAccess access, RequestIdGuard guard, NodeLevels nodes) {
@@ -29,7 +29,7 @@ public final class JournalCollectionAdmin implements CollectionAdmin {
     this.collections = new CollectionWriter(access, system, levels);
     this.names = new NameSwap(access, system, collections);
     this.aliases = new AliasWriter(access, system, collections);
-    this.keys = new KeyWriter(access, system);
+    this.keys = new AccessWriter(access, system);
     this.cluster = new ClusterWriter(access, system);
   }
 
@@ -66,13 +66,9 @@ public final class JournalCollectionAdmin implements CollectionAdmin {
   }
 
   @Override
-  public long putKey(WriteContext context, ApiKey key) {
-    return keys.putKey(context, key);
-  }
-
-  @Override
-  public long revokeKey(WriteContext context, String keyId) {
-    return keys.revokeKey(context, keyId);
+  public OptionalLong changeAccess(
+      WriteContext context, List<Operation> operations, List<String> request) {
+    return keys.change(context, operations, request);
   }
 
   @Override
@@ -93,11 +89,6 @@ public final class JournalCollectionAdmin implements CollectionAdmin {
   @Override
   public long wantShardIn(WriteContext context, String name, int shard, int partition) {
     return cluster.wantShardIn(context, name, shard, partition);
-  }
-
-  @Override
-  public Collection<ApiKey> keys() {
-    return keys.keys();
   }
 
   @Override

@@ -2,6 +2,14 @@ package io.vecraft.program.cli;
 
 import io.vecraft.common.TemporaryDirectory;
 import io.vecraft.edge.limits.Limit;
+import io.vecraft.program.cli.access.AccessCommand;
+import io.vecraft.program.cli.access.GroupCommand;
+import io.vecraft.program.cli.access.KeyCommand;
+import io.vecraft.program.cli.access.LoginCommand;
+import io.vecraft.program.cli.access.LogoutCommand;
+import io.vecraft.program.cli.access.RoleCommand;
+import io.vecraft.program.cli.access.TokenCommand;
+import io.vecraft.program.cli.access.UserCommand;
 import io.vecraft.program.cli.archive.ArchiveCommand;
 import io.vecraft.program.cli.archive.SnapshotCommand;
 import io.vecraft.program.cli.arguments.Defaults;
@@ -79,7 +87,14 @@ public final class Vecraft implements Runnable {
           AuditCommand.class,
           SnapshotCommand.class,
           ArchiveCommand.class,
+          LoginCommand.class,
+          LogoutCommand.class,
           KeyCommand.class,
+          TokenCommand.class,
+          UserCommand.class,
+          GroupCommand.class,
+          RoleCommand.class,
+          AccessCommand.class,
           ModelCommand.class,
           NodeCommand.class,
           BenchCommand.class,

@@ -1,5 +1,6 @@
 package io.vecraft.program.parity;
 
+import io.vecraft.client.AccessOperations;
 import io.vecraft.client.Filter;
 import io.vecraft.client.Operations;
 import io.vecraft.client.PageOptions;
@@ -82,6 +83,11 @@ final class JavaCalls {
   }
 
   static void makeAll(VecraftClient client) throws ReflectiveOperationException {
+    for (Method call : AccessOperations.class.getDeclaredMethods()) {
+      if (Modifier.isPublic(call.getModifiers())) {
+        var unused = results(call, client.access());
+      }
+    }
     for (Method call : Operations.class.getDeclaredMethods()) {
       // An upload consists of upserts, and "call" sends whatever it is given.
       if (Modifier.isPublic(call.getModifiers()) && !call.getName().matches("upload|call")) {

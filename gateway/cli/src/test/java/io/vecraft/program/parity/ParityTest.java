@@ -42,15 +42,19 @@ class ParityTest {
 
   /** The bodies whose messages have other names. */
   private static final Map<String, String> MESSAGES =
-      Map.of(
-          "CollectionRequest", "CreateCollectionRequest",
-          "CollectionChange", "AlterCollectionRequest",
-          "DeleteRequest", "DeleteManyRequest",
-          "PatchOneRequest", "PatchRequest",
-          "OperationRequest", "GetOperationRequest",
-          "SwapRequest", "SwapCollectionsRequest",
-          "SnapshotRequest", "CreateSnapshotRequest",
-          "KeyRequest", "CreateKeyRequest");
+      Map.ofEntries(
+          Map.entry("CollectionRequest", "CreateCollectionRequest"),
+          Map.entry("CollectionChange", "AlterCollectionRequest"),
+          Map.entry("DeleteRequest", "DeleteManyRequest"),
+          Map.entry("PatchOneRequest", "PatchRequest"),
+          Map.entry("OperationRequest", "GetOperationRequest"),
+          Map.entry("SwapRequest", "SwapCollectionsRequest"),
+          Map.entry("SnapshotRequest", "CreateSnapshotRequest"),
+          Map.entry("KeyRequest", "CreateKeyRequest"),
+          Map.entry("TokenRequest", "CreateTokenRequest"),
+          Map.entry("RoleRequest", "CustomRole"),
+          Map.entry("IdentityRequest", "PutIdentityRequest"),
+          Map.entry("PasswordRequest", "SetPasswordRequest"));
 
   @Test
   void theJavaClientSendsEveryField() throws Exception {

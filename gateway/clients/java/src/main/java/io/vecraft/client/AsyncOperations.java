@@ -57,7 +57,7 @@ public final class AsyncOperations {
     return new AsyncOperations(connection, session, limits, Thread.currentThread());
   }
 
-  private <T> CompletableFuture<T> send(Supplier<Call<T>> call) {
+  <T> CompletableFuture<T> send(Supplier<Call<T>> call) {
     return later(
         () -> connection.send(call.get(), session, Thread.currentThread().equals(waiting)));
   }
@@ -569,6 +569,11 @@ public final class AsyncOperations {
   /** See {@link Operations#collections}. */
   public CompletableFuture<List<CollectionInfo>> collections() {
     return info("/v1/collections", answer -> answer.list("collections", CollectionInfo::of));
+  }
+
+  /** See {@link Operations#access}. */
+  public AsyncAccessOperations access() {
+    return new AsyncAccessOperations(this);
   }
 
   /** See {@link Operations#createKey}. */

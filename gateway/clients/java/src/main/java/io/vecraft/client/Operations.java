@@ -447,6 +447,11 @@ public abstract class Operations {
     return await(async.collections());
   }
 
+  /** Manages tokens, roles, users and groups, and keys with an expiry, an owner or a rotation. */
+  public AccessOperations access() {
+    return new AccessOperations(async.access());
+  }
+
   /**
    * Creates an API key.
    *

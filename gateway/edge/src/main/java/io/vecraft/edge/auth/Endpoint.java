@@ -1,6 +1,7 @@
 package io.vecraft.edge.auth;
 
 import static io.vecraft.edge.auth.Permission.ACCESS_MANAGE;
+import static io.vecraft.edge.auth.Permission.ACCESS_READ;
 import static io.vecraft.edge.auth.Permission.AUDIT_READ;
 import static io.vecraft.edge.auth.Permission.CLUSTER_MANAGE;
 import static io.vecraft.edge.auth.Permission.CLUSTER_READ;
@@ -11,6 +12,7 @@ import static io.vecraft.edge.auth.Permission.RECORDS_DELETE;
 import static io.vecraft.edge.auth.Permission.RECORDS_HISTORY;
 import static io.vecraft.edge.auth.Permission.RECORDS_READ;
 import static io.vecraft.edge.auth.Permission.RECORDS_WRITE;
+import static io.vecraft.edge.auth.Scope.CALLER;
 import static io.vecraft.edge.auth.Scope.CLUSTER;
 import static io.vecraft.edge.auth.Scope.COLLECTION;
 import static io.vecraft.edge.auth.Scope.COLLECTIONS;
@@ -94,7 +96,27 @@ public enum Endpoint {
 
   CREATE_KEY(ACCESS_MANAGE, CLUSTER, "vecraft.v1.MetaService/CreateKey"),
   LIST_KEYS(ACCESS_MANAGE, CLUSTER, "vecraft.v1.MetaService/ListKeys"),
+  CHANGE_KEY(ACCESS_MANAGE, CLUSTER, "vecraft.v1.MetaService/ChangeKey"),
+  ROTATE_KEY(ACCESS_MANAGE, CLUSTER, "vecraft.v1.MetaService/RotateKey"),
   REVOKE_KEY(ACCESS_MANAGE, CLUSTER, "vecraft.v1.MetaService/RevokeKey"),
+
+  LIST_ROLES(ACCESS_READ, CLUSTER, "vecraft.v1.IdentityService/ListRoles"),
+  GET_ROLE(ACCESS_READ, CLUSTER, "vecraft.v1.IdentityService/GetRole"),
+  PUT_ROLE(ACCESS_MANAGE, CLUSTER, "vecraft.v1.IdentityService/PutRole"),
+  DELETE_ROLE(ACCESS_MANAGE, CLUSTER, "vecraft.v1.IdentityService/DeleteRole"),
+  LIST_IDENTITIES(ACCESS_READ, CLUSTER, "vecraft.v1.IdentityService/ListIdentities"),
+  GET_IDENTITY(ACCESS_READ, CLUSTER, "vecraft.v1.IdentityService/GetIdentity"),
+  PUT_IDENTITY(ACCESS_MANAGE, CLUSTER, "vecraft.v1.IdentityService/PutIdentity"),
+  DELETE_IDENTITY(ACCESS_MANAGE, CLUSTER, "vecraft.v1.IdentityService/DeleteIdentity"),
+  SET_PASSWORD(ACCESS_MANAGE, CLUSTER, "vecraft.v1.IdentityService/SetPassword"),
+  ADD_MEMBER(ACCESS_MANAGE, CLUSTER, "vecraft.v1.IdentityService/AddMember"),
+  REMOVE_MEMBER(ACCESS_MANAGE, CLUSTER, "vecraft.v1.IdentityService/RemoveMember"),
+  EXPORT_ACCESS(ACCESS_READ, CLUSTER, "vecraft.v1.IdentityService/ExportAccess"),
+  APPLY_ACCESS(ACCESS_MANAGE, CLUSTER, "vecraft.v1.IdentityService/ApplyAccess"),
+  LOGIN(ACCESS_MANAGE, PUBLIC, "vecraft.v1.IdentityService/Login"),
+  CREATE_TOKEN(ACCESS_MANAGE, CALLER, "vecraft.v1.IdentityService/CreateToken"),
+  LIST_TOKENS(ACCESS_READ, CALLER, "vecraft.v1.IdentityService/ListTokens"),
+  REVOKE_TOKEN(ACCESS_MANAGE, CLUSTER, "vecraft.v1.IdentityService/RevokeToken"),
 
   QUERY_AUDIT(
       AUDIT_READ,
@@ -172,6 +194,16 @@ public enum Endpoint {
     };
   }
 
+  /** Who needs no permission for a call on the cluster; empty if every caller does. */
+  Optional<String> exempt() {
+    return switch (this) {
+      case SET_PASSWORD -> Optional.of("a session of that user");
+      case ADD_MEMBER, REMOVE_MEMBER -> Optional.of("an owner of the group");
+      case REVOKE_TOKEN -> Optional.of("the token's owner");
+      default -> Optional.empty();
+    };
+  }
+
   /** Whether the call needs no key. */
   public boolean isPublic() {
     return scope == PUBLIC;
@@ -185,13 +217,16 @@ public enum Endpoint {
   /** What a caller needs, in Markdown, for the reference. */
   public String requirement() {
     String grant = "`" + permission.text() + "`";
+    if (this == CREATE_TOKEN) {
+      return "any key or session";
+    }
     if (this == TRANSACTION) {
       return grant + " or `records.delete` for each operation";
     }
     return switch (scope) {
       case PUBLIC -> "no key";
       case CALLER -> "any key; for others " + grant + " on the cluster";
-      case CLUSTER -> grant + " on the cluster";
+      case CLUSTER -> grant + " on the cluster" + exempt().map(who -> ", or " + who).orElse("");
       case COLLECTION, DEFINITION -> grant + " on the collection";
       case WHOLE_COLLECTION -> grant + " on the whole collection";
       case COLLECTIONS -> grant + " on each collection";

@@ -103,9 +103,9 @@ public final class Permit {
         .toList();
   }
 
-  /** The check of {@link Scope#CALLER} for a call about the caller itself. */
+  /** The check of {@link Scope#CALLER} for a call about the caller itself, or what it owns. */
   public void checkCaller() {
-    expect(Scope.CALLER);
+    expect(endpoint.exempt().isPresent() ? Scope.CLUSTER : Scope.CALLER);
     checked = true;
   }
 

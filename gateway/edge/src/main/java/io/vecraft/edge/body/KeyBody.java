@@ -1,91 +1,111 @@
 package io.vecraft.edge.body;
 
-import io.vecraft.edge.auth.Grant;
-import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.json.JsonIn;
-import java.util.ArrayList;
+import io.vecraft.edge.access.Draft;
+import io.vecraft.edge.access.Wanted.KeySpec;
+import io.vecraft.edge.call.KeyService;
+import io.vecraft.edge.call.StampText;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
-/** Keys that are to be made. */
+/** Keys that are to be made, changed or rotated; {@link Draft} checks the values. */
 public final class KeyBody {
-  private static final int NAME_CHARS = 128;
-  private static final int MOST_GRANTS = 256;
-
   private final Bodies bodies;
 
   public KeyBody(Bodies bodies) {
     this.bodies = bodies;
   }
 
-  /** A key that is to be made. */
-  public record Key(String name, List<String> grants) {}
+  /** A rotation. */
+  public record Rotation(long overlapS, boolean keepPrevious) {}
 
   /** The fields, and their values while they are read. */
   static final class Parts {
-    private static final Map<String, Object> GRANT =
-        Schemas.with(
-            Types.STRING.schema(),
-            "description",
-            "read, write or admin, each alone or followed by :COLLECTION",
-            "pattern",
-            "^(read|write|admin)(:.+)?$");
-    private static final Type<List<String>> GRANTS =
-        Type.of(Schemas.list(GRANT, MOST_GRANTS), (in, bodies) -> grants(in));
+    private static final Type<String> NAME =
+        Types.STRING.describedAs(Schemas.text(Draft.NAME_CHARS_MAX));
+    private static final Type<Long> EXPIRES =
+        Type.of(
+            orNull("format", "date-time"),
+            (in, bodies) -> in.isNull() ? 0L : StampText.expiry(in.text(), in.path()));
+    private static final Type<String> OWNER =
+        Type.of(orNull("minLength", 1), (in, bodies) -> in.isNull() ? "" : IdentityBody.name(in));
 
-    static final Table<Parts> TABLE =
-        new Table<Parts>("KeyRequest")
-            .example("{\"name\": \"reader of docs\", \"grants\": [\"read:docs\"]}")
+    private static final Table<Parts> FIELDS =
+        new Table<Parts>("KeyFields")
             .field(
-                "name",
-                Types.STRING.describedAs(Schemas.text(NAME_CHARS)),
-                (p, v) -> p.name = v,
-                "Tells people what the key is for")
-            .needsByLaterCheck("name")
+                "name", NAME, (p, v) -> p.name = Optional.of(v), "Tells people what the key is for")
             .field(
                 "grants",
-                GRANTS,
-                (p, v) -> p.grants = v,
-                "Each is read, write or admin, alone or followed by :COLLECTION")
+                IdentityBody.Parts.GRANTS,
+                (p, v) -> p.grants = Optional.of(v),
+                "What it may do; the caller must have each of them")
+            .field(
+                "expires",
+                EXPIRES,
+                (p, v) -> p.expiresMs = Optional.of(v),
+                "From when on it is refused; null for never")
+            .field(
+                "owner",
+                OWNER,
+                (p, v) -> p.owner = Optional.of(v),
+                "A user or subject whose rights bound those of the key; null for none");
+
+    static final Table<Parts> TABLE =
+        FIELDS
+            .extended("KeyRequest")
+            .example("{\"name\": \"reader of docs\", \"grants\": [\"read:docs\"]}")
+            .needsByLaterCheck("name")
             .needsByLaterCheck("grants");
 
-    private String name = "";
-    private List<String> grants = List.of();
+    static final Table<Parts> CHANGE =
+        FIELDS
+            .extended("ChangeKeyRequest")
+            .about("A field that is left out keeps its value")
+            .example("{\"expires\": \"2099-01-01T00:00:00Z\"}");
+
+    static final Table<Parts> ROTATE =
+        new Table<Parts>("RotateKeyRequest")
+            .example("{\"overlap_s\": 3600}")
+            .field(
+                "overlap_s",
+                Types.wholeLong(0, KeyService.OVERLAP_MAX_S).orElse(KeyService.OVERLAP_DEFAULT_S),
+                (p, v) -> p.overlapS = v,
+                "Seconds for which the former secret stays valid")
+            .field(
+                "keep",
+                Types.choice("newest", "previous").orElse("newest"),
+                (p, v) -> p.keepPrevious = v.equals("previous"),
+                "Which secret stays valid; previous repeats a rotation whose answer was lost");
+
+    private Optional<String> name = Optional.empty();
+    private Optional<List<String>> grants = Optional.empty();
+    private Optional<Long> expiresMs = Optional.empty();
+    private Optional<String> owner = Optional.empty();
+    private long overlapS = KeyService.OVERLAP_DEFAULT_S;
+    private boolean keepPrevious;
+
+    private static Map<String, Object> orNull(String keyword, Object value) {
+      return Schemas.of(
+          "oneOf",
+          List.of(Schemas.of("type", "string", keyword, value), Schemas.of("type", "null")));
+    }
+
+    private KeySpec key() {
+      return new KeySpec(name, grants, expiresMs, owner);
+    }
   }
 
-  public Key read(byte[] body) {
-    Parts p = bodies.read(body, Parts.TABLE, new Parts());
-    return checked(new Key(p.name, p.grants), bodies.checks());
+  public KeySpec read(byte[] body) {
+    return bodies.read(body, Parts.TABLE, new Parts()).key();
   }
 
-  private static List<String> grants(JsonIn in) {
-    var grants = new ArrayList<String>();
-    in.array();
-    while (in.element()) {
-      grants.add(in.text());
-      if (grants.size() > MOST_GRANTS) {
-        throw Checks.invalid("at most " + MOST_GRANTS + " grants", "grants");
-      }
-    }
-    return grants;
+  public KeySpec readChange(byte[] body) {
+    return bodies.read(body, Parts.CHANGE, new Parts()).key();
   }
 
-  /** The same rules for a key that came otherwise. */
-  public static Key checked(Key key, Checks checks) {
-    if (key.name().isBlank() || key.name().length() > NAME_CHARS) {
-      throw Checks.invalid("a name of 1 to " + NAME_CHARS + " characters is needed", "name");
-    }
-    if (key.grants().isEmpty()) {
-      throw Checks.invalid("at least one grant is needed", "grants");
-    }
-    List<Grant> grants = Grant.parse(key.grants());
-    for (int i = 0; i < grants.size(); i++) {
-      if (!grants.get(i).isOfFirstLevel()) {
-        throw Checks.invalid(
-            "a grant is read, write or admin, each alone or followed by :COLLECTION",
-            "grants[" + i + "]");
-      }
-    }
-    return key;
+  /** The body may be missing. */
+  public Rotation readRotation(byte[] body) {
+    Parts p = body.length == 0 ? new Parts() : bodies.read(body, Parts.ROTATE, new Parts());
+    return new Rotation(p.overlapS, p.keepPrevious);
   }
 }

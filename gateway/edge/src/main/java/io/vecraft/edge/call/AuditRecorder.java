@@ -7,7 +7,7 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.edge.audit.AuditKind;
 import io.vecraft.edge.audit.AuditSettings;
 import io.vecraft.edge.audit.AuditWriter;
-import io.vecraft.edge.auth.ApiKeys;
+import io.vecraft.edge.auth.Authenticator;
 import io.vecraft.edge.auth.Decision;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.auth.Permit;
@@ -92,7 +92,7 @@ public final class AuditRecorder implements Audit {
   /** Records what the end of any call may be. */
   void ended(Call call, @Nullable VecraftException failure, boolean isTail) {
     String principal = call.principal().name();
-    if (call.principal().credentialId().equals(ApiKeys.BOOTSTRAP)) {
+    if (call.principal().credentialId().equals(Authenticator.BOOTSTRAP)) {
       bootstrapUsed.run();
       if (writer.repeats().admits(AuditKind.BOOTSTRAP, principal)) {
         add(call, event(AuditKind.BOOTSTRAP, call, failure));

@@ -9,7 +9,7 @@ import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.write.RequestIds;
-import io.vecraft.edge.auth.ApiKeys;
+import io.vecraft.edge.auth.Authenticator;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.auth.Permit;
 import io.vecraft.edge.auth.Principal;
@@ -37,13 +37,13 @@ public final class CallFactory {
   private static final Pattern ADDRESS_AND_PORT = Pattern.compile("(\\[.*]|[^:]*):\\d+");
 
   private final Limits limits;
-  private final ApiKeys keys;
+  private final Authenticator keys;
   private final RateLimiter rates;
   private final SessionTokens tokens;
   private final @Nullable AuditRecorder recorder;
   private final RequestIds requestIds = RequestIds.secure();
 
-  public CallFactory(Limits limits, ApiKeys keys, RateLimiter rates, SessionTokens tokens) {
+  public CallFactory(Limits limits, Authenticator keys, RateLimiter rates, SessionTokens tokens) {
     this(limits, keys, rates, tokens, null);
   }
 
@@ -54,7 +54,7 @@ public final class CallFactory {
    */
   public CallFactory(
       Limits limits,
-      ApiKeys keys,
+      Authenticator keys,
       RateLimiter rates,
       SessionTokens tokens,
       @Nullable AuditRecorder recorder) {
@@ -140,7 +140,9 @@ public final class CallFactory {
       InetAddress client) {
     var audit = new CallAudit(recorder, () -> origin(headers, client));
     if (endpoint.isPublic()) {
-      var open = new Permit(Principal.NOBODY, endpoint);
+      Principal stranger =
+          endpoint == Endpoint.LOGIN ? Principal.at(origin(headers, client)) : Principal.NOBODY;
+      var open = new Permit(stranger, endpoint);
       return new Call(
           requestId, false, open, "", 0, Optional.empty(), Optional.empty(), deadline, audit);
     }
@@ -172,7 +174,7 @@ public final class CallFactory {
     try {
       return keys.authenticate(key);
     } catch (VecraftException e) {
-      if (key.isPresent()) {
+      if (key.isPresent() && e.code() == ErrorCode.UNAUTHENTICATED) {
         rates.takeWrongKey(origin(headers, client));
       }
       throw e;
@@ -200,12 +202,12 @@ public final class CallFactory {
   }
 
   /**
-   * Checks that the key of a call that takes long is still accepted.
+   * Checks that the key of a call that takes long is still accepted, and still allows it.
    *
-   * @throws VecraftException {@code unauthenticated} once it has been revoked
+   * @throws VecraftException {@code unauthenticated} or {@code permission_denied}
    */
   public void requireValid(Call call) {
-    keys.requireValid(call.principal());
+    call.permit().requireStillAllowed(keys.current(call.principal()));
   }
 
   /**

@@ -6,27 +6,21 @@ import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.read.CollectionDescription;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.write.CollectionAdmin;
-import io.vecraft.edge.auth.ApiKeys;
-import io.vecraft.edge.auth.Roles;
 import io.vecraft.edge.embedding.EmbeddingProviders;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.NodePool;
-import io.vecraft.proto.journal.ApiKey;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.storage.read.StorageNodeView;
-import java.security.SecureRandom;
-import java.time.Clock;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Collections and keys, for REST and gRPC alike. Calls block. Safe for concurrent use. */
+/** Collections, for REST and gRPC alike. Calls block. Safe for concurrent use. */
 public final class CollectionService {
   private final CollectionAdmin admin;
   private final QueryProcessor query;
@@ -34,8 +28,6 @@ public final class CollectionService {
   private final Supplier<Catalog> catalog;
   private final Supplier<? extends List<? extends StorageNodeView>> storage;
   private final Checks checks;
-  private final SecureRandom random = new SecureRandom();
-  private final Clock wall = Clock.systemUTC();
 
   public CollectionService(
       CollectionAdmin admin,
@@ -185,31 +177,5 @@ public final class CollectionService {
       // The shards open their replicas after the collection is acknowledged.
       return new CollectionDescription(state, 0, List.of(), List.of());
     }
-  }
-
-  /**
-   * A key that was made.
-   *
-   * @param stamp from which on it is accepted, and what the session's next token holds
-   */
-  public record MadeKey(ApiKeys.NewKey key, long stamp) {}
-
-  /** Makes a key; its text is told this once. */
-  public MadeKey createKey(Call call, String name, List<String> grants) {
-    call.permit().checkCluster();
-    call.principal().access().requireMayGive(grants, Roles.PREDEFINED);
-    ApiKeys.NewKey key = ApiKeys.make(name, grants, wall.millis(), random);
-    return new MadeKey(key, admin.putKey(call.writeContext(), key.key()));
-  }
-
-  public Collection<ApiKey> keys(Call call) {
-    call.permit().checkCluster();
-    return admin.keys();
-  }
-
-  /** Returns the stamp from which on the key is refused. */
-  public long revokeKey(Call call, String id) {
-    call.permit().checkCluster();
-    return admin.revokeKey(call.writeContext(), id);
   }
 }

@@ -6,7 +6,7 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.write.CollectionAdmin;
 import io.vecraft.coordinator.write.Lineage;
 import io.vecraft.edge.audit.AuditKind;
-import io.vecraft.edge.auth.ApiKeys;
+import io.vecraft.edge.auth.Authenticator;
 import io.vecraft.edge.limits.InFlight;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
@@ -29,14 +29,14 @@ public final class Journals {
   private final Lineage lineage;
   private final CollectionAdmin admin;
   private final Supplier<Catalog> catalog;
-  private final ApiKeys keys;
+  private final Authenticator keys;
   private final InFlight.Gate subscriptions;
 
   public Journals(
       Lineage lineage,
       CollectionAdmin admin,
       Supplier<Catalog> catalog,
-      ApiKeys keys,
+      Authenticator keys,
       InFlight inFlight) {
     this.lineage = lineage;
     this.admin = admin;
@@ -170,7 +170,8 @@ public final class Journals {
       call.permit().checkCollectionOrCluster(behind);
       call.audit().shows(call, AuditKind.TAIL_OPENED, event -> {});
       Lineage.Tail tail = lineage.tail(behind, afterStamp);
-      return new Guarded(tail, () -> keys.requireValid(call.principal()), leave);
+      return new Guarded(
+          tail, () -> call.permit().requireStillAllowed(keys.current(call.principal())), leave);
     } catch (RuntimeException e) {
       leave.run();
       throw e;

@@ -21,7 +21,8 @@ public record Services(
     Health health,
     Metrics metrics,
     Supplier<Catalog> catalog,
-    AuditService audit) {
+    AuditService audit,
+    AccessServices access) {
 
   /** Several searches in one call. */
   public BatchSearches batchSearches() {

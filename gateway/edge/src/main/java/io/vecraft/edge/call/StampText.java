@@ -47,6 +47,22 @@ public final class StampText {
     return version;
   }
 
+  /**
+   * The time at which something ends, in milliseconds since the epoch; never 0.
+   *
+   * @throws VecraftException {@code invalid_argument} about {@code field}
+   */
+  public static long expiry(String text, String field) {
+    try {
+      return Math.max(1, millis(text, field));
+    } catch (VecraftException e) {
+      throw new VecraftException(
+          ErrorCode.INVALID_ARGUMENT,
+          "a time with its zone is needed, such as 2030-01-31T12:00:00Z",
+          field);
+    }
+  }
+
   /** Whether the text is a time that counts back from now, and could be a name as well. */
   public static boolean isWordForTime(String text) {
     return text.equalsIgnoreCase("now") || text.equalsIgnoreCase("yesterday");

@@ -32,7 +32,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Makes the call of every method, refuses what may not pass, counts what ends. Methods that {@link
- * Endpoint} declares public pass untouched; those that it does not declare are refused.
+ * Endpoint} declares public pass untouched, except the login; those that it does not declare are
+ * refused.
  */
 final class CallInterceptor implements ServerInterceptor {
   /** How long after its deadline a call that does not answer is answered for. */
@@ -51,7 +52,7 @@ final class CallInterceptor implements ServerInterceptor {
       ServerCall<Q, A> server, Metadata metadata, ServerCallHandler<Q, A> next) {
     String method = server.getMethodDescriptor().getFullMethodName();
     Optional<Endpoint> declared = Endpoint.ofGrpcMethod(method);
-    if (declared.isPresent() && declared.get().isPublic()) {
+    if (declared.isPresent() && declared.get().isPublic() && declared.get() != Endpoint.LOGIN) {
       return next.startCall(server, metadata);
     }
     CallFactory calls = services.calls();

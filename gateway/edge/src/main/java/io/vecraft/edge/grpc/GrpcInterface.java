@@ -52,13 +52,8 @@ public final class GrpcInterface {
                 runner, convert, services.journals(), services.reads(), services.audit()),
             new AuditGrpc(runner, services.audit(), services.checks()),
             new ArchiveGrpc(runner, services.archives()),
-            new MetaGrpc(
-                runner,
-                convert,
-                services.collections(),
-                services.cluster(),
-                services.calls(),
-                services.traffic().inFlight().subscriptions()));
+            new IdentityGrpc(runner, services),
+            new MetaGrpc(runner, convert, services));
     return serve(services, api);
   }
 

@@ -1,22 +1,24 @@
 package io.vecraft.edge.grpc;
 
 import io.grpc.stub.StreamObserver;
-import io.vecraft.edge.body.KeyBody;
 import io.vecraft.edge.call.CallFactory;
 import io.vecraft.edge.call.Cluster;
 import io.vecraft.edge.call.CollectionService;
 import io.vecraft.edge.call.Journals;
+import io.vecraft.edge.call.KeyService;
+import io.vecraft.edge.call.Services;
 import io.vecraft.edge.limits.InFlight;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.proto.api.CatalogCollection;
 import io.vecraft.proto.api.CatalogDescription;
+import io.vecraft.proto.api.ChangeKeyRequest;
+import io.vecraft.proto.api.ChangeKeyResponse;
 import io.vecraft.proto.api.ClockMember;
 import io.vecraft.proto.api.ClusterDescription;
 import io.vecraft.proto.api.CreateKeyRequest;
 import io.vecraft.proto.api.CreateKeyResponse;
 import io.vecraft.proto.api.GetClusterRequest;
 import io.vecraft.proto.api.JournalNode;
-import io.vecraft.proto.api.Key;
 import io.vecraft.proto.api.ListKeysRequest;
 import io.vecraft.proto.api.ListKeysResponse;
 import io.vecraft.proto.api.MetaServiceGrpc;
@@ -26,11 +28,10 @@ import io.vecraft.proto.api.Placement;
 import io.vecraft.proto.api.ResourceUse;
 import io.vecraft.proto.api.RevokeKeyRequest;
 import io.vecraft.proto.api.RevokeKeyResponse;
+import io.vecraft.proto.api.RotateKeyRequest;
 import io.vecraft.proto.api.WatchCatalogRequest;
 import io.vecraft.proto.api.WatchClusterRequest;
-import io.vecraft.proto.journal.ApiKey;
 import io.vecraft.proto.journal.CollectionState;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -41,24 +42,20 @@ final class MetaGrpc extends MetaServiceGrpc.MetaServiceImplBase {
 
   private final GrpcRunner runner;
   private final Convert convert;
+  private final Services services;
   private final CollectionService collections;
   private final Cluster cluster;
   private final CallFactory calls;
   private final InFlight.Gate subscriptions;
 
-  MetaGrpc(
-      GrpcRunner runner,
-      Convert convert,
-      CollectionService collections,
-      Cluster cluster,
-      CallFactory calls,
-      InFlight.Gate subscriptions) {
+  MetaGrpc(GrpcRunner runner, Convert convert, Services services) {
     this.runner = runner;
     this.convert = convert;
-    this.collections = collections;
-    this.cluster = cluster;
-    this.calls = calls;
-    this.subscriptions = subscriptions;
+    this.services = services;
+    this.collections = services.collections();
+    this.cluster = services.cluster();
+    this.calls = services.calls();
+    this.subscriptions = services.traffic().inFlight().subscriptions();
   }
 
   @Override
@@ -195,20 +192,44 @@ final class MetaGrpc extends MetaServiceGrpc.MetaServiceImplBase {
   @Override
   public void createKey(CreateKeyRequest request, StreamObserver<CreateKeyResponse> out) {
     runner.write(
+        out, call -> withSecret(call, keys().create(call.call(), IdentityMessages.spec(request))));
+  }
+
+  @Override
+  public void rotateKey(RotateKeyRequest request, StreamObserver<CreateKeyResponse> out) {
+    runner.write(
         out,
         call -> {
-          KeyBody.Key params =
-              KeyBody.checked(
-                  new KeyBody.Key(request.getName(), List.copyOf(request.getGrantsList())),
-                  convert.checks());
-          CollectionService.MadeKey made =
-              collections.createKey(call.call(), params.name(), params.grants());
-          return CreateKeyResponse.newBuilder()
-              .setKey(key(made.key().key()))
-              .setText(made.key().text())
-              .setHlc(made.stamp())
+          long overlapS =
+              request.hasOverlapS() ? request.getOverlapS() : KeyService.OVERLAP_DEFAULT_S;
+          return withSecret(
+              call,
+              keys().rotate(call.call(), request.getId(), overlapS, request.getKeepPrevious()));
+        });
+  }
+
+  private CreateKeyResponse withSecret(GrpcCall call, KeyService.Changed made) {
+    return CreateKeyResponse.newBuilder()
+        .setKey(IdentityMessages.message(made.key()))
+        .setText(made.secret().orElseThrow().text())
+        .setHlc(made.stamp())
+        .setRequestId(call.call().requestId())
+        .setSessionToken(call.token(convert.tokens().encode(made.stamp())))
+        .build();
+  }
+
+  @Override
+  public void changeKey(ChangeKeyRequest request, StreamObserver<ChangeKeyResponse> out) {
+    runner.write(
+        out,
+        call -> {
+          KeyService.Changed done =
+              keys().change(call.call(), request.getId(), IdentityMessages.spec(request));
+          return ChangeKeyResponse.newBuilder()
+              .setKey(IdentityMessages.message(done.key()))
+              .setHlc(done.stamp())
               .setRequestId(call.call().requestId())
-              .setSessionToken(call.token(convert.tokens().encode(made.stamp())))
+              .setSessionToken(call.token(convert.tokens().encode(done.stamp())))
               .build();
         });
   }
@@ -219,17 +240,13 @@ final class MetaGrpc extends MetaServiceGrpc.MetaServiceImplBase {
         out,
         call ->
             ListKeysResponse.newBuilder()
-                .addAllKeys(collections.keys(call.call()).stream().map(MetaGrpc::key).toList())
+                .addAllKeys(
+                    keys().list(call.call()).stream().map(IdentityMessages::message).toList())
                 .build());
   }
 
-  private static Key key(ApiKey key) {
-    return Key.newBuilder()
-        .setId(key.getId())
-        .setName(key.getName())
-        .addAllGrants(key.getGrantsList())
-        .setCreatedMs(key.getCreatedMs())
-        .build();
+  private KeyService keys() {
+    return services.access().keys();
   }
 
   @Override
@@ -237,7 +254,7 @@ final class MetaGrpc extends MetaServiceGrpc.MetaServiceImplBase {
     runner.write(
         out,
         call -> {
-          long stamp = collections.revokeKey(call.call(), request.getId());
+          long stamp = keys().revoke(call.call(), request.getId());
           return RevokeKeyResponse.newBuilder()
               .setHlc(stamp)
               .setRequestId(call.call().requestId())

@@ -10,7 +10,6 @@ import io.vecraft.coordinator.read.ChecksumAnswer;
 import io.vecraft.coordinator.read.CollectionDescription;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.body.CollectionBody;
-import io.vecraft.edge.body.KeyBody;
 import io.vecraft.edge.body.ShardBody;
 import io.vecraft.edge.body.SwapBody;
 import io.vecraft.edge.call.Checks;
@@ -19,23 +18,19 @@ import io.vecraft.edge.call.Reads;
 import io.vecraft.edge.json.JsonOut;
 import io.vecraft.journal.api.AutoLayout;
 import io.vecraft.journal.catalog.ShardHomes;
-import io.vecraft.proto.journal.ApiKey;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.ShardPlacement;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 
-/** Collections and keys. */
+/** Collections. */
 final class CollectionRoutes {
   private static final String COLLECTION = "/v1/collections/{collection}";
-  private static final int KEY_ID_CHARS = 128;
 
   private final CollectionBody bodies;
   private final ShardBody shardBodies;
   private final SwapBody swapBodies;
-  private final KeyBody keyBodies;
   private final CollectionService collections;
   private final Reads reads;
   private final Writers writers;
@@ -45,7 +40,6 @@ final class CollectionRoutes {
       CollectionBody bodies,
       ShardBody shardBodies,
       SwapBody swapBodies,
-      KeyBody keyBodies,
       CollectionService collections,
       Reads reads,
       Writers writers,
@@ -53,7 +47,6 @@ final class CollectionRoutes {
     this.bodies = bodies;
     this.shardBodies = shardBodies;
     this.swapBodies = swapBodies;
-    this.keyBodies = keyBodies;
     this.collections = collections;
     this.reads = reads;
     this.writers = writers;
@@ -70,10 +63,7 @@ final class CollectionRoutes {
         Route.of(POST, "/v1/collections/swap", Endpoint.SWAP_COLLECTIONS, this::swap),
         Route.of(POST, COLLECTION + "/compact", Endpoint.COMPACT_COLLECTION, this::compact),
         Route.of(PUT, COLLECTION + "/shards/{shard}", Endpoint.MOVE_SHARD, this::move),
-        Route.of(GET, COLLECTION + "/checksums", Endpoint.CHECKSUMS, this::checksums, "as_of"),
-        Route.of(POST, "/v1/keys", Endpoint.CREATE_KEY, this::createKey),
-        Route.of(GET, "/v1/keys", Endpoint.LIST_KEYS, this::keys),
-        Route.of(DELETE, "/v1/keys/{key}", Endpoint.REVOKE_KEY, this::revokeKey));
+        Route.of(GET, COLLECTION + "/checksums", Endpoint.CHECKSUMS, this::checksums, "as_of"));
   }
 
   private String collection(Exchange x) {
@@ -243,41 +233,5 @@ final class CollectionRoutes {
     if (!replica.layout().isEmpty()) {
       out.text("layout", replica.layout()).text("quantization", replica.quantization());
     }
-  }
-
-  private Answer createKey(Exchange x, byte[] body) {
-    KeyBody.Key params = keyBodies.read(body);
-    CollectionService.MadeKey made =
-        collections.createKey(x.call(), params.name(), params.grants());
-    JsonOut out = new JsonOut().object();
-    key(out, made.key().key());
-    out.text("key", made.key().text());
-    return writers.written(201, out, x.call(), made.stamp(), made.stamp());
-  }
-
-  private Answer keys(Exchange x, byte[] body) {
-    JsonOut out = new JsonOut(2_048).object().array("keys");
-    for (ApiKey key : collections.keys(x.call())) {
-      out.object();
-      key(out, key);
-      out.endObject();
-    }
-    return Answer.json(200, out.endArray().endObject());
-  }
-
-  private static void key(JsonOut out, ApiKey key) {
-    out.text("id", key.getId()).text("name", key.getName()).array("grants");
-    key.getGrantsList().forEach(out::text);
-    out.endArray().text("created", Instant.ofEpochMilli(key.getCreatedMs()).toString());
-  }
-
-  private Answer revokeKey(Exchange x, byte[] body) {
-    String id = x.parameter(0);
-    if (id.length() > KEY_ID_CHARS) {
-      throw Checks.invalid("a key's id has at most " + KEY_ID_CHARS + " characters", "key");
-    }
-    long stamp = collections.revokeKey(x.call(), id);
-    JsonOut out = new JsonOut().object().text("id", id).text("outcome", "revoked");
-    return writers.written(200, out, x.call(), stamp, stamp);
   }
 }

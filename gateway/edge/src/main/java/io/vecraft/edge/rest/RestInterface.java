@@ -5,8 +5,8 @@ import io.vecraft.edge.body.Bodies;
 import io.vecraft.edge.body.CollectionBody;
 import io.vecraft.edge.body.DeleteBody;
 import io.vecraft.edge.body.DrainBody;
+import io.vecraft.edge.body.IdentityBody;
 import io.vecraft.edge.body.JournalBody;
-import io.vecraft.edge.body.KeyBody;
 import io.vecraft.edge.body.PartitionBody;
 import io.vecraft.edge.body.QueryBody;
 import io.vecraft.edge.body.RecordBody;
@@ -61,7 +61,6 @@ public final class RestInterface {
                 new CollectionBody(bodies),
                 new ShardBody(bodies),
                 new SwapBody(bodies),
-                new KeyBody(bodies),
                 services.collections(),
                 services.reads(),
                 writers,
@@ -78,6 +77,8 @@ public final class RestInterface {
                 writers,
                 services.checks())
             .routes());
+    routes.addAll(new KeyRoutes(bodies, services, writers).routes());
+    routes.addAll(new IdentityRoutes(new IdentityBody(bodies), services, writers).routes());
     routes.addAll(new AuditRoutes(services.audit(), tails, services.checks()).routes());
     routes.addAll(new AliasRoutes(new AliasBody(bodies), services, writers).routes());
     routes.addAll(new ArchiveRoutes(services.archives(), new SnapshotBody(bodies)).routes());

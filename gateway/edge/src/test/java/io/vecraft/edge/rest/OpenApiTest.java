@@ -35,7 +35,8 @@ import org.junit.jupiter.api.Test;
 class OpenApiTest {
   private static final Set<ErrorCode> INTERNAL = Set.of(ErrorCode.MOVED, ErrorCode.NOT_LEADER);
   private static final Set<String> WITHOUT_BODY =
-      Set.of("POST /v1/collections/{collection}/compact");
+      Set.of(
+          "POST /v1/collections/{collection}/compact", "PUT /v1/groups/{group}/members/{member}");
 
   private static final ApiDocument GENERATED = new ApiDocument();
   private static final String TEXT = GENERATED.text();
@@ -71,6 +72,7 @@ class OpenApiTest {
             null,
             new Health(List.of()),
             metrics,
+            null,
             null,
             null),
         Runnable::run,

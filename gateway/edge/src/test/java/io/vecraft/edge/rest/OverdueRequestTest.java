@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.server.Server;
 import io.vecraft.common.rpc.Tracing;
-import io.vecraft.edge.auth.ApiKeys;
+import io.vecraft.edge.auth.Authenticator;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.call.CallFactory;
 import io.vecraft.edge.call.RequestSpans;
@@ -53,7 +53,7 @@ class OverdueRequestTest {
     var calls =
         new CallFactory(
             limits,
-            new ApiKeys(() -> catalog, Optional::empty, false),
+            new Authenticator(() -> catalog, Optional::empty, false),
             new RateLimiter(limits),
             new SessionTokens("00000000-0000-0003-0000-000000000004", 1, List.of()));
     var rest =

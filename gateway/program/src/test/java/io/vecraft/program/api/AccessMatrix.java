@@ -83,6 +83,7 @@ final class AccessMatrix {
         new Health(List.of()),
         metrics,
         null,
+        null,
         null);
   }
 
@@ -93,6 +94,11 @@ final class AccessMatrix {
    *     grants are checked
    */
   void verify(Endpoint endpoint, String request, Caller caller) {
+    if (endpoint == Endpoint.LOGIN) {
+      assertThat(caller.apply(Optional.empty()))
+          .isEqualTo(new Outcome(UNAUTHENTICATED, "the name or the password is wrong"));
+      return;
+    }
     if (endpoint.isPublic()) {
       assertThat(caller.apply(Optional.empty()).status()).as(request).isEqualTo(OK);
       return;

@@ -80,6 +80,7 @@ class GrpcAccessTest {
           requests("GetOperation", "request_id: 'both'"),
           requests("Tail", "from: 1", FIRST + "from: 1"),
           requests("CreateKey", "name: 'k' grants: 'admin'"),
+          requests("ApplyAccess", "document {}"),
           requests("GetSnapshot", "name: 'a'"),
           requests("DeleteSnapshot", "name: 'a'"),
           requests("ServerReflectionInfo", "list_services: ''"));
@@ -124,7 +125,8 @@ class GrpcAccessTest {
   private static <Q> void verify(
       AccessMatrix matrix, Channel channel, MethodDescriptor<Q, ?> method) {
     Endpoint endpoint = endpoint(method);
-    assertThat(endpoint.isPublic()).isEqualTo(method.getFullMethodName().startsWith("grpc."));
+    assertThat(endpoint.isPublic())
+        .isEqualTo(method.getFullMethodName().startsWith("grpc.") || endpoint == Endpoint.LOGIN);
     var marshaller = (MethodDescriptor.PrototypeMarshaller<Q>) method.getRequestMarshaller();
     var prototype = (Message) marshaller.getMessagePrototype();
     boolean names = prototype.getDescriptorForType().findFieldByName("collection") != null;

@@ -67,6 +67,9 @@ class RestAccessTest {
           bodies("POST /v1/collections/swap", "{'a':'first','b':'second'}"),
           bodies("POST /v1/operations/get", "{'request_id':'both'}"),
           bodies("POST /v1/keys", "{'name':'k','grants':['admin']}"),
+          bodies("POST /v1/sessions", "{'name':'a','password':'b'}"),
+          bodies("PUT /v1/roles/{role}", "{'permissions':['access.read']}"),
+          bodies("PUT /v1/identities/{identity}/password", "{'password':'twelve letters'}"),
           bodies("PUT /v1/journal", "{'data_partitions':1}"),
           bodies("PUT /v1/journal/{partition}", "{'pool':'fast'}"));
 
@@ -103,7 +106,12 @@ class RestAccessTest {
         RestInterface.build(AccessMatrix.withoutEngine(), Runnable::run, () -> false).endpoints();
     assertThat(routes.keySet()).containsAll(BODIES.keySet());
     assertThat(routes.keySet().stream().filter(route -> routes.get(route).isPublic()))
-        .containsExactly("GET /healthz", "GET /readyz", "GET /metrics", "GET /openapi.json");
+        .containsExactly(
+            "POST /v1/sessions",
+            "GET /healthz",
+            "GET /readyz",
+            "GET /metrics",
+            "GET /openapi.json");
     try (Standalone server = start(true, Map.of())) {
       var http = new RawHttp(server.port());
       var matrix =

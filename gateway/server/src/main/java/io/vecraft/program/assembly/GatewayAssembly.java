@@ -25,6 +25,7 @@ import io.vecraft.edge.metrics.Metrics;
 import io.vecraft.journal.api.ArchiveApi;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.CatalogSource;
+import io.vecraft.journal.catalog.store.MetaStore;
 import io.vecraft.storage.read.StorageNodeView;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +37,7 @@ import java.util.function.Supplier;
  *
  * @param nodes the storage nodes that are known at the time of the call
  * @param readiness what must hold for {@code /readyz} to answer 200
+ * @param store keeps sessions, tokens and the last uses of keys
  */
 public record GatewayAssembly(
     ClusterAccess cluster,
@@ -45,7 +47,8 @@ public record GatewayAssembly(
     NodeLevels levels,
     ArchiveApi archive,
     Supplier<? extends List<? extends StorageNodeView>> nodes,
-    List<Health.Check> readiness) {
+    List<Health.Check> readiness,
+    MetaStore store) {
 
   /**
    * Which database the gateway serves; session tokens of another one are refused.
@@ -63,7 +66,15 @@ public record GatewayAssembly(
             settings.models());
     return GatewayServer.start(
         config(settings),
-        parts(query, cluster.catalogs(), embeddings, limits, metrics, tracing, settings.audit()));
+        parts(
+            query,
+            cluster.catalogs(),
+            Optional.of(store),
+            embeddings,
+            limits,
+            metrics,
+            tracing,
+            settings.audit()));
   }
 
   /** Starts to delete the records that expire. The caller closes it. */
@@ -109,6 +120,7 @@ public record GatewayAssembly(
         parts(
             reads,
             withoutKeys,
+            Optional.empty(),
             embeddings,
             limits,
             new Metrics(),
@@ -119,6 +131,7 @@ public record GatewayAssembly(
   private GatewayParts parts(
       QueryProcessor reads,
       CatalogSource catalogs,
+      Optional<MetaStore> tokens,
       EmbeddingProviders embeddings,
       Limits limits,
       Metrics metrics,
@@ -146,7 +159,8 @@ public record GatewayAssembly(
         readiness,
         metrics,
         tracing,
-        new AuditParts(new AuditPartition(cluster, collections.levels()), audit));
+        new AuditParts(new AuditPartition(cluster, collections.levels()), audit),
+        tokens);
   }
 
   private static GatewayConfig config(GatewaySettings settings) {

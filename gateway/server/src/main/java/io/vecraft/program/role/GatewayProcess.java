@@ -60,7 +60,8 @@ public final class GatewayProcess implements AutoCloseable {
             new RegisteredLevels(node.registry(), record),
             journal.archive(),
             storage::now,
-            List.of(readable(queries)));
+            List.of(readable(queries)),
+            node.meta());
     GatewayServer gateway = node.add(assembly.start(settings, node.metrics(), node.tracing()));
     node.add(assembly.startExpiry(node.metrics()));
     node.serveOps(List.of(readable(queries)));

@@ -62,6 +62,7 @@ final class LiveJournal implements ServedJournal {
   private final JournalServer journal;
   private final SamplingClock clock;
   private final Partitions partitions;
+  private final MetaStore meta;
   private final SystemProjection projection;
 
   private final Optional<ClaimedArchive> cluster;
@@ -75,13 +76,14 @@ final class LiveJournal implements ServedJournal {
       JournalServer journal,
       SamplingClock clock,
       Partitions partitions,
-      SystemProjection projection) {
+      MetaStore meta) {
     this.config = config;
     this.opened = opened;
     this.journal = journal;
     this.clock = clock;
     this.partitions = partitions;
-    this.projection = projection;
+    this.meta = meta;
+    this.projection = SystemProjection.open(meta, journal, partitions);
     var directory = new DataDirectory(config.dataDirectory(), true, journal.identity());
     this.cluster =
         config.archive().map(settings -> new ClaimedArchive(settings, directory, journal));
@@ -99,8 +101,7 @@ final class LiveJournal implements ServedJournal {
     var clock = new SamplingClock(QuorumClock.single(bound, config.time()));
     JournalServer journal = opened.add(openJournal(directory, partitions, config, clock));
     MetaStore meta = opened.add(openMetaStore(config.dataDirectory().resolve("meta.db")));
-    SystemProjection projection = SystemProjection.open(meta, journal, partitions);
-    return new LiveJournal(config, opened, journal, clock, partitions, projection);
+    return new LiveJournal(config, opened, journal, clock, partitions, meta);
   }
 
   private static JournalServer openJournal(
@@ -170,6 +171,11 @@ final class LiveJournal implements ServedJournal {
         return projection.refresh();
       }
     };
+  }
+
+  @Override
+  public MetaStore store() {
+    return meta;
   }
 
   @Override

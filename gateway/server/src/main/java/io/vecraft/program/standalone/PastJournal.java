@@ -12,6 +12,8 @@ import io.vecraft.journal.archive.EndedClock;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.CatalogSource;
 import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.journal.catalog.store.MetaStore;
+import io.vecraft.journal.catalog.store.SqliteMetaStore;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.program.assembly.NoArchive;
 import io.vecraft.program.recovery.Past;
@@ -38,14 +40,20 @@ final class PastJournal implements ServedJournal {
   private final SamplingClock clock;
   private final Catalog catalog;
   private final Path directory;
+  private final MetaStore store;
 
   private PastJournal(
-      ArchivedJournal journal, SamplingClock clock, Catalog catalog, Path directory) {
+      ArchivedJournal journal,
+      SamplingClock clock,
+      Catalog catalog,
+      Path directory,
+      MetaStore store) {
     this.journal = journal;
     this.restorable = journal.restorable();
     this.clock = clock;
     this.catalog = catalog;
     this.directory = directory;
+    this.store = store;
   }
 
   static PastJournal open(Past past, StandaloneConfig config, CloseStack opened) {
@@ -56,7 +64,8 @@ final class PastJournal implements ServedJournal {
         journal,
         new SamplingClock(new EndedClock(journal.end())),
         journal.catalog(),
-        scratch.path());
+        scratch.path(),
+        opened.add(SqliteMetaStore.open(scratch.path().resolve("meta.db"))));
   }
 
   @Override
@@ -80,6 +89,11 @@ final class PastJournal implements ServedJournal {
     public Catalog refresh() {
       return current;
     }
+  }
+
+  @Override
+  public MetaStore store() {
+    return store;
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.api.WholeJournal;
 import io.vecraft.journal.catalog.CatalogSource;
 import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.journal.catalog.store.MetaStore;
 import io.vecraft.storage.node.StorageNode;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,6 +20,9 @@ interface ServedJournal {
   SamplingClock clock();
 
   CatalogSource catalogs();
+
+  /** Keeps sessions and tokens. */
+  MetaStore store();
 
   /** The partitions that the cluster was made with. */
   Partitions partitions();

@@ -151,7 +151,8 @@ public final class Standalone implements AutoCloseable {
             NodeLevels.ONE_PROCESS,
             served.archive(),
             () -> nodes,
-            readiness(journal));
+            readiness(journal),
+            served.store());
     preloaded.join();
     var telemetry = opened.add(Telemetry.ofEnvironment("standalone", "standalone"));
     opened.add(config.models());

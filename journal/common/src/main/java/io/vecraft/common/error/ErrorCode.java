@@ -32,6 +32,7 @@ public enum ErrorCode {
   CONFLICT("conflict", 409, "ABORTED"),
   COLLECTION_EXISTS("collection_exists", 409, "ALREADY_EXISTS"),
   COLLECTION_OWNED("collection_owned", 409, "FAILED_PRECONDITION"),
+  ACCESS_OWNED("access_owned", 409, "FAILED_PRECONDITION"),
   REQUEST_ID_REUSED("request_id_reused", 409, "ALREADY_EXISTS"),
   INCARNATION_CHANGED("incarnation_changed", 409, "FAILED_PRECONDITION"),
   SNAPSHOT_EXPIRED("snapshot_expired", 410, "OUT_OF_RANGE"),

@@ -74,14 +74,36 @@ public final class Connection {
 
   /** A client that repeats failed tries for as long as {@code patience}. */
   public RestClient open(Duration patience) {
+    return open(bearer().or(this::login), patience);
+  }
+
+  /** A client with the session of {@code vecraft login}, whatever else is set. */
+  public RestClient openWithLogin() {
+    return open(login(), Duration.ofSeconds(2));
+  }
+
+  /** Whether an option or the environment gives a credential, which counts before a login. */
+  public boolean hasCredential() {
+    return bearer().isPresent();
+  }
+
+  private RestClient open(Optional<Bearer> bearer, Duration patience) {
+    Duration timeout = Duration.ofSeconds(timeoutSeconds);
+    return new RestClient(base(), bearer.orElse(Bearer.NONE), timeout, patience, authority);
+  }
+
+  private Optional<Bearer> login() {
+    return SavedLogin.of(base())
+        .map(login -> Bearer.of(login.token(), "the saved login (run vecraft login or logout)"));
+  }
+
+  private URI base() {
     String text = endpoint.toString();
     String scheme = Optional.ofNullable(endpoint.getScheme()).orElse("").toLowerCase(Locale.ROOT);
     if (!scheme.equals("http") && !scheme.equals("https")) {
       throw new UsageException("--endpoint must start with http:// or https://, not be " + text);
     }
-    URI base = URI.create(text.endsWith("/") ? text.substring(0, text.length() - 1) : text);
-    Bearer bearer = bearer().orElse(Bearer.NONE);
-    return new RestClient(base, bearer, Duration.ofSeconds(timeoutSeconds), patience, authority);
+    return URI.create(text.endsWith("/") ? text.substring(0, text.length() - 1) : text);
   }
 
   /** The credential on the command line, else the first that the environment has. */

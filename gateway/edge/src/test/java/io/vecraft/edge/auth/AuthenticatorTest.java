@@ -10,25 +10,31 @@ import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.ApiKey;
 import io.vecraft.proto.journal.ClusterState;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
-class ApiKeysTest {
-  private final ApiKeys.NewKey key =
-      ApiKeys.make("reader", List.of("read", "write:docs"), 1, new SecureRandom());
-  private final AtomicReference<Catalog> catalog = new AtomicReference<>(catalog(key.key()));
+class AuthenticatorTest {
+  private final Secret key = Secret.newKey();
+  private final AtomicReference<Catalog> catalog = new AtomicReference<>(catalog(stored(key)));
   private Optional<String> first = Optional.of("first");
-  private final ApiKeys keys = new ApiKeys(catalog::get, () -> first, true);
+  private final Authenticator keys = new Authenticator(catalog::get, () -> first, true);
+
+  private static ApiKey stored(Secret secret) {
+    return ApiKey.newBuilder()
+        .setId(secret.id())
+        .setSha256(secret.sha256())
+        .addAllGrants(List.of("read", "write:docs"))
+        .build();
+  }
 
   private static Catalog catalog(ApiKey... keys) {
     return Catalog.restore(
         new Partitions(1), 1, 1, List.of(), List.of(keys), ClusterState.getDefaultInstance());
   }
 
-  private static void refused(ApiKeys keys, String text) {
+  private static void refused(Authenticator keys, String text) {
     assertThatThrownBy(() -> keys.authenticate(Optional.of(text)))
         .isInstanceOfSatisfying(
             VecraftException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAUTHENTICATED));
@@ -37,7 +43,7 @@ class ApiKeysTest {
   @Test
   void aKeyIsItsPrincipal() {
     Principal principal = keys.authenticate(Optional.of(key.text()));
-    assertThat(principal.name()).isEqualTo(key.key().getId());
+    assertThat(principal.name()).isEqualTo(key.id());
     Access access = principal.access();
     assertThat(access.allows(Permission.RECORDS_READ)).isTrue();
     assertThat(access.allows(Permission.RECORDS_WRITE)).isFalse();
@@ -49,9 +55,10 @@ class ApiKeysTest {
 
   @Test
   void theTextIsNotStored() {
-    assertThat(key.key().toByteString().toString(StandardCharsets.ISO_8859_1))
+    assertThat(stored(key).toByteString().toString(StandardCharsets.ISO_8859_1))
         .doesNotContain(key.text().substring(20));
     assertThat(key.toString()).doesNotContain(key.text());
+    assertThat(keys.authenticate(Optional.of(key.text())).toString()).doesNotContain(key.text());
   }
 
   @Test
@@ -88,11 +95,11 @@ class ApiKeysTest {
   @Test
   void aCallThatTakesLongEndsWhenItsKeyIsRevoked() {
     Principal principal = keys.authenticate(Optional.of(key.text()));
-    keys.requireValid(principal);
-    keys.requireValid(keys.authenticate(Optional.of("first")));
-    keys.requireValid(Principal.LOCAL);
+    keys.current(principal);
+    keys.current(keys.authenticate(Optional.of("first")));
+    keys.current(Principal.LOCAL);
     catalog.set(catalog());
-    assertThatThrownBy(() -> keys.requireValid(principal))
+    assertThatThrownBy(() -> keys.current(principal))
         .isInstanceOfSatisfying(
             VecraftException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAUTHENTICATED));
   }
@@ -100,30 +107,31 @@ class ApiKeysTest {
   @Test
   void aCallThatTakesLongEndsWhenTheFirstKeyIsReplaced() {
     Principal principal = keys.authenticate(Optional.of("first"));
-    keys.requireValid(principal);
+    keys.current(principal);
     first = Optional.of("second");
-    assertThatThrownBy(() -> keys.requireValid(principal))
+    assertThatThrownBy(() -> keys.current(principal))
         .isInstanceOfSatisfying(
             VecraftException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAUTHENTICATED));
-    keys.requireValid(keys.authenticate(Optional.of("second")));
+    keys.current(keys.authenticate(Optional.of("second")));
   }
 
   @Test
   void aKeyThatWasCreatedElsewhereIsUnknownNotWrong() {
-    ApiKeys.NewKey other = ApiKeys.make("new", List.of("read"), 2, new SecureRandom());
-    assertThat(keys.isUnknown(other.text())).isTrue();
-    assertThat(keys.isUnknown(key.text())).isFalse();
-    assertThat(keys.isUnknown(key.text() + "x")).isFalse();
-    assertThat(keys.isUnknown("first")).isFalse();
-    assertThat(keys.isUnknown("vk_" + "z".repeat(60))).isFalse();
-    catalog.set(catalog(key.key(), other.key()));
-    assertThat(keys.isUnknown(other.text())).isFalse();
+    Secret other = Secret.newKey();
+    assertThat(keys.needsCatalog(other.text())).isTrue();
+    assertThat(keys.needsCatalog(key.text())).isFalse();
+    assertThat(keys.needsCatalog(key.text() + "x")).isFalse();
+    assertThat(keys.needsCatalog(Secret.ofKey(key.id()).text())).as("rotated elsewhere").isTrue();
+    assertThat(keys.needsCatalog("first")).isFalse();
+    assertThat(keys.needsCatalog("vk_" + "z".repeat(60))).isFalse();
+    catalog.set(catalog(stored(key), stored(other)));
+    assertThat(keys.needsCatalog(other.text())).isFalse();
     keys.authenticate(Optional.of(other.text()));
   }
 
   @Test
   void withoutRequirementAMissingKeyIsLocalAndAWrongOneIsWrong() {
-    ApiKeys open = new ApiKeys(catalog::get, Optional::empty, false);
+    Authenticator open = new Authenticator(catalog::get, Optional::empty, false);
     assertThat(open.authenticate(Optional.empty())).isEqualTo(Principal.LOCAL);
     refused(open, "first");
   }

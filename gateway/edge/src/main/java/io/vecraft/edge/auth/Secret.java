@@ -1,0 +1,85 @@
+package io.vecraft.edge.auth;
+
+import com.google.protobuf.ByteString;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.Optional;
+
+/**
+ * The text of a key, {@code vk_ID_SECRET}, or of a token, {@code vt_ID_SECRET}. It is shown once;
+ * only the SHA-256 of the whole text is stored. A secret has 256 random bits, so a fast hash is
+ * enough.
+ */
+public record Secret(String id, String text) {
+  static final String KEY = "vk_";
+  static final String TOKEN = "vt_";
+
+  private static final int ID_BYTES = 8;
+  private static final int ID_END = KEY.length() + 2 * ID_BYTES;
+  private static final int SECRET_BYTES = 32;
+  private static final int SECRET_CHARS = 43;
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  public static Secret newKey() {
+    return ofKey(randomId());
+  }
+
+  /** Another secret of a key. */
+  public static Secret ofKey(String id) {
+    return make(KEY, id);
+  }
+
+  static Secret newToken() {
+    return make(TOKEN, randomId());
+  }
+
+  /** 16 hexadecimal digits. */
+  public static String randomId() {
+    return HexFormat.of().formatHex(random(ID_BYTES));
+  }
+
+  static byte[] random(int length) {
+    byte[] bytes = new byte[length];
+    RANDOM.nextBytes(bytes);
+    return bytes;
+  }
+
+  private static Secret make(String prefix, String id) {
+    String secret = Base64.getUrlEncoder().withoutPadding().encodeToString(random(SECRET_BYTES));
+    return new Secret(id, prefix + id + "_" + secret);
+  }
+
+  public ByteString sha256() {
+    return ByteString.copyFrom(hash(text));
+  }
+
+  /** The id in a text that has the prefix and the length of those that are made here. */
+  static Optional<String> id(String prefix, String text) {
+    return text.length() == ID_END + 1 + SECRET_CHARS && text.startsWith(prefix)
+        ? Optional.of(text.substring(prefix.length(), ID_END))
+        : Optional.empty();
+  }
+
+  /** Whether a text has the form of an id. */
+  public static boolean isId(String text) {
+    return text.length() == 2 * ID_BYTES
+        && text.chars().allMatch(c -> (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f'));
+  }
+
+  static byte[] hash(String text) {
+    try {
+      return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java has SHA-256", e);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "Secret[" + id + "]";
+  }
+}

@@ -1,0 +1,34 @@
+package io.vecraft.edge.call;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.vecraft.common.Deadline;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class PasswordChecksTest {
+  private static final String RIGHT = "twelve letters";
+
+  private long nanos;
+  private final PasswordChecks checks = new PasswordChecks(() -> nanos);
+  private final String stored = checks.hash(RIGHT, Deadline.afterMillis(600_000));
+
+  private boolean tries(String password, String address) {
+    return checks.matches("ana", password, stored, address, Deadline.afterMillis(600_000));
+  }
+
+  @Test
+  void pausesGrowForTheGuesserAlone() {
+    for (int i = 0; i < 5; i++) {
+      assertThat(tries("wrong", "guesser")).isFalse();
+    }
+    assertThatThrownBy(() -> tries(RIGHT, "guesser")).hasMessageContaining("again in 1 s");
+    assertThat(tries(RIGHT, "home")).isTrue();
+    nanos += TimeUnit.SECONDS.toNanos(1);
+    assertThat(tries("wrong", "guesser")).isFalse();
+    assertThatThrownBy(() -> tries(RIGHT, "guesser")).hasMessageContaining("again in 2 s");
+    nanos += TimeUnit.SECONDS.toNanos(2);
+    assertThat(tries(RIGHT, "guesser")).isTrue();
+  }
+}
