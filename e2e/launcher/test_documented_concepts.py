@@ -19,13 +19,15 @@ BOOKS = "/v1/collections/books"
 FILTERED = "/v1/collections/documented-filters"
 
 
-def follow(page: str, reader: Reader) -> dict[str, str]:
+def follow(page: str, reader: Reader, without: str = "") -> dict[str, str]:
     """Returns what the blocks of each section print, by its heading."""
     printed: dict[str, str] = {}
     text = text_of(page)
     for block in BLOCK.finditer(text):
-        assert block[1] == "bash", f"{page}: no test runs this block:\n{block[0]}"
         title = re.findall(r"^#+ (.*)", BLOCK.sub("", text[: block.start()]), re.MULTILINE)[-1]
+        if title == without:
+            continue
+        assert block[1] == "bash", f"{page}: no test runs this block:\n{block[0]}"
         assert "curl" not in block[2] or "localhost:8750" in block[2], block[0]
         printed[title] = printed.get(title, "") + reader.run(Command(CURL + block[2]))
     return printed

@@ -12,6 +12,7 @@ from ._sync import Session, VecraftClient
 from ._upload import RejectedRow, UploadResult, upload
 from .access import AccessChange, AccessToken, Identity, Role
 from .audit import AuditEvent
+from .caller import AccessDecision, Caller, Right
 from .errors import (
     AuthenticationError,
     ConflictError,
@@ -72,6 +73,7 @@ else:
 
 __all__ = [
     "AccessChange",
+    "AccessDecision",
     "AccessToken",
     "Analysis",
     "ApiKey",
@@ -80,6 +82,7 @@ __all__ = [
     "AuditEvent",
     "AuthenticationError",
     "BatchResult",
+    "Caller",
     "Collection",
     "ConflictError",
     "ConnectionFailedError",
@@ -105,6 +108,7 @@ __all__ = [
     "ResponseTimeoutError",
     "ResponseWarning",
     "RetryPolicy",
+    "Right",
     "Role",
     "SearchInfo",
     "SearchManyResponse",

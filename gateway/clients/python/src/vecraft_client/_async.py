@@ -9,7 +9,7 @@ from collections.abc import AsyncIterator, Iterable, Mapping, Sequence
 from types import TracebackType
 from typing import Any, TypeVar, overload
 
-from . import _batches, _call, _calls, _trees, _values, _writes, audit, models
+from . import _batches, _call, _calls, _trees, _values, _writes, audit, caller, models
 from ._async_access import AsyncAccessOperations
 from ._async_connections import AsyncConnections
 from ._bearer import BearerSource, credential_of
@@ -521,6 +521,23 @@ class AsyncOperations(AsyncAccessOperations):
     async def list_aliases(self) -> dict[str, str]:
         """The aliases, each with the name of its collection."""
         return await self._run(_calls.list_aliases())
+
+    async def whoami(self) -> caller.Caller:
+        """Who the client's key or token is, and what it may do."""
+        return await self._run(caller.whoami())
+
+    async def check_access(
+        self,
+        operation: str,
+        collection: str | None = None,
+        *,
+        tenant: str | None = None,
+        principal: str | None = None,
+    ) -> caller.AccessDecision:
+        """Decides a permission such as ``records.read``, or a REST operation such as ``search``,
+        without making the call. A question about another principal needs ``access.read``."""
+        place = {"collection": collection, "tenant": tenant, "principal": principal}
+        return await self._run(caller.check_access({"operation": operation, **place}))
 
     async def compact_collection(self, name: str) -> None:
         """Starts to remove versions that are older than the time-travel window, which the server

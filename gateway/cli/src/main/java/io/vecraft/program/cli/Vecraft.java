@@ -1,5 +1,6 @@
 package io.vecraft.program.cli;
 
+import io.vecraft.program.cli.access.WhoamiCommand;
 import io.vecraft.common.TemporaryDirectory;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.program.cli.access.AccessCommand;
@@ -89,6 +90,7 @@ public final class Vecraft implements Runnable {
           ArchiveCommand.class,
           LoginCommand.class,
           LogoutCommand.class,
+          WhoamiCommand.class,
           KeyCommand.class,
           TokenCommand.class,
           UserCommand.class,

@@ -537,6 +537,16 @@ public final class AsyncOperations {
     return send(() -> Aliases.change(set, remove)).thenApply(answer -> null);
   }
 
+  /** See {@link Operations#whoami}. */
+  public CompletableFuture<Caller> whoami() {
+    return info("/v1/whoami", Caller::of);
+  }
+
+  /** See {@link Operations#checkAccess}. */
+  public CompletableFuture<AccessDecision> checkAccess(AccessCheck question) {
+    return send(question::call);
+  }
+
   /** See {@link Operations#aliases}. */
   public CompletableFuture<Map<String, String>> aliases() {
     return info(Aliases.PATH, Aliases::of);

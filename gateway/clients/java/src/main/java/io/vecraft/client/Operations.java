@@ -415,6 +415,16 @@ public abstract class Operations {
     await(async.changeAliases(set, remove));
   }
 
+  /** Who the client's key or token is, and what it may do. */
+  public Caller whoami() {
+    return await(async.whoami());
+  }
+
+  /** Decides a call without making it. */
+  public AccessDecision checkAccess(AccessCheck question) {
+    return await(async.checkAccess(question));
+  }
+
   /** The aliases, each with the name of its collection. */
   public Map<String, String> aliases() {
     return await(async.aliases());

@@ -1,5 +1,6 @@
 package io.vecraft.edge.auth;
 
+import java.util.LinkedHashMap;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.Allowance;
@@ -111,6 +112,15 @@ public final class Access {
   /** Where the caller has a permission. */
   public List<Right> rights(Permission permission) {
     return of(permission).all();
+  }
+
+  /** All rights in the order of their permissions, each with those that it holds for. */
+  public Map<Right, List<Permission>> permissionsByRight() {
+    var all = new LinkedHashMap<Right, List<Permission>>();
+    rights.forEach(
+        (permission, held) ->
+            held.all().forEach(r -> all.computeIfAbsent(r, _ -> new ArrayList<>()).add(permission)));
+    return all;
   }
 
   Rights of(Permission permission) {

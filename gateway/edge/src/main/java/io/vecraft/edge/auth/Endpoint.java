@@ -125,6 +125,9 @@ public enum Endpoint {
       "vecraft.v1.AuditService/ExportAudit"),
   TAIL_AUDIT(AUDIT_READ, CLUSTER, "vecraft.v1.AuditService/TailAudit"),
 
+  WHOAMI(ACCESS_READ, CALLER, "vecraft.v1.CallerService/WhoAmI"),
+  CHECK_ACCESS(ACCESS_READ, CALLER, "vecraft.v1.CallerService/CheckAccess"),
+
   GET_ARCHIVE(CLUSTER_MANAGE, CLUSTER, "vecraft.v1.ArchiveService/GetArchive"),
   CREATE_SNAPSHOT(CLUSTER_MANAGE, CLUSTER, "vecraft.v1.ArchiveService/CreateSnapshot"),
   GET_SNAPSHOT(CLUSTER_MANAGE, CLUSTER, "vecraft.v1.ArchiveService/GetSnapshot"),
@@ -225,7 +228,7 @@ public enum Endpoint {
     }
     return switch (scope) {
       case PUBLIC -> "no key";
-      case CALLER -> "any key; for others " + grant + " on the cluster";
+      case CALLER -> this == WHOAMI ? "any key" : "any key; for others " + grant + " on the cluster";
       case CLUSTER -> grant + " on the cluster" + exempt().map(who -> ", or " + who).orElse("");
       case COLLECTION, DEFINITION -> grant + " on the collection";
       case WHOLE_COLLECTION -> grant + " on the whole collection";

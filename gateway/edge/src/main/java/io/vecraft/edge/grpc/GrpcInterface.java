@@ -1,5 +1,6 @@
 package io.vecraft.edge.grpc;
 
+import io.vecraft.edge.call.Callers;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.RequestContext;
 import com.linecorp.armeria.common.grpc.GrpcSerializationFormats;
@@ -44,6 +45,7 @@ public final class GrpcInterface {
         List.of(
             new SearchGrpc(
                 runner, convert, services.searches(), new SearchManyGrpc(convert, services)),
+            new CallerGrpc(runner, new Callers(services)),
             new QueryGrpc(runner, convert, services),
             new RecordGrpc(runner, convert, services.writes(), services.reads()),
             new TransactionGrpc(runner, convert, services.writes()),

@@ -1,5 +1,7 @@
 package io.vecraft.edge.rest;
 
+import io.vecraft.edge.body.AccessCheckBody;
+import io.vecraft.edge.call.Callers;
 import io.vecraft.edge.body.AliasBody;
 import io.vecraft.edge.body.Bodies;
 import io.vecraft.edge.body.CollectionBody;
@@ -80,6 +82,7 @@ public final class RestInterface {
     routes.addAll(new KeyRoutes(bodies, services, writers).routes());
     routes.addAll(new IdentityRoutes(new IdentityBody(bodies), services, writers).routes());
     routes.addAll(new AuditRoutes(services.audit(), tails, services.checks()).routes());
+    routes.addAll(new CallerRoutes(new AccessCheckBody(bodies), new Callers(services), routes).routes());
     routes.addAll(new AliasRoutes(new AliasBody(bodies), services, writers).routes());
     routes.addAll(new ArchiveRoutes(services.archives(), new SnapshotBody(bodies)).routes());
     routes.addAll(

@@ -59,7 +59,7 @@ final class SystemRoutes {
     this.openApi = HttpData.wrap(openApi());
   }
 
-  private static byte[] openApi() {
+  static byte[] openApi() {
     try (InputStream in = SystemRoutes.class.getResourceAsStream(OPEN_API)) {
       if (in == null) {
         throw new IllegalStateException("the program is built without " + OPEN_API);

@@ -41,6 +41,7 @@ public final class ApiDocument {
           CollectionBody.TABLE,
           CollectionBody.CHANGES,
           SwapBody.Parts.TABLE,
+          AccessCheckBody.Parts.TABLE,
           AliasBody.Parts.TABLE,
           AliasBody.Parts.ACTION,
           ShardBody.Parts.TABLE,

@@ -1,5 +1,15 @@
 package io.vecraft.program.api;
 
+import io.vecraft.edge.limits.Limit;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
 import static io.vecraft.program.api.ErrorAnswers.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -31,15 +41,23 @@ import java.util.stream.Stream;
  * alias and the record {@code a}, and the request {@code both} has written to both.
  */
 final class AccessMatrix {
+  /** Of its server: it sends many keys that are not valid. */
+  static final Map<Limit, Long> LIMITS = Map.of(Limit.WRONG_KEYS_PER_MINUTE, 10_000L);
+
   private static final int OK = 200;
   private static final int UNAUTHENTICATED = 401;
   private static final int DENIED = 403;
+  private static final Pattern BY_FILTER = Pattern.compile("filters|all: true|[tT]enant");
   private static final List<String> ROLES = List.of("read", "write", "admin");
   private static final List<String> COLLECTIONS = List.of("first", "second");
 
   private final RawHttp http;
   private final String admin;
   private final Map<String, String> keys = new HashMap<>();
+  private final Set<String> roles = new HashSet<>();
+
+  /** None, a wrong key, an expired one, a revoked one, and one whose owner is disabled. */
+  private final List<Optional<String>> invalid = new ArrayList<>(List.of(Optional.empty(), Optional.of("no")));
 
   /**
    * What came of a call.
@@ -57,10 +75,51 @@ final class AccessMatrix {
     this.admin = "X-Api-Key: " + adminKey;
     createCollections();
     write("X-Request-Id: both");
+    addInvalidKeys();
     for (String name : COLLECTIONS) {
       String set = "{\"actions\":[{\"set\":\"of-%s\",\"collection\":\"%1$s\"}]}".formatted(name);
       assertThat(http.send("POST", "/v1/aliases", set, admin).status()).isEqualTo(OK);
     }
+  }
+
+  private void addInvalidKeys() {
+    String key = "{'name':'k','grants':['admin']%s}";
+    String user = "{'kind':'user','grants':['admin'],'disabled':%s}";
+    asAdmin("PUT", "/v1/identities/former", user.formatted(false));
+    String owned = asAdmin("POST", "/v1/keys", key.formatted(",'owner':'former'")).path("key").asText();
+    asAdmin("PUT", "/v1/identities/former", user.formatted(true));
+    JsonNode revoked = asAdmin("POST", "/v1/keys", key.formatted(""));
+    asAdmin("DELETE", "/v1/keys/" + revoked.path("id").asText(), "");
+    // An end in the past is refused, and a busy machine may take long to read the request.
+    RawHttp.Response expiring;
+    long lifeMs = 200;
+    do {
+      String end = ",'expires':'" + Instant.now().plusMillis(lifeMs) + "'";
+      expiring = http.send("POST", "/v1/keys", key.formatted(end).replace('\'', '"'), admin);
+      lifeMs *= 4;
+    } while (expiring.status() == 400 && lifeMs < 100_000);
+    assertThat(expiring.status()).as(expiring.text()).isEqualTo(201);
+    String expired = json(expiring).path("key").asText();
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(2))
+        .until(() -> http.send("GET", "/v1/whoami", "", "X-Api-Key: " + expired).status() == UNAUTHENTICATED);
+    Stream.of(expired, revoked.path("key").asText(), owned).map(Optional::of).forEach(invalid::add);
+  }
+
+  private JsonNode asAdmin(String method, String path, String body) {
+    var answer = http.send(method, path, body.replace('\'', '"'), admin);
+    assertThat(answer.status()).as(answer.text()).isBetween(OK, 201);
+    return json(answer);
+  }
+
+  /** The name of a role with just these permissions. */
+  private String roleOf(Set<Permission> permissions) {
+    String name = "r" + permissions.stream().mapToInt(p -> 1 << p.ordinal()).sum();
+    if (roles.add(name)) {
+      List<String> texts = permissions.stream().map(p -> "'" + p.text() + "'").toList();
+      asAdmin("PUT", "/v1/roles/" + name, "{'permissions':" + texts + "}");
+    }
+    return name;
   }
 
   /** Enough for an interface to list its routes or methods; nothing can be called. */
@@ -103,7 +162,7 @@ final class AccessMatrix {
       assertThat(caller.apply(Optional.empty()).status()).as(request).isEqualTo(OK);
       return;
     }
-    for (Optional<String> key : List.of(Optional.<String>empty(), Optional.of("no"))) {
+    for (Optional<String> key : invalid) {
       assertThat(caller.apply(key).status()).as(request).isEqualTo(UNAUTHENTICATED);
     }
     var trial = new Trial(endpoint, request, caller);
@@ -146,7 +205,12 @@ final class AccessMatrix {
     void onCluster() {
       weaker().ifPresent(grant -> refused(List.of(grant), ""));
       refused(grants("admin", COLLECTIONS.stream()), " on the cluster");
+      refused(List.of(allOthers(), "admin:*"), " on the cluster");
       served(List.of(role));
+      // Handing out a grant needs what it gives, too.
+      if (permission != Permission.ACCESS_MANAGE) {
+        served(List.of(least()));
+      }
     }
 
     void on(List<String> named) {
@@ -155,7 +219,24 @@ final class AccessMatrix {
         Stream<String> others = COLLECTIONS.stream().filter(name -> !name.equals(missing));
         refused(grants("admin", others), " on collection " + missing);
       }
+      refused(List.of(allOthers(), "admin:firstly*"), " on collection first");
+      assertThat(call(List.of("admin:first/other", "admin:second/other")).status())
+          .as(request)
+          .isEqualTo(DENIED);
       served(grants(role, named.stream()));
+      served(grants(least(), named.stream().map(name -> name.substring(0, 3) + "*")));
+    }
+
+    private String allOthers() {
+      return roleOf(EnumSet.complementOf(EnumSet.of(permission)));
+    }
+
+    /** The count of a write by filter reveals what matches. */
+    private String least() {
+      return roleOf(
+          permission.writes() && BY_FILTER.matcher(request).find()
+              ? EnumSet.of(permission, Permission.RECORDS_READ)
+              : EnumSet.of(permission));
     }
 
     void filtered() {
@@ -164,7 +245,7 @@ final class AccessMatrix {
           .as(request)
           .contains("first")
           .doesNotContain("second");
-      Stream.concat(weaker().stream(), Stream.of("admin:third"))
+      Stream.concat(weaker().stream(), Stream.of("admin:third", allOthers(), "admin:*/other"))
           .forEach(grant ->
               assertThat(call(List.of(grant)).text())
                   .as(request)

@@ -1,5 +1,6 @@
 package io.vecraft.program.api;
 
+import io.vecraft.edge.limits.Limits;
 import static io.vecraft.program.api.ErrorAnswers.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -76,6 +77,7 @@ class GrpcAccessTest {
           requests("CompactCollection", "name: 'first'"),
           requests("PatchMany", FIRST + "all: true metadata_json: '{}'"),
           requests("ChangeAliases", "actions { set: 'first' collection: 'second' }"),
+          requests("CheckAccess", FIRST + "operation: 'Search'"),
           requests("SwapCollections", "a: 'first' b: 'second'"),
           requests("GetOperation", "request_id: 'both'"),
           requests("Tail", "from: 1", FIRST + "from: 1"),
@@ -103,7 +105,7 @@ class GrpcAccessTest {
     // Health has a stream in its protocol, which the server does not implement.
     methods.remove("grpc.health.v1.Health/Watch");
     try (Standalone server =
-        Standalone.start(StandaloneConfig.builder(directory).port(0).requireKeys(true).build())) {
+        Standalone.start(StandaloneConfig.builder(directory).port(0).requireKeys(true).limits(Limits.defaults().with(AccessMatrix.LIMITS)).build())) {
       var matrix =
           new AccessMatrix(server.port(), Files.readString(directory.resolve("admin.key")).strip());
       ManagedChannel channel = channel(server);

@@ -64,6 +64,7 @@ class RestAccessTest {
               "POST /v1/transactions",
               "{'operations':[{'collection':'first','delete':{'id':'a'}},"
                   + "{'collection':'second','delete':{'id':'a'}}]}"),
+          bodies("POST /v1/access/check", "{'operation':'search','collection':'first'}"),
           bodies("POST /v1/collections/swap", "{'a':'first','b':'second'}"),
           bodies("POST /v1/operations/get", "{'request_id':'both'}"),
           bodies("POST /v1/keys", "{'name':'k','grants':['admin']}"),
@@ -112,7 +113,7 @@ class RestAccessTest {
             "GET /readyz",
             "GET /metrics",
             "GET /openapi.json");
-    try (Standalone server = start(true, Map.of())) {
+    try (Standalone server = start(true, AccessMatrix.LIMITS)) {
       var http = new RawHttp(server.port());
       var matrix =
           new AccessMatrix(server.port(), Files.readString(directory.resolve("admin.key")).strip());

@@ -15,14 +15,14 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Keep roles, users and groups in one file. */
+/** Keep roles, users and groups in one file; check what is allowed. */
 @Command(
     name = "access",
     mixinStandardHelpOptions = true,
-    description = "Keep roles, users and groups in one file.",
+    description = "Keep roles, users and groups in one file; check what is allowed.",
     subcommands = {
       AccessCommand.Apply.class,
-      AccessCommand.Export.class,
+      AccessCommand.Export.class, AccessCheckCommand.class,
       CommandLine.HelpCommand.class
     })
 public final class AccessCommand implements Runnable {
