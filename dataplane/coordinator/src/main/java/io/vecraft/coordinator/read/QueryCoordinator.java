@@ -81,6 +81,11 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
   }
 
   @Override
+  public Optional<QueryAnswer> queryAtOnce(QuerySpec request) {
+    return trees.atOnce(request);
+  }
+
+  @Override
   public GetAnswer get(GetRequestSpec request) {
     ReadPlan plan =
         planner.plan(

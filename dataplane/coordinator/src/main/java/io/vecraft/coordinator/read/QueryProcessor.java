@@ -10,7 +10,7 @@ import java.util.function.Supplier;
  * Reads of collections, each as of one stamp over all shards, at the consistency that it asks for.
  *
  * <p>Calls run on the caller's thread and may block up to the deadline, except for {@link
- * #searchAtOnce}. Safe for concurrent use. Errors are {@link VecraftException}s: {@code
+ * #searchAtOnce} and {@link #queryAtOnce}. Safe for concurrent use. Errors are {@link VecraftException}s: {@code
  * collection_not_found}, {@code snapshot_expired}, {@code stamp_in_future}, {@code
  * staleness_exceeded}, {@code deadline_exceeded}, {@code not_ready}, {@code unavailable}, and those
  * of the request's fields.
@@ -31,6 +31,12 @@ public interface QueryProcessor {
 
   /** Query trees, all at one stamp. An error names its place in the REST form of its tree. */
   QueryAnswer query(QuerySpec request);
+
+  /**
+   * The answer to one tree, if that waits for nothing and takes little work. Only the shards can
+   * judge that, so it is tried. It is empty after any error too, which {@link #query} then reports.
+   */
+  Optional<QueryAnswer> queryAtOnce(QuerySpec request);
 
   GetAnswer get(GetRequestSpec request);
 

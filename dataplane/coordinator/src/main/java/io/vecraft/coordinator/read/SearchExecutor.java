@@ -34,15 +34,6 @@ final class SearchExecutor {
   private static final Comparator<ScoredHit> NEAREST_FIRST =
       Comparator.comparingDouble(ScoredHit::distance);
 
-  /** A search that compares more vectors is no work for a thread that serves connections. */
-  private static final int COMPARISONS_AT_ONCE = 20_000;
-
-  /** About what a walk of the graph compares for each candidate that it keeps. */
-  private static final int COMPARISONS_PER_CANDIDATE = 20;
-
-  /** What a search without an {@code ef} counts as. */
-  private static final int DEFAULT_CANDIDATES = 100;
-
   private final ClusterAccess cluster;
   private final ReadPlanner planner;
   private final ShardFanOut reads;
@@ -61,7 +52,7 @@ final class SearchExecutor {
     Optional<ReadPlan> plan;
     try {
       plan = planner.withoutWaiting(request.collection(), request.options(), started);
-      if (plan.isEmpty() || !isShort(plan.get(), request.search().options())) {
+      if (plan.isEmpty() || !ShortReads.isShort(plan.get(), request.search().options())) {
         return Optional.empty();
       }
     } catch (VecraftException e) {
@@ -69,19 +60,6 @@ final class SearchExecutor {
       return Optional.empty();
     }
     return Optional.of(() -> search(request, plan, started));
-  }
-
-  private static boolean isShort(ReadPlan plan, SearchOptions options) {
-    long candidates =
-        Math.max(options.getK(), options.getEf() > 0 ? options.getEf() : DEFAULT_CANDIDATES);
-    long comparisons = 0;
-    for (ReadPlan.Target target : plan.targets()) {
-      if (target.reader().isRemote()) {
-        return false;
-      }
-      comparisons += candidates * COMPARISONS_PER_CANDIDATE + target.reader().unlinkedVectors();
-    }
-    return comparisons <= COMPARISONS_AT_ONCE;
   }
 
   SearchAnswer search(SearchRequestSpec request) {

@@ -7,11 +7,14 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.query.QueryExecutor;
 import io.vecraft.coordinator.read.ReadPlanner.ShardChoice;
 import io.vecraft.journal.clock.Stamp;
+import io.vecraft.proto.query.QueryTree;
 import io.vecraft.storage.read.ShardReader;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Query trees: one plan for all their rounds, and the result cache in front of the {@link
@@ -41,13 +44,39 @@ final class TreeReads {
         planner
             .withoutWaiting(request.collection(), options, started)
             .orElseGet(() -> planner.plan(request.collection(), options, ShardChoice.ALL));
+    return answer(request, plan, started, () -> pinned(request, plan));
+  }
+
+  /** As {@link QueryProcessor#queryAtOnce}. It needs no pins: an expired stamp is an error. */
+  Optional<QueryAnswer> atOnce(QuerySpec request) {
+    long started = System.nanoTime();
+    List<QueryTree> trees = request.trees();
+    try {
+      return planner
+          .withoutWaiting(request.collection(), request.options(), started)
+          .filter(plan -> trees.size() == 1 && ShortReads.isShort(plan, trees.getFirst()))
+          .map(plan -> answer(request, plan, started, () -> runAtOnce(request, plan)));
+    } catch (VecraftException | ShortRounds.NotShort e) {
+      return Optional.empty();
+    }
+  }
+
+  private static Found runAtOnce(QuerySpec request, ReadPlan plan) {
+    Deadline deadline = request.options().deadline();
+    var shards = new ShortRounds(plan, deadline);
+    return new Found(
+        QueryExecutor.run(request.trees(), plan.collection(), shards, deadline), shards.applied());
+  }
+
+  private QueryAnswer answer(QuerySpec request, ReadPlan plan, long started, Supplier<Found> run) {
+    ReadOptions options = request.options();
     // A batch would evict what single queries repeat.
     Optional<ByteString> tree =
         cache.enabled() && request.trees().size() == 1
             ? Optional.of(request.trees().getFirst().toByteString())
             : Optional.empty();
     Optional<Found> cached = tree.flatMap(bytes -> cached(bytes, plan));
-    Found found = cached.orElseGet(() -> pinned(request, plan));
+    Found found = cached.orElseGet(run);
     int answered = found.applied().length;
     if (cached.isEmpty() && tree.isPresent() && answered == plan.shardsTotal()) {
       cache.put(key(tree.get(), plan, found.applied()), found.result());

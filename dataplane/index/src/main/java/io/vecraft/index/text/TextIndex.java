@@ -133,7 +133,8 @@ public final class TextIndex implements AutoCloseable {
     }
   }
 
-  private Optional<TextView> refreshedView(int end) {
+  /** The rows below {@code end}, if that needs no indexing and no refresh. It never waits. */
+  public Optional<TextView> refreshedView(int end) {
     Segments now = segments;
     return Optional.ofNullable(now == null ? null : now.view(end));
   }

@@ -84,6 +84,17 @@ public final class TextSearch {
     }
   }
 
+  /** The most postings that {@link #best} reads; those of ended versions count. */
+  public long postings() {
+    long postings = 0;
+    for (Field field : fields) {
+      for (long rows : field.added) {
+        postings += rows;
+      }
+    }
+    return postings;
+  }
+
   /** The statistics of the versions that are current at the bound, for each field of the query. */
   public List<FieldStatistics> statistics() {
     return fields.stream().map(field -> TextView.unchecked(field::statistics)).toList();

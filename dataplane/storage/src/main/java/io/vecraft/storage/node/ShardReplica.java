@@ -435,6 +435,12 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
   }
 
   @Override
+  public Optional<TaskResults> runAtOnce(
+      ShardTasks tasks, long asOf, Deadline deadline, int postingsMax) {
+    return read(asOf, m -> TaskRunner.runAtOnce(m.state(), tasks, asOf, deadline, postingsMax));
+  }
+
+  @Override
   public List<RecordView> get(List<String> ids, long asOf, Include include) {
     return read(asOf, m -> m.reads().get(ids, asOf, include));
   }

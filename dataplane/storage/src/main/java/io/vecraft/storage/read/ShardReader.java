@@ -92,6 +92,18 @@ public interface ShardReader {
   /** A round of a query: one result for each task, in their order. */
   TaskResults run(ShardTasks tasks, long asOf, Deadline deadline);
 
+  /**
+   * The same for tasks without filters that search words or walk a graph, or read what these have
+   * found. The caller has judged the walks by {@link #unlinkedVectors}.
+   *
+   * @param postingsMax bounds the other work, as the number of postings that take as long
+   * @return empty if the round would wait or exceed that, and always from another process
+   */
+  default Optional<TaskResults> runAtOnce(
+      ShardTasks tasks, long asOf, Deadline deadline, int postingsMax) {
+    return Optional.empty();
+  }
+
   /** The records among {@code ids} that exist at S, in the order of {@code ids}. */
   List<RecordView> get(List<String> ids, long asOf, Include include);
 

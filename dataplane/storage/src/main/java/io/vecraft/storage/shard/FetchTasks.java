@@ -15,9 +15,11 @@ import java.util.List;
 final class FetchTasks {
   private final ShardReads reads;
   private final long asOf;
+  private final WorkLimit limit;
   private long bytes;
 
-  FetchTasks(ShardReads reads, long asOf) {
+  FetchTasks(ShardReads reads, long asOf, WorkLimit limit) {
+    this.limit = limit;
     this.reads = reads;
     this.asOf = asOf;
   }
@@ -31,6 +33,7 @@ final class FetchTasks {
     // One record at a time, because the whole list might not fit into the heap.
     for (String id : task.getIdsList()) {
       for (RecordView view : reads.get(List.of(id), asOf, include)) {
+        limit.spend((view.metadata().length + view.vectorBytes()) / WorkLimit.RECORD_BYTES);
         StoredRecord record = record(view, task, fields);
         bytes += record.getSerializedSize();
         AnswerSize.check(bytes);

@@ -222,6 +222,11 @@ public final class ShardText implements AutoCloseable {
     }
   }
 
+  /** As {@link #view}, but empty if it would have to wait or to index. */
+  Optional<TextView> refreshedView(List<IndexedField> fields, int end) {
+    return find(fields).flatMap(index -> index.refreshedView(end));
+  }
+
   void check(Deadline deadline) {
     if (deadline.passed()) {
       deadline.check("searching the text index of shard " + shard.shard());

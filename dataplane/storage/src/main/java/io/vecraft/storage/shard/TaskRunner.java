@@ -8,6 +8,7 @@ import io.vecraft.proto.storage.ShardTask;
 import io.vecraft.proto.storage.ShardTasks;
 import io.vecraft.proto.storage.TaskResult;
 import io.vecraft.proto.storage.TaskResults;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Runs one round of a query on a shard, on the caller's thread. */
@@ -20,12 +21,28 @@ public final class TaskRunner {
 
   /** A runner of tasks at a stamp, which must not be above what has been applied. */
   public TaskRunner(ShardState state, ShardReads reads, long asOf, Deadline deadline) {
+    this(state, reads, asOf, deadline, WorkLimit.NONE);
+  }
+
+  private TaskRunner(
+      ShardState state, ShardReads reads, long asOf, Deadline deadline, WorkLimit limit) {
     this.deadline = deadline;
     // They are made on first use, so that a round without words never touches the text index.
-    this.text = Suppliers.memoize(() -> new TextTasks(state, asOf, deadline));
-    this.vectors = Suppliers.memoize(() -> new VectorTasks(state, asOf, deadline));
+    this.text = Suppliers.memoize(() -> new TextTasks(state, asOf, deadline, limit));
+    this.vectors = Suppliers.memoize(() -> new VectorTasks(state, asOf, deadline, limit));
     this.fields = Suppliers.memoize(() -> new FieldTasks(state, asOf, deadline));
-    this.records = new FetchTasks(reads, asOf);
+    this.records = new FetchTasks(reads, asOf, limit);
+  }
+
+  /** As {@link io.vecraft.storage.read.ShardReader#runAtOnce}. */
+  public static Optional<TaskResults> runAtOnce(
+      ShardState state, ShardTasks tasks, long asOf, Deadline deadline, int postingsMax) {
+    var limit = new WorkLimit(postingsMax);
+    try {
+      return Optional.of(new TaskRunner(state, state.reads(), asOf, deadline, limit).run(tasks));
+    } catch (WorkLimit.Exceeded e) {
+      return Optional.empty();
+    }
   }
 
   /** One result for each task, in their order. */

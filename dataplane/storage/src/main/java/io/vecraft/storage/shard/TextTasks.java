@@ -31,8 +31,14 @@ final class TextTasks {
   private final long asOf;
   private final int end;
   private final Deadline deadline;
+  private final WorkLimit limit;
 
   TextTasks(ShardState state, long asOf, Deadline deadline) {
+    this(state, asOf, deadline, WorkLimit.NONE);
+  }
+
+  TextTasks(ShardState state, long asOf, Deadline deadline, WorkLimit limit) {
+    this.limit = limit;
     this.state = state;
     this.rows = state.rows();
     this.asOf = asOf;
@@ -85,10 +91,22 @@ final class TextTasks {
         new RankingQuery(
             fields, query.hasAllOf() ? Optional.of(query.getAllOf()) : Optional.empty());
     ShardText text = state.text();
-    try (TextView view =
-        text.view(fields.stream().map(RankingQuery.Terms::field).toList(), end, deadline)) {
-      return work.apply(view.search(ranking, () -> text.check(deadline)));
+    try (TextView view = view(fields)) {
+      TextSearch search = view.search(ranking, () -> text.check(deadline));
+      limit.spend(search.postings());
+      return work.apply(search);
     }
+  }
+
+  private TextView view(List<RankingQuery.Terms> fields) {
+    List<IndexedField> indexed = new ArrayList<>(fields.size());
+    for (RankingQuery.Terms field : fields) {
+      limit.spend((long) WorkLimit.TERM * field.terms().size());
+      indexed.add(field.field());
+    }
+    return limit.applies()
+        ? state.text().refreshedView(indexed, end).orElseThrow(WorkLimit.Exceeded::new)
+        : state.text().view(indexed, end, deadline);
   }
 
   private static RankingQuery.Terms terms(TextQuery.Field field) {
@@ -141,6 +159,8 @@ final class TextTasks {
 
     @Override
     public byte[] id(int row) {
+      // Any number of rows may tie at the cut.
+      limit.spend(WorkLimit.ID);
       return state.payloads().id(rows.payload(row));
     }
   }

@@ -51,8 +51,14 @@ final class VectorTasks {
   private final long asOf;
   private final Deadline deadline;
   private final int end;
+  private final WorkLimit work;
 
   VectorTasks(ShardState state, long asOf, Deadline deadline) {
+    this(state, asOf, deadline, WorkLimit.NONE);
+  }
+
+  VectorTasks(ShardState state, long asOf, Deadline deadline, WorkLimit work) {
+    this.work = work;
     this.state = state;
     this.reads = state.reads();
     this.asOf = asOf;
@@ -166,6 +172,7 @@ final class VectorTasks {
         addHits(vectors, hits, best);
         return best.ranked(found.exact(), visited);
       }
+      work.requireNone();
     }
     IntPredicate matches = matching(filter);
     IntStream rows =

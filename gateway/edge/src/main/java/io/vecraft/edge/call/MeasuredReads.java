@@ -90,6 +90,10 @@ public final class MeasuredReads implements QueryProcessor {
     return level.name().toLowerCase(Locale.ROOT);
   }
 
+  private static String level(ReadOptions options) {
+    return options.asOf().isPresent() ? AS_OF : text(options.level());
+  }
+
   private <T> T read(
       ReadOptions options, Supplier<T> call, Function<T, ConsistencyInfo> consistency) {
     return read(options, 1, call, consistency);
@@ -102,7 +106,6 @@ public final class MeasuredReads implements QueryProcessor {
       Supplier<T> call,
       Function<T, ConsistencyInfo> consistency) {
     boolean past = options.asOf().isPresent();
-    String level = past ? AS_OF : text(options.level());
     long began = System.nanoTime();
     try {
       T answer = call.get();
@@ -114,7 +117,7 @@ public final class MeasuredReads implements QueryProcessor {
       }
       throw e;
     } finally {
-      seconds.labels(level).observe((System.nanoTime() - began) / queries);
+      seconds.labels(level(options)).observe((System.nanoTime() - began) / queries);
     }
   }
 
@@ -167,6 +170,18 @@ public final class MeasuredReads implements QueryProcessor {
   public QueryAnswer query(QuerySpec request) {
     int queries = Math.max(1, request.trees().size());
     return read(request.options(), queries, () -> query.query(request), QueryAnswer::consistency);
+  }
+
+  /** An attempt without an answer is no read: the query is counted when it runs again. */
+  @Override
+  public Optional<QueryAnswer> queryAtOnce(QuerySpec request) {
+    long began = System.nanoTime();
+    Optional<QueryAnswer> answer = query.queryAtOnce(request);
+    if (answer.isPresent()) {
+      answered(request.options(), answer.get().consistency());
+      seconds.labels(level(request.options())).observe(System.nanoTime() - began);
+    }
+    return answer;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.vecraft.edge.call;
 
+import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.QuerySpec;
 import io.vecraft.edge.call.QueryParams.Unembedded;
@@ -7,10 +8,12 @@ import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.query.QueryTree;
 import io.vecraft.storage.rpc.WireBytes;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Query trees, for REST and gRPC alike. Safe for concurrent use. */
 public final class Queries {
+  private static final String STRATEGY = "query";
   private static final Pattern OF_A_TREE =
       Pattern.compile("(query|filters|k|offset|fields|facets|order_by|group_by|highlight)\\b.*");
 
@@ -26,15 +29,41 @@ public final class Queries {
 
   /** Embeds the texts of the trees and runs them at one timestamp. Blocks. */
   public Pages run(Call call, String collection, QueryParams params, ReadParams read) {
+    admit(call, collection, params);
+    embed(call, collection, params.unembedded);
+    QuerySpec spec = spec(call, collection, params, read);
+    return TreeRuns.run(query, spec, STRATEGY, place -> field(place, params));
+  }
+
+  /**
+   * The same for one tree that {@link QueryProcessor#queryAtOnce} answers. It is empty otherwise,
+   * also after an error, and then has counted nothing.
+   */
+  public Optional<Pages> atOnce(Call call, String collection, QueryParams params, ReadParams read) {
+    if (params.trees.size() > 1 || !params.unembedded.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      admit(call, collection, params);
+      return query
+          .queryAtOnce(spec(call, collection, params, read))
+          .map(answer -> TreeRuns.pages(answer, STRATEGY, place -> field(place, params)));
+    } catch (VecraftException e) {
+      return Optional.empty();
+    }
+  }
+
+  private void admit(Call call, String collection, QueryParams params) {
     long hits = 0;
     for (QueryTree.Builder tree : params.trees) {
       hits += BatchLimits.hits(tree.getK(), tree);
     }
     limits.admit(call, collection, params.trees.size(), hits, params.isList() ? "queries" : "k");
-    embed(call, collection, params.unembedded);
+  }
+
+  private static QuerySpec spec(Call call, String collection, QueryParams params, ReadParams read) {
     List<QueryTree> trees = params.trees.stream().map(QueryTree.Builder::build).toList();
-    var spec = new QuerySpec(collection, trees, read.options(call));
-    return TreeRuns.run(query, spec, "query", place -> field(place, params));
+    return new QuerySpec(collection, trees, read.options(call));
   }
 
   private void embed(Call call, String collection, List<Unembedded> missing) {

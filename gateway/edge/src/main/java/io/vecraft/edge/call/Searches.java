@@ -42,6 +42,7 @@ public final class Searches {
     private final SearchOptions options;
     private final ReadOptions read;
     private Optional<Supplier<SearchAnswer>> planned = Optional.empty();
+    private Optional<Pages> answered = Optional.empty();
 
     private Prepared(Call call, SearchParams params) {
       this.call = call;
@@ -52,18 +53,48 @@ public final class Searches {
 
     /** Whether it is short and waits for nothing, so that it may run on any thread. */
     public boolean atOnce() {
-      if (isPlainVector() && params.filter.isEmpty() && isShort(options)) {
-        // The plan is kept: a second one might have to wait.
-        planned = query.searchAtOnce(request(params.vector.orElseThrow()));
+      if (params.filter.isPresent() || params.sparse.isPresent() || !isShort(options)) {
+        return false;
       }
-      return planned.isPresent();
+      SearchSources sources = knownSources().orElse(null);
+      if (sources == null || (sources != SearchSources.TEXT && params.vector.isEmpty())) {
+        return false;
+      }
+      if (isPlain(sources)) {
+        // The plan is kept: a second one might have to wait.
+        planned = query.searchAtOnce(request(dense()));
+        return planned.isPresent();
+      }
+      answered = tree(sources).atOnce(read, _ -> "text", _ -> vectorField());
+      return answered.isPresent();
     }
 
-    private boolean isPlainVector() {
-      return params.vector.isPresent()
-          && params.text.isEmpty()
-          && params.mode.isEmpty()
-          && !params.needsTree();
+    /** Empty if the journal has to be asked, and after an error, which {@link #run} reports. */
+    private Optional<SearchSources> knownSources() {
+      if (params.text.isEmpty()) {
+        return params.mode.isEmpty() ? Optional.of(SearchSources.VECTOR) : Optional.empty();
+      }
+      try {
+        return texts.knownWithText(params.collection).map(known -> sources(() -> known));
+      } catch (VecraftException e) {
+        return Optional.empty();
+      }
+    }
+
+    private SearchSources sources(Supplier<CollectionDefinition> definition) {
+      return SearchSources.of(params, params.text.isPresent(), hasVector(), definition, "text");
+    }
+
+    private boolean isPlain(SearchSources sources) {
+      return sources == SearchSources.VECTOR && !params.needsTree();
+    }
+
+    private boolean hasVector() {
+      return params.vector.isPresent() || params.sparse.isPresent();
+    }
+
+    private String vectorField() {
+      return hasVector() ? "vector" : "text";
     }
 
     /**
@@ -76,30 +107,31 @@ public final class Searches {
       if (planned.isPresent()) {
         return plain.apply(planned.get().get());
       }
-      boolean hasVector = params.vector.isPresent() || params.sparse.isPresent();
-      SearchSources sources =
-          SearchSources.of(
-              params, params.text.isPresent(), hasVector, () -> definition(hasVector), "text");
-      if (sources == SearchSources.VECTOR && !params.needsTree()) {
-        return plain.apply(query.search(request(dense())));
+      if (answered.isPresent()) {
+        return paged.apply(answered.get());
       }
+      SearchSources sources = sources(this::definition);
+      return isPlain(sources)
+          ? plain.apply(query.search(request(dense())))
+          : paged.apply(tree(sources).run(read, _ -> "text", _ -> vectorField()));
+    }
+
+    /** Blocks if the sources need a vector and the search has none. */
+    private TreeSearches tree(SearchSources sources) {
       NamedVector vector =
           sources == SearchSources.TEXT
               ? NamedVector.getDefaultInstance()
               : params.sparse.orElseGet(() -> Queries.dense(dense()));
-      return paged.apply(
-          new TreeSearches(query, params, sources)
-              .add(params.text.orElse(""), vector)
-              .run(read, _ -> "text", _ -> hasVector ? "vector" : "text"));
+      return new TreeSearches(query, params, sources).add(params.text.orElse(""), vector);
     }
 
     private float[] dense() {
       return params.vector.orElseGet(this::embedded);
     }
 
-    private CollectionDefinition definition(boolean hasVector) {
+    private CollectionDefinition definition() {
       try {
-        return texts.definition(params, hasVector);
+        return texts.definition(params, hasVector());
       } catch (VecraftException e) {
         if (isMissingDefault(e)) {
           return CollectionDefinition.getDefaultInstance();

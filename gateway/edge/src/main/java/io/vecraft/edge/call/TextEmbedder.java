@@ -13,6 +13,7 @@ import io.vecraft.edge.limits.InFlight;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.proto.journal.CollectionDefinition;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
@@ -120,6 +121,15 @@ public final class TextEmbedder {
         // Our catalog may be behind; the query processor asks the journal before it gives up.
         .orElseGet(() -> query.describe(collection, Deadline.afterMillis(LOOKUP_MS)).state())
         .getDefinition();
+  }
+
+  /** The same if it has text fields and this process knows it. It never waits. */
+  Optional<CollectionDefinition> knownWithText(String collection) {
+    return catalog
+        .get()
+        .resolve(collection)
+        .map(state -> state.getDefinition())
+        .filter(definition -> definition.getTextFieldsCount() > 0);
   }
 
   /** The same with every change that was acknowledged before. Asks the journal. */

@@ -27,6 +27,11 @@ final class TreeRuns {
     } catch (VecraftException e) {
       throw e.field().isPresent() ? e.about(field.apply(e.field().get())) : e;
     }
+    return pages(answer, strategy, field);
+  }
+
+  /** The same for an answer that exists already. */
+  static Pages pages(QueryAnswer answer, String strategy, UnaryOperator<String> field) {
     boolean exact = true;
     long visited = 0;
     for (QueryPage page : answer.pages()) {

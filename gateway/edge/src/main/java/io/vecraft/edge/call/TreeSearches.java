@@ -21,6 +21,7 @@ import io.vecraft.storage.read.WireFilters;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -121,6 +122,16 @@ final class TreeSearches {
       }
     }
     return joined(parts);
+  }
+
+  /** As {@link #run}, for one search that {@link QueryProcessor#queryAtOnce} answers. */
+  Optional<Pages> atOnce(
+      ReadOptions read, IntFunction<String> textField, IntFunction<String> vectorField) {
+    return query
+        .queryAtOnce(new QuerySpec(search.collection, trees, read))
+        .map(answer ->
+            TreeRuns.pages(
+                answer, sources.mode(), place -> field(place, 0, textField, vectorField)));
   }
 
   private int perCall() {

@@ -7,11 +7,14 @@ import io.vecraft.edge.body.Bodies;
 import io.vecraft.edge.body.TreeBody;
 import io.vecraft.edge.call.Analyses;
 import io.vecraft.edge.call.Pages;
+import io.vecraft.edge.call.Queries;
 import io.vecraft.edge.call.QueryParams;
+import io.vecraft.edge.call.ReadParams;
 import io.vecraft.edge.call.Services;
 import io.vecraft.edge.json.JsonOut;
 import io.vecraft.index.text.Token;
 import java.util.List;
+import java.util.Optional;
 
 /** Query trees, and the terms of a text. */
 final class QueryRoutes {
@@ -27,8 +30,8 @@ final class QueryRoutes {
 
   List<Route> routes() {
     return List.of(
-        Route.of(
-            HttpMethod.POST, "/v1/collections/{collection}/query", Endpoint.SEARCH, this::query),
+        new Route(
+            HttpMethod.POST, "/v1/collections/{collection}/query", Endpoint.SEARCH, List.of(), (Route.Handler.Staged) this::query),
         Route.of(
             HttpMethod.POST,
             "/v1/collections/{collection}/analyze",
@@ -36,10 +39,29 @@ final class QueryRoutes {
             this::analyze));
   }
 
-  private Answer query(Exchange x, byte[] body) {
+  private Route.Prepared query(Exchange x, byte[] body) {
     String collection = services.checks().collection(x.parameter(0), "collection");
     QueryParams params = new TreeBody(bodies).read(body);
-    Pages answer = services.queries().run(x.call(), collection, params, x.read(params.read));
+    ReadParams read = x.read(params.read);
+    Queries queries = services.queries();
+    return new Route.Prepared() {
+      private Optional<Pages> answered = Optional.empty();
+
+      @Override
+      public boolean atOnce() {
+        answered = queries.atOnce(x.call(), collection, params, read);
+        return answered.isPresent();
+      }
+
+      @Override
+      public Answer run() {
+        return pages(
+            x, params, answered.orElseGet(() -> queries.run(x.call(), collection, params, read)));
+      }
+    };
+  }
+
+  private Answer pages(Exchange x, QueryParams params, Pages answer) {
     JsonOut out = PageJson.buffer(answer.pages()).object();
     if (params.isList()) {
       out.array("queries");

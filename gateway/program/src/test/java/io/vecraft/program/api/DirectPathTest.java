@@ -35,6 +35,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares the direct path of searches with the general one: clients see no difference. */
@@ -42,6 +43,7 @@ class DirectPathTest {
   private static final String SEARCH = "/v1/collections/docs/search";
   private static final String QUERY = "{\"vector\":[1,0]}";
   private static final String FILTERED = "{\"vector\":[1,0],\"filters\":{\"n\":1}}";
+  private static final String WORDS = "{\"text\":\"red shoes\"}";
   private static final String DIRECT = "vecraft_gateway_direct_searches_total";
 
   /** A name with an underscore is not ordinary, and means nothing to the server. */
@@ -67,17 +69,28 @@ class DirectPathTest {
                 .build());
     http = new RawHttp(server.port());
     admin = "X-Api-Key: " + Files.readString(directory.resolve("keys/admin.key")).strip();
-    http.send("PUT", "/v1/collections/docs", "{\"dimension\":2,\"shards\":2}", admin);
-    String records =
-        """
-        {"vectors":[{"id":"ä","vector":[1,0],"metadata":{"n":1}},{"id":"b","vector":[1,1]}]}
-        """;
-    Response written = http.send("POST", "/v1/collections/docs/vectors", records, admin);
-    token = "X-Session-Token: " + written.header("x-session-token").orElseThrow();
+    create("one", 1);
+    create("docs", 2);
     assertThat(json(http.send("POST", SEARCH, QUERY, admin, token)).path("results")).hasSize(2);
     Response key =
         http.send("POST", "/v1/keys", "{\"name\":\"r\",\"grants\":[\"read:other\"]}", admin);
     reader = "Authorization: Bearer " + json(key).path("key").asText();
+  }
+
+  private static void create(String name, int shards) {
+    String path = "/v1/collections/" + name;
+    String definition = "{\"dimension\":2,\"shards\":%d,\"text_fields\":{\"text\":{}}}";
+    http.send("PUT", path, definition.formatted(shards), admin);
+    String records =
+        """
+        {"vectors":[{"id":"ä","vector":[1,0],"metadata":{"n":1,"text":"red shoes"}},
+                    {"id":"b","vector":[1,1],"metadata":{"text":"blue shoes and socks"}},
+                    {"id":"c","metadata":{"text":"a red hat"}}]}
+        """;
+    Response written = http.send("POST", path + "/vectors", records, admin);
+    token = "X-Session-Token: " + written.header("x-session-token").orElseThrow();
+    assertThat(json(http.send("POST", path + "/search", WORDS, admin, token)).path("results"))
+        .hasSize(3);
   }
 
   @AfterAll
@@ -133,8 +146,84 @@ class DirectPathTest {
         general(404, "/v1/collections/none/search", QUERY, admin));
   }
 
+  static Stream<Case> casesWithWords() {
+    return Stream.of("one", "docs").flatMap(DirectPathTest::wordsIn);
+  }
+
+  private static Stream<Case> wordsIn(String collection) {
+    String search = "/v1/collections/" + collection + "/search";
+    String query = "/v1/collections/" + collection + "/query";
+    String fused = "'fuse':[{'text':'red'},{'nearest':{'vector':[1,2]}}]";
+    return Stream.of(
+        words(200, true, search, "{'text':'red shoes'}"),
+        words(200, true, search, "{'text':'unknown'}"),
+        words(200, true, search, "{'text':'red shoes','offset':1,'k':1,'fields':['n']}"),
+        words(200, true, search, "{'text':'red','vector':[1,2],'include':['vector']}"),
+        words(200, true, search, "{'text':'red','vector':[1,2],'score_threshold':0.8}"),
+        words(200, true, search, "{'text':'red','vector':[1,2],'offset':100}"),
+        words(200, true, search, "{'text':'red','vector':[1,2],'mode':'vector'}"),
+        words(200, true, query, "{'query':{'text':'red shoes','match':'all'}}"),
+        words(200, true, query, "{'query':{" + fused + ",'method':'rrf'}}"),
+        words(200, true, query, "{'queries':[{'query':{" + fused + "}}]}"),
+        words(400, true, query, "{'query':{'txet':'red'}}"),
+        words(200, false, search, "{'text':'red','filters':{'n':1}}"),
+        words(200, false, search, "{'text':'red','highlight':true}"),
+        words(200, false, search, "{'text':'red','facets':['n']}"),
+        words(200, false, search, "{'text':'" + "red ".repeat(300) + "'}"),
+        // Only the shard finds that these are too many terms.
+        words(200, false, search, "{'text':'" + "red ".repeat(240) + "'}"),
+        words(200, false, query, "{}"),
+        words(200, false, query, "{'query':{'text':'red','filters':{'n':1}}}"),
+        words(200, false, query, "{'query':{'nearest':{'id':'b'}}}"),
+        words(200, false, query, "{'query':{'nearest':{'vector':[1,2],'exact':true}}}"),
+        words(200, false, query, "{'query':{" + fused + ",'candidates':2000}}"),
+        words(200, false, query, "{'queries':[{'query':{'text':'a'}},{'query':{'text':'b'}}]}"),
+        words(400, false, search, "{'text':'red','vector':[1,2,3]}"),
+        words(400, false, search, "{'text':'red','ef':5}"),
+        words(400, false, search, "{'text':'red','mode':'hybrid'}"),
+        words(400, false, query, "{'query':{'nearest':{'text':'red'}}}"),
+        new Case(403, true, search, WORDS, List.of(reader)),
+        general(403, query, "{\"query\":" + WORDS + "}", reader));
+  }
+
+  private static Case words(int status, boolean direct, String target, String body) {
+    return new Case(status, direct, target, body.replace('\'', '"'), List.of(admin, token));
+  }
+
+  /** Spaces change no term, but so many of them make the search a long one. */
   @ParameterizedTest
-  @MethodSource("cases")
+  @CsvSource({"one, ''", "docs, ''", "one, '\"vector\":[1,2],'", "docs, '\"vector\":[1,2],'"})
+  void wordsRankAsOnAWorkerThread(String collection, String vector) {
+    String target = "/v1/collections/" + collection + "/search";
+    String body = "{" + vector + "\"text\":\"red shoes%s\"}";
+    Map<String, Double> before = counts(http.send("GET", "/metrics", "", admin));
+    Response direct = http.send("POST", target, body.formatted(""), admin, "X-Request-Id: a");
+    Response worker =
+        http.send("POST", target, body.formatted(" ".repeat(2_000)), admin, "X-Request-Id: a");
+
+    assertThat(json(direct).path("results")).hasSize(3);
+    assertThat(lasting(direct)).isEqualTo(lasting(worker));
+    assertThat(growth(before, counts(http.send("GET", "/metrics", "", admin))))
+        .containsEntry(DIRECT, 1.0);
+  }
+
+  @Test
+  void aSearchByWordsFindsTheWriteOfItsSession() {
+    String path = "/v1/collections/notes";
+    http.send("PUT", path, "{}", admin);
+    for (int records = 1; records <= 10; records++) {
+      String record = "{\"vectors\":[{\"id\":\"%d\",\"metadata\":%s}]}".formatted(records, WORDS);
+      Response written = http.send("POST", path + "/vectors", record, admin);
+      String session = "X-Session-Token: " + written.header("x-session-token").orElseThrow();
+      for (int i = 0; i < 2; i++) {
+        assertThat(json(http.send("POST", path + "/search", WORDS, admin, session)).path("results"))
+            .hasSize(records);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource({"cases", "casesWithWords"})
   void bothPathsAnswerAndCountAlike(Case c) {
     Map<String, Double> before = counts(http.send("GET", "/metrics", "", admin));
     Response first = send(c, "Another-Header: yes");

@@ -101,6 +101,11 @@ public final class RemoteQueryProcessor implements QueryProcessor, AutoCloseable
   }
 
   @Override
+  public Optional<QueryAnswer> queryAtOnce(QuerySpec request) {
+    return Optional.empty();
+  }
+
+  @Override
   public SearchAnswer search(SearchRequestSpec request) {
     CollectionSearch wire = WireQueries.toWire(request);
     Deadline deadline = request.options().deadline();

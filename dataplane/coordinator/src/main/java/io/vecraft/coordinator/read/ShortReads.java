@@ -1,0 +1,97 @@
+package io.vecraft.coordinator.read;
+
+import io.vecraft.proto.query.NearestSource;
+import io.vecraft.proto.query.QueryNode;
+import io.vecraft.proto.query.QueryTree;
+import io.vecraft.proto.storage.SearchOptions;
+
+/**
+ * Decides which reads are short enough for a thread that serves connections. What words cost is
+ * known only to the shards, which count it against {@link #postingsPerShard}.
+ */
+final class ShortReads {
+  private static final int COMPARISONS_MAX = 20_000;
+
+  /** They take about as long as the comparisons, if no block of them can be skipped. */
+  private static final int POSTINGS_MAX = 200_000;
+
+  /** About what a walk of the graph compares for each candidate that it keeps. */
+  private static final int COMPARISONS_PER_CANDIDATE = 20;
+
+  /** What a search without an {@code ef} counts as. */
+  private static final int DEFAULT_CANDIDATES = 100;
+
+  /** UTF-16 units of all words of a tree, which are analysed before a shard is asked. */
+  private static final int WORDS_LENGTH_MAX = 1_000;
+
+  private final ReadPlan plan;
+  private long comparisons;
+  private long wordsLength;
+
+  private ShortReads(ReadPlan plan) {
+    this.plan = plan;
+  }
+
+  static boolean isShort(ReadPlan plan, SearchOptions options) {
+    return isLocal(plan) && new ShortReads(plan).allowsWalk(options.getK(), options.getEf());
+  }
+
+  /** An option counts as long work unless it is named here, so a new one blocks no connection. */
+  static boolean isShort(ReadPlan plan, QueryTree tree) {
+    QueryTree.Builder others = tree.toBuilder().clearQuery().clearK().clearOffset();
+    others.clearInclude().clearFields().clearDistanceTo();
+    return isLocal(plan)
+        && others.build().equals(QueryTree.getDefaultInstance())
+        && new ShortReads(plan).allows(tree.getQuery(), (long) tree.getK() + tree.getOffset());
+  }
+
+  /** What each shard may do in one round of a short tree. */
+  static int postingsPerShard(ReadPlan plan) {
+    return POSTINGS_MAX / Math.max(1, plan.targets().size());
+  }
+
+  private static boolean isLocal(ReadPlan plan) {
+    for (ReadPlan.Target target : plan.targets()) {
+      if (target.reader().isRemote()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean allows(QueryNode node, long candidatesAbove) {
+    if (node.hasFilter()) {
+      return false;
+    }
+    long candidates = Math.max(candidatesAbove, node.getCandidates());
+    return switch (node.getKindCase()) {
+      case TEXT -> {
+        wordsLength += node.getText().getWords().length();
+        yield wordsLength <= WORDS_LENGTH_MAX;
+      }
+      case NEAREST -> {
+        NearestSource nearest = node.getNearest();
+        yield !nearest.getVector().getDense().isEmpty()
+            && !nearest.getExact()
+            && allowsWalk(Math.max(candidates, DEFAULT_CANDIDATES), nearest.getEf());
+      }
+      case FUSE -> {
+        for (QueryNode part : node.getFuse().getNodesList()) {
+          if (!allows(part, candidates)) {
+            yield false;
+          }
+        }
+        yield true;
+      }
+      case RESCORE, MMR, RECOMMEND, KIND_NOT_SET -> false;
+    };
+  }
+
+  private boolean allowsWalk(long k, int ef) {
+    long candidates = Math.max(k, ef > 0 ? ef : DEFAULT_CANDIDATES);
+    for (ReadPlan.Target target : plan.targets()) {
+      comparisons += candidates * COMPARISONS_PER_CANDIDATE + target.reader().unlinkedVectors();
+    }
+    return comparisons <= COMPARISONS_MAX;
+  }
+}

@@ -1,0 +1,69 @@
+package io.vecraft.coordinator.read;
+
+import io.vecraft.common.Deadline;
+import io.vecraft.coordinator.query.Shards;
+import io.vecraft.proto.storage.ShardTasks;
+import io.vecraft.proto.storage.TaskResults;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The rounds of a short query, as plain calls of shards in this process. It tries no other replica
+ * and gives no partial answer: after any obstacle the query runs again with {@link ShardRounds}.
+ */
+final class ShortRounds implements Shards {
+  /** A shard would have to wait, or has too much work. */
+  static final class NotShort extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private NotShort() {
+      super(null, null, false, false);
+    }
+  }
+
+  private final ReadPlan plan;
+  private final Deadline deadline;
+  private final List<Integer> readable = new ArrayList<>();
+
+  ShortRounds(ReadPlan plan, Deadline deadline) {
+    this.plan = plan;
+    this.deadline = deadline;
+    for (ReadPlan.Target target : plan.targets()) {
+      readable.add(target.id().shard());
+    }
+  }
+
+  @Override
+  public int total() {
+    return plan.shardsTotal();
+  }
+
+  @Override
+  public List<Integer> readable() {
+    return readable;
+  }
+
+  /** Operations applied to each shard up to the stamp. */
+  long[] applied() {
+    return plan.knownOperations().orElseThrow(NotShort::new);
+  }
+
+  @Override
+  public Map<Integer, TaskResults> run(Map<Integer, ShardTasks> tasks) {
+    var results = new HashMap<Integer, TaskResults>();
+    for (ReadPlan.Target target : plan.targets()) {
+      ShardTasks own = tasks.get(target.id().shard());
+      if (own != null) {
+        results.put(
+            target.id().shard(),
+            target
+                .reader()
+                .runAtOnce(own, plan.asOf(), deadline, ShortReads.postingsPerShard(plan))
+                .orElseThrow(NotShort::new));
+      }
+    }
+    return results;
+  }
+}
