@@ -10,10 +10,10 @@ import java.util.function.Supplier;
  * Reads of collections, each as of one stamp over all shards, at the consistency that it asks for.
  *
  * <p>Calls run on the caller's thread and may block up to the deadline, except for {@link
- * #searchAtOnce} and {@link #queryAtOnce}. Safe for concurrent use. Errors are {@link VecraftException}s: {@code
- * collection_not_found}, {@code snapshot_expired}, {@code stamp_in_future}, {@code
- * staleness_exceeded}, {@code deadline_exceeded}, {@code not_ready}, {@code unavailable}, and those
- * of the request's fields.
+ * #searchAtOnce} and {@link #queryAtOnce}. Safe for concurrent use. Errors are {@link
+ * VecraftException}s: {@code collection_not_found}, {@code snapshot_expired}, {@code
+ * stamp_in_future}, {@code staleness_exceeded}, {@code deadline_exceeded}, {@code not_ready},
+ * {@code unavailable}, and those of the request's fields.
  */
 public interface QueryProcessor {
 

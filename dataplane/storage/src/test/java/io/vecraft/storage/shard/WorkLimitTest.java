@@ -48,7 +48,8 @@ class WorkLimitTest {
 
   @Test
   void thePostingsOfEndedVersionsCount() {
-    TextShards.apply(shard, 1, IntStream.range(0, RECORDS).mapToObj(_ -> record("a", "red")).toList());
+    TextShards.apply(
+        shard, 1, IntStream.range(0, RECORDS).mapToObj(_ -> record("a", "red")).toList());
     TaskResults waited = run(words("red"));
     assertThat(atOnce(words("red"), WorkLimit.TERM + WorkLimit.ID + RECORDS)).contains(waited);
     assertThat(atOnce(words("red"), WorkLimit.TERM + WorkLimit.ID + RECORDS / 2)).isEmpty();
@@ -93,7 +94,11 @@ class WorkLimitTest {
 
   private static ShardTasks nearest(int limit) {
     ShardTask.Builder task = ShardTask.newBuilder();
-    task.getNearestBuilder().setLimit(limit).getQueryBuilder().getVectorBuilder().setDense(vector());
+    task.getNearestBuilder()
+        .setLimit(limit)
+        .getQueryBuilder()
+        .getVectorBuilder()
+        .setDense(vector());
     return ShardTasks.newBuilder().addTasks(task).build();
   }
 

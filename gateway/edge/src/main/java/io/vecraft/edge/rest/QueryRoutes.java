@@ -31,7 +31,11 @@ final class QueryRoutes {
   List<Route> routes() {
     return List.of(
         new Route(
-            HttpMethod.POST, "/v1/collections/{collection}/query", Endpoint.SEARCH, List.of(), (Route.Handler.Staged) this::query),
+            HttpMethod.POST,
+            "/v1/collections/{collection}/query",
+            Endpoint.SEARCH,
+            List.of(),
+            (Route.Handler.Staged) this::query),
         Route.of(
             HttpMethod.POST,
             "/v1/collections/{collection}/analyze",

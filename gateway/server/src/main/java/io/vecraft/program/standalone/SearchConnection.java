@@ -13,6 +13,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
@@ -55,6 +57,24 @@ final class SearchConnection implements AutoCloseable {
             + json(vector)
             + ",\"k\":10,\"collection\":\""
             + asBytes(collection)
+            + "\"}");
+  }
+
+  /**
+   * The same for words, which need no escapes. With a vector the search is hybrid.
+   *
+   * @param asOf empty for the present
+   */
+  boolean search(String collection, String words, Optional<float[]> vector, OptionalLong asOf)
+      throws IOException {
+    return post(
+        "/v1/vectors/search",
+        ("{" + vector.map(v -> "\"vector\":" + json(v) + ",").orElse(""))
+            + ("\"k\":10,\"text\":\""
+                + asBytes(words)
+                + "\",\"collection\":\""
+                + asBytes(collection))
+            + (asOf.isPresent() ? "\",\"as_of\":\"" + asOf.getAsLong() : "")
             + "\"}");
   }
 

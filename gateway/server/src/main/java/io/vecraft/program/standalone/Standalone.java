@@ -229,7 +229,7 @@ public final class Standalone implements AutoCloseable {
   }
 
   /**
-   * Waits for the first round of warming, which begins when a collection has vectors.
+   * Waits for the first round of warming, which begins when a collection has vectors or texts.
    *
    * @return the number of its searches; 0 at once without warming
    */

@@ -1,12 +1,17 @@
 package io.vecraft.program.standalone;
 
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.CatalogSource;
+import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.storage.node.StorageNode;
 import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.ShardStats;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -19,8 +24,9 @@ import org.slf4j.LoggerFactory;
  * collection through a {@link WarmingGateway}. Stored data takes the same branches as later
  * searches, so the compiled code stays valid, and the pages of the index are read too.
  *
- * <p>A round begins when a collection has vectors. A second one follows for the first large
- * collection, if the first round saw none: small ones are scanned, which is other code.
+ * <p>Searches by vector and searches with words each get a round when a collection has records for
+ * them. A second one follows for the first large collection, if the first round saw none: small
+ * ones are scanned, which is other code.
  */
 final class Warming implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Warming.class);
@@ -28,7 +34,7 @@ final class Warming implements AutoCloseable {
   /** Enough for the optimizing compiler to take the methods that a search calls once. */
   private static final int SEARCHES = 20_000;
 
-  private static final long LARGE_VECTORS = 10_000;
+  private static final long LARGE_SIZE = 10_000;
 
   /** Searches between two looks at the collections. */
   private static final int BURST = 20;
@@ -50,7 +56,9 @@ final class Warming implements AutoCloseable {
     WarmingGateway open() throws IOException;
   }
 
-  private record Target(String collection, int dimension, long vectors, boolean linking) {}
+  /** The size is in vectors, or for words in records. */
+  private record Target(
+      CollectionState collection, ShardReader shard, long size, boolean linking) {}
 
   private final Duration budget;
   private final StorageNode node;
@@ -60,11 +68,12 @@ final class Warming implements AutoCloseable {
   private final CountDownLatch closing = new CountDownLatch(1);
   private final CountDownLatch firstRound = new CountDownLatch(1);
   private final Thread thread = Thread.ofPlatform().name("warming").daemon().unstarted(this::run);
+  private final List<Kind> kinds =
+      List.of(new Kind(/* words= */ false), new Kind(/* words= */ true));
   private volatile int searches;
-  private int bursts;
 
   /**
-   * @param budget how long the searches of a round may take together
+   * @param budget how long the searches of each kind may take in a round
    * @param node has a replica of every shard
    * @param busy whether a request of a client is in flight
    */
@@ -96,10 +105,9 @@ final class Warming implements AutoCloseable {
 
   private void run() {
     try {
-      long searched = awaitVectors(1) ? round() : 0;
-      firstRound.countDown();
-      if (searched < LARGE_VECTORS && awaitVectors(LARGE_VECTORS)) {
-        round();
+      for (List<Kind> due = awaitDue(); !due.isEmpty(); due = awaitDue()) {
+        round(due);
+        firstRound.countDown();
       }
     } catch (IOException | RuntimeException e) {
       LOG.warn("warming up has failed, so the first searches are slower: {}", e.toString());
@@ -108,108 +116,157 @@ final class Warming implements AutoCloseable {
     }
   }
 
-  /** Waits for a collection with so many vectors; false if the server closes before. */
-  private boolean awaitVectors(long vectors) {
-    for (long lookNanos = 0; pause(POLL.toNanos() + 100 * lookNanos); ) {
+  /** Waits for kinds that need a round; none if all are done, or the server closes before. */
+  private List<Kind> awaitDue() {
+    long lookNanos = 0;
+    while (!kinds.stream().allMatch(Kind::isDone) && pause(POLL.toNanos() + 100 * lookNanos)) {
       long began = System.nanoTime();
-      if (largest().filter(target -> target.vectors() >= vectors).isPresent()) {
-        return true;
+      List<Kind> due = kinds.stream().filter(Kind::isDue).toList();
+      if (!due.isEmpty()) {
+        return due;
       }
       lookNanos = System.nanoTime() - began;
     }
-    return false;
+    return List.of();
   }
 
-  /** Returns the size of the collection that was searched last. */
-  private long round() throws IOException {
+  /** The kinds take turns, each until it has used its budget. */
+  private void round(List<Kind> due) throws IOException {
     long began = System.nanoTime();
     int before = searches;
-    long workNanos = 0;
-    long vectors = 0;
+    due.forEach(Kind::beginRound);
+    var waiting = new ArrayDeque<>(due);
     try (WarmingGateway gateway = gateways.open()) {
       long pauseNanos = 0;
-      while (searches - before < SEARCHES
-          && workNanos < budget.toNanos()
+      while (!waiting.isEmpty()
           && System.nanoTime() - began < ROUND_MAX.toNanos()
           && pause(pauseNanos)) {
-        long burstBegan = System.nanoTime();
-        Optional<Target> target = largest();
-        int answered = target.isPresent() ? burst(gateway, target.get()) : 0;
-        long took = System.nanoTime() - burstBegan;
-        workNanos += took;
-        searches += answered;
-        vectors = target.map(Target::vectors).orElse(0L);
-        boolean linking = target.filter(Target::linking).isPresent();
-        pauseNanos =
-            linking || answered < BURST ? Math.max(YIELD.toNanos(), PAUSE_FACTOR * took) : 0;
+        Kind kind = waiting.remove();
+        pauseNanos = kind.turn(gateway);
+        if (kind.continues(gateway)) {
+          waiting.add(kind);
+        }
       }
     }
     LOG.info(
         "warmed up with {} searches, which took {} ms",
         searches - before,
-        TimeUnit.NANOSECONDS.toMillis(workNanos));
-    return vectors;
+        TimeUnit.NANOSECONDS.toMillis(due.stream().mapToLong(kind -> kind.workNanos).sum()));
   }
 
-  /** Returns how many searches were answered: fewer than all when a client's request came. */
-  private int burst(WarmingGateway gateway, Target target) throws IOException {
-    // Clients wait for an import all the time, and search as soon as it is complete.
-    BooleanSupplier wanted = () -> target.linking() || !busy.getAsBoolean();
-    if (!wanted.getAsBoolean() || !gateway.aim(target.collection(), target.dimension())) {
-      return 0;
-    }
-    if (++bursts % BURSTS_PER_BATCH == 0) {
-      return gateway.searchMany(BURST) ? BURST : 0;
-    }
-    int answered = 0;
-    while (answered < BURST && wanted.getAsBoolean() && gateway.search()) {
-      answered++;
-    }
-    return answered;
-  }
+  /** The searches by vector, or those with words. Only the warming thread uses it. */
+  private final class Kind {
+    private final boolean words;
 
-  /** The collection of the largest shard that has caught up with the journal. */
-  private Optional<Target> largest() {
-    ShardReader largest = null;
-    long most = 0;
-    boolean linking = false;
-    for (ShardReader reader : node.readers()) {
-      ShardStats stats;
-      try {
-        stats = reader.stats();
-      } catch (VecraftException dropped) {
-        continue;
+    /** The size from which a collection is due for the next round. */
+    private long dueSize = 1;
+
+    private int roundSearches;
+    private long workNanos;
+    private int bursts;
+
+    Kind(boolean words) {
+      this.words = words;
+    }
+
+    boolean isDone() {
+      return dueSize > LARGE_SIZE;
+    }
+
+    boolean isDue() {
+      return !isDone() && largest().filter(target -> target.size() >= dueSize).isPresent();
+    }
+
+    void beginRound() {
+      dueSize = dueSize == 1 ? LARGE_SIZE : Long.MAX_VALUE;
+      roundSearches = 0;
+      workNanos = 0;
+    }
+
+    boolean continues(WarmingGateway gateway) {
+      return roundSearches < SEARCHES
+          && workNanos < budget.toNanos()
+          && !(words && gateway.foundNoWords());
+    }
+
+    /** Sends one burst, and returns the pause that is to follow. */
+    long turn(WarmingGateway gateway) throws IOException {
+      long began = System.nanoTime();
+      Optional<Target> target = largest();
+      int answered = target.isPresent() ? burst(gateway, target.get()) : 0;
+      long took = System.nanoTime() - began;
+      workNanos += took;
+      roundSearches += answered;
+      searches += answered;
+      if (target.filter(found -> found.size() >= LARGE_SIZE).isPresent()) {
+        dueSize = Long.MAX_VALUE;
       }
-      long vectors = stats.vectorsIndexed() + stats.vectorsNotIndexed();
-      linking |= stats.vectorsNotIndexed() > 0;
-      if (vectors > most
-          && stats.records() > 0
-          && stats.damage().isEmpty()
-          && reader.isCurrent()
-          && hasDefaultVector(reader)) {
-        largest = reader;
-        most = vectors;
-      }
+      boolean linking = target.filter(Target::linking).isPresent();
+      return linking || answered < BURST ? Math.max(YIELD.toNanos(), PAUSE_FACTOR * took) : 0;
     }
-    if (largest == null) {
-      return Optional.empty();
-    }
-    long vectors = most;
-    boolean isLinking = linking;
-    return catalogs
-        .current()
-        .collection(largest.shard().collectionId())
-        .map(state -> state.getDefinition())
-        .filter(found -> found.getDimension() > 0)
-        .map(found -> new Target(found.getName(), found.getDimension(), vectors, isLinking));
-  }
 
-  private boolean hasDefaultVector(ShardReader reader) {
-    return catalogs
-        .current()
-        .collection(reader.shard().collectionId())
-        .filter(state -> state.getDefinition().getDimension() > 0)
-        .isPresent();
+    /** Returns how many searches were answered: fewer than all when a client's request came. */
+    private int burst(WarmingGateway gateway, Target target) throws IOException {
+      // Clients wait for an import all the time, and search as soon as it is complete.
+      BooleanSupplier wanted = () -> target.linking() || !busy.getAsBoolean();
+      if (!wanted.getAsBoolean() || !aim(gateway, target)) {
+        return 0;
+      }
+      if (!words && ++bursts % BURSTS_PER_BATCH == 0) {
+        return gateway.searchMany(BURST) ? BURST : 0;
+      }
+      int answered = 0;
+      while (answered < BURST
+          && wanted.getAsBoolean()
+          && (words ? gateway.searchWords() : gateway.search())) {
+        answered++;
+      }
+      return answered;
+    }
+
+    private boolean aim(WarmingGateway gateway, Target target) {
+      CollectionDefinition definition = target.collection().getDefinition();
+      return words
+          ? gateway.aimAtWords(target.collection(), target.shard(), target.size())
+          : gateway.aim(definition.getName(), definition.getDimension());
+    }
+
+    private boolean canSearch(CollectionState collection) {
+      CollectionDefinition definition = collection.getDefinition();
+      return words ? definition.getTextFieldsCount() > 0 : definition.getDimension() > 0;
+    }
+
+    /** The largest shard that this kind can search, of those that have caught up. */
+    private Optional<Target> largest() {
+      Catalog catalog = catalogs.current();
+      if (catalog.collections().stream().noneMatch(this::canSearch)) {
+        return Optional.empty();
+      }
+      Target largest = null;
+      boolean linking = false;
+      for (ShardReader reader : node.readers()) {
+        ShardStats stats;
+        try {
+          stats = reader.stats();
+        } catch (VecraftException dropped) {
+          continue;
+        }
+        linking |= stats.vectorsNotIndexed() > 0;
+        long size = words ? stats.records() : stats.vectorsIndexed() + stats.vectorsNotIndexed();
+        Optional<CollectionState> collection =
+            catalog.collection(reader.shard().collectionId()).filter(this::canSearch);
+        if (size > (largest == null ? 0 : largest.size())
+            && stats.records() > 0
+            && stats.damage().isEmpty()
+            && reader.isCurrent()
+            && collection.isPresent()) {
+          largest = new Target(collection.get(), reader, size, false);
+        }
+      }
+      return largest == null
+          ? Optional.empty()
+          : Optional.of(new Target(largest.collection(), largest.shard(), largest.size(), linking));
+    }
   }
 
   /** Returns false, at once, if the server is closing. */

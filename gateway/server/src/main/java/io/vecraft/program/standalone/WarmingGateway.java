@@ -7,18 +7,24 @@ import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.read.ConsistencyLevel;
 import io.vecraft.coordinator.read.QueryConfig;
 import io.vecraft.coordinator.read.QueryCoordinator;
+import io.vecraft.coordinator.read.QuerySpec;
 import io.vecraft.coordinator.read.ReadOptions;
 import io.vecraft.coordinator.read.SearchAnswer;
 import io.vecraft.coordinator.read.SearchRequestSpec;
 import io.vecraft.edge.GatewayServer;
 import io.vecraft.program.assembly.GatewayAssembly;
+import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.query.QueryTree;
 import io.vecraft.proto.storage.Included;
 import io.vecraft.proto.storage.SearchOptions;
 import io.vecraft.storage.read.SearchSpec;
+import io.vecraft.storage.read.ShardReader;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.stream.Stream;
 
@@ -43,6 +49,15 @@ final class WarmingGateway implements AutoCloseable {
   private String collection = "";
   private float[] from = new float[0];
   private float[] to = from;
+  private StoredWords words = StoredWords.NONE;
+  private boolean hasVectors;
+  private int wordSearches;
+
+  /** The stamp at which words are searched; empty for the present. */
+  private OptionalLong wordsAsOf = OptionalLong.empty();
+
+  /** An earlier frontier, which the text index may have reached by now. */
+  private long awaitedStamp;
 
   /**
    * @param cluster not that of the first gateway, whose choice of replicas learns from searches
@@ -98,6 +113,57 @@ final class WarmingGateway implements AutoCloseable {
   boolean searchMany(int queries) throws IOException {
     return connection.searchMany(
         collection, Stream.generate(this::nextQuery).limit(queries).toList());
+  }
+
+  /**
+   * Chooses stored words for the next queries, and vectors if the collection has some. It never
+   * makes the text index refresh, which would slow an import: if the index is behind, the queries
+   * read an earlier moment.
+   *
+   * @return false if the collection is gone, has no words, or its index has reached no such moment
+   */
+  boolean aimAtWords(CollectionState state, ShardReader shard, long records) {
+    CollectionDefinition definition = state.getDefinition();
+    try {
+      words = words.renewed(state, shard, records);
+    } catch (VecraftException e) {
+      return false;
+    }
+    if (words.words().isEmpty()) {
+      return false;
+    }
+    collection = definition.getName();
+    var read = ReadOptions.of(ConsistencyLevel.EVENTUAL, Deadline.afterMillis(TIMEOUT_MS));
+    if (awaitedStamp < state.getCreatedStamp() || awaitedStamp < shard.safePoint()) {
+      awaitedStamp = shard.frontier();
+    }
+    if (answersWordsAtOnce(read)) {
+      wordsAsOf = OptionalLong.empty();
+    } else if (answersWordsAtOnce(read.at(awaitedStamp))) {
+      wordsAsOf = OptionalLong.of(awaitedStamp);
+    } else {
+      return false;
+    }
+    hasVectors = definition.getDimension() > 0 && aim(collection, definition.getDimension());
+    return true;
+  }
+
+  /** Whether {@link #aimAtWords} has read records, and found no words in them. */
+  boolean foundNoWords() {
+    return words.records() > 0 && words.words().isEmpty();
+  }
+
+  private boolean answersWordsAtOnce(ReadOptions read) {
+    QueryTree.Builder tree = QueryTree.newBuilder().setK(1);
+    tree.getQueryBuilder().getTextBuilder().setWords(words.query(random));
+    return query.queryAtOnce(new QuerySpec(collection, List.of(tree.build()), read)).isPresent();
+  }
+
+  /** Sends one search of what {@link #aimAtWords} has chosen; every third one is hybrid. */
+  boolean searchWords() throws IOException {
+    boolean hybrid = ++wordSearches % 3 == 0 && hasVectors;
+    Optional<float[]> vector = hybrid ? Optional.of(nextQuery()) : Optional.empty();
+    return connection.search(collection, words.query(random), vector, wordsAsOf);
   }
 
   private float[] nextQuery() {

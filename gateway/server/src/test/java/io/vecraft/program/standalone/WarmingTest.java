@@ -21,6 +21,8 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
@@ -98,6 +100,20 @@ class WarmingTest {
   }
 
   @Test
+  void aCollectionWithoutVectorsIsSearchedByItsWords() throws Exception {
+    try (var server = Standalone.start(config().warmUp(BUDGET).build())) {
+      send(server, "PUT", "/v1/collections/c", "{\"text_fields\":{\"a.b\":{}}}");
+      String records =
+          """
+          {"vectors":[{"id":"none"},{"id":"a","metadata":{"a":{"b":["\\"Größe\\" \\\\ 東京",7]}}}]}
+          """;
+      send(server, "POST", "/v1/collections/c/vectors", records);
+      assertThat(server.awaitWarm()).isPositive();
+      assertThat(send(server, "GET", "/metrics", "")).doesNotContain("/search");
+    }
+  }
+
+  @Test
   void itsGatewayTakesOneConnectionAndNoKeyOfAClient() throws Exception {
     try (var server = Standalone.start(config().build())) {
       fill(server);
@@ -106,6 +122,8 @@ class WarmingTest {
       try (var connection = new SearchConnection(server.port(), ofClient)) {
         assertThat(connection.search("c", QUERY)).isTrue();
         assertThat(connection.searchMany("c", List.of(QUERY, QUERY))).isTrue();
+        var past = OptionalLong.of(server.assembly().cluster().clock().latest());
+        assertThat(connection.search("c", "größe", Optional.of(QUERY), past)).isTrue();
       }
       String own = AdminKey.random();
       GatewayAssembly assembly = server.assembly();
@@ -134,12 +152,14 @@ class WarmingTest {
   }
 
   private void fill(Standalone server) throws Exception {
-    send(server, "PUT", "/v1/collections/c", "{\"dimension\":2}");
+    send(server, "PUT", "/v1/collections/c", "{\"dimension\":2,\"text_fields\":{\"text\":{}}}");
     send(
         server,
         "POST",
         "/v1/collections/c/vectors",
-        "{\"vectors\":[{\"id\":\"a\",\"vector\":[1,0]},{\"id\":\"b\",\"vector\":[0,1]}]}");
+        """
+        {"vectors":[{"id":"a","vector":[1,0],"metadata":{"text":"red"}},{"id":"b","vector":[0,1]}]}
+        """);
   }
 
   private String send(Standalone server, String method, String path, String body) throws Exception {
