@@ -1,16 +1,12 @@
 package io.vecraft.index.text;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
-import org.apache.lucene.search.LeafCollector;
-import org.apache.lucene.search.Scorable;
 import org.apache.lucene.util.ArrayUtil;
 import org.apache.lucene.util.LongHeap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the best rows of all segments. Rows that tie at the cut are kept until their ids have
@@ -45,6 +41,7 @@ final class BestRows {
   private float cut;
 
   private long visited;
+  private int tested;
 
   BestRows(int limit, TextSearch.Records records, Runnable check) {
     this.limit = limit;
@@ -52,33 +49,29 @@ final class BestRows {
     this.check = check;
   }
 
-  LeafCollector collector(int firstRow) {
-    return new LeafCollector() {
-      private @Nullable Scorable scorer;
-
-      @Override
-      public void setScorer(Scorable next) throws IOException {
-        scorer = next;
-        next.setMinCompetitiveScore(cut);
-      }
-
-      @Override
-      public void collect(int document) throws IOException {
-        Scorable current = Objects.requireNonNull(scorer);
-        if (++visited % TextView.ROWS_PER_CHECK == 0) {
-          check.run();
-        }
-        float score = current.score();
-        int row = firstRow + document;
-        if (score >= cut && records.accepts(row) && add(row, score)) {
-          current.setMinCompetitiveScore(cut);
-        }
-      }
-    };
+  /** A row that scores less cannot enter any more. */
+  float cut() {
+    return cut;
   }
 
-  /** Returns whether the cut has risen. */
-  private boolean add(int row, float score) {
+  void countVisited(int rows) {
+    visited += rows;
+  }
+
+  void offer(int row, float score) {
+    if (score < cut) {
+      return;
+    }
+    // A test may have to read the record.
+    if (++tested % TextView.ROWS_PER_CHECK == 0) {
+      check.run();
+    }
+    if (records.accepts(row)) {
+      add(row, score);
+    }
+  }
+
+  private void add(int row, float score) {
     long entry = (long) Float.floatToRawIntBits(score) << Integer.SIZE | row;
     boolean full = best.size() == limit;
     int left = row;
@@ -91,12 +84,9 @@ final class BestRows {
     if (best.size() == limit && score(best.top()) > cut) {
       cut = score(best.top());
       tieCount = 0;
-      return true;
-    }
-    if (full) {
+    } else if (full) {
       addTie(left);
     }
-    return false;
   }
 
   private static float score(long entry) {
@@ -134,7 +124,13 @@ final class BestRows {
       long entry = best.pop();
       all.add(named((int) entry, score(entry)));
     }
+    // They are in order then but for equal scores, which makes sorting cheap.
+    Collections.reverse(all);
     all.sort(BEST_FIRST);
-    return new TextSearch.Hits(all.stream().limit(limit).map(Named::hit).toList(), visited);
+    List<TextSearch.Hit> hits = new ArrayList<>(Math.min(limit, all.size()));
+    for (int i = 0; i < limit && i < all.size(); i++) {
+      hits.add(all.get(i).hit());
+    }
+    return new TextSearch.Hits(hits, visited);
   }
 }

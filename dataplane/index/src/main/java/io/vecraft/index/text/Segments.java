@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.Level;
 import java.util.logging.Logger;
-import org.apache.lucene.index.ConcurrentMergeScheduler;
 import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.IndexWriter;
 import org.apache.lucene.index.IndexWriterConfig;
@@ -19,7 +18,6 @@ import org.apache.lucene.index.LogByteSizeMergePolicy;
 import org.apache.lucene.index.SegmentInfos;
 import org.apache.lucene.util.IOUtils;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * A Lucene index in which the number of a document is its row: nothing is deleted, one thread at a
@@ -56,15 +54,19 @@ final class Segments implements AutoCloseable {
   private final List<IndexedField> fields;
   private final TextDirectory directory;
   private final IndexWriter writer;
+  private final Merges merges;
+  private final Norms.Cache norms = new Norms.Cache();
   private final RowDocuments documents;
   private volatile DirectoryReader reader;
   private int size;
   private long buffered;
 
-  private Segments(List<IndexedField> fields, TextDirectory directory) throws IOException {
+  private Segments(List<IndexedField> fields, TextDirectory directory, Merges.Pool pool)
+      throws IOException {
     this.fields = fields;
     this.directory = directory;
-    this.writer = new IndexWriter(directory, config());
+    this.merges = new Merges(pool);
+    this.writer = new IndexWriter(directory, config().setMergeScheduler(merges));
     this.reader = DirectoryReader.open(writer);
     this.size = reader.maxDoc();
     List<FieldStatistics> sums = new ArrayList<>();
@@ -74,15 +76,15 @@ final class Segments implements AutoCloseable {
     this.documents = new RowDocuments(fields, sums);
   }
 
-  static Segments create(List<IndexedField> fields) throws IOException {
-    var segments = new Segments(fields, new TextDirectory());
+  static Segments create(List<IndexedField> fields, Merges.Pool pool) throws IOException {
+    var segments = new Segments(fields, new TextDirectory(), pool);
     segments.writer.setLiveCommitData(Map.of(FIELDS, fields.toString()).entrySet());
     return segments;
   }
 
   /** Opens what a {@link TextCommit} wrote; null if that has other fields or another size. */
-  static @Nullable Segments open(List<IndexedField> fields, TextIndex.Stored stored)
-      throws IOException {
+  static @Nullable Segments open(
+      List<IndexedField> fields, TextIndex.Stored stored, Merges.Pool pool) throws IOException {
     var directory = new TextDirectory();
     Segments opened = null;
     try {
@@ -93,7 +95,7 @@ final class Segments implements AutoCloseable {
       SegmentInfos commit = SegmentInfos.readLatestCommit(directory);
       if (fields.toString().equals(commit.getUserData().get(FIELDS))
           && commit.totalMaxDoc() == stored.rows()) {
-        opened = new Segments(fields, directory);
+        opened = new Segments(fields, directory, pool);
       }
       return opened;
     } finally {
@@ -111,7 +113,6 @@ final class Segments implements AutoCloseable {
     merges.setNoCFSRatio(1);
     return new IndexWriterConfig(null)
         .setMergePolicy(merges)
-        .setMergeScheduler(new Merges())
         .setRAMBufferSizeMB(BUFFER_MIB)
         .setMaxFullFlushMergeWaitMillis(0)
         .setCommitOnClose(false);
@@ -152,6 +153,9 @@ final class Segments implements AutoCloseable {
     if (reader.maxDoc() != size) {
       throw new IOException(reader.maxDoc() + " documents for " + size + " rows");
     }
+    if (merges.takePostponed()) {
+      writer.maybeMerge();
+    }
   }
 
   /** The rows below {@code end}; null if that needs a refresh, or the index is closed. */
@@ -159,7 +163,7 @@ final class Segments implements AutoCloseable {
     while (true) {
       DirectoryReader now = reader;
       if (now.maxDoc() >= end && now.tryIncRef()) {
-        return new TextView(fields, now, end);
+        return new TextView(fields, now, norms, end);
       }
       if (now == reader) {
         return null;
@@ -189,26 +193,5 @@ final class Segments implements AutoCloseable {
   public void close() {
     countBuffered(0);
     IOUtils.closeWhileHandlingException(reader::decRef, writer::rollback, directory);
-  }
-
-  /** Merges on one thread, the smallest first. */
-  private static final class Merges extends ConcurrentMergeScheduler {
-    private static final int BEGUN_MAX = 4;
-
-    Merges() {
-      setMaxMergesAndThreads(BEGUN_MAX, 1);
-    }
-
-    /** A read that refreshes must not wait for merges; the next one starts when one has ended. */
-    @Override
-    protected synchronized boolean maybeStall(MergeSource source) {
-      return mergeThreadCount() < BEGUN_MAX;
-    }
-
-    /** The writer has closed itself, so the next row or refresh has the index rebuilt. */
-    @Override
-    protected void handleMergeException(Throwable cause) {
-      LoggerFactory.getLogger(Segments.class).warn("a merge of a text index has failed", cause);
-    }
   }
 }

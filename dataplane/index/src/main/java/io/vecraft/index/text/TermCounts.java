@@ -8,7 +8,6 @@ import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.index.NumericDocValues;
 import org.apache.lucene.index.PostingsEnum;
 import org.apache.lucene.index.ReaderUtil;
-import org.apache.lucene.index.TermStates;
 import org.apache.lucene.index.Terms;
 import org.apache.lucene.index.TermsEnum;
 import org.apache.lucene.search.DocIdSetIterator;
@@ -35,14 +34,15 @@ final class TermCounts {
     return values.advanceExact(document) ? values.longValue() : 0;
   }
 
-  /**
-   * For each term, the rows below {@code end} that have it in a field.
-   *
-   * @param states if there are any, each learns where its term is, which a search would look up
-   *     again
-   */
+  /** Learns where the terms are, which a search would look up again. */
+  interface Finder {
+    /** The dictionary of the segment stands at the term with this index. */
+    void found(LeafReaderContext leaf, int term, TermsEnum dictionary) throws IOException;
+  }
+
+  /** For each term, the rows below {@code end} that have it in a field. */
   static long[] rowsWith(
-      IndexReader reader, String field, List<BytesRef> terms, int end, List<TermStates> states)
+      IndexReader reader, String field, List<BytesRef> terms, int end, Finder finder)
       throws IOException {
     long[] counts = new long[terms.size()];
     for (LeafReaderContext leaf : reader.leaves()) {
@@ -53,11 +53,7 @@ final class TermCounts {
       TermsEnum found = dictionary.iterator();
       for (int i = 0; i < counts.length; i++) {
         if (found.seekExact(terms.get(i))) {
-          if (!states.isEmpty()) {
-            states
-                .get(i)
-                .register(found.termState(), leaf.ord, found.docFreq(), found.totalTermFreq());
-          }
+          finder.found(leaf, i, found);
           counts[i] += below(found, end - leaf.docBase, leaf.reader().maxDoc());
         }
       }

@@ -171,14 +171,14 @@ public final class TextIndex implements AutoCloseable {
     if (stored != null) {
       unopened = null;
       try {
-        segments = Segments.open(fields, stored);
+        segments = Segments.open(fields, stored, Merges.Pool.OF_PROCESS);
       } catch (IOException | RuntimeException e) {
         LOG.warn("the text index in {} is rebuilt: {}", stored.directory(), e.getMessage());
       }
     }
     if (segments == null) {
       indexed = 0;
-      segments = Segments.create(fields);
+      segments = Segments.create(fields, Merges.Pool.OF_PROCESS);
     }
   }
 

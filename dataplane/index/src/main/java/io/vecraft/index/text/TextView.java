@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
 import org.apache.lucene.index.DirectoryReader;
+import org.apache.lucene.index.FieldInfo;
 import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.index.PostingsEnum;
 import org.apache.lucene.index.Term;
+import org.apache.lucene.index.Terms;
 import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.search.IndexSearcher;
 import org.apache.lucene.search.Query;
@@ -37,12 +39,32 @@ public final class TextView implements AutoCloseable {
 
   private final List<IndexedField> fields;
   private final DirectoryReader reader;
+  private final Norms.Cache norms;
   private final int end;
 
-  TextView(List<IndexedField> fields, DirectoryReader reader, int end) {
+  TextView(List<IndexedField> fields, DirectoryReader reader, Norms.Cache norms, int end) {
     this.fields = fields;
     this.reader = reader;
+    this.norms = norms;
     this.end = end;
+  }
+
+  /**
+   * What the memory of an index depends on besides its rows.
+   *
+   * @param terms the distinct terms of each segment and field, summed
+   */
+  public record Size(int segments, long terms) {}
+
+  /** The size of the segments that have rows of this view. */
+  public Size size() {
+    long terms = 0;
+    for (LeafReaderContext leaf : leaves()) {
+      for (FieldInfo field : leaf.reader().getFieldInfos()) {
+        terms += unchecked(() -> Terms.getTerms(leaf.reader(), field.name).size());
+      }
+    }
+    return new Size(leaves().size(), terms);
   }
 
   /** Looks up the terms of a query; valid while this is open. */
@@ -112,6 +134,10 @@ public final class TextView implements AutoCloseable {
 
   DirectoryReader reader() {
     return reader;
+  }
+
+  Norms norms(LeafReaderContext leaf, FieldNames names) {
+    return norms.of(leaf.reader(), names.terms());
   }
 
   int end() {
