@@ -37,7 +37,12 @@ public final class TextPart implements AutoCloseable {
 
   /** Whether the damage is in a file of the text index. */
   public static boolean isDamaged(ShardContents contents, DamagedBlockException damage) {
-    return contents.of(KIND).stream().anyMatch(file -> damage.file().endsWith(file.name()));
+    return has(contents, damage.file());
+  }
+
+  /** Whether the file is one of the text index. */
+  public static boolean has(ShardContents contents, Path file) {
+    return contents.of(KIND).stream().anyMatch(stored -> file.endsWith(stored.name()));
   }
 
   /** The other parts, from which the index is rebuilt. */

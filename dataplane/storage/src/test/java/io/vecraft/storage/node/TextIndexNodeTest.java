@@ -3,6 +3,9 @@ package io.vecraft.storage.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vecraft.common.Deadline;
+import io.vecraft.common.rpc.HostAndPort;
+import io.vecraft.common.rpc.InternalChannels;
+import io.vecraft.common.rpc.InternalServer;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.AlterCollection;
 import io.vecraft.proto.journal.CollectionDefinition;
@@ -11,7 +14,13 @@ import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.TextField;
 import io.vecraft.proto.storage.RankedIds;
 import io.vecraft.proto.storage.ShardTasks;
+import io.vecraft.storage.checkpoint.Manifest;
+import io.vecraft.storage.checkpoint.ShardDirectory;
 import io.vecraft.storage.read.ShardId;
+import io.vecraft.storage.rpc.GrpcPlacementService;
+import io.vecraft.storage.rpc.RemoteCheckpoints;
+import io.vecraft.storage.rpc.StorageRpcSettings;
+import io.vecraft.storage.shard.Part;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -21,6 +30,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -116,6 +126,34 @@ class TextIndexNodeTest {
     replica().files().verify();
     assertThat(replica().files().directory().path().resolveSibling("shard-0.damaged"))
         .doesNotExist();
+  }
+
+  @Test
+  void aCopyFromAPeerLeavesOutAnIndexThatLacksAFile() throws IOException {
+    RankedIds before = search(node, "red", "7");
+    node.checkpoint();
+    Files.delete(textFiles().getLast());
+    var service = new GrpcPlacementService(node, StorageRpcSettings.defaults());
+    try (var channels = new InternalChannels(Optional.empty());
+        var server =
+            InternalServer.start(
+                HostAndPort.of("127.0.0.1:0"), Optional.empty(), List.of(service))) {
+      var remote =
+          new RemoteCheckpoints("node", channels.to(new HostAndPort("127.0.0.1", server.port())));
+      for (CheckpointSource peer : List.of(node, remote)) {
+        String name = peer == remote ? "remote" : "local";
+        var into =
+            new ShardDirectory(Files.createDirectory(directory.resolve(name)), replica().shard());
+        Manifest copy = peer.copyCheckpoint(replica().shard(), into).orElseThrow();
+        assertThat(copy.contents().parts())
+            .extracting(Part::kind)
+            .contains("rows")
+            .doesNotContain("text");
+        try (StorageNode other = open(name)) {
+          assertThat(search(other, "red", "7")).isEqualTo(before);
+        }
+      }
+    }
   }
 
   private void damage() throws IOException {
