@@ -169,11 +169,13 @@ final class FilterWriter {
             "the collection makes vectors of texts, so the text cannot be empty",
             "metadata.text");
       }
-      capacity.check(
-          context,
+      List<Operation> samples =
           ShardIds.numbers(collection).stream()
               .map(shard -> sample.toBuilder().setShard(shard).build())
-              .toList());
+              .toList();
+      // Only here: waiting between chunks would turn a large patch into a partial one.
+      new TextBacklogLimit(cluster).await(context, samples);
+      capacity.check(context, samples);
       return Math.clamp(
           CHUNK_BYTES / Math.max(1, patch.metadata().length),
           1,

@@ -32,7 +32,10 @@ public final class JournalWritePath implements WritePath {
       int metadataBytesMax) {
     this.guard = guard;
     var limits =
-        new WriteLimits(new VersionLimit(cluster, versionsMax), new CapacityLimit(cluster));
+        new WriteLimits(
+            new VersionLimit(cluster, versionsMax),
+            new CapacityLimit(cluster),
+            new TextBacklogLimit(cluster));
     var appender = new Appender(cluster.journal(), admin.levels());
     int bytesMax = Math.max(metadataBytesMax, MetadataJson.BYTES_MAX);
     var operations = new ItemOperations.Factory(cluster, admin.levels(), bytesMax);

@@ -5,14 +5,15 @@ import java.util.List;
 import java.util.function.IntFunction;
 
 /** What a write is checked against before it is journaled. */
-record WriteLimits(VersionLimit versions, CapacityLimit capacity) {
+record WriteLimits(VersionLimit versions, CapacityLimit capacity, TextBacklogLimit texts) {
 
   /**
-   * Refuses operations on different records.
+   * Delays or refuses operations on different records.
    *
    * @param field of an operation in the request by its position, for the message
    */
   void check(WriteContext context, List<Operation> operations, IntFunction<String> field) {
+    texts.await(context, operations);
     capacity.check(context, operations);
     versions.check(context, operations, field);
   }

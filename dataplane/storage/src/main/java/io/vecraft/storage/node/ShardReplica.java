@@ -203,6 +203,11 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
     return compacting;
   }
 
+  @Override
+  public boolean isTextOverloaded() {
+    return state().text().isOverloaded();
+  }
+
   /** Whether a state is in use and whole. */
   boolean uses(MountedShard state) {
     return mounted == state && health == ReplicaHealth.WHOLE;

@@ -82,6 +82,11 @@ public interface ShardReader {
     return false;
   }
 
+  /** Whether the text index is so far behind that writes of the shard should wait. */
+  default boolean isTextOverloaded() {
+    return false;
+  }
+
   /** Vectors that every search scans because they wait for the graph; 0 in another process. */
   default int unlinkedVectors() {
     return 0;

@@ -79,6 +79,7 @@ final class NodeStates {
       long safePoint = reader.safePoint();
       long known = Math.max(frontier, reader.knownStamp());
       boolean compacting = reader.isCompacting();
+      boolean textOverloaded = reader.isTextOverloaded();
       long currentFrom = reader.currentFrom();
       boolean readable = state.hasOperationsApplied();
       if (readable
@@ -86,6 +87,7 @@ final class NodeStates {
           && state.getSafePoint() == safePoint
           && state.getKnownStamp() == known
           && state.getCurrentFrom() == currentFrom
+          && state.getTextOverloaded() == textOverloaded
           && state.getCompacting() == compacting) {
         return false;
       }
@@ -97,6 +99,7 @@ final class NodeStates {
               .setSafePoint(safePoint)
               .setKnownStamp(known)
               .setCurrentFrom(currentFrom)
+              .setTextOverloaded(textOverloaded)
               .setCompacting(compacting);
       operationsApplied(reader, frontier)
           .ifPresent(operations -> {

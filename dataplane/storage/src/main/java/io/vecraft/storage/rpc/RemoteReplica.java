@@ -24,6 +24,7 @@ final class RemoteReplica {
 
   private volatile long currentFrom;
   private volatile boolean compacting;
+  private volatile boolean textOverloaded;
 
   RemoteReplica(ShardId id, long startId, ReplicaState state) {
     this.id = id;
@@ -39,6 +40,7 @@ final class RemoteReplica {
     }
     versionsBound = state.hasVersionsBound() ? state.getVersionsBound() : Long.MAX_VALUE;
     compacting = state.getCompacting();
+    textOverloaded = state.getTextOverloaded();
     currentFrom = state.getCurrentFrom();
     raise(known, state.getKnownStamp());
     raise(safePoint, state.getSafePoint());
@@ -100,6 +102,10 @@ final class RemoteReplica {
 
   boolean isCompacting() {
     return compacting;
+  }
+
+  boolean isTextOverloaded() {
+    return textOverloaded;
   }
 
   OperationsMemo operations() {

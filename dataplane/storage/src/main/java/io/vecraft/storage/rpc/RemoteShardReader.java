@@ -119,6 +119,11 @@ final class RemoteShardReader implements ShardReader {
   }
 
   @Override
+  public boolean isTextOverloaded() {
+    return replica.isTextOverloaded();
+  }
+
+  @Override
   public void awaitFrontier(long stamp, Deadline deadline) {
     if (frontier() >= stamp) {
       return;

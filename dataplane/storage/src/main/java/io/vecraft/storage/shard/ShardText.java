@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class ShardText implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ShardText.class);
 
-  /** Rows that may wait for the index before replay is slowed; about a second of work. */
+  /** A filter reads the records rather than wait for more rows; about a second of indexing. */
   private static final int BACKLOG_MAX = 10_000;
 
   /** A read waits this long for a definition, and before it judges the pace of the index. */
@@ -46,13 +46,11 @@ public final class ShardText implements AutoCloseable {
   private static final int HOPELESS_FACTOR = 4;
 
   private final ShardId shard;
-  private final TextRows rows;
+  private final Rows rows;
+  private final TextBacklog load = new TextBacklog();
 
   /** None without text fields. The last has those of the definition. Changed under this lock. */
   private volatile List<TextIndex> indexes = List.of();
-
-  /** The rows that existed when the last index was begun; they are no reason to slow replay. */
-  private volatile int rowsAtStart;
 
   ShardText(ShardId shard, VersionTable versions, PayloadLog payloads) {
     this.shard = shard;
@@ -108,8 +106,8 @@ public final class ShardText implements AutoCloseable {
           .forEach(next::add);
       next.add(new TextIndex(fields, rows, stored));
     }
-    rowsAtStart = rows.size();
     replace(next);
+    load.begin(rows.work());
   }
 
   private void replace(List<TextIndex> next) {
@@ -131,9 +129,9 @@ public final class ShardText implements AutoCloseable {
     return now.isEmpty() ? 0 : now.getLast().backlog();
   }
 
-  /** Whether so many new rows wait that replay should help before it brings more. */
+  /** Whether so much waits that writers must wait too, and replay should help. */
   public boolean isOverloaded() {
-    return backlog() > BACKLOG_MAX && rows.size() - rowsAtStart > BACKLOG_MAX;
+    return backlog() > 0 && load.isTooLarge(rows.work());
   }
 
   /**
@@ -147,6 +145,10 @@ public final class ShardText implements AutoCloseable {
     for (int i = 0; i < now.size(); i++) {
       worked |= now.get(i).follow(wait);
     }
+    // Under the lock, so that progress is reported in order and only for the newest index.
+    synchronized (load) {
+      newest().ifPresent(index -> load.reached(rows.workBelow(index.indexed()), rows.work()));
+    }
     if (now.size() > 1 && now.getLast().indexed() >= now.getFirst().indexed()) {
       synchronized (this) {
         if (indexes.equals(now)) {
@@ -159,7 +161,6 @@ public final class ShardText implements AutoCloseable {
 
   /** Builds the index again from the rows, because a stored file of it is damaged. */
   public void rebuild() {
-    rowsAtStart = rows.size();
     indexes.forEach(TextIndex::rebuild);
   }
 
@@ -283,6 +284,13 @@ public final class ShardText implements AutoCloseable {
     return new TextPart(newest());
   }
 
+  /** The size of the index with all rows, which it indexes first; it must have text fields. */
+  public TextView.Size size(Deadline deadline) {
+    try (TextView view = view(fields(), rows.size(), deadline)) {
+      return view.size();
+    }
+  }
+
   /** Memory outside the heap; mapped files count. */
   public long offHeapBytes() {
     long bytes = 0;
@@ -302,6 +310,15 @@ public final class ShardText implements AutoCloseable {
     @Override
     public int size() {
       return versions.size();
+    }
+
+    long work() {
+      return TextBacklog.work(size(), payloads.size());
+    }
+
+    /** Without the bytes of the last of these rows, which is near enough. */
+    long workBelow(int end) {
+      return end == 0 ? 0 : TextBacklog.work(end, versions.payload(end - 1));
     }
 
     @Override

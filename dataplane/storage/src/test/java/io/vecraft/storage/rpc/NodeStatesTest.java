@@ -21,6 +21,7 @@ class NodeStatesTest {
 
   private long frontier = 10;
   private boolean compacting;
+  private boolean textOverloaded;
 
   /** A node with one replica, whose frontier the test moves. */
   private final class OneReplica implements StorageNodeView {
@@ -35,6 +36,7 @@ class NodeStatesTest {
                       case "frontier", "knownStamp" -> frontier;
                       case "currentFrom" -> 0L;
                       case "isCompacting" -> compacting;
+                      case "isTextOverloaded" -> textOverloaded;
                       case "safePoint", "operationsApplied", "versionsBound" -> 1L;
                       default -> throw new UnsupportedOperationException(method.getName());
                     });
@@ -120,5 +122,12 @@ class NodeStatesTest {
     compacting = true;
     states.look();
     assertThat(watcher.received.getLast().getStates(0).getCompacting()).isTrue();
+    var remote = new RemoteReplica(SHARD, 1, watcher.received.getLast().getStates(0));
+    for (boolean now : List.of(true, false)) {
+      textOverloaded = now;
+      states.look();
+      remote.told(watcher.received.getLast().getStates(0));
+      assertThat(remote.isTextOverloaded()).isEqualTo(now);
+    }
   }
 }

@@ -175,6 +175,21 @@ class ShardTextTest {
   }
 
   @Test
+  void aFewLargeRecordsOverloadItUntilTheyAreIndexed() {
+    String large = "{\"text\":\"word\",\"other\":\"" + "x".repeat(1_000_000) + "\"}";
+    for (int i = 0; i < 11; i++) {
+      assertThat(shard.text().isOverloaded()).isFalse();
+      apply(TextShards.upsert("r" + i, large));
+    }
+    assertThat(shard.text().isOverloaded()).isTrue();
+    while (shard.text().backlog() > 0) {
+      shard.text().follow(true);
+    }
+    apply(TextShards.upsert("next", large));
+    assertThat(shard.text().isOverloaded()).isFalse();
+  }
+
+  @Test
   void aChangedWeightNeedsNoNewIndexAndNoFieldsNeedNoMemory() {
     apply(text("a", "word"));
     assertThat(ids("word")).containsExactly("a");
