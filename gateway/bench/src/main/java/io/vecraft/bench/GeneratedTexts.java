@@ -4,6 +4,9 @@ import java.util.Random;
 
 /** Texts of made-up words whose frequencies follow Zipf's law, as those of a language do. */
 final class GeneratedTexts {
+  /** Four syllables and the last letter. */
+  static final int WORD_BYTES_MAX = 9;
+
   private static final int VOCABULARY = 200_000;
   private static final int WORDS_MIN = 20;
   private static final int WORDS_MAX = 140;

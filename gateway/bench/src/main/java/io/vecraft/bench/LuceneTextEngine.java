@@ -71,6 +71,11 @@ final class LuceneTextEngine implements TextEngine {
   }
 
   @Override
+  public int segments() {
+    return reader.leaves().size();
+  }
+
+  @Override
   public long bytes() throws IOException {
     long bytes = 0;
     for (var leaf : reader.leaves()) {

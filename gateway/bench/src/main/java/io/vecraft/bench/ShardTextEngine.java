@@ -3,6 +3,7 @@ package io.vecraft.bench;
 import com.google.protobuf.ByteString;
 import io.vecraft.common.Deadline;
 import io.vecraft.index.text.Analysis;
+import io.vecraft.index.text.TextView;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.TextField;
@@ -69,6 +70,20 @@ final class ShardTextEngine implements TextEngine {
         .getResults(0)
         .getRanked()
         .getScoresList();
+  }
+
+  @Override
+  public int segments() {
+    return size().segments();
+  }
+
+  /** The bound of docs/operations.md, if the stored and ended versions have so many words. */
+  long bytesByFormula(long versions, long words) {
+    return 12 * versions + 4 * words + size().terms() * (12 + GeneratedTexts.WORD_BYTES_MAX);
+  }
+
+  private TextView.Size size() {
+    return shard.text().size(Deadline.afterMillis(DEADLINE_MS));
   }
 
   @Override

@@ -2,17 +2,23 @@ package io.vecraft.bench;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The text index of a shard compared with plain Lucene, on generated documents. Both take turns on
- * one thread, and times are that thread's processor time: merges in the background are left out.
+ * The text index of a shard compared with plain Lucene, on generated documents. They load in
+ * parallel, and take turns on one thread for all else. Times are the processor time of the calling
+ * thread: merges in the background are left out.
  */
 public final class TextBench {
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
@@ -39,14 +45,22 @@ public final class TextBench {
 
   private final Plan plan;
   private final Report report;
-  private final TextEngine vecraft;
+  private final ShardTextEngine vecraft;
   private final TextEngine lucene;
   private final GeneratedTexts texts;
   private final Random random;
   private final Report.Table writes;
+  private final Report.Table sizes;
   private final Report.Table searches;
 
-  private TextBench(Plan plan, Report report, TextEngine vecraft, TextEngine lucene) {
+  /** By the number of a document, the words that it has now. */
+  private final int[] lengths;
+
+  // Two symbols of the memory formula.
+  private long versions;
+  private long storedWords;
+
+  private TextBench(Plan plan, Report report, ShardTextEngine vecraft, TextEngine lucene) {
     this.plan = plan;
     this.report = report;
     this.vecraft = vecraft;
@@ -55,6 +69,8 @@ public final class TextBench {
     this.random = new Random(plan.seed());
     String of = "%,d generated documents, processor time of one thread".formatted(plan.documents());
     this.writes = report.part("text_writes", "Indexing: " + of);
+    this.sizes = report.part("text_memory", "Memory of the index, outside the heap");
+    this.lengths = new int[plan.documents()];
     this.searches = report.part("text_queries", "Text queries: " + of);
   }
 
@@ -69,7 +85,7 @@ public final class TextBench {
     report.root().put("seed", plan.seed()).put("documents", plan.documents());
     screen.line("Machine: " + report.root().get("machine"));
     Path scratch = Files.createTempDirectory(Files.createDirectories(work), "text-");
-    try (TextEngine vecraft = new ShardTextEngine();
+    try (var vecraft = new ShardTextEngine();
         TextEngine lucene = new LuceneTextEngine(scratch)) {
       new TextBench(plan, report, vecraft, lucene).run();
     } finally {
@@ -87,19 +103,23 @@ public final class TextBench {
     searchBesideWrites(/* warmUp= */ true);
     searchBesideWrites(/* warmUp= */ false);
     writes.show();
+    sizes.show();
     searches.show();
   }
 
   private void load(String name, int count, boolean isNew) throws IOException {
     var times = new Times();
+    int step = isNew ? 1 : 4;
     for (int from = 0; from < count; from += BATCH) {
       report.screen().working("text: %,d of %,d %s documents".formatted(from, count, name));
       int first = from;
       List<String> batch =
-          Stream.generate(texts::document).limit(Math.min(BATCH, count - from)).toList();
-      times.measure(engine -> {
+          IntStream.range(from, Math.min(from + BATCH, count))
+              .mapToObj(i -> nextVersion(step * i))
+              .toList();
+      times.measureInParallel(engine -> {
         for (int i = 0; i < batch.size(); i++) {
-          engine.write("d" + (isNew ? 1 : 4) * (first + i), batch.get(i), isNew);
+          engine.write("d" + step * (first + i), batch.get(i), isNew);
         }
       });
     }
@@ -107,11 +127,25 @@ public final class TextBench {
     written(name, times, count);
   }
 
+  private String nextVersion(int document) {
+    String text = texts.document();
+    int length = 1 + (int) text.chars().filter(c -> c == ' ').count();
+    versions++;
+    storedWords += length + lengths[document];
+    lengths[document] = length;
+    return text;
+  }
+
   private void written(String name, Times times, int count) throws IOException {
-    times
-        .put(writes.row().put("documents", name), count)
+    times.put(writes.row().put("documents", name), count);
+    sizes
+        .row()
+        .put("documents", name)
         .put("vecraft MB", vecraft.bytes() / 1e6)
-        .put("lucene MB", lucene.bytes() / 1e6);
+        .put("formula MB", vecraft.bytesByFormula(versions, storedWords) / 1e6)
+        .put("lucene MB", lucene.bytes() / 1e6)
+        .put("vecraft segments", vecraft.segments())
+        .put("lucene segments", lucene.segments());
   }
 
   /** The first of two passes warms up. */
@@ -165,10 +199,10 @@ public final class TextBench {
     for (Shape shape : SHAPES) {
       var times = new Times();
       for (int round = 0; round < rounds; round++) {
-        String id = "d" + random.nextInt(plan.documents());
-        String text = texts.document();
+        int document = random.nextInt(plan.documents());
+        String text = nextVersion(document);
         single.measure(engine -> {
-          engine.write(id, text, false);
+          engine.write("d" + document, text, false);
           engine.refresh();
         });
         search(shape, QUERIES_PER_WRITE, times);
@@ -194,6 +228,19 @@ public final class TextBench {
       ours += oursFirst ? nanos(work, vecraft) : 0;
       theirs += nanos(work, lucene);
       ours += oursFirst ? 0 : nanos(work, vecraft);
+    }
+
+    void measureInParallel(Work work) throws IOException {
+      try (var thread = Executors.newSingleThreadExecutor()) {
+        Future<Long> other = thread.submit(() -> nanos(work, lucene));
+        ours += nanos(work, vecraft);
+        theirs += other.get();
+      } catch (ExecutionException e) {
+        throw new IOException("Lucene has failed: " + e.getCause(), e);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException();
+      }
     }
 
     private static long nanos(Work work, TextEngine engine) throws IOException {

@@ -4,7 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 
-/** A text index in this process, as {@link TextBench} uses it. For one thread. */
+/** A text index in this process, as {@link TextBench} uses it. For one thread at a time. */
 interface TextEngine extends Closeable {
   /**
    * Adds or replaces a document.
@@ -18,6 +18,9 @@ interface TextEngine extends Closeable {
 
   /** The best scores for the words, which it analyses itself. */
   List<Float> search(String words, int k) throws IOException;
+
+  /** The segments that a search looks into. */
+  int segments();
 
   /** The size of the index. */
   long bytes() throws IOException;

@@ -167,6 +167,11 @@ class BenchCommandTest {
         .isZero();
     JsonNode report = RestClient.JSON.readTree(Files.readAllBytes(json));
     assertThat(report.path("text_writes")).hasSize(3);
+    assertThat(report.path("text_memory")).hasSize(3);
+    JsonNode memory = report.path("text_memory").get(0);
+    assertThat(memory.path("vecraft MB").asDouble())
+        .isPositive()
+        .isLessThan(memory.path("formula MB").asDouble());
     assertThat(report.path("text_queries").findValues("vecraft : lucene"))
         .hasSize(12)
         .allMatch(ratio -> ratio.asDouble() > 0);
