@@ -1,6 +1,8 @@
-"""Writes the figures of report.json and notebook.json into docs/benchmarks.md and the README.
+"""Writes the figures of the reports in this folder into docs/benchmarks.md and the README.
 
-The pages mark each place with `<!-- figures: NAME -->` and `<!-- end -->`.
+The pages mark each place with `<!-- figures: NAME -->` and `<!-- end -->`. report.json and
+notebook.json are needed. The places of hybrid.json, text.json and relevance-*.json stay as they
+are while these are missing.
 """
 
 from __future__ import annotations
@@ -17,6 +19,14 @@ HERE = Path(__file__).resolve().parent
 HOME = HERE.parents[2]
 PAGES = (HOME / "docs/benchmarks.md", HOME / "README.md")
 PLACE = re.compile(r"(<!-- figures: (\w+) -->\n).*?(<!-- end -->)", re.DOTALL)
+
+# Who made and labelled a set, by the name of its folder.
+LABELLED_BY = {
+    "cranfield": "Cranfield: C. Cleverdon and colleagues",
+    "cisi": "CISI: the SMART collection",
+    "scifact": "SciFact: Allen Institute for AI",
+}
+NOT_MEASURED = "not measured"
 
 Row = dict[str, Any]
 Report = dict[str, Any]
@@ -154,6 +164,78 @@ def consistency(report: Report) -> str:
     return table(["lag, ms", "samples", *levels], map(times, lags))
 
 
+def hybrid(report: Report) -> str:
+    rows, plan = report["hybrid"], report["plan"]
+    names = {
+        "searchable s": "searchable after, s",
+        "text P50 ms": "text, P50 ms",
+        "text P99 ms": "text, P99 ms",
+        "hybrid P50 ms": "hybrid, P50 ms",
+        "hybrid P99 ms": "hybrid, P99 ms",
+        "hybrid hits with a word": "hybrid: share of hits with a word",
+        "has nearest vector": "hybrid: share of answers with the nearest vector",
+    }
+    header = ["", *(f"{row['package']} {row['version']}" for row in rows)]
+    lines = ([title, *(row.get(name, "failed") for row in rows)] for name, title in names.items())
+    left_out = "".join(
+        f"\nNot compared: {row['package']}, {row['queries']} queries.\n"
+        for row in report["not_compared"]
+    )
+    return (
+        f"{plan['documents']:,} generated documents with vectors of {plan['dimension']:,} "
+        f"dimensions; {plan['queries']:,} timed queries of each kind.\n{machine(report)}\n"
+        f"{table(header, lines)}{left_out}"
+    )
+
+
+def text(report: Report) -> str:
+    titles = {"text_queries": "A query", "text_writes": "A write", "text_memory": "Memory"}
+    tables = (
+        f"\n{title}:\n\n{part(name, *report[name][0])(report)}"
+        for name, title in titles.items()
+        if name in report
+    )
+    return f"{report['documents']:,} generated documents.\n{machine(report)}{''.join(tables)}"
+
+
+def set_name(report: Report) -> str:
+    name = report["set"]["name"]
+    if name not in LABELLED_BY:
+        sys.exit(f"add who labelled the set {name} to LABELLED_BY in {Path(__file__).name}")
+    return LABELLED_BY[name]
+
+
+def relevance(reports: list[Report]) -> str:
+    def scores(report: Report) -> dict[str, float]:
+        return {
+            row["search"] if row["engine"] == "vecraft" else f"{row['engine']}, {row['search']}": (
+                row["nDCG@10"]
+            )
+            for row in report["relevance"]
+        }
+
+    names = list(dict.fromkeys(name for report in reports for name in scores(report)))
+
+    def line(report: Report) -> list[str | float]:
+        found = scores(report)
+        cells = (f"{found[name]:.3f}" if name in found else NOT_MEASURED for name in names)
+        return [set_name(report), f"`{report['model']}`", *cells]
+
+    ranking = table(["set, and who labelled it", "model", *names], map(line, reports))
+    speeds = [
+        {"set": report["set"]["name"]} | row
+        for report in reports
+        for row in report.get("embedding", [])
+    ]
+    if not speeds:
+        return ranking
+    return (
+        f"{ranking}\nTexts a second: written through the server, and only embedded by "
+        f"ONNX Runtime in Python.\n{machine(reports[0])}\n"
+        f"{columns(speeds, {name: name for name in speeds[0]})}"
+    )
+
+
 def part(name: str, *names: str) -> Callable[[Report], str]:
     return lambda report: columns(report[name], {column: column for column in names})
 
@@ -176,9 +258,28 @@ FIGURES: dict[str, Callable[[Report], str]] = {
 }
 
 
+# Places with their own reports: the pattern of those files, and what is made of them.
+SEPARATE: dict[str, tuple[str, Callable[[list[Report]], str]]] = {
+    "hybrid": ("hybrid.json", lambda reports: hybrid(reports[0])),
+    "text": ("text.json", lambda reports: text(reports[0])),
+    "relevance": ("relevance-*.json", relevance),
+}
+
+
+def filled(place: re.Match[str], report: Report) -> str:
+    if place[2] not in SEPARATE:
+        return place[1] + FIGURES[place[2]](report) + place[3]
+    pattern, render = SEPARATE[place[2]]
+    reports = [read(file.name) for file in sorted(HERE.glob(pattern))]
+    if not reports:
+        print(f"there is no {pattern}, so the place '{place[2]}' stays as it is", file=sys.stderr)
+        return place[0]
+    return place[1] + render(reports) + place[3]
+
+
 def read(name: str) -> Report:
     report: Report = json.loads((HERE / name).read_text(encoding="utf-8"))
-    if report["quick"]:
+    if report.get("quick"):
         sys.exit(f"{name} is of a run with --quick, whose figures mean nothing")
     return report
 
@@ -190,7 +291,7 @@ def main() -> None:
     report = read("notebook.json") | read("report.json")
     for page in PAGES:
         old = page.read_text(encoding="utf-8")
-        new = PLACE.sub(lambda place: place[1] + FIGURES[place[2]](report) + place[3], old)
+        new = PLACE.sub(lambda place: filled(place, report), old)
         if not check:
             page.write_text(new, encoding="utf-8")
         elif new != old:
