@@ -39,6 +39,7 @@ final class PageHits {
   private final Map<String, Float> distances = new HashMap<>();
   private Map<String, StoredRecord> records = Map.of();
   private Map<String, Candidate> lateScores = Map.of();
+  private boolean readsAhead;
 
   /** Checks the options of the tree at that place. */
   PageHits(
@@ -80,12 +81,24 @@ final class PageHits {
   }
 
   /**
+   * Asks for the records in the round of the task that was asked last. That must rank exactly the
+   * page, whose hits need no distances.
+   */
+  void readAhead() {
+    readsAhead = true;
+    rounds.fetchRanked(fetchTask(), found -> records = found);
+  }
+
+  /**
    * Asks for the records of the page.
    *
    * @param groups the hits by their group; all under {@link Groups#NO_VALUE} without groups
    */
   void read(Map<FilterValue, List<Candidate>> groups) {
     groups.forEach((group, hits) -> hits.forEach(hit -> rows.add(new Row(hit, group))));
+    if (readsAhead) {
+      return;
+    }
     List<String> ids = rows.stream().map(row -> row.hit().id()).distinct().toList();
     rounds.fetch(ids, fetchTask(), found -> records = found);
     // Words that are ordered by a field have not been scored yet.

@@ -69,6 +69,10 @@ final class Rounds {
       then.accept(List.of());
       return;
     }
+    if (shards.total() == 1) {
+      askAll(task.apply(List.copyOf(ids)), then);
+      return;
+    }
     var tasks = new TreeMap<Integer, ShardTask>();
     ids.stream()
         .collect(Collectors.groupingBy(id -> ShardHash.shardOf(id, shards.total())))
@@ -81,13 +85,20 @@ final class Rounds {
     askOwners(
         ids,
         own -> ShardTask.newBuilder().setFetch(task.toBuilder().addAllIds(own)),
-        results -> {
-          var records = new HashMap<String, StoredRecord>();
-          for (TaskResult result : results) {
-            result.getRecords().getRecordsList().forEach(r -> records.put(r.getId(), r));
-          }
-          then.accept(records);
-        });
+        results -> then.accept(byId(results)));
+  }
+
+  /** Reads the records that the task which was asked last ranks, in its round. */
+  void fetchRanked(FetchTask task, Consumer<Map<String, StoredRecord>> then) {
+    askAll(ShardTask.newBuilder().setFetch(task), results -> then.accept(byId(results)));
+  }
+
+  private static Map<String, StoredRecord> byId(List<TaskResult> results) {
+    var records = new HashMap<String, StoredRecord>();
+    for (TaskResult result : results) {
+      result.getRecords().getRecordsList().forEach(r -> records.put(r.getId(), r));
+    }
+    return records;
   }
 
   /** Runs rounds until nothing more is asked. */

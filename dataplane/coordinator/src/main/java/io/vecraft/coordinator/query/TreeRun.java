@@ -129,6 +129,11 @@ final class TreeRun {
       Listing listing = root.isEmpty() || isSorted() ? matches.get() : sources.getFirst();
       if (request.getK() > 0) {
         listing.read(depth, Optional.empty(), list -> cutPage(list, depth, Optional.of(listing)));
+        // The best records of the only shard are the first page, so one round is enough.
+        boolean isFirstPage = groups.isEmpty() && request.getOffset() == 0;
+        if (listing instanceof Source && isFirstPage && !request.hasDistanceTo() && tree.rounds().hasOneShard()) {
+          hits.readAhead();
+        }
       }
     } else if (root.orElseThrow() instanceof Source source
         && !source.options().bounded()
@@ -176,7 +181,7 @@ final class TreeRun {
           sorted -> cutPage(sorted, depth, Optional.empty()));
       return;
     }
-    List<Source> open = root.orElseThrow().openSources();
+    List<Source> open = groups.isEmpty() ? List.of() : root.orElseThrow().openSources();
     cutPage(
         candidates,
         depth,

@@ -26,6 +26,7 @@ import io.vecraft.journal.catalog.ShardHash;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.query.NearestSource;
 import io.vecraft.proto.query.QueryHit;
+import io.vecraft.proto.query.QueryPage;
 import io.vecraft.proto.query.QueryTree;
 import io.vecraft.proto.storage.ShardTask;
 import io.vecraft.proto.storage.ShardTasks;
@@ -124,6 +125,22 @@ class QueryRoundsTest {
     rounds.clear();
     query(counted, "five", strong(), HYBRID, HYBRID, HYBRID);
     assertThat(Collections.max(rounds.values())).isEqualTo(3);
+  }
+
+  @Test
+  void theFirstPageOfWordsTakesOneRoundOnOneShard() {
+    var rounds = new AtomicInteger();
+    QueryProcessor counted = observed((_, _) -> rounds.incrementAndGet());
+    QueryTree first = tree(text("blue coat")).setK(5).build();
+    QueryTree none = tree(text("quagga")).build();
+
+    List<QueryPage> pages = query(counted, "without-first", strong(), none, first).pages();
+    assertThat(rounds).hasValue(1);
+    assertThat(pages.getFirst().getHitsList()).isEmpty();
+    QueryTree later = first.toBuilder().setOffset(1).setK(4).build();
+    assertThat(query(counted, "without-first", strong(), later).pages().getFirst().getHitsList())
+        .isEqualTo(pages.getLast().getHitsList().subList(1, 5));
+    assertThat(rounds).hasValue(3);
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.metadata.Projection;
 import io.vecraft.proto.storage.FetchTask;
 import io.vecraft.proto.storage.FetchedRecords;
+import io.vecraft.proto.storage.RankedIds;
 import io.vecraft.proto.storage.StoredRecord;
 import io.vecraft.storage.read.AnswerSize;
 import io.vecraft.storage.read.Include;
@@ -24,14 +25,14 @@ final class FetchTasks {
     this.asOf = asOf;
   }
 
-  FetchedRecords fetch(FetchTask task) {
+  FetchedRecords fetch(FetchTask task, RankedIds preceding) {
     var include = new Include(task.getMetadata(), task.getVectors());
     Projection fields =
         Projection.of(
             task.getFieldsList().stream().map(path -> new FieldPath(path.getKeysList())).toList());
     var found = FetchedRecords.newBuilder();
     // One record at a time, because the whole list might not fit into the heap.
-    for (String id : task.getIdsList()) {
+    for (String id : task.getIdsCount() > 0 ? task.getIdsList() : preceding.getIdsList()) {
       for (RecordView view : reads.get(List.of(id), asOf, include)) {
         limit.spend((view.metadata().length + view.vectorBytes()) / WorkLimit.RECORD_BYTES);
         StoredRecord record = record(view, task, fields);

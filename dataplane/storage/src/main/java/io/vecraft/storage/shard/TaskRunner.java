@@ -48,14 +48,16 @@ public final class TaskRunner {
   /** One result for each task, in their order. */
   public TaskResults run(ShardTasks tasks) {
     var results = TaskResults.newBuilder();
+    TaskResult last = TaskResult.getDefaultInstance();
     for (ShardTask task : tasks.getTasksList()) {
       deadline.check("running a query on a shard");
-      results.addResults(run(task));
+      last = run(task, last).build();
+      results.addResults(last);
     }
     return results.build();
   }
 
-  private TaskResult.Builder run(ShardTask task) {
+  private TaskResult.Builder run(ShardTask task, TaskResult preceding) {
     var result = TaskResult.newBuilder();
     return switch (task.getKindCase()) {
       case TEXT_STATISTICS ->
@@ -68,7 +70,7 @@ public final class TaskRunner {
       case FACET -> result.setFacet(fields.get().facet(task.getFacet()));
       case ORDER -> result.setSorted(fields.get().order(task.getOrder()));
       case VALUES -> result.setValues(fields.get().values(task.getValues()));
-      case FETCH -> result.setRecords(records.fetch(task.getFetch()));
+      case FETCH -> result.setRecords(records.fetch(task.getFetch(), preceding.getRanked()));
       case KIND_NOT_SET ->
           throw new VecraftException(ErrorCode.INVALID_ARGUMENT, "a task has no kind", "tasks");
     };
