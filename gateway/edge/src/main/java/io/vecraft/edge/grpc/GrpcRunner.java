@@ -2,6 +2,7 @@ package io.vecraft.edge.grpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.opentelemetry.context.Scope;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.edge.call.Faults;
@@ -53,13 +54,15 @@ final class GrpcRunner {
   <A> void staged(StreamObserver<A> out, Function<GrpcCall, Staged<A>> prepare) {
     GrpcCall call = GrpcCall.KEY.get();
     Staged<A> staged;
-    try {
+    boolean atOnce;
+    try (Scope _ = call.trace().makeCurrent()) {
       staged = prepare.apply(call);
+      atOnce = staged.atOnce();
     } catch (Throwable e) {
       fail(call, out, e);
       return;
     }
-    if (staged.atOnce()) {
+    if (atOnce) {
       call.trace().wrap(() -> answer(call, out, c -> staged.run())).run();
     } else {
       onOwnThread(call, () -> answer(call, out, c -> staged.run()));
