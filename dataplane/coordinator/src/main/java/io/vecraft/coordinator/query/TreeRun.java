@@ -131,7 +131,10 @@ final class TreeRun {
         listing.read(depth, Optional.empty(), list -> cutPage(list, depth, Optional.of(listing)));
         // The best records of the only shard are the first page, so one round is enough.
         boolean isFirstPage = groups.isEmpty() && request.getOffset() == 0;
-        if (listing instanceof Source && isFirstPage && !request.hasDistanceTo() && tree.rounds().hasOneShard()) {
+        if (listing instanceof Source
+            && isFirstPage
+            && !request.hasDistanceTo()
+            && tree.rounds().hasOneShard()) {
           hits.readAhead();
         }
       }

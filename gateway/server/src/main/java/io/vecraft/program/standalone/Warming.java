@@ -195,7 +195,8 @@ final class Warming implements AutoCloseable {
       Optional<Target> target = largest();
       int answered = target.isPresent() ? burst(gateway, target.get()) : 0;
       long took = System.nanoTime() - began;
-      workNanos += took;
+      // Waiting for a text index must not use up the budget.
+      workNanos += answered > 0 ? took : 0;
       roundSearches += answered;
       searches += answered;
       if (target.filter(found -> found.size() >= LARGE_SIZE).isPresent()) {
