@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 public final class TextBench {
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
   private static final int BATCH = 10_000;
+  private static final int WARM_UP_MAX = 15_000;
 
   /** Queries after each write in the part with writes. */
   private static final int QUERIES_PER_WRITE = 10;
@@ -97,6 +98,7 @@ public final class TextBench {
 
   private void run() throws IOException {
     load("new", plan.documents(), true);
+    warmUp();
     search("new");
     load("replaced", plan.documents() / 4, false);
     search("a quarter replaced");
@@ -146,6 +148,12 @@ public final class TextBench {
         .put("lucene MB", lucene.bytes() / 1e6)
         .put("vecraft segments", vecraft.segments())
         .put("lucene segments", lucene.segments());
+  }
+
+  /** Code that runs once for each query is compiled last, and one word spends most time there. */
+  private void warmUp() throws IOException {
+    report.screen().working("text: warming up");
+    search(SHAPES.getFirst(), Math.clamp(50L * plan.queries(), 0, WARM_UP_MAX), new Times());
   }
 
   /** The first of two passes warms up. */

@@ -86,8 +86,13 @@ public final class Analysis {
    */
   public List<String> rankingTerms(String words) {
     List<Piece> pieces = queryPieces(words);
-    boolean onlyStopWords = pieces.stream().allMatch(Piece::stop);
-    return pieces.stream().filter(p -> onlyStopWords || !p.stop()).map(Piece::term).toList();
+    List<String> terms = new ArrayList<>(pieces.size());
+    for (Piece piece : pieces) {
+      if (!piece.stop()) {
+        terms.add(piece.term());
+      }
+    }
+    return terms.isEmpty() ? pieces.stream().map(Piece::term).toList() : terms;
   }
 
   /** The condition that a text has any, all or the phrase of some words. Stop words count. */
@@ -97,7 +102,7 @@ public final class Analysis {
 
   /** Parts of a stop word such as "don't" are stop words; an acronym such as "WHO" is none. */
   List<Piece> queryPieces(String words) {
-    boolean mixedCase = words.chars().anyMatch(Character::isLowerCase);
+    boolean mixedCase = hasLowerCase(words);
     List<Piece> pieces = new ArrayList<>();
     boolean inStopWord = false;
     for (Piece p : pieces(words)) {
@@ -111,6 +116,15 @@ public final class Analysis {
       pieces.add(new Piece(p.term(), p.position(), p.length(), p.start(), p.end(), p.kind(), stop));
     }
     return pieces;
+  }
+
+  private static boolean hasLowerCase(String words) {
+    for (int i = 0; i < words.length(); i++) {
+      if (Character.isLowerCase(words.charAt(i))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static boolean isAcronym(String word) {
