@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * safe for many threads.
  */
 public final class FieldWalker {
-  static final JsonFactory JSON =
+  /** Reads stored metadata, whose sizes were checked when it was written. */
+  public static final JsonFactory JSON =
       JsonFactory.builder()
           .configure(JsonFactory.Feature.INTERN_FIELD_NAMES, false)
           .recyclerPool(JsonRecyclerPools.newConcurrentDequePool())
@@ -28,6 +29,7 @@ public final class FieldWalker {
               StreamReadConstraints.builder()
                   .maxNameLength(Integer.MAX_VALUE)
                   .maxStringLength(Integer.MAX_VALUE)
+                  .maxNumberLength(Integer.MAX_VALUE)
                   .build())
           .build();
 

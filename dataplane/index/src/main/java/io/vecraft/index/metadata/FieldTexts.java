@@ -3,6 +3,7 @@ package io.vecraft.index.metadata;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.vecraft.index.filter.FieldPath;
+import io.vecraft.index.filter.FieldWalker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ public record FieldTexts(List<String> texts, boolean array) {
 
   /** Reads a JSON object in UTF-8. As in filters, the path walks objects only. */
   public static FieldTexts of(byte[] metadata, FieldPath field) {
-    try (JsonParser parser = Projection.JSON.createParser(metadata)) {
+    try (JsonParser parser = FieldWalker.JSON.createParser(metadata)) {
       parser.nextToken();
       for (String key : field.keys()) {
         if (!enter(parser, key)) {

@@ -1,12 +1,10 @@
 package io.vecraft.index.metadata;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
-import com.fasterxml.jackson.core.util.JsonRecyclerPools;
 import io.vecraft.index.filter.FieldPath;
+import io.vecraft.index.filter.FieldWalker;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,17 +17,6 @@ import java.util.Map;
  * path walks objects only. Safe for concurrent use.
  */
 public final class Projection {
-  static final JsonFactory JSON =
-      JsonFactory.builder()
-          .configure(JsonFactory.Feature.INTERN_FIELD_NAMES, false)
-          .recyclerPool(JsonRecyclerPools.newConcurrentDequePool())
-          .streamReadConstraints(
-              StreamReadConstraints.builder()
-                  .maxNameLength(Integer.MAX_VALUE)
-                  .maxNumberLength(Integer.MAX_VALUE)
-                  .build())
-          .build();
-
   private final Map<String, Projection> children = new HashMap<>();
   private boolean whole;
 
@@ -54,7 +41,7 @@ public final class Projection {
     if (whole || metadata.length == 0) {
       return metadata;
     }
-    try (JsonParser parser = JSON.createParser(metadata)) {
+    try (JsonParser parser = FieldWalker.JSON.createParser(metadata)) {
       parser.nextToken();
       return object(parser, metadata);
     } catch (IOException e) {
