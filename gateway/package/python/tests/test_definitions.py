@@ -137,6 +137,44 @@ def test_named_vectors_come_back_from_every_form(make: Make) -> None:
         assert {record.id: record.vectors for record in copy.scroll()} == expected
 
 
+@pytest.mark.parametrize("call", ["upsert", "upload"])
+def test_a_field_called_vectors_is_metadata_where_no_vector_has_a_name(
+    make: Make, call: str
+) -> None:
+    docs = make(dimension=2)
+    write = getattr(docs, call)
+    quiet: list[dict[str, Any]] = [{"vectors": {}}, {"vectors": {"a": "b"}}, {"vectors.a": None}]
+    alike: list[dict[str, Any]] = [{"vectors": {"wind": [3, 4]}}, {"vectors.wind": [3, 4]}]
+    rows = [{"id": i, "vector": [1, 0], **fields} for i, fields in enumerate(quiet + alike)]
+    write(rows[:3])
+    with pytest.warns(VecraftWarning, match="stored as metadata"):
+        write(iter(rows[3:]))
+    assert [record.metadata for record in docs.get(range(5))] == quiet + alike
+    with pytest.raises(InvalidArgumentError, match="no named vectors"):
+        write([{"id": 9, "vectors": {"wind": [3, 4]}}])
+    with pytest.raises(InvalidArgumentError, match="no named vectors"):
+        docs.upload([{"id": 9, "vector": [1, 0]}], vectors={"wind": [[3, 4]]})
+
+
+def test_a_named_vector_in_an_unusual_form_never_becomes_metadata(make: Make) -> None:
+    items = make(dimension=2, vectors=VECTORS)
+    from_json = {"1": 0.5, "3": -2}
+    items.upload([{"id": 0, "terms": from_json}])
+    items.upsert({"id": 1, "vector": [1, 0], "vectors": {"terms": from_json}})
+    expected: tuple[dict[str, Any], ...] = ({"terms": VALUES["terms"]}, {})
+    assert [(r.vectors, r.metadata) for r in items.get([0, 1])] == [expected] * 2
+    with pytest.raises(InvalidArgumentError, match="'hello' is not an integer"):
+        items.upsert({"id": 2, "vectors": {"terms": {"hello": 1.0}}})
+
+
+def test_an_upload_warns_of_texts_that_no_search_finds(make: Make) -> None:
+    notes = make()
+    with pytest.warns(VecraftWarning, match="none of the text fields text.*are in content"):
+        notes.upload([{"id": "a", "content": "red shoes"}])
+    notes.upload([{"id": "b", "metadata": {"text": "red shoes"}, "tag": "x"}])
+    notes.upload([{"id": "c", "year": 2024}])
+
+
 def test_a_patch_changes_single_vectors(make: Make, db: vecraft.Database) -> None:
     items = make(dimension=2, vectors=VECTORS)
     items.upsert({"id": 1, "vector": [1, 0], "vectors": VALUES, "year": 2024})

@@ -23,7 +23,7 @@ from ._types import Filter, Json, Matrix, Moment, NamedVectors, RecordId, Vector
 from ._warn import warn
 from ._wire import Locator, Response, Target
 from ._writes import Records
-from .errors import ConnectionFailedError, ResponseTimeoutError, VecraftError
+from .errors import ConnectionFailedError, NotFoundError, ResponseTimeoutError, VecraftError
 from .models import ConsistencyLevel
 from .options import (
     CollectionChanges,
@@ -214,6 +214,12 @@ class AsyncOperations:
         results: list[models.BatchResult] = []
         try:
             for part in parts:
+                if part is None:
+                    try:
+                        parts.describe(await self.get_collection(collection))
+                    except NotFoundError:
+                        parts.describe(None)
+                    continue
                 part_id = _batches.request_id_of_part(name, len(results))
                 call = _calls.upsert(collection, part, ack=ack, request_id=part_id)
                 try:

@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Generator, Iterator
+from contextlib import suppress
+from itertools import chain
 from typing import Any
 
-from . import _values
+from . import _values, _vectors
 from ._bare import bare_record
 from ._rows import records_of
-from ._writes import Records, is_packed, record_of, refuses_packed, unpacked, upsert_json
+from ._writes import Records, Upsert, is_packed, record_of, refuses_packed, unpacked, upsert_json
 from .errors import InvalidValueError, VecraftError
-from .models import BatchResult, DeleteResult
+from .models import BatchResult, Collection, DeleteResult
 
 #: What one request may have by the server's defaults.
 ITEMS_MAX = 10_000
@@ -70,12 +72,18 @@ def joined_deletes(parts: list[DeleteResult]) -> DeleteResult:
     )
 
 
+class _NotDescribedError(Exception):
+    """A record cannot be read without the definition of its collection."""
+
+
 class RecordParts:
     """Records as JSON, in parts of one request each.
 
     What fits into one request stays in one. Records come from an iterator as they are needed, so
     that no more than the largest request is in memory. An id may appear once in all parts, as it
     may in one request.
+
+    In place of a part comes None, at most once, if the caller has to ``describe`` the collection.
     """
 
     def __init__(self, collection: str, records: Records, *, packed: bool) -> None:
@@ -86,17 +94,38 @@ class RecordParts:
         self._write = _values.packed_json if packed else _values.vector_json
         self._part: list[bytes] = []
         self._refused = False
+        self._described = False
+        self._named: frozenset[str] | None = None
 
-    def __iter__(self) -> Iterator[list[bytes]]:
+    def __iter__(self) -> Iterator[list[bytes] | None]:
         return self._counted(self._encoded())
+
+    def describe(self, collection: Collection | None) -> None:
+        """Takes the collection; None if it does not exist yet."""
+        self._named = None if collection is None else _vectors.names_in(collection)
+        self._described = True
+
+    def _defined(self) -> frozenset[str] | None:
+        if not self._described:
+            raise _NotDescribedError
+        return self._named
+
+    def _record(self, given: Any, at: str) -> Generator[None, None, Upsert]:
+        with suppress(_NotDescribedError):
+            return record_of(given, at, defined=self._defined)
+        yield None
+        return record_of(given, at, defined=self._defined)
 
     def repeats_unpacked(self, error: VecraftError) -> bool:
         """Whether the error refuses packed vectors; the records then come again, as numbers."""
         self._refused = refuses_packed(error) and any(map(is_packed, self._part))
         return self._refused
 
-    def _counted(self, encoded: Iterator[bytes]) -> Iterator[list[bytes]]:
+    def _counted(self, encoded: Iterator[bytes | None]) -> Iterator[list[bytes] | None]:
         for part in self._cut(encoded):
+            if part is None:
+                yield None
+                continue
             self._part, self._refused = part, False
             yield part
             if self._refused:
@@ -106,10 +135,13 @@ class RecordParts:
                 self.done += len(part)
 
     @staticmethod
-    def _cut(encoded: Iterator[bytes]) -> Iterator[list[bytes]]:
+    def _cut(encoded: Iterator[bytes | None]) -> Iterator[list[bytes] | None]:
         waiting: list[bytes] = []
         size = large = 0
         for record in encoded:
+            if record is None:
+                yield None
+                continue
             waiting.append(record)
             size += len(record) + 1
             if len(record) > LARGE_BYTES:
@@ -121,7 +153,10 @@ class RecordParts:
             return
         part: list[bytes] = []
         size = 0
-        for record in _then(waiting, encoded):
+        for record in chain(waiting, encoded):
+            if record is None:
+                yield None
+                continue
             if part and (len(part) == PART_ITEMS or size + len(record) > PART_BYTES):
                 yield part
                 part, size = [], 0
@@ -129,14 +164,14 @@ class RecordParts:
             size += len(record) + 1
         yield part
 
-    def _encoded(self) -> Iterator[bytes]:
+    def _encoded(self) -> Iterator[bytes | None]:
         seen: dict[str, int] = {}
         for index, given in enumerate(self._records):
             at = f"vectors[{index}]."
             if bare := bare_record(given, self._write):
                 id, encoded = given["id"], bare[1]
             else:
-                record = record_of(given, at)
+                record = yield from self._record(given, at)
                 id, encoded = record.id, upsert_json(record, at, self._collection, self._write)
             first = seen.setdefault(_values.record_id(id), index)
             if first != index:
@@ -158,8 +193,3 @@ class RecordParts:
         error.request_id = request_id
         error.message += f"; {self.done} records were written before"
         error.args = (error.message,)
-
-
-def _then(first: Iterable[bytes], second: Iterable[bytes]) -> Iterator[bytes]:
-    yield from first
-    yield from second

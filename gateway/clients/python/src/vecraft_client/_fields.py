@@ -16,6 +16,7 @@ from .models import Collection
 _VECTORS = ("vector", "embedding", "embeddings", "vectors", "emb", "embs", "vec", "dense_vector")
 _NUMBERED = re.compile(r"(.*?)[\s_.\-\[]*([0-9]{1,7})]?")
 _DIMENSION = re.compile(r"|dim|dimension|d|v|vec|vector|e|emb|embedding|x|f|feature|feat|component")
+_OUTERMOST = re.compile(r"(?<!\\)\.")
 #: So many numbers look like a vector, whatever their name.
 _MANY = 16
 _SCALARS = frozenset({str, int, float, bool, type(None)})
@@ -103,6 +104,26 @@ class Fields:
             _vectors.PREFIX + name if name in defined and name not in own else name: value
             for name, value in row.items()
         }
+
+    def named_vectors(self) -> frozenset[str] | None:
+        """See ``_vectors.names_in``."""
+        return _vectors.names_in(self._describe()) if self._describe else None
+
+    def note_missing_words(self, row: Mapping[Any, Any]) -> None:
+        """Warns of a row with texts that no search of the collection can find."""
+        inner = row.get("metadata")
+        fields = {**row, **inner} if isinstance(inner, Mapping) else row
+        texts = [str(n) for n, value in fields.items() if isinstance(value, str) and n != "id"]
+        if self._describe is None or not texts or _is_given(row.get("vector")):
+            return
+        known = self._describe()
+        outermost = {_OUTERMOST.split(path)[0].replace("\\.", ".") for path in known.text_fields}
+        if outermost and not (known.dimension or known.vectors) and outermost.isdisjoint(fields):
+            warn(
+                f"the first row has none of the text fields {', '.join(sorted(known.text_fields))},"
+                f" so no search finds its words; its texts are in {', '.join(texts[:_MANY])}."
+                " Rename the field, or add it to the text_fields of the collection"
+            )
 
     def _has_default_vector(self) -> bool:
         return self._describe is None or self._describe().dimension > 0

@@ -38,7 +38,7 @@ def rows_of(data: Any, vectors: Any = None, ids: Any = None) -> tuple[Iterator[A
         raise _values.refused("give a table, records or vectors", "data")
     named: dict[str, Any] = {}
     if isinstance(vectors, Mapping) and (data is not None or _has_columns(vectors)):
-        named = {f"{_vectors.PREFIX}{name}": column for name, column in vectors.items()}
+        named = {_vectors.Field(f"{_vectors.PREFIX}{n}"): column for n, column in vectors.items()}
         vectors = None
         if data is None:
             data = [{}] * (_length(next(iter(named.values()))) or 0)

@@ -239,11 +239,15 @@ class _Upload:
             return _Row(number, *bare)
         if isinstance(given, Mapping):
             given = self._fields.named(given)
+            if number == self._start:
+                self._fields.note_missing_words(given)
             if "id" not in given:
                 given = {**given, "id": number}
         record = None
         try:
-            record = _writes.record_of(given, "", self._fields.needs_vector)
+            record = _writes.record_of(
+                given, "", self._fields.needs_vector, self._fields.named_vectors
+            )
             once = record.text is not None and self._fields.keeps_text()
             encoded = _writes.upsert_json(record, "", self._collection, self._write, once)
             return _Row(number, _values.record_id(record.id), encoded)

@@ -6,14 +6,28 @@ The form of a value shows its kind; the server compares that with the collection
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from . import _values
 from ._types import Json
 
+if TYPE_CHECKING:
+    from .models import Collection
+
 #: A field or column with this before a name holds the vector of that name.
 PREFIX = "vectors."
 _SPARSE = frozenset({"indices", "values"})
+
+
+class Field(str):
+    """A name with ``PREFIX`` that is known to be that of a vector, and not of metadata."""
+
+
+def names_in(collection: Collection) -> frozenset[str] | None:
+    """Its named vectors; None if it has the default vector alone, as in the first releases."""
+    if collection.dimension and not collection.vectors:
+        return None
+    return frozenset(collection.vectors)
 
 
 def named_vector(value: Any, where: str) -> Any:
@@ -49,11 +63,9 @@ def is_absent(value: Any) -> bool:
     return value is None or (not hasattr(value, "__len__") and _values.is_missing(value))
 
 
-def are_named(value: Any) -> bool:
-    """Whether the field ``vectors`` of a dictionary holds vectors, and is not just metadata."""
-    if not isinstance(value, Mapping):
-        return False
-    present = [item for item in value.values() if not is_absent(item)]
+def look_named(values: Mapping[Any, Any]) -> bool:
+    """Whether values by name have the form of vectors."""
+    present = [item for item in values.values() if not is_absent(item)]
     return not present or any(map(_looks_like_one, present))
 
 

@@ -261,7 +261,16 @@ _EXPORTED = frozenset({"id", "metadata", "version"})
 _VERSION = re.compile(r"\d{17,19}")
 
 
-def record_of(record: Any, at: str, needs_vector: Callable[[], bool] = lambda: False) -> Upsert:
+#: Returns ``_vectors.names_in`` of the collection; it is called only where a record needs it.
+Defined = Callable[[], frozenset[str] | None]
+
+
+def record_of(
+    record: Any,
+    at: str,
+    needs_vector: Callable[[], bool] = lambda: False,
+    defined: Defined = lambda: None,
+) -> Upsert:
     """A record, also one that was read, or out of a dictionary.
 
     Other fields of a dictionary are metadata, as in ``vecraft import``; but the version in a line
@@ -270,7 +279,7 @@ def record_of(record: Any, at: str, needs_vector: Callable[[], bool] = lambda: F
     """
     if isinstance(record, Upsert):
         return record
-    if all(hasattr(record, name) for name in ("id", "vector", "metadata")):
+    if was_read := all(hasattr(record, name) for name in ("id", "vector", "metadata")):
         record = _as_read(record, at)
     if not isinstance(record, Mapping):
         raise _values.refused(
@@ -284,17 +293,19 @@ def record_of(record: Any, at: str, needs_vector: Callable[[], bool] = lambda: F
     is_export = record.keys() - {"vector", "vectors"} == _EXPORTED
     if is_export and _VERSION.fullmatch(str(record["version"])):
         del others["version"]
+        was_read = True
         # So dataclasses.asdict() has a record that was read without its vectors.
         if others.get("vectors") is None:
             others.pop("vectors", None)
-    if others and (named := _take_named(others)) is not None:
-        given["vectors"] = named
     for name in ("vector", "text", "metadata", "if_version"):
         value = given.get(name)
         if value is not None and not hasattr(value, "__len__") and _values.is_missing(value):
             del given[name]
     if given.get("vector") is None and others.get("embedding") is not None:
         given["vector"] = others.pop("embedding")
+    likely = was_read or (given.get("vector") is None and given.get("text") is None)
+    if others and (named := _take_named(others, likely, defined)) is not None:
+        given["vectors"] = named
     if "id" not in given:
         raise _values.refused(f"the record has no id; its fields are {_names(record)}", f"{at}id")
     if all(given.get(name) is None for name in ("vector", "vectors", "text")):
@@ -330,12 +341,34 @@ def _as_read(record: Any, at: str) -> Json:
     return fields if vectors is None else fields | {"vectors": vectors}
 
 
-def _take_named(others: dict[Any, Any]) -> Json | None:
-    """Takes the named vectors out of the fields that would be metadata."""
-    named = dict(others.pop("vectors")) if _vectors.are_named(others.get("vectors")) else None
-    for name in [n for n in others if isinstance(n, str) and n.startswith(_vectors.PREFIX)]:
-        if _vectors.are_named({name: others[name]}):
-            named = (named or {}) | {name.removeprefix(_vectors.PREFIX): others.pop(name)}
+def _take_named(others: dict[Any, Any], likely: bool, defined: Defined) -> Json | None:
+    """Takes the named vectors out of the fields that would be metadata.
+
+    In the first releases they are metadata, so the collection decides, unless vectors are
+    ``likely`` and the values have their form.
+    """
+
+    def are_vectors(field: str, values: Mapping[Any, Any]) -> bool:
+        has_form = _vectors.look_named(values)
+        if isinstance(field, _vectors.Field) or (likely and has_form):
+            return True
+        if (names := defined()) is not None:
+            return has_form or not names.isdisjoint(values)
+        if has_form and not all(map(_vectors.is_absent, values.values())):
+            warn(
+                f"field {field} is stored as metadata, because the collection has no named vectors."
+                " Define them there, or put the field into metadata"
+            )
+        return False
+
+    named = None
+    if isinstance(others.get("vectors"), Mapping) and are_vectors("vectors", others["vectors"]):
+        named = dict(others.pop("vectors"))
+    for key in [n for n in others if isinstance(n, str) and n.startswith(_vectors.PREFIX)]:
+        one = {key.removeprefix(_vectors.PREFIX): others[key]}
+        if are_vectors(key, one):
+            named = (named or {}) | one
+            del others[key]
     return named
 
 
