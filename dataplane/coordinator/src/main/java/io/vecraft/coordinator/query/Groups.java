@@ -108,6 +108,11 @@ final class Groups {
         });
   }
 
+  /** Whether records were read, and none of them has a value. */
+  boolean foundNoValue() {
+    return !values.isEmpty() && values.values().stream().allMatch(List::isEmpty);
+  }
+
   /** Fills the groups, and says whether the limit has left one of them open. */
   private void fill(Listing listing, int depth, Consumer<Boolean> then) {
     List<FilterValue> wanted = unfilled();

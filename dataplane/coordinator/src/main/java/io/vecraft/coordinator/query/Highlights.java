@@ -24,7 +24,11 @@ final class Highlights {
   Highlights(
       Highlight request, List<TextSearch> texts, CollectionDefinition collection, Place place) {
     if (texts.isEmpty()) {
-      throw place.invalid("highlight marks the words of a text search, and this query has none");
+      throw place.invalid(
+          "highlight marks the words of a text search, and this query has none"
+              + (collection.getTextFieldsCount() == 0
+                  ? ", because the collection has no text fields; add text_fields to its definition"
+                  : ""));
     }
     int passages =
         place.at("passages").atMost(request.getPassages(), QueryLimits.PASSAGES_MAX, "passages");

@@ -144,8 +144,7 @@ final class NodeReader {
 
   private Source nearest(QueryNode node, Place place, Node.Options options) {
     NearestSource nearest = node.getNearest();
-    QueryVector vector = QueryVector.of(nearest, definition, place, tree);
-    vector.requireSearchable();
+    QueryVector vector = QueryVector.searched(nearest, definition, place, tree);
     int ef = place.at("ef").atMost(nearest.getEf(), QueryLimits.EF_MAX, "ef");
     if (ef != 0 && vector.kind() == VectorKind.SPARSE) {
       throw place

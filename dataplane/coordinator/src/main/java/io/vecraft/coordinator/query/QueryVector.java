@@ -54,14 +54,25 @@ final class QueryVector {
   /** Checks the arguments of a {@code nearest}, which stand at that place. */
   static QueryVector of(
       NearestSource nearest, CollectionDefinition collection, Place place, TreeState tree) {
+    return new QueryVector(nearest.getUsing(), collection, place, tree).near(nearest);
+  }
+
+  /** The same for a source. A vector without an index is refused whatever the form of the value. */
+  static QueryVector searched(
+      NearestSource nearest, CollectionDefinition collection, Place place, TreeState tree) {
     var vector = new QueryVector(nearest.getUsing(), collection, place, tree);
-    vector.positive.add(
+    vector.requireSearchable();
+    return vector.near(nearest);
+  }
+
+  private QueryVector near(NearestSource nearest) {
+    positive.add(
         switch (nearest.getTargetCase()) {
-          case VECTOR -> vector.value(nearest.getVector(), place.at("vector"));
-          case ID -> vector.record(nearest.getId(), place.at("id"));
+          case VECTOR -> value(nearest.getVector(), place.at("vector"));
+          case ID -> record(nearest.getId(), place.at("id"));
           case TARGET_NOT_SET -> throw place.invalid("nearest needs one of vector, text and id");
         });
-    return vector;
+    return this;
   }
 
   /** Checks the arguments of a {@code recommend}, which stand at that place. */
@@ -112,7 +123,7 @@ final class QueryVector {
   }
 
   /** Refuses a multivector, which has no index. */
-  void requireSearchable() {
+  private void requireSearchable() {
     if (kind() == VectorKind.MULTI) {
       throw place
           .at("using")

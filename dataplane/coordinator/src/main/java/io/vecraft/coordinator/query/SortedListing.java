@@ -6,27 +6,23 @@ import io.vecraft.proto.storage.OrderTask;
 import io.vecraft.proto.storage.ShardTask;
 import io.vecraft.proto.storage.SortKey;
 import io.vecraft.proto.storage.SortedIds;
-import io.vecraft.proto.storage.TaskResult;
 import io.vecraft.proto.storage.TextQuery;
-import io.vecraft.storage.read.ValueOrder;
 import io.vecraft.storage.read.WireFilters;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * All records that match, ordered by fields and then by id.
  *
  * @param filter of the records
  * @param text the words that they must have
- * @param keys none orders by id
+ * @param order of the records
  * @param rounds asks the shards
  */
-record SortedListing(
-    Optional<Filter> filter, Optional<TextQuery> text, List<SortKey> keys, Rounds rounds)
+record SortedListing(Optional<Filter> filter, Optional<TextQuery> text, Order order, Rounds rounds)
     implements Listing {
 
   static Matches matches(Optional<Filter> filter, Optional<TextQuery> text) {
@@ -44,22 +40,28 @@ record SortedListing(
   @Override
   public void read(int depth, Optional<Filter> only, Consumer<Ranking> then) {
     rounds.askAll(
-        task(matches(Source.both(filter, only), text), keys, depth),
+        task(matches(Source.both(filter, only), text), order.keys(), depth),
         results -> {
-          List<Candidate> hits = merged(results, keys).map(Candidate::unscored).toList();
+          List<SortedIds.Entry> entries = order.merged(results);
+          if (only.isEmpty()) {
+            order.warnOfMissing(entries, entries.size() < depth);
+          }
+          List<Candidate> hits = entries.stream().map(e -> Candidate.unscored(e.getId())).toList();
           then.accept(new Ranking(hits, hits.size() >= depth).first(depth));
         });
   }
 
   /** Orders the records of a list by fields; they keep their scores. */
-  static void sort(Ranking list, List<SortKey> keys, Rounds rounds, Consumer<Ranking> then) {
+  static void sort(Ranking list, Order order, Rounds rounds, Consumer<Ranking> then) {
     Map<String, Candidate> byId = list.byId();
     rounds.askOwners(
         list.ids(),
-        ids -> task(matches(ids), keys, ids.size()),
+        ids -> task(matches(ids), order.keys(), ids.size()),
         results -> {
+          List<SortedIds.Entry> entries = order.merged(results);
+          order.warnOfMissing(entries, true);
           List<Candidate> hits =
-              merged(results, keys).map(id -> Objects.requireNonNull(byId.get(id))).toList();
+              entries.stream().map(e -> Objects.requireNonNull(byId.get(e.getId()))).toList();
           then.accept(new Ranking(hits, list.cut()));
         });
   }
@@ -67,12 +69,5 @@ record SortedListing(
   private static ShardTask.Builder task(Matches matches, List<SortKey> keys, int limit) {
     return ShardTask.newBuilder()
         .setOrder(OrderTask.newBuilder().setMatches(matches).addAllKeys(keys).setLimit(limit));
-  }
-
-  private static Stream<String> merged(List<TaskResult> shards, List<SortKey> keys) {
-    return shards.stream()
-        .flatMap(shard -> shard.getSorted().getEntriesList().stream())
-        .sorted(ValueOrder.entries(keys))
-        .map(SortedIds.Entry::getId);
   }
 }

@@ -1,5 +1,6 @@
 package io.vecraft.coordinator.query;
 
+import com.google.common.net.PercentEscaper;
 import io.vecraft.index.text.Analysis;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.TextField;
@@ -37,9 +38,9 @@ final class TextSearch implements Source.Search {
     Place text = node.at("text");
     if (collection.getTextFieldsCount() == 0) {
       throw text.invalid(
-          ("collection %s has no text fields; add them with PATCH /v1/collections/%s and a body such"
+          ("collection %s has no text fields; add them with PATCH %s and a body such"
                   + " as {\"text_fields\": {\"text\": {}}}, which indexes the stored records")
-              .formatted(collection.getName(), collection.getName()));
+              .formatted(collection.getName(), path(collection)));
     }
     String words = source.getWords();
     text.atMost(words.length(), QueryLimits.WORDS_LENGTH_MAX, "the length of the words");
@@ -74,9 +75,8 @@ final class TextSearch implements Source.Search {
       TextField field = all.get(wanted.getKey());
       if (field == null) {
         throw place.invalid(
-            "%s is no text field of collection %s; use one of %s, or add it with PATCH /v1/collections/%s"
-                .formatted(
-                    wanted.getKey(), collection.getName(), all.keySet(), collection.getName()));
+            "%s is no text field of collection %s; use one of %s, or add it with PATCH %s"
+                .formatted(wanted.getKey(), collection.getName(), all.keySet(), path(collection)));
       }
       float weight = wanted.getValue();
       NodeReader.checkWeight(weight, place);
@@ -84,6 +84,11 @@ final class TextSearch implements Source.Search {
           wanted.getKey(), weight == 0 ? field : field.toBuilder().setWeight(weight).build());
     }
     return chosen;
+  }
+
+  /** Encoded so that a shell takes it as one word too. */
+  private static String path(CollectionDefinition collection) {
+    return "/v1/collections/" + new PercentEscaper("-_", false).escape(collection.getName());
   }
 
   /** The analysis of a field; one that only a later release knows is refused. */

@@ -2,12 +2,10 @@ package io.vecraft.coordinator.query;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.coordinator.Warning;
-import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.query.QueryPage;
 import io.vecraft.proto.query.QueryTree;
-import io.vecraft.proto.storage.SortKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +17,7 @@ final class TreeRun {
   private final Place place;
   private final TreeState tree;
   private final int end;
+  private final Order order;
   private final Optional<Filter> filter;
   private final FacetCounter facets;
   private final Optional<Groups> groups;
@@ -32,7 +31,7 @@ final class TreeRun {
     this.place = place;
     this.tree = new TreeState(rounds);
     this.end = checkedEnd(request, place);
-    checkOrder(request.getOrderByList(), place.at("order_by"));
+    this.order = new Order(request.getOrderByList(), place.at("order_by"), tree);
     this.facets = new FacetCounter(request.getFacetsList(), place.at("facets"), rounds);
     this.groups =
         request.hasGroupBy()
@@ -65,19 +64,6 @@ final class TreeRun {
     return (int) end;
   }
 
-  private static void checkOrder(List<SortKey> keys, Place place) {
-    place.atMost(keys.size(), QueryLimits.SORT_KEYS_MAX, "the number of sort keys");
-    for (int i = 0; i < keys.size(); i++) {
-      int depth = keys.get(i).getFieldCount();
-      if (depth == 0 || depth > FieldPath.KEYS_MAX) {
-        throw place
-            .at(i)
-            .at("field")
-            .invalid("a field path has 1 to %d keys".formatted(FieldPath.KEYS_MAX));
-      }
-    }
-  }
-
   /** It never depends on the offset, so that all pages are cut from the same list. */
   private int defaultCandidates() {
     // Words alone are sorted and counted over all matches; a threshold comes as near as it can.
@@ -104,9 +90,8 @@ final class TreeRun {
 
   /** The records of the query, if a shard can tell for each one alone whether it is among them. */
   private Optional<SortedListing> allMatches() {
-    List<SortKey> keys = request.getOrderByList();
     if (root.isEmpty()) {
-      return Optional.of(new SortedListing(filter, Optional.empty(), keys, tree.rounds()));
+      return Optional.of(new SortedListing(filter, Optional.empty(), order, tree.rounds()));
     }
     if (root.get() instanceof Source source
         && source.search() instanceof TextSearch text
@@ -114,7 +99,7 @@ final class TreeRun {
         && !request.getQuery().hasMinScore()) {
       return Optional.of(
           new SortedListing(
-              source.options().filter(), Optional.of(text.query()), keys, tree.rounds()));
+              source.options().filter(), Optional.of(text.query()), order, tree.rounds()));
     }
     return Optional.empty();
   }
@@ -178,10 +163,7 @@ final class TreeRun {
     }
     if (isSorted()) {
       SortedListing.sort(
-          candidates,
-          request.getOrderByList(),
-          tree.rounds(),
-          sorted -> cutPage(sorted, depth, Optional.empty()));
+          candidates, order, tree.rounds(), sorted -> cutPage(sorted, depth, Optional.empty()));
       return;
     }
     List<Source> open = groups.isEmpty() ? List.of() : root.orElseThrow().openSources();
@@ -223,6 +205,12 @@ final class TreeRun {
         page -> {
           if (page.cut()) {
             warnOfGroups(listing.isPresent(), list);
+          }
+          if (groups.get().foundNoValue()) {
+            tree.warn(
+                Warning.FIELD_MISSING,
+                place.at("group_by"),
+                "none of the best records has a value in the field of group_by, so they form one group");
           }
           hits.read(page.groups());
         };

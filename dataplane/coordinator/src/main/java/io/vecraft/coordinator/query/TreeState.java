@@ -34,7 +34,11 @@ final class TreeState {
   }
 
   void warn(String code, Place place, String message) {
-    warnings.add(new Warning(code, place.path(), message));
+    // A list that is read deeper gives its warnings again.
+    var warning = new Warning(code, place.path(), message);
+    if (!warnings.contains(warning)) {
+      warnings.add(warning);
+    }
   }
 
   /** Counts a search of vectors. */

@@ -182,6 +182,9 @@ class QueryChecksTest {
     assertThat(
             refusal(DOCS.toBuilder().clearTextFields().build(), List.of(tree(text("a")).build())))
         .hasMessageContaining("PATCH /v1/collections/docs");
+    var named = DOCS.toBuilder().clearTextFields().setName("B\u00fccher & Co's");
+    assertThat(refusal(named.build(), List.of(tree(text("a")).build())))
+        .hasMessageContaining("PATCH /v1/collections/B%C3%BCcher%20%26%20Co%27s and");
   }
 
   @Test

@@ -19,6 +19,7 @@ import static io.vecraft.coordinator.write.QueryTrees.where;
 import static io.vecraft.coordinator.write.RealCluster.request;
 import static io.vecraft.coordinator.write.RealCluster.strong;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.assertj.core.api.Assertions.within;
 
@@ -41,6 +42,7 @@ import io.vecraft.proto.query.QueryTree;
 import io.vecraft.proto.query.SourceScore;
 import io.vecraft.proto.storage.FilterValue;
 import io.vecraft.storage.read.Include;
+import io.vecraft.storage.read.VectorKind;
 import io.vecraft.storage.rpc.WireBytes;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -322,6 +324,33 @@ class QueryResultsTest {
     assertThat(joined)
         .hasSizeGreaterThan(50)
         .isEqualTo(page(tree.setOffset(0).setK(100)).getHitsList());
+  }
+
+  @Test
+  void anOrderOrGroupsByAFieldThatNoRecordHasAreReported() {
+    for (QueryTree.Builder tree : List.of(all(), tree(text("red")), tree(hybrid()))) {
+      assertThat(answer(tree.clone().addOrderBy(descending("price:desc"))).warnings())
+          .extracting(Warning::code, Warning::field)
+          .containsExactly(tuple("field_missing", "order_by[0]"));
+      assertThat(answer(tree.clone().setGroupBy(groups("prodcut", 1)).setK(1)).warnings())
+          .extracting(Warning::code, Warning::field)
+          .containsExactly(tuple("field_missing", "group_by"));
+    }
+    var second = tree(hybrid()).addOrderBy(descending("price")).addOrderBy(descending("tgas"));
+    assertThat(answer(second).warnings()).extracting(Warning::field).containsExactly("order_by[1]");
+    assertThat(answer(tree(text("unheard")).addOrderBy(descending("tgas"))).warnings()).isEmpty();
+  }
+
+  @Test
+  void aMultivectorIsRefusedAsASourceWhateverTheValue() {
+    String multi =
+        QueryModel.definition("docs1", 1).getVectorsMap().entrySet().stream()
+            .filter(vector -> VectorKind.of(vector.getValue()) == VectorKind.MULTI)
+            .findFirst()
+            .orElseThrow()
+            .getKey();
+    assertThatThrownBy(() -> answer(tree(nearest(by(multi, dense(1, 0))))))
+        .hasMessageContaining("rank them with rescore");
   }
 
   @Test

@@ -63,7 +63,7 @@ sealed interface EmbeddingSettings
       default ->
           throw Reader.invalid(
               "provider",
-              "unknown provider, known are hashing, openai and onnx; the name of a model has the form OWNER/NAME");
+              "is unknown, known are hashing, openai and onnx; the name of a model has the form OWNER/NAME");
     };
   }
 

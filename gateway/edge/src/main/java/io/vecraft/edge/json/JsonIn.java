@@ -507,10 +507,9 @@ public final class JsonIn implements AutoCloseable {
     return nesting
         ? "a nesting of %s is over the limit of %s (%s)"
             .formatted(bound.group(2), bound.group(3), Limit.JSON_DEPTH.flag())
-        : "a %s of %s characters is over the limit of %s"
+        : "a %s is over the limit of %s characters"
             .formatted(
                 bound.group(1).toLowerCase(Locale.ROOT).replace(" value length", ""),
-                bound.group(2),
                 bound.group(3));
   }
 
