@@ -120,6 +120,22 @@ public final class MetadataJson {
     return withDefault(object, path.keys(), value.toString()).getBytes(StandardCharsets.UTF_8);
   }
 
+  /** Metadata with null at a path; empty where {@link #withDefault} would add nothing. */
+  public static Optional<byte[]> withNull(byte[] metadata, FieldPath path) {
+    String object = new String(metadata, StandardCharsets.UTF_8);
+    return lacks(object, path.keys())
+        ? Optional.of(withDefault(object, path.keys(), "null").getBytes(StandardCharsets.UTF_8))
+        : Optional.empty();
+  }
+
+  private static boolean lacks(String object, List<String> keys) {
+    String present = topLevel(object).get(keys.getFirst());
+    return present == null
+        || (keys.size() > 1
+            && present.startsWith("{")
+            && lacks(present, keys.subList(1, keys.size())));
+  }
+
   private static String withDefault(String object, List<String> keys, String value) {
     Map<String, String> fields = topLevel(object);
     String present = fields.getOrDefault(keys.getFirst(), "{}");

@@ -167,6 +167,68 @@ class SearchImportTest {
   }
 
   @Test
+  void columnsOfASpreadsheetReachTheirTextFieldsAndVectors() throws IOException {
+    String csv =
+        file(
+            "sheet.csv",
+            "My books",
+            "ID;Title;Image;Terms",
+            "a;1984;[1,0];\"{\"\"7\"\": 1.5}\"",
+            "b;2010;;");
+    assertThat(run("import", csv, "--text-fields=title,body", VECTORS))
+        .contains("No column is named like the text field body");
+    assertThat(records("sheet"))
+        .containsExactly(
+            "{'id':'a','vectors':{'image':[1.0,0.0],'terms':{'indices':[7],'values':[1.5]}},'metadata':{'title':'1984'}}",
+            "{'id':'b','metadata':{'title':'2010'}}");
+
+    String lines = file("keys.jsonl", json("{'id':'c','Title':'Emma','body':'a novel'}"));
+    assertThat(run("import", lines, "--collection=sheet"))
+        .contains("field Title is not searched, because the collection spells it title");
+  }
+
+  @Test
+  void aFieldCalledVectorsIsMetadataWhereNoVectorHasAName() throws IOException {
+    run("import", file("wind.jsonl", json("{'id':'a','vector':[1,0],'vectors':{'x':[1,2]}}")));
+    assertThat(records("wind"))
+        .containsExactly("{'id':'a','vector':[1.0,0.0],'metadata':{'vectors':{'x':[1,2]}}}");
+  }
+
+  @Test
+  void theCommandThatAnImportSuggestsGivesItsTextsHighlights() throws IOException {
+    String lines = file("plain.jsonl", json("{'id':'a','text':'red shoes'}"));
+    assertThat(run("import", lines, "--collection=A & B"))
+        .contains("vecraft collection alter 'A & B' --text-fields text");
+    assertThat(run(false, "search", "A & B", "shoe", "--highlight")).contains("no text fields");
+    run("collection", "alter", "A & B", "--text-fields", "text");
+    assertThat(run("search", "A & B", "shoe", "--highlight", "--level=strong"))
+        .contains("**shoes**");
+  }
+
+  @Test
+  void aRecordThatNeverExpiresStaysSoThroughExportAndUndo() throws IOException {
+    String lines = file("kept.jsonl", json("{'id':'a','text':'kept'}"));
+    run("import", lines, "--text-fields=text");
+    run("collection", "alter", "kept", "--ttl=field=end,default_s=3600");
+    List<String> never = List.of("{'id':'a','metadata':{'end':null,'text':'kept'}}");
+
+    String exported = directory.resolve("kept-copy.jsonl").toString();
+    run("export", "kept", exported);
+    assertThat(run("import", exported)).contains("in end (first: line 1) get null");
+    assertThat(records("kept-copy")).isEqualTo(never);
+
+    JsonNode patch = RestClient.JSON.readTree(json("{'id':'a','metadata':{'text':'other'}}"));
+    String request =
+        api.post("/v1/collections/kept/vectors/patch", patch).path("request_id").asText();
+    run("undo", request);
+    run("undo", request);
+    assertThat(records("kept")).isEqualTo(never);
+
+    assertThat(run("import", lines)).contains("in end (first: line 1) expire 3");
+    assertThat(records("kept").getFirst()).contains("'end':'2");
+  }
+
+  @Test
   void aGrantNamesACollectionWithACommaInQuotes() {
     assertThat(run("key", "create", "reader", "--collection=\"a, b\",c", "--json"))
         .contains("\"read:a, b\", \"read:c\"");

@@ -49,7 +49,12 @@ final class ColumnTypes {
     Arrays.fill(marks, '.');
     for (int column = 0; column < width; column++) {
       scans[column] = new ColumnScan();
-      declared.add(Optional.ofNullable(options.types().get(columns.names().get(column))));
+      String name = columns.names().get(column);
+      // A number has no words, so a title such as 1984 has to stay a text.
+      declared.add(
+          shape.textFields().contains(name)
+              ? Optional.of(FieldType.KEYWORD)
+              : Optional.ofNullable(options.types().get(name)));
     }
     columns.text().ifPresent(column -> declared.set(column, Optional.of(FieldType.KEYWORD)));
   }

@@ -31,4 +31,9 @@ public record ImportRecord(
       byte[] metadataJson) {
     this(place, id, isNumbered, vector, text, metadataJson, Optional.empty());
   }
+
+  /** The same with other metadata. */
+  public ImportRecord withMetadata(byte[] json) {
+    return new ImportRecord(place, id, isNumbered, vector, text, json, vectorsJson);
+  }
 }

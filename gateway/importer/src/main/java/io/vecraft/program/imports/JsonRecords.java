@@ -73,6 +73,14 @@ final class JsonRecords {
     List<String> fields = new ArrayList<>(names(first));
     METADATA.forEach(name -> first.path(name).fieldNames().forEachRemaining(fields::add));
     TargetShape shape = options.shape();
+    for (String field : isExported(first) ? List.<String>of() : fields) {
+      String defined = shape.spelled(field, fields);
+      if (!defined.equals(field) && options.textField().filter(defined::equals).isEmpty()) {
+        notices.add(
+            "warning: field %s is not searched, because the collection spells it %s"
+                .formatted(field, defined));
+      }
+    }
     if (!shape.hasVector()
         && !shape.textFields().isEmpty()
         && !isExported(first)

@@ -79,6 +79,11 @@ record TableColumns(
                           .map(f -> " or " + f)
                           .collect(Collectors.joining())));
     }
+    options.shape().textFields().stream()
+        .filter(field -> !names.contains(field) && !(field.equals("text") && text.isPresent()))
+        .sorted()
+        .forEach(
+            field -> notices.add("No column is named like the text field %s.".formatted(field)));
     boolean indexed =
         !names.isEmpty() && (names.getFirst().isEmpty() || names.getFirst().equals(UNNAMED));
     return new TableColumns(

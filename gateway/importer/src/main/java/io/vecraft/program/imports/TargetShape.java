@@ -3,12 +3,15 @@ package io.vecraft.program.imports;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What the collection of an import takes, as far as that decides how a file is read.
@@ -48,6 +51,19 @@ public record TargetShape(
 
   private static Set<String> names(JsonNode object) {
     return object.properties().stream().map(Map.Entry::getKey).collect(Collectors.toSet());
+  }
+
+  /** The text field or named vector that a field stands for in another letter case, or itself. */
+  String spelled(String field, Collection<String> fields) {
+    Stream<String> named =
+        vectors.stream()
+            .filter(n -> !fields.contains(VECTORS) && !fields.contains(VECTORS + "." + n));
+    return textFields.contains(field) || vectors.contains(field)
+        ? field
+        : Stream.concat(textFields.stream(), named)
+            .filter(name -> name.equalsIgnoreCase(field) && !fields.contains(name))
+            .min(Comparator.naturalOrder())
+            .orElse(field);
   }
 
   /** Whether a field that looks like a vector may be taken for the default one. */
@@ -95,7 +111,23 @@ public record TargetShape(
       vectorOf(field)
           .ifPresent(name -> named.set(name, parsed(fields.remove(field), field, where)));
     }
+    named.properties().forEach(vector -> vector.setValue(withIndices(vector.getValue())));
     return stated || !named.isEmpty() ? Optional.of(named.toString()) : Optional.empty();
+  }
+
+  /** Encoders of sparse vectors write an object from index to value; other values stay. */
+  private static JsonNode withIndices(JsonNode value) {
+    if (!value.isObject() || !names(value).stream().allMatch(key -> key.matches("[0-9]{1,18}"))) {
+      return value;
+    }
+    ObjectNode sparse = JSON.createObjectNode();
+    ArrayNode indices = sparse.putArray("indices");
+    ArrayNode values = sparse.putArray("values");
+    value.forEachEntry((index, number) -> {
+      indices.add(Long.parseLong(index));
+      values.add(number);
+    });
+    return sparse;
   }
 
   /** The cell of a table has a vector as JSON, or a dense one as bare numbers. */

@@ -12,6 +12,7 @@ import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.cli.output.Progress;
 import io.vecraft.program.cli.output.TextFormatter;
+import io.vecraft.program.failure.ShellWords;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.recovery.ArchivedDatabases;
 import io.vecraft.program.recovery.DatabaseRestore;
@@ -132,7 +133,7 @@ public final class SnapshotCommand implements Runnable {
       }
       out.line(
           "Restored. Start it with: vecraft standalone --data %s --archive '%s'",
-          data, source.from);
+          ShellWords.quoted(data.toString()), source.from);
       return ExitCodes.OK;
     }
 

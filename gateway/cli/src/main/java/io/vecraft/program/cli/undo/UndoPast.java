@@ -32,6 +32,10 @@ final class UndoPast {
   }
 
   States at(Target collection, List<String> ids, long stamp) {
+    return collection.asWritten(read(collection, ids, stamp));
+  }
+
+  private States read(Target collection, List<String> ids, long stamp) {
     UndoRecords archived = replayed.get(collection);
     if (archived != null) {
       return archived.at(ids, stamp);
@@ -49,7 +53,7 @@ final class UndoPast {
                   "the earlier records of %s are only in an archive, because %s. Add --from ARCHIVE"
                       .formatted(collection.name(), e.getMessage())));
       replayed.put(collection, source.replay(collection, end));
-      return at(collection, ids, stamp);
+      return read(collection, ids, stamp);
     }
   }
 }

@@ -7,6 +7,7 @@ import io.vecraft.program.cli.output.Progress;
 import io.vecraft.program.cli.undo.UndoRecords.State;
 import io.vecraft.program.cli.undo.UndoRecords.States;
 import io.vecraft.program.cli.undo.UndoRequest.Write;
+import io.vecraft.program.imports.engine.DefaultExpiry;
 import io.vecraft.program.rest.RestClient;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,7 +44,12 @@ final class UndoPlan {
   private final Optional<UndoArchive> archive;
 
   /** A collection of the running database. */
-  record Target(long id, String name, long created) {}
+  record Target(long id, String name, long created, Optional<DefaultExpiry> expiry) {
+    /** The records as an upsert has to give them, so that none gains a time of expiry. */
+    States asWritten(States read) {
+      return expiry.map(read::withoutDefault).orElse(read);
+    }
+  }
 
   /** What is to be done with a record. */
   enum Action {
@@ -107,7 +113,9 @@ final class UndoPlan {
     var existing = new HashMap<Long, Target>();
     for (JsonNode c : api.get("/v1/collections").path("collections")) {
       long id = c.path("id").asLong();
-      existing.put(id, new Target(id, c.path("name").asText(), c.path("created").asLong()));
+      existing.put(
+          id,
+          new Target(id, c.path("name").asText(), c.path("created").asLong(), DefaultExpiry.of(c)));
     }
     if (writes.stream().noneMatch(write -> existing.containsKey(write.collection()))) {
       throw new UndoRefusal(
@@ -140,7 +148,7 @@ final class UndoPlan {
   }
 
   private static List<Step> dropped(long collection, Set<String> ids) {
-    var gone = new Target(collection, "#" + collection, 0);
+    var gone = new Target(collection, "#" + collection, 0, Optional.empty());
     return ids.stream()
         .map(id -> new Step(gone, id, Action.LEAVE, 0, 0, "its collection was dropped"))
         .toList();
@@ -184,7 +192,7 @@ final class UndoPlan {
     }
     var database = new UndoRecords(api, collection.name());
     long present = database.now(ids.getFirst());
-    States now = database.at(ids, present);
+    States now = collection.asWritten(database.at(ids, present));
     return ids.stream()
         .gather(
             Gatherers.mapConcurrent(

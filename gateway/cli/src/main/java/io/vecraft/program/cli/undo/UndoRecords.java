@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.program.cli.connection.ScrollPage;
+import io.vecraft.program.imports.engine.DefaultExpiry;
 import io.vecraft.program.rest.ApiException;
 import io.vecraft.program.rest.RestClient;
 import java.io.IOException;
@@ -47,6 +48,17 @@ record UndoRecords(RestClient api, String collection) {
   record States(Map<String, State> existing) {
     State of(String id) {
       return existing.getOrDefault(id, State.ABSENT);
+    }
+
+    States withoutDefault(DefaultExpiry expiry) {
+      var changed = new HashMap<>(existing);
+      changed.replaceAll((_, state) ->
+          expiry
+              .never(state.metadata().getBytes(StandardCharsets.UTF_8))
+              .map(json -> new String(json, StandardCharsets.UTF_8))
+              .map(json -> new State(state.version(), state.vector(), state.vectors(), json))
+              .orElse(state));
+      return new States(changed);
     }
   }
 

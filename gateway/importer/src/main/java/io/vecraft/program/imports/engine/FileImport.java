@@ -131,7 +131,9 @@ public final class FileImport {
         create(wanted.definition(exported, source.first()));
       }
       return write(
-          source, known.isPresent() ? known.get() : state(() -> types, settings.restart()));
+          source,
+          known.isPresent() ? known.get() : state(() -> types, settings.restart()),
+          exported);
     }
   }
 
@@ -152,6 +154,14 @@ public final class FileImport {
               .formatted(target.name(), ShellWords.quoted(target.name())));
     }
     display.note("Created collection %s: %s".formatted(target.name(), definition));
+    if (definition.at("/embedding/provider").asText().equals("hashing")
+        && !definition.has("text_fields")) {
+      display.note(
+          ("The embedding hashing only counts words. Ranking by words, with highlights, needs:"
+                  + " vecraft collection alter %s --text-fields text. Ranking by meaning needs an"
+                  + " import with --embedding MODEL.")
+              .formatted(ShellWords.quoted(target.name())));
+    }
   }
 
   /**
@@ -238,7 +248,7 @@ public final class FileImport {
     }
   }
 
-  private Result write(RecordSource source, ImportState state)
+  private Result write(RecordSource source, ImportState state, Optional<ObjectNode> exported)
       throws IOException, InterruptedException {
     if (state.acknowledged() > 0) {
       display.note("Resuming at record %,d.".formatted(state.acknowledged() + 1));
@@ -251,6 +261,10 @@ public final class FileImport {
     if (target.hasLocalModel()) {
       run.sendFewTexts();
     }
+    target
+        .description()
+        .flatMap(DefaultExpiry::of)
+        .ifPresent(expiry -> run.prepareWith(new UntimedRecords(expiry, exported, display)));
     long records;
     try {
       records = run.run(source, state);

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -35,6 +36,7 @@ final class ImportRun {
   private final int concurrency;
   private final long limit;
   private final AtomicLong stored = new AtomicLong();
+  private UnaryOperator<ImportRecord> prepare = UnaryOperator.identity();
   private int textsMax = Integer.MAX_VALUE;
   private DuplicateIds.Report duplicates = new DuplicateIds.Report(0, List.of());
 
@@ -56,6 +58,11 @@ final class ImportRun {
   /** A local model must embed all batches in flight before their deadline. */
   void sendFewTexts() {
     textsMax = LOCAL_MODEL_TEXTS;
+  }
+
+  /** Changes each record before it is sent. */
+  void prepareWith(UnaryOperator<ImportRecord> change) {
+    prepare = change;
   }
 
   /** A record of a batch that is being put together. */
@@ -151,7 +158,7 @@ final class ImportRun {
         && start + records < limit
         && bytes < BATCH_BYTES
         && source.hasNext()) {
-      ImportRecord record = source.next();
+      ImportRecord record = prepare.apply(source.next());
       ids.add(record.id(), record.place().number());
       Item item = new Item(record, UpsertBody.packed(record));
       items.put(record.id(), item);
