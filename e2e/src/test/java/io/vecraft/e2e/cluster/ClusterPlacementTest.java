@@ -24,11 +24,12 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import io.vecraft.journal.catalog.Partitions;
 
 /**
  * Replicas move between real processes while clients write and read: a storage node is added and
  * takes its share, the collection moves to a pool of its own and back, a node is killed for good
- * and its replicas are made elsewhere. {@code -Dvecraft.faults.rounds=N} runs a tenth of that many,
+ * and its replicas are made elsewhere, a shard moves to another partition. Searches by words and by named vectors keep their answers. {@code -Dvecraft.faults.rounds=N} runs a tenth of that many,
  * {@code -Dvecraft.seed=N} repeats the choices.
  */
 @Tag("long")
@@ -70,15 +71,19 @@ class ClusterPlacementTest {
               "PUT",
               "/v1/collections/" + COLLECTION,
               "",
-              "{\"dimension\":4,\"metric\":\"l2\",\"shards\":%d}".formatted(shards))
+              "{\"dimension\":4,\"metric\":\"l2\",\"shards\":%d,%s}"
+                  .formatted(shards, SearchAnswers.DEFINITION))
           .ok();
       awaitPlaced(cluster, shards, List.of("storage-1", "storage-2"));
+      var searches = new SearchAnswers(rest, COLLECTION);
+      searches.check(REPLICAS);
       load.start();
       String added = add(cluster, NodePool.SHARED);
       Map<String, Integer> shared =
           awaitPlaced(cluster, shards, List.of("storage-1", "storage-2", added));
       System.out.println("Shared: " + shared + ", requests: " + load.requests());
       assertThat(load.failures()).isEmpty();
+      searches.check(REPLICAS);
 
       assertThat(
               rest.send("PATCH", "/v1/collections/" + COLLECTION, "", "{\"pool\":\"own\"}")
@@ -88,6 +93,7 @@ class ClusterPlacementTest {
       var own = List.of(add(cluster, "own"), add(cluster, "own"));
       rest.send("PATCH", "/v1/collections/" + COLLECTION, "", "{\"pool\":\"own\"}").ok();
       System.out.println("In a pool: " + awaitPlaced(cluster, shards, own));
+      searches.check(REPLICAS);
       rest.send("PATCH", "/v1/collections/" + COLLECTION, "", "{\"pool\":\"shared\"}").ok();
       awaitPlaced(cluster, shards, List.of("storage-1", "storage-2", added));
       assertThat(load.failures()).isEmpty();
@@ -102,8 +108,20 @@ class ClusterPlacementTest {
           victim, after, load.requests(), load.failures());
       load.end();
       load.compare();
+      searches.check(REPLICAS);
+      moveToOtherPartition(rest);
+      searches.check(REPLICAS);
       AgreeingReplicas.check(rest, COLLECTION, REPLICAS);
     }
+  }
+
+  private static void moveToOtherPartition(Rest rest) throws IOException {
+    int now = rest.get("/v1/collections/" + COLLECTION).ok().at("/shard_states/0/partition").asInt();
+    int other = now == Partitions.FIRST_DATA ? now + 1 : Partitions.FIRST_DATA;
+    MovingShards.want(rest, COLLECTION, 0, other).ok();
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .until(() -> MovingShards.settled(rest, COLLECTION, PATIENCE) > 0);
   }
 
   private static String add(LocalCluster cluster, String pool) throws IOException {
