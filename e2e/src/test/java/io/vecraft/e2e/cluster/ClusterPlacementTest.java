@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.e2e.history.AgreeingReplicas;
 import io.vecraft.e2e.http.Rest;
 import io.vecraft.journal.catalog.NodePool;
+import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.program.local.LocalCluster;
 import io.vecraft.program.local.LocalCluster.Signal;
 import io.vecraft.program.local.Placements;
@@ -24,12 +25,12 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import io.vecraft.journal.catalog.Partitions;
 
 /**
  * Replicas move between real processes while clients write and read: a storage node is added and
  * takes its share, the collection moves to a pool of its own and back, a node is killed for good
- * and its replicas are made elsewhere, a shard moves to another partition. Searches by words and by named vectors keep their answers. {@code -Dvecraft.faults.rounds=N} runs a tenth of that many,
+ * and its replicas are made elsewhere, a shard moves to another partition. Searches by words and by
+ * named vectors keep their answers. {@code -Dvecraft.faults.rounds=N} runs a tenth of that many,
  * {@code -Dvecraft.seed=N} repeats the choices.
  */
 @Tag("long")
@@ -116,7 +117,8 @@ class ClusterPlacementTest {
   }
 
   private static void moveToOtherPartition(Rest rest) throws IOException {
-    int now = rest.get("/v1/collections/" + COLLECTION).ok().at("/shard_states/0/partition").asInt();
+    int now =
+        rest.get("/v1/collections/" + COLLECTION).ok().at("/shard_states/0/partition").asInt();
     int other = now == Partitions.FIRST_DATA ? now + 1 : Partitions.FIRST_DATA;
     MovingShards.want(rest, COLLECTION, 0, other).ok();
     Awaitility.await()

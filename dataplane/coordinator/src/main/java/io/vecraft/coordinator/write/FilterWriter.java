@@ -57,12 +57,15 @@ final class FilterWriter {
   private final CollectionRouter router;
   private final ItemOperations.Factory operations;
   private final CapacityLimit capacity;
+  private final VersionLimit versions;
 
   FilterWriter(
       ClusterAccess cluster,
       Appender appender,
       CollectionRouter router,
-      ItemOperations.Factory operations) {
+      ItemOperations.Factory operations,
+      VersionLimit versions) {
+    this.versions = versions;
     this.cluster = cluster;
     this.appender = appender;
     this.router = router;
@@ -145,11 +148,11 @@ final class FilterWriter {
       int shards = asOf < collection.getCreatedStamp() ? 0 : collection.getPlacementsCount();
       for (int number = 0; number < shards; number++) {
         var shard = new ShardId(collection.getId(), number);
-        List<RecordView> matches =
+        List<List<RecordView>> chunks =
             cluster
                 .replicas()
-                .read(shard, asOf, context.deadline(), r -> matches(r, checked.filter(), asOf));
-        List<List<RecordView>> chunks = Lists.partition(matches, chunk);
+                .read(
+                    shard, asOf, context.deadline(), r -> chunks(r, checked.filter(), asOf, chunk));
         for (int part = 0; part < chunks.size(); part++) {
           if (!append(shard, part, chunks.get(part))) {
             return Optional.empty();
@@ -205,7 +208,8 @@ final class FilterWriter {
       return outcome.orThrow().stamp();
     }
 
-    private List<RecordView> matches(ShardReader reader, Optional<Filter> filter, long asOf) {
+    private List<List<RecordView>> chunks(
+        ShardReader reader, Optional<Filter> filter, long asOf, int count) {
       var matches = new ArrayList<RecordView>();
       try (ShardReader.Pin pin = reader.pin(asOf)) {
         Optional<String> after = Optional.empty();
@@ -215,7 +219,9 @@ final class FilterWriter {
               reader.scroll(filter, after, CHUNK, asOf, Include.NOTHING, context.deadline());
           matches.addAll(page);
           if (page.size() < CHUNK) {
-            return matches;
+            return request.patch().isPresent()
+                ? PatchedRecords.chunks(reader, collection.getDefinition(), matches, asOf, count)
+                : Lists.partition(matches, count);
           }
           after = Optional.of(page.getLast().id());
         }
@@ -227,6 +233,9 @@ final class FilterWriter {
       Set<Integer> shards = Set.of(shard.shard());
       for (int attempt = 1; ; attempt++) {
         List<Operation> chunk = operationsOf(records);
+        if (request.patch().isPresent()) {
+          versions.checkMatches(chunk);
+        }
         if (!written.isEmpty()) {
           // A small request can add much data. As a part it does not pass for a retry of its mark.
           capacity.check(context.part(part), chunk);

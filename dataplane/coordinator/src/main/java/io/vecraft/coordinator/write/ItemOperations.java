@@ -71,7 +71,7 @@ final class ItemOperations {
     return limited.build();
   }
 
-  /** The same for a transaction, which no shard can refuse for the size of a patched record. */
+  /** The same for a transaction, whose patches {@link TransactionPatchLimit} checks. */
   Operation inTransaction(WriteItem item, String field) {
     Operation operation = Operations.of(collection, validation.checked(item, field));
     if (!(item instanceof WriteItem.Upsert upsert)) {

@@ -42,7 +42,7 @@ public final class JournalWritePath implements WritePath {
     this.router = new CollectionRouter(cluster, admin, new ShardAnnouncer(appender), bytesMax);
     this.batches = new BatchWriter(cluster, appender, router, limits, operations);
     this.transactions = new TransactionWriter(cluster, appender, router, limits, operations);
-    this.filtered = new FilterWriter(cluster, appender, router, operations);
+    this.filtered = new FilterWriter(cluster, appender, router, operations, limits.versions());
   }
 
   @Override

@@ -94,6 +94,8 @@ final class TransactionWriter {
       List<Operation> resolved = resolve(context, named, collections);
       if (attempt == 1) {
         limits.check(context, resolved, i -> "operations[" + i + "]");
+        new TransactionPatchLimit(cluster, items.metadataBytesMax())
+            .check(context, resolved, partitions(resolved, collections));
       }
       Outcome outcome =
           appender.append(

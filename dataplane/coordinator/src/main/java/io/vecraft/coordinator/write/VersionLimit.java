@@ -7,6 +7,7 @@ import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.TraceRequest;
+import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 
 /**
  * Keeps a record from having more versions within its time-travel window than a limit: a write of
@@ -54,6 +56,37 @@ final class VersionLimit {
    * @throws VecraftException {@code back_pressure}
    */
   void check(WriteContext context, List<Operation> operations, IntFunction<String> field) {
+    check(operations, position -> field.apply(position) + ".id", _ -> isRetry(cluster, context));
+  }
+
+  /**
+   * The same for a chunk of a patch by filter. A record that no longer has the version that was
+   * matched shows that an earlier attempt has written the chunk.
+   */
+  void checkMatches(List<Operation> patches) {
+    check(patches, _ -> "filters", position -> hasChanged(patches.get(position)));
+  }
+
+  private boolean hasChanged(Operation patch) {
+    try {
+      return freshest(ShardIds.of(patch)).stream()
+          .flatMap(replica ->
+              replica
+                  .within(Deadline.afterMillis(ASK_MILLIS))
+                  .get(List.of(OperationEffect.id(patch)), replica.frontier(), Include.NOTHING)
+                  .stream())
+          .noneMatch(r -> r.version() == patch.getPatch().getPrecondition().getIfVersion());
+    } catch (VecraftException e) {
+      return true; // Without an answer no write is refused.
+    }
+  }
+
+  private Optional<ShardReader> freshest(ShardId shard) {
+    return cluster.replicas().of(shard).stream()
+        .max(Comparator.comparingLong(ShardReader::frontier));
+  }
+
+  private void check(List<Operation> operations, IntFunction<String> field, IntPredicate isRetry) {
     Map<ShardId, List<Integer>> byShard = new TreeMap<>(ShardIds.ORDER);
     for (int i = 0; i < operations.size(); i++) {
       byShard.computeIfAbsent(ShardIds.of(operations.get(i)), s -> new ArrayList<>()).add(i);
@@ -62,21 +95,20 @@ final class VersionLimit {
     byShard.entrySet().stream()
         .flatMap(e -> firstOver(e.getKey(), e.getValue(), operations, deadline).stream())
         .min(Comparator.naturalOrder())
-        .filter(position -> !isRetry(cluster, context))
+        .filter(position -> !isRetry.test(position))
         .ifPresent(position -> {
           throw new VecraftException(
               ErrorCode.BACK_PRESSURE,
               "record %s has %d versions in its time-travel window, the limit is %d"
                   .formatted(OperationEffect.id(operations.get(position)), max, max),
-              field.apply(position) + ".id");
+              field.apply(position));
         });
   }
 
   /** The first of the positions whose record has as many versions as it may. */
   private Optional<Integer> firstOver(
       ShardId shard, List<Integer> positions, List<Operation> operations, Deadline deadline) {
-    Optional<ShardReader> freshest =
-        cluster.replicas().of(shard).stream().max(Comparator.comparingLong(ShardReader::frontier));
+    Optional<ShardReader> freshest = freshest(shard);
     if (freshest.isEmpty() || isFar(freshest.get())) {
       return Optional.empty();
     }

@@ -8,13 +8,21 @@ import static io.vecraft.coordinator.write.WritesFixture.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vecraft.common.error.ErrorCode;
+import io.vecraft.coordinator.read.ScrollRequestSpec;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.index.filter.FilterParser;
+import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.proto.journal.VectorDefinition;
+import io.vecraft.storage.read.Include;
+import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.ResourceUse;
 import io.vecraft.storage.read.ResourceUse.Resource;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -104,6 +112,65 @@ class FilterPatchTest {
 
     assertThat(f.all("full").values().stream().filter("{'n':1}"::equals).count()).isEqualTo(4);
     assertThat(patch(request("fills"), "full", "n = 1", large).changed()).isEqualTo(8);
+  }
+
+  @Test
+  void aRecordWithTooManyVersionsStopsAPatchButNotItsRetry() {
+    f.create(definition("hot", 1));
+    f.upsert("hot", record("a", "{'n':1}"));
+    var twoVersions =
+        new JournalWritePath(
+            f.cluster.access,
+            f.cluster.admin,
+            RequestIdGuard.with(f.cluster.access.journal()),
+            2,
+            1 << 20);
+    var patch =
+        new FilterPatch(
+            FilterParser.fromSql("n = 1"), json("{'m':1}"), (_, patches) -> List.copyOf(patches));
+    FilterAnswer last = twoVersions.patchByFilter(request("last"), "hot", patch, Ack.APPLIED);
+
+    assertThat(last.changed()).isEqualTo(1);
+    assertRefused(
+        ErrorCode.BACK_PRESSURE,
+        "filters",
+        () -> twoVersions.patchByFilter(f.next(), "hot", patch, Ack.APPLIED));
+    assertThat(twoVersions.patchByFilter(request("last"), "hot", patch, Ack.APPLIED))
+        .isEqualTo(last);
+    assertThat(f.all("hot")).isEqualTo(Map.of("a", "{'m':1,'n':1}"));
+  }
+
+  /** A full backup puts all records of one version into one record of the journal. */
+  @Test
+  void aSmallPatchOfLargeMultivectorsGivesThemSeveralVersions() {
+    var multi = VectorDefinition.newBuilder().setKind("multi").setDimension(1_024).setMetric("dot");
+    f.create(definition("tokens", 1).putVectors("tokens", multi.build()));
+    NamedVector rows = QueryModel.multi(Collections.nCopies(1_024, new float[1_024]));
+    List<NamedVector> fourMib = List.of(rows.toBuilder().setName("tokens").build());
+    for (int i = 0; i < 9; i++) {
+      f.upsert(
+          "tokens",
+          new WriteItem.Upsert(
+              "r" + i, new float[] {1, 2}, json("{'n':1}"), "", Condition.NONE, fourMib));
+    }
+
+    FilterAnswer first = patch(request("tokens"), "tokens", "n = 1", "{'n':2}");
+
+    assertThat(first.changed()).isEqualTo(9);
+    var all =
+        new ScrollRequestSpec(
+            "tokens",
+            Optional.empty(),
+            100,
+            Optional.empty(),
+            Include.NOTHING,
+            RealCluster.strong());
+    assertThat(
+            f.cluster.query.scroll(all).records().stream()
+                .collect(Collectors.groupingBy(RecordView::version, Collectors.counting()))
+                .values())
+        .containsExactlyInAnyOrder(7L, 2L);
+    assertThat(patch(request("tokens"), "tokens", "n = 1", "{'n':2}")).isEqualTo(first);
   }
 
   @Test

@@ -96,6 +96,36 @@ class LargeMetadataTest {
   }
 
   @Test
+  void aTransactionCannotGrowARecordBeyondTheLimit() {
+    try (var f = new WritesFixture(directory)) {
+      f.create(definition("docs", 3));
+      f.upsert("docs", record("a", of("a", 600_000)), record("b", "{}"));
+      var small = patch("b", "{'n':1}");
+
+      assertRefused(
+          ErrorCode.CONFLICT,
+          "operations[1]",
+          () -> transact(f, f.next(), List.of(small, patch("a", of("b", 600_000)))));
+      assertThat(f.all("docs").get("b")).isEqualTo("{}");
+
+      List<TransactionOperation> replace = List.of(small, patch("a", of("a", 700_000)));
+      long stamp = transact(f, request("once"), replace);
+      f.upsert("docs", record("a", of("b", 600_000)));
+      assertThat(transact(f, request("once"), replace)).as("a retry").isEqualTo(stamp);
+    }
+  }
+
+  private static TransactionOperation patch(String id, String metadata) {
+    return new TransactionOperation(
+        "docs", new WriteItem.Patch(id, json(metadata), Condition.NONE));
+  }
+
+  private static long transact(
+      WritesFixture f, WriteContext context, List<TransactionOperation> operations) {
+    return f.cluster.writes.transaction(context, operations, Ack.APPLIED).stamp();
+  }
+
+  @Test
   void largeRecordsEndPagesEarlyAndBoundOtherAnswers() {
     try (var f = new WritesFixture(directory)) {
       f.create(definition("docs", 1));
@@ -134,6 +164,8 @@ class LargeMetadataTest {
           ErrorCode.LIMIT_EXCEEDED,
           "k",
           () -> query.search(new SearchRequestSpec("docs", search, strong())));
+      List<TransactionOperation> patches = ids.stream().map(id -> patch(id, "{}")).toList();
+      assertRefused(ErrorCode.LIMIT_EXCEEDED, "operations", () -> transact(f, f.next(), patches));
     }
   }
 }

@@ -1,0 +1,91 @@
+package io.vecraft.coordinator.write;
+
+import com.google.common.collect.Lists;
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.storage.read.Include;
+import io.vecraft.storage.read.RecordView;
+import io.vecraft.storage.read.ShardReader;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * The size of the records that one record of the journal patches. A full backup writes all records
+ * of a version whole into one record of the journal, which has to fit into a message between nodes.
+ */
+final class PatchedRecords {
+  static final int BYTES_MAX = 32 << 20;
+
+  /** So many records that are not large fit into one answer. */
+  private static final int SLICE = 200;
+
+  private PatchedRecords() {}
+
+  /** Reads the records in answers of bounded size. */
+  static void read(
+      ShardReader reader, List<String> ids, long asOf, Include include, Consumer<RecordView> each) {
+    for (List<String> slice : Lists.partition(ids, SLICE)) {
+      List<RecordView> records;
+      try {
+        records = reader.get(slice, asOf, include);
+      } catch (VecraftException e) {
+        if (e.code() != ErrorCode.LIMIT_EXCEEDED || slice.size() == 1) {
+          throw e;
+        }
+        Lists.partition(slice, Math.ceilDiv(slice.size(), 4))
+            .forEach(part -> read(reader, part, asOf, include, each));
+        continue;
+      }
+      records.forEach(each);
+    }
+  }
+
+  static long namedBytes(List<NamedVector> vectors) {
+    return vectors.stream().mapToLong(NamedVector::getSerializedSize).sum();
+  }
+
+  /**
+   * Divides the matches of a patch by filter. The result depends on the records at the timestamp
+   * alone, so a retry gets the same chunks.
+   *
+   * @param count most records of a chunk
+   */
+  static List<List<RecordView>> chunks(
+      ShardReader reader,
+      CollectionDefinition definition,
+      List<RecordView> matches,
+      long asOf,
+      int count) {
+    Include include = definition.getVectorsCount() > 0 ? Include.ALL : Include.METADATA;
+    var chunks = new ArrayList<List<RecordView>>();
+    for (List<RecordView> part : Lists.partition(matches, count)) {
+      Map<String, Long> sizes = new HashMap<>();
+      read(
+          reader,
+          Lists.transform(part, RecordView::id),
+          asOf,
+          include,
+          r -> sizes.put(r.id(), r.metadata().length + namedBytes(r.vectors())));
+      int first = 0;
+      long bytes = 0;
+      for (int i = 0; i < part.size(); i++) {
+        long size =
+            sizes.getOrDefault(part.get(i).id(), 0L)
+                + (long) definition.getDimension() * Float.BYTES;
+        if (i > first && bytes + size > BYTES_MAX) {
+          chunks.add(part.subList(first, i));
+          first = i;
+          bytes = 0;
+        }
+        bytes += size;
+      }
+      chunks.add(part.subList(first, part.size()));
+    }
+    return chunks;
+  }
+}
