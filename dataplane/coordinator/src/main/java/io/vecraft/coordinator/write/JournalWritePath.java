@@ -32,14 +32,17 @@ public final class JournalWritePath implements WritePath {
       int metadataBytesMax) {
     this.guard = guard;
     var limits =
-        new WriteLimits(new VersionLimit(cluster, versionsMax), new CapacityLimit(cluster));
+        new WriteLimits(
+            new VersionLimit(cluster, versionsMax),
+            new CapacityLimit(cluster),
+            new TextBacklogLimit(cluster));
     var appender = new Appender(cluster.journal(), admin.levels());
     int bytesMax = Math.max(metadataBytesMax, MetadataJson.BYTES_MAX);
     var operations = new ItemOperations.Factory(cluster, admin.levels(), bytesMax);
     this.router = new CollectionRouter(cluster, admin, new ShardAnnouncer(appender), bytesMax);
     this.batches = new BatchWriter(cluster, appender, router, limits, operations);
     this.transactions = new TransactionWriter(cluster, appender, router, limits, operations);
-    this.filtered = new FilterWriter(cluster, appender, router, operations);
+    this.filtered = new FilterWriter(cluster, appender, router, operations, limits.versions());
   }
 
   @Override

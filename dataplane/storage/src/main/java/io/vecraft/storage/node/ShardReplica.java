@@ -203,6 +203,11 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
     return compacting;
   }
 
+  @Override
+  public boolean isTextOverloaded() {
+    return state().text().isOverloaded();
+  }
+
   /** Whether a state is in use and whole. */
   boolean uses(MountedShard state) {
     return mounted == state && health == ReplicaHealth.WHOLE;
@@ -432,6 +437,12 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
   @Override
   public TaskResults run(ShardTasks tasks, long asOf, Deadline deadline) {
     return read(asOf, m -> new TaskRunner(m.state(), m.reads(), asOf, deadline).run(tasks));
+  }
+
+  @Override
+  public Optional<TaskResults> runAtOnce(
+      ShardTasks tasks, long asOf, Deadline deadline, int postingsMax) {
+    return read(asOf, m -> TaskRunner.runAtOnce(m.state(), tasks, asOf, deadline, postingsMax));
   }
 
   @Override

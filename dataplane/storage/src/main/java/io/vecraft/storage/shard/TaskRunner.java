@@ -8,6 +8,7 @@ import io.vecraft.proto.storage.ShardTask;
 import io.vecraft.proto.storage.ShardTasks;
 import io.vecraft.proto.storage.TaskResult;
 import io.vecraft.proto.storage.TaskResults;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Runs one round of a query on a shard, on the caller's thread. */
@@ -20,25 +21,43 @@ public final class TaskRunner {
 
   /** A runner of tasks at a stamp, which must not be above what has been applied. */
   public TaskRunner(ShardState state, ShardReads reads, long asOf, Deadline deadline) {
+    this(state, reads, asOf, deadline, WorkLimit.NONE);
+  }
+
+  private TaskRunner(
+      ShardState state, ShardReads reads, long asOf, Deadline deadline, WorkLimit limit) {
     this.deadline = deadline;
     // They are made on first use, so that a round without words never touches the text index.
-    this.text = Suppliers.memoize(() -> new TextTasks(state, asOf, deadline));
-    this.vectors = Suppliers.memoize(() -> new VectorTasks(state, asOf, deadline));
+    this.text = Suppliers.memoize(() -> new TextTasks(state, asOf, deadline, limit));
+    this.vectors = Suppliers.memoize(() -> new VectorTasks(state, asOf, deadline, limit));
     this.fields = Suppliers.memoize(() -> new FieldTasks(state, asOf, deadline));
-    this.records = new FetchTasks(reads, asOf);
+    this.records = new FetchTasks(reads, asOf, limit);
+  }
+
+  /** As {@link io.vecraft.storage.read.ShardReader#runAtOnce}. */
+  public static Optional<TaskResults> runAtOnce(
+      ShardState state, ShardTasks tasks, long asOf, Deadline deadline, int postingsMax) {
+    var limit = new WorkLimit(postingsMax);
+    try {
+      return Optional.of(new TaskRunner(state, state.reads(), asOf, deadline, limit).run(tasks));
+    } catch (WorkLimit.Exceeded e) {
+      return Optional.empty();
+    }
   }
 
   /** One result for each task, in their order. */
   public TaskResults run(ShardTasks tasks) {
     var results = TaskResults.newBuilder();
+    TaskResult last = TaskResult.getDefaultInstance();
     for (ShardTask task : tasks.getTasksList()) {
       deadline.check("running a query on a shard");
-      results.addResults(run(task));
+      last = run(task, last).build();
+      results.addResults(last);
     }
     return results.build();
   }
 
-  private TaskResult.Builder run(ShardTask task) {
+  private TaskResult.Builder run(ShardTask task, TaskResult preceding) {
     var result = TaskResult.newBuilder();
     return switch (task.getKindCase()) {
       case TEXT_STATISTICS ->
@@ -51,7 +70,7 @@ public final class TaskRunner {
       case FACET -> result.setFacet(fields.get().facet(task.getFacet()));
       case ORDER -> result.setSorted(fields.get().order(task.getOrder()));
       case VALUES -> result.setValues(fields.get().values(task.getValues()));
-      case FETCH -> result.setRecords(records.fetch(task.getFetch()));
+      case FETCH -> result.setRecords(records.fetch(task.getFetch(), preceding.getRanked()));
       case KIND_NOT_SET ->
           throw new VecraftException(ErrorCode.INVALID_ARGUMENT, "a task has no kind", "tasks");
     };

@@ -128,15 +128,29 @@ final class AuditedReads implements QueryProcessor {
 
   @Override
   public QueryAnswer query(QuerySpec request) {
-    return read(
-        request.collection(),
-        () -> query.query(request),
-        answer ->
-            new Shown(
-                answer.consistency(),
-                IntStream.range(0, answer.pages().size())
-                    .mapToObj(i -> row(request.trees().get(i), answer.pages().get(i).getHitsList()))
-                    .toList()));
+    return read(request.collection(), () -> query.query(request), a -> shown(request, a));
+  }
+
+  @Override
+  public Optional<QueryAnswer> queryAtOnce(QuerySpec request) {
+    ReadPath.Audited audited = path.audited(request.collection());
+    if (audited.level() == AuditLevel.ACCESS) {
+      return query.queryAtOnce(request);
+    }
+    if (recorder.isStrict()) {
+      return Optional.empty();
+    }
+    Optional<QueryAnswer> answer = query.queryAtOnce(request);
+    answer.ifPresent(found -> record(audited, shown(request, found)));
+    return answer;
+  }
+
+  private static Shown shown(QuerySpec request, QueryAnswer answer) {
+    return new Shown(
+        answer.consistency(),
+        IntStream.range(0, answer.pages().size())
+            .mapToObj(i -> row(request.trees().get(i), answer.pages().get(i).getHitsList()))
+            .toList());
   }
 
   private static Row row(QueryTree tree, List<QueryHit> hits) {
