@@ -63,7 +63,8 @@ class ServedArchiveTest {
     write("w");
     archiver = opened.add(archiver(partition -> true));
     var retention =
-        settings().retention(this::cluster, Duration.ZERO, () -> true, MachineTime.SYSTEM);
+        settings()
+            .retention(this::cluster, Duration.ZERO, Duration.ZERO, () -> true, MachineTime.SYSTEM);
     var rules = new ArchiveHealer.Rules(Duration.ZERO, Duration.ofHours(1), Optional.empty());
     var healer =
         new ArchiveHealer(archiver, this::cluster, () -> new PinnedShards(List::of), rules);
