@@ -223,3 +223,20 @@ groups:
         annotations:
           summary: The disk of storage node {{ $labels.pod }} in {{ $labels.namespace }} is more than 85% full
           description: '{{ $value | humanizePercentage }} of it are in use. A full one keeps the node from storing its state: enlarge storage.volume.size now.'
+      - alert: VecraftAuditEventsLost
+        expr: >-
+          sum by (namespace, app_kubernetes_io_instance, pod)
+          (increase(vecraft_gateway_audit_lost_events_total[10m])) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: Gateway {{ $labels.pod }} in {{ $labels.namespace }} has lost events of the audit log
+          description: The journal did not take them in time. With audit.mode Strict, reads fail instead.
+      - alert: VecraftIssuerStale
+        expr: >-
+          max by (namespace, app_kubernetes_io_instance, issuer)
+          (vecraft_gateway_issuer_stale) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The gateways of {{ $labels.namespace }}/{{ $labels.app_kubernetes_io_instance }} cannot read the keys of issuer {{ $labels.issuer }}
+          description: Tokens with a new key are refused, and after a day all its tokens. The logs of the gateways name the reason.

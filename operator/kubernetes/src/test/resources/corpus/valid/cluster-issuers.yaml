@@ -21,5 +21,6 @@ spec:
           MCowBQYDK2VwAyEAs7amKNqJtr5t7rKi/QULtSK0AXwVz6Q3ihwS/CS5/MI=
           -----END PUBLIC KEY-----
         tenantClaim: customer
+        grantsClaim: grants
         maxGrants: ["search:docs", "read:log-*", "write:docs/t:42"]
   audit: {level: Results, mode: Strict, query: true, keepDays: 30}

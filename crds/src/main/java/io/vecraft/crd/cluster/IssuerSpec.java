@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
     value =
         "self.kind != 'Kubernetes' || !(has(self.issuer) || has(self.keysUrl) ||"
             + " has(self.publicKeys) || has(self.subjectClaim) || has(self.groupsClaim) ||"
-            + " has(self.tenantClaim))",
+            + " has(self.tenantClaim) || has(self.grantsClaim))",
     message = "an issuer of kind Kubernetes has no issuer, keys or claims: the API server has them")
 @ValidationRule(
     value = "self.maxGrants.all(g, " + GrantText.RULE + ")",
@@ -65,6 +65,10 @@ public record IssuerSpec(
     @Size(min = 1, max = 256)
         @JsonPropertyDescription("Claim with the only tenant of the caller. Default: none.")
         @Nullable String tenantClaim,
+    @Size(min = 1, max = 256)
+        @JsonPropertyDescription(
+            "Claim with the grants of the caller. Default: those of its subject and groups.")
+        @Nullable String grantsClaim,
     @Min(1)
         @Max(31_622_400)
         @JsonPropertyDescription("Tokens that are valid for longer are refused. Default: a day.")

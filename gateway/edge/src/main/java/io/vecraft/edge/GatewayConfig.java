@@ -3,6 +3,7 @@ package io.vecraft.edge;
 import io.vecraft.edge.limits.Limits;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -18,6 +19,7 @@ import java.util.function.Supplier;
  * @param tls files of the certificate; without them the port speaks plain HTTP/1 and h2c
  * @param adminKey a key that is always accepted with the grant {@code admin}: the first one of a
  *     cluster that has none
+ * @param issuers file with the issuers whose signed tokens are accepted
  * @param limits what is refused
  * @param drainMs how long it goes on answering after it was told to end, and says on each
  *     connection that it will: so that whoever watches {@code /readyz} stays away before the port
@@ -30,6 +32,7 @@ public record GatewayConfig(
     List<String> allowedHosts,
     Optional<TlsFiles> tls,
     Supplier<Optional<String>> adminKey,
+    Optional<Path> issuers,
     Limits limits,
     long drainMs) {
   private static final long DRAIN_MS_MAX = 60_000;
@@ -57,6 +60,7 @@ public record GatewayConfig(
         List.of(),
         Optional.empty(),
         Optional::empty,
+        Optional.empty(),
         Limits.defaults(),
         0);
   }

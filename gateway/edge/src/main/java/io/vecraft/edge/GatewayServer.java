@@ -34,6 +34,7 @@ import io.vecraft.edge.call.TextEmbedder;
 import io.vecraft.edge.call.Traffic;
 import io.vecraft.edge.call.Writes;
 import io.vecraft.edge.grpc.GrpcInterface;
+import io.vecraft.edge.issuer.Issuers;
 import io.vecraft.edge.limits.InFlight;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.limits.Limits;
@@ -203,11 +204,16 @@ public final class GatewayServer implements AutoCloseable {
     // The quorum clock stands still while nothing is written, and never goes back.
     LongSupplier nowMs =
         () -> Math.max(System.currentTimeMillis(), Stamp.millis(parts.clock().latest()));
+    SignedTokens signed =
+        config
+            .issuers()
+            .<SignedTokens>map(file -> Issuers.start(file, nowMs, parts.metrics()))
+            .orElse(SignedTokens.NONE);
     return new Authenticator(
         parts.catalogs()::current,
         config.adminKey(),
         config.requireKeys(),
-        new Authenticator.Sources(parts.store(), SignedTokens.NONE, nowMs));
+        new Authenticator.Sources(parts.store(), signed, nowMs));
   }
 
   private static void open(Server server, GatewayConfig config) {

@@ -28,10 +28,16 @@ final class NewKeys implements DecoratingHttpServiceFunction {
   /** Whether a call with these headers has to wait. */
   boolean waits(RequestHeaders headers) {
     Optional<String> key = CallFactory.keyOf(headers);
-    return key.isPresent() && (keys.needsLookup(key.get()) || keys.needsCatalog(key.get()));
+    return key.isPresent()
+        && (keys.signedTokens().lacksKeyOf(key.get())
+            || keys.needsLookup(key.get())
+            || keys.needsCatalog(key.get()));
   }
 
   private CompletableFuture<Void> catchUp(String key) {
+    if (keys.signedTokens().lacksKeyOf(key)) {
+      return keys.signedTokens().fetchKeyOf(key);
+    }
     return CompletableFuture.runAsync(() -> keys.lookUp(key), blocking)
         .exceptionally(failure -> null)
         .thenCompose(

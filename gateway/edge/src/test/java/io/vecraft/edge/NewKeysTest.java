@@ -129,7 +129,15 @@ class NewKeysTest {
     Limits limits = Limits.defaults();
     return GatewayServer.start(
         new GatewayConfig(
-            "127.0.0.1", 0, true, List.of(), Optional.empty(), Optional::empty, limits, 0),
+            "127.0.0.1",
+            0,
+            true,
+            List.of(),
+            Optional.empty(),
+            Optional::empty,
+            Optional.empty(),
+            limits,
+            0),
         new GatewayParts(
             unused(QueryProcessor.class),
             unused(WritePath.class),

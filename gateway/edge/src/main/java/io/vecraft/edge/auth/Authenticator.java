@@ -400,6 +400,10 @@ public final class Authenticator implements AutoCloseable {
     return tokens;
   }
 
+  public SignedTokens signedTokens() {
+    return signed;
+  }
+
   public KeyUses uses() {
     return uses;
   }
@@ -429,6 +433,7 @@ public final class Authenticator implements AutoCloseable {
   public void close() {
     upkeep.ifPresent(BackgroundLoop::close);
     tokens.close();
+    signed.close();
     try {
       uses.flush(id -> ring().find(id) != null);
     } catch (MetaStoreException | IllegalStateException e) {

@@ -4,12 +4,13 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Verifies the tokens that trusted issuers sign. The caller keeps each result until the token ends,
  * and derives the rights from it. Implementations are safe for concurrent use.
  */
-public interface SignedTokens {
+public interface SignedTokens extends AutoCloseable {
   /** Of a gateway that trusts no issuer. */
   SignedTokens NONE =
       token -> {
@@ -17,9 +18,8 @@ public interface SignedTokens {
       };
 
   /**
-   * What a valid token says. The rights are those of {@code grants}, or without that claim those of
-   * the identity {@code ISSUER:SUBJECT} and its groups; in both cases only within {@code
-   * mostGrants}.
+   * What a valid token says. The rights are those of {@code grants}, or without them those of the
+   * identity {@code ISSUER:SUBJECT} and its groups; in both cases only within {@code mostGrants}.
    *
    * @param issuer the name in the gateway's settings
    * @param groups as the claim has them; their identities are named {@code ISSUER/GROUP}
@@ -36,15 +36,31 @@ public interface SignedTokens {
       long expiresMs) {}
 
   /**
-   * Checks signature and claims. It may block to fetch an issuer's keys.
+   * Checks signature and claims. It never blocks: it uses the keys that this process has.
    *
    * @throws VecraftException {@code unauthenticated}; {@code unavailable} if the keys are missing.
    *     The message never contains the token
    */
   Claims verify(String token);
 
-  /** Changes when an issuer's keys do; tokens are then verified again. It never blocks. */
+  /**
+   * Changes with the settings or keys of an issuer; tokens are then verified again. It never
+   * blocks.
+   */
   default long generation() {
     return 0;
   }
+
+  /** Whether a text is a token whose key may be so new that it has to be fetched first. */
+  default boolean lacksKeyOf(String token) {
+    return false;
+  }
+
+  /** Completes when the keys of a token's issuer have been fetched, also if that failed. */
+  default CompletableFuture<Void> fetchKeyOf(String token) {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  default void close() {}
 }

@@ -116,7 +116,15 @@ public record GatewayAssembly(
         new EmbeddingProviders(EmbeddingPolicy.of(List.of(), Optional.empty(), limits));
     return GatewayServer.startUnlogged(
         new GatewayConfig(
-            "127.0.0.1", 0, true, List.of(), Optional.empty(), () -> Optional.of(key), limits, 0),
+            "127.0.0.1",
+            0,
+            true,
+            List.of(),
+            Optional.empty(),
+            () -> Optional.of(key),
+            Optional.empty(),
+            limits,
+            0),
         parts(
             reads,
             withoutKeys,
@@ -171,6 +179,7 @@ public record GatewayAssembly(
         settings.allowedHosts(),
         settings.tls(),
         settings.adminKey().<Supplier<Optional<String>>>map(KeyFile::new).orElse(Optional::empty),
+        settings.issuers(),
         settings.limits(),
         settings.drainMs());
   }

@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param allowedHosts names, beside those of this machine, for browsers while no key is required
  * @param tls certificate and key, reloaded
  * @param adminKey file of the first key; the same for all gateways of a cluster
+ * @param issuers file with the issuers whose signed tokens are accepted
  * @param embeddingUrls URLs that embedding providers may be at or below
  * @param embeddingKeys directory of their keys; empty allows any file
  * @param models the local models that collections may name
@@ -32,6 +33,7 @@ public record GatewaySettings(
     List<String> allowedHosts,
     Optional<TlsFiles> tls,
     Optional<Path> adminKey,
+    Optional<Path> issuers,
     List<URI> embeddingUrls,
     Optional<Path> embeddingKeys,
     LocalModels models,

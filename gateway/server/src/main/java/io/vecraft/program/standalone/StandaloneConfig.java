@@ -32,6 +32,7 @@ import java.util.function.Function;
  * @param requireKeys whether API keys are required; must be true unless the host is loopback
  * @param allowedHosts names, beside those of this machine, that browsers may use for the server or
  *     send requests from while no key is required
+ * @param issuers file with the issuers whose signed tokens are accepted
  * @param embeddingUrls URLs that embedding providers may be at or below
  * @param embeddingKeys directory of their keys; empty allows any file
  * @param models the local models; the server closes them
@@ -61,6 +62,7 @@ public record StandaloneConfig(
     Optional<Tls> tls,
     boolean requireKeys,
     List<String> allowedHosts,
+    Optional<Path> issuers,
     List<URI> embeddingUrls,
     Optional<Path> embeddingKeys,
     LocalModels models,
@@ -164,6 +166,7 @@ public record StandaloneConfig(
     private Optional<Tls> tls = Optional.empty();
     private Optional<Boolean> requireKeys = Optional.empty();
     private List<String> allowedHosts = List.of();
+    private Optional<Path> issuers = Optional.empty();
     private List<URI> embeddingUrls = List.of();
     private Optional<Path> embeddingKeys = Optional.empty();
     private Optional<LocalModels> models = Optional.empty();
@@ -218,6 +221,11 @@ public record StandaloneConfig(
 
     public Builder allowedHosts(List<String> value) {
       allowedHosts = value;
+      return this;
+    }
+
+    public Builder issuers(Optional<Path> value) {
+      issuers = value;
       return this;
     }
 
@@ -317,6 +325,7 @@ public record StandaloneConfig(
           tls,
           requireKeys.orElseGet(() -> !isLoopback(host)),
           allowedHosts,
+          issuers,
           embeddingUrls,
           embeddingKeys,
           models.orElseGet(LocalModels::none),

@@ -72,6 +72,8 @@ final class Tellings {
     served.addAll(OF_ARCHIVES);
     // Served by the operator for each schedule; SnapshotReconcilersTest reads it.
     served.add(new ScheduleMetrics().collect().getFirst().name);
+    // Served for each issuer; SignedTokenApiTest reads it.
+    served.add("vecraft_gateway_issuer_stale");
     for (String file : List.of("rules.yaml", "dashboard.json")) {
       Path path = OneNode.CHARTS.resolve("vecraft-operator/files").resolve(file);
       assertThat(ServedMetrics.used(path)).as(file).isNotEmpty().isSubsetOf(served);

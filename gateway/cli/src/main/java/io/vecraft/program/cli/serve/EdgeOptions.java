@@ -37,6 +37,14 @@ final class EdgeOptions {
   boolean requireKeys;
 
   @Option(
+      names = "--issuers",
+      paramLabel = "FILE",
+      description =
+          "JSON file of the issuers whose signed tokens are accepted, such as an identity provider;"
+              + " read again when it changes. Implies --require-keys.")
+  Optional<Path> issuers = Optional.empty();
+
+  @Option(
       names = "--allow-host",
       paramLabel = "NAME",
       description =
@@ -117,7 +125,7 @@ final class EdgeOptions {
   }
 
   boolean keysRequired() {
-    return requireKeys || !StandaloneConfig.isLoopback(host);
+    return requireKeys || issuers.isPresent() || !StandaloneConfig.isLoopback(host);
   }
 
   /** Where clients find it. */

@@ -67,6 +67,7 @@ public final class GatewayCommand implements Callable<Integer> {
                 edge.allowedHosts,
                 edge.tls().map(StandaloneConfig.Tls::files),
                 adminKey,
+                edge.issuers,
                 edge.embeddingUrls,
                 edge.embeddingKeys,
                 models,

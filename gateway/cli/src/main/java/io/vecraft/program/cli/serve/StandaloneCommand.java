@@ -146,6 +146,7 @@ public final class StandaloneCommand implements Callable<Integer> {
               .tls(edge.tls())
               .requireKeys(edge.keysRequired())
               .allowedHosts(edge.allowedHosts)
+              .issuers(edge.issuers)
               .embeddingUrls(edge.embeddingUrls)
               .embeddingKeys(edge.embeddingKeys)
               .models(edge.loadModels(Optional.of(new AllowedModels(data))))

@@ -130,6 +130,7 @@ public final class IssuerFiles {
             .put("subject_claim", issuer.subjectClaim())
             .put("groups_claim", issuer.groupsClaim())
             .put("tenant_claim", issuer.tenantClaim())
+            .put("grants_claim", issuer.grantsClaim())
             .put("max_lifetime_s", issuer.maxLifetimeSeconds());
     List<String> algorithms = issuer.algorithms();
     if (algorithms != null) {

@@ -69,7 +69,7 @@ class IssuersStepTest {
                   "keys_url": "https://login.example.org:8443/realms/company/certs?p=a_b-c",
                   "groups_claim": "realm_access.roles", "max_grants": ["admin"]},
                  {"name": "shop", "issuer": "shop-backend", "audience": "vecraft",
-                  "keys_file": "shop.keys", "tenant_claim": "customer",
+                  "keys_file": "shop.keys", "tenant_claim": "customer", "grants_claim": "grants",
                   "max_grants": ["search:docs", "read:log-*", "write:docs/t:42"]}]
                 """));
     assertThat(file("shop.keys")).startsWith("-----BEGIN PUBLIC KEY-----");

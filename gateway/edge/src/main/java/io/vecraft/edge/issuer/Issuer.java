@@ -1,0 +1,46 @@
+package io.vecraft.edge.issuer;
+
+import com.nimbusds.jose.JWSAlgorithm;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The settings of one issuer.
+ *
+ * @param name begins the names of its subjects and groups
+ * @param iss the claim of that name in its tokens
+ * @param audience must be among those of a token
+ * @param maxGrants what its tokens may do at most
+ */
+record Issuer(
+    String name,
+    String iss,
+    String audience,
+    KeyPlace keys,
+    Set<JWSAlgorithm> algorithms,
+    Naming naming,
+    Duration maxLifetime,
+    List<String> maxGrants) {
+
+  /** Where the public keys are. */
+  sealed interface KeyPlace {
+    record File(Path path) implements KeyPlace {}
+
+    record Url(URI uri) implements KeyPlace {}
+  }
+
+  /** How a token names its caller. */
+  sealed interface Naming {
+    /** The subject is {@code NAMESPACE/ACCOUNT}, and its only group is the namespace. */
+    record ServiceAccounts() implements Naming {}
+
+    /** By the claims of these names. */
+    record ByClaims(
+        String subject, Optional<String> groups, Optional<String> tenant, Optional<String> grants)
+        implements Naming {}
+  }
+}

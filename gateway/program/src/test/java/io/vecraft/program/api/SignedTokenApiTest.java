@@ -1,0 +1,261 @@
+package io.vecraft.program.api;
+
+import static io.vecraft.program.api.ErrorAnswers.json;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.crypto.ECDSASigner;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
+import com.sun.net.httpserver.HttpServer;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
+import io.vecraft.program.standalone.Standalone;
+import io.vecraft.program.standalone.StandaloneConfig;
+import io.vecraft.proto.api.CollectionServiceGrpc;
+import io.vecraft.proto.api.GetCollectionRequest;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What signed tokens may do at a server that trusts a provider and an application. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class SignedTokenApiTest {
+  private static final String DOCS = "/v1/collections/docs";
+  private static final String SHOP = "/v1/collections/shop";
+  private static final String SEARCH = "{\"vector\":[1,2],\"consistency_level\":\"strong\"}";
+  private static final String RECORD = "{\"vectors\":[{\"id\":\"%s\",\"vector\":[1,2]}]}";
+
+  private final HttpServer provider =
+      HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+  private final ECKey applicationKey = key("application");
+  private volatile ECKey providerKey = key("first");
+  private Path directory;
+  private Standalone server;
+  private RawHttp http;
+  private String admin;
+
+  SignedTokenApiTest() throws IOException, JOSEException {}
+
+  private static ECKey key(String id) throws JOSEException {
+    return new ECKeyGenerator(Curve.P_256).keyID(id).generate();
+  }
+
+  @BeforeAll
+  void start(@TempDir Path temporary) throws IOException {
+    directory = temporary;
+    provider.createContext(
+        "/keys",
+        exchange -> {
+          byte[] keys = new JWKSet(providerKey).toString().getBytes(StandardCharsets.UTF_8);
+          exchange.sendResponseHeaders(200, keys.length);
+          exchange.getResponseBody().write(keys);
+          exchange.close();
+        });
+    provider.start();
+    Files.writeString(directory.resolve("app.keys"), new JWKSet(applicationKey).toString());
+    Path data = directory.resolve("data");
+    server =
+        Standalone.start(
+            StandaloneConfig.builder(data)
+                .port(0)
+                .requireKeys(true)
+                .issuers(Optional.of(trust("write")))
+                .build());
+    http = new RawHttp(server.port());
+    admin = Files.readString(data.resolve("admin.key")).strip();
+    administer(DOCS, "{'dimension':2}");
+    administer(SHOP, "{'dimension':2,'tenancy':true}");
+    administer("/v1/identities/sso%2Fstaff", "{'kind':'group','grants':['read:docs']}");
+    administer("/v1/identities/sso%2Fowners", "{'kind':'group','grants':['admin']}");
+  }
+
+  @AfterAll
+  void stop() {
+    server.close();
+    provider.stop(0);
+  }
+
+  private Path trust(String providerGrant) throws IOException {
+    return Files.writeString(
+        directory.resolve("issuers.json"),
+        """
+        {"issuers": [
+          {"name": "sso", "issuer": "provider", "audience": "vecraft", "groups_claim": "groups",
+           "keys_url": "http://127.0.0.1:%d/keys", "max_grants": ["%s"]},
+          {"name": "app", "issuer": "application", "audience": "vecraft", "tenant_claim": "customer",
+           "keys_file": "app.keys", "grants_claim": "grants", "max_grants": ["write:shop"]}]}
+        """
+            .formatted(provider.getAddress().getPort(), providerGrant));
+  }
+
+  private void administer(String path, String body) {
+    RawHttp.Response response = send(admin, "PUT", path, body.replace('\'', '"'));
+    assertThat(response.status()).as(response.text()).isBetween(200, 201);
+  }
+
+  private RawHttp.Response send(String token, String method, String path, String body) {
+    return http.send(method, path, body, "Authorization: Bearer " + token);
+  }
+
+  private int search(String token, String collection) {
+    return send(token, "POST", collection + "/search", SEARCH).status();
+  }
+
+  private int write(String token, String collection, String id) {
+    return send(token, "POST", collection + "/vectors", RECORD.formatted(id)).status();
+  }
+
+  private static String sign(ECKey key, String issuer, String subject, Map<String, ?> more)
+      throws JOSEException {
+    var claims =
+        new JWTClaimsSet.Builder()
+            .issuer(issuer)
+            .subject(subject)
+            .audience("vecraft")
+            .expirationTime(Date.from(Instant.now().plus(Duration.ofHours(2))));
+    more.forEach(claims::claim);
+    var header = new JWSHeader.Builder(JWSAlgorithm.ES256).keyID(key.getKeyID()).build();
+    var token = new SignedJWT(header, claims.build());
+    token.sign(new ECDSASigner(key));
+    return token.serialize();
+  }
+
+  private String person(String subject, String... groups) throws JOSEException {
+    return sign(providerKey, "provider", subject, Map.of("groups", List.of(groups)));
+  }
+
+  @Test
+  void rightsComeFromGroupsAndTheSubjectAndEndAtTheIssuersLimit() throws Exception {
+    assertThat(search(person("ana"), DOCS)).isEqualTo(403);
+    String claiming = sign(providerKey, "provider", "ana", Map.of("grants", List.of("write")));
+    assertThat(search(claiming, DOCS)).as("the issuer has no grants_claim").isEqualTo(403);
+    String ana = person("ana", "staff", "unknown");
+    assertThat(search(ana, DOCS)).isEqualTo(200);
+    assertThat(write(ana, DOCS, "a")).isEqualTo(403);
+
+    administer("/v1/identities/sso:ana", "{'kind':'subject','grants':['write:docs']}");
+    assertThat(write(ana, DOCS, "a")).isEqualTo(200);
+    assertThat(send(admin, "GET", DOCS + "/vectors/a/history", "").text()).contains("sso:ana");
+    administer("/v1/identities/sso:ana", "{'kind':'subject','disabled':true}");
+    assertThat(search(ana, DOCS)).isEqualTo(401);
+
+    String owner = person("bob", "owners");
+    assertThat(write(owner, DOCS, "b")).isEqualTo(200);
+    assertThat(send(owner, "DELETE", DOCS, "").status()).isEqualTo(403);
+    trust("read");
+    await(owner, 403);
+    trust("write");
+    await(owner, 200);
+  }
+
+  @Test
+  void anOpenTailEndsWhenTheKeyOfItsTokenIsRemoved() throws Exception {
+    String token = person("tom", "staff");
+    var tail =
+        new FutureTask<>(
+            () -> send(token, "GET", "/v1/journal/tail?collection=docs&from=0", "").text());
+    Thread.ofVirtual().start(tail);
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(2))
+        .until(() -> metrics().contains("vecraft_gateway_subscriptions 1.0"));
+    providerKey = key("after-the-tail");
+    assertThat(search(person("tom", "staff"), DOCS)).isEqualTo(200);
+    assertThat(write(admin, DOCS, "late")).isEqualTo(200);
+    assertThat(tail.get(2, TimeUnit.MINUTES))
+        .contains("unauthenticated")
+        .doesNotContain("\"late\"");
+  }
+
+  private String metrics() {
+    return send(admin, "GET", "/metrics", "").text();
+  }
+
+  private void await(String token, int statusOfAWrite) {
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(2))
+        .until(() -> write(token, DOCS, "b") == statusOfAWrite);
+  }
+
+  @Test
+  void anApplicationsTokenHasItsClaimedGrantsInItsTenantOnly() throws Exception {
+    String first = customer("t1", "admin");
+    assertThat(write(first, SHOP, "of-t1")).isEqualTo(200);
+    assertThat(search(first, DOCS)).isEqualTo(403);
+    assertThat(send(first, "GET", "/v1/keys", "").status()).isEqualTo(403);
+
+    String second = customer("t2", "search:shop");
+    assertThat(write(second, SHOP, "of-t2")).isEqualTo(403);
+    assertThat(json(send(second, "POST", SHOP + "/search", SEARCH)).get("results")).isEmpty();
+    assertThat(send(first, "POST", SHOP + "/search", SEARCH).text()).contains("of-t1");
+    String bearer = "Authorization: Bearer " + second;
+    assertThat(http.send("POST", SHOP + "/search", SEARCH, bearer, "X-Tenant: t1").status())
+        .isEqualTo(403);
+
+    String asProvider = sign(applicationKey, "provider", "x", Map.of("groups", List.of("staff")));
+    assertThat(search(asProvider, DOCS)).as("the key of another issuer").isEqualTo(401);
+  }
+
+  private String customer(String tenant, String grant) throws JOSEException {
+    Map<String, ?> claims = Map.of("customer", tenant, "grants", List.of(grant));
+    return sign(applicationKey, "application", "user", claims);
+  }
+
+  @Test
+  void theFirstCallWithANewKeyOfTheProviderSucceedsAlsoOverGrpc() throws Exception {
+    String earlier = person("eve", "staff");
+    assertThat(search(earlier, DOCS)).isEqualTo(200);
+    providerKey = key("second");
+    assertThat(search(person("eve", "staff"), DOCS)).isEqualTo(200);
+    assertThat(search(earlier, DOCS)).isEqualTo(401);
+    assertThat(metrics()).containsPattern("vecraft_gateway_issuer_stale\\{issuer=\"sso\",?} 0");
+
+    providerKey = key("third");
+    ManagedChannel channel =
+        ManagedChannelBuilder.forAddress("127.0.0.1", server.port()).usePlaintext().build();
+    try {
+      describe(channel, person("eve", "staff"));
+      assertThatThrownBy(() -> describe(channel, person("eve")))
+          .hasMessageStartingWith("PERMISSION_DENIED");
+      assertThatThrownBy(() -> describe(channel, earlier))
+          .hasMessageStartingWith("UNAUTHENTICATED");
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  private static void describe(ManagedChannel channel, String token) {
+    var headers = new Metadata();
+    headers.put(
+        Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token);
+    CollectionServiceGrpc.newBlockingStub(channel)
+        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+        .getCollection(GetCollectionRequest.newBuilder().setName("docs").build());
+  }
+}
