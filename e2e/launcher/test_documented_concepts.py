@@ -88,6 +88,20 @@ def test_aliases_and_expiry(program: Program, shared_server: Server) -> None:
         shared_server.call("DELETE", f"/v1/collections/{name}")
 
 
+def test_tenants(program: Program, shared_server: Server) -> None:
+    needs("curl 7.82 or newer", "curl", "--json", "{}", "--version")
+    reader = Reader(program)
+    reader.placeholders["localhost:8750"] = shared_server.endpoint.removeprefix("http://")
+    reader.variables["VECRAFT_ENDPOINT"] = shared_server.endpoint
+
+    printed = follow("tenants.md", reader)
+    assert re.search(r"^acme +1\nglobex +1", printed["Tenants"], re.MULTILINE)
+    assert "Deleted 1 record of tenant globex" in printed["List, count, export and delete"]
+    assert list(matching(shared_server, "/v1/collections/globex")) == ["1"]
+    for name in ("tickets", "globex"):
+        shared_server.call("DELETE", f"/v1/collections/{name}")
+
+
 def test_filters(shared_server: Server) -> None:
     text = text_of("filters.md")
     # In the order of the table of names.

@@ -735,6 +735,9 @@ spec:
                       rule: "has(self.storageClass) == has(oldSelf.storageClass) &&\
                         \ (!has(self.storageClass) || self.storageClass == oldSelf.storageClass)"
                 type: "object"
+              tenancy:
+                description: "Keeps records apart by tenant; cannot be changed."
+                type: "boolean"
               textFields:
                 additionalProperties:
                   properties:
@@ -874,6 +877,9 @@ spec:
             - fieldPath: ".shards"
               message: "the number of shards cannot be changed"
               rule: "self.shards == oldSelf.shards"
+            - message: "tenancy cannot be changed"
+              rule: "(has(self.tenancy) && self.tenancy) == (has(oldSelf.tenancy)\
+                \ && oldSelf.tenancy)"
             - message: "embedding cannot be added, changed or removed: create another\
                 \ collection and write the records to it"
               rule: "has(self.embedding) == has(oldSelf.embedding) && (!has(self.embedding)\

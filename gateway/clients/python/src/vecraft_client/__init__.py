@@ -8,7 +8,7 @@
 from typing import TYPE_CHECKING, Any
 
 from ._many import SearchManyResponse
-from ._sync import Session, VecraftClient
+from ._sync import Session, Tenant, VecraftClient
 from ._upload import RejectedRow, UploadResult, upload
 from .access import AccessChange, AccessToken, Identity, Role
 from .audit import AuditEvent
@@ -56,12 +56,12 @@ from .pages import Analysis, Facet, FacetValue, Passage, Token
 from .retries import RetryPolicy
 
 if TYPE_CHECKING:
-    from ._async import AsyncSession, AsyncVecraftClient
+    from ._async import AsyncSession, AsyncTenant, AsyncVecraftClient
 else:
 
     def __getattr__(name: str) -> Any:
         # Programs without tasks are spared the time of importing asyncio.
-        if name not in ("AsyncSession", "AsyncVecraftClient"):
+        if name not in ("AsyncSession", "AsyncTenant", "AsyncVecraftClient"):
             raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
         from . import _async
 
@@ -78,6 +78,7 @@ __all__ = [
     "Analysis",
     "ApiKey",
     "AsyncSession",
+    "AsyncTenant",
     "AsyncVecraftClient",
     "AuditEvent",
     "AuthenticationError",
@@ -117,6 +118,7 @@ __all__ = [
     "Session",
     "Snapshot",
     "SnapshotExpiredError",
+    "Tenant",
     "Token",
     "TransactionResult",
     "UnavailableError",

@@ -8,6 +8,7 @@ import os
 from collections.abc import AsyncIterator, Iterable, Mapping, Sequence
 from types import TracebackType
 from typing import Any, TypeVar, overload
+from uuid import UUID
 
 from . import _batches, _call, _calls, _trees, _values, _writes, audit, caller, models
 from ._async_access import AsyncAccessOperations
@@ -46,6 +47,8 @@ class AsyncOperations(AsyncAccessOperations):
 
     #: Whether vectors are sent as bytes. A transport of the caller may read them, and gets numbers.
     _packs_vectors = True
+    #: Whose records the calls are about.
+    _tenant: str | None = None
 
     # --- search ---
 
@@ -545,6 +548,21 @@ class AsyncOperations(AsyncAccessOperations):
         place = {"collection": collection, "tenant": tenant, "principal": principal}
         return await self._run(caller.check_access({"operation": operation, **place}))
 
+    async def list_tenants(self, collection: str) -> dict[str, int]:
+        """The tenants of a collection that have records, each with their number."""
+        tenants, cursor = await self._run(_calls.list_tenants(collection, None))
+        while cursor:
+            page, cursor = await self._run(_calls.list_tenants(collection, cursor))
+            tenants |= page
+        return tenants
+
+    async def delete_tenant(
+        self, collection: str, tenant: str | int | UUID, *, request_id: str | None = None
+    ) -> models.DeleteResult:
+        """Deletes all records of a tenant."""
+        name = _values.tenant_name(tenant)
+        return await self._run(_calls.delete_tenant(collection, name, request_id))
+
     async def compact_collection(self, name: str) -> None:
         """Starts to remove versions that are older than the time-travel window, which the server
         also does by itself when there are many."""
@@ -684,6 +702,10 @@ class AsyncVecraftClient(AsyncOperations):
         ``token`` continues another session, for example of another process.
         """
         return AsyncSession(self, token)
+
+    def tenant(self, name: str | int | UUID) -> AsyncTenant:
+        """The same calls for the records of one tenant, in collections with ``tenancy``."""
+        return AsyncTenant(self, name)
 
     async def close(self) -> None:
         """Closes the connections."""
@@ -844,5 +866,28 @@ class AsyncSession(AsyncOperations):
         """What continues this session elsewhere; None before its first call."""
         return self._tokens.token
 
+    def tenant(self, name: str | int | UUID) -> AsyncTenant:
+        """The same calls for the records of one tenant, in collections with ``tenancy``."""
+        return AsyncTenant(self, name)
+
     async def _run(self, call: Call[T]) -> T:
         return await self._client._send(call, self._tokens, ConsistencyLevel.READ_YOUR_WRITES)
+
+
+class AsyncTenant(AsyncOperations):
+    """The calls of a client or a session for the records of one tenant.
+
+    It shares their connections, so it is cheap to make one for each request of an application.
+    """
+
+    def __init__(self, parent: AsyncOperations, name: str | int | UUID) -> None:
+        self._parent = parent
+        self._packs_vectors = parent._packs_vectors
+        self._tenant: str = _values.tenant_name(name)
+
+    def __repr__(self) -> str:
+        return f"{self._parent!r}.tenant({self._tenant!r})"
+
+    async def _run(self, call: Call[T]) -> T:
+        headers = call.headers | {"X-Tenant": self._tenant}
+        return await self._parent._run(dataclasses.replace(call, headers=headers))

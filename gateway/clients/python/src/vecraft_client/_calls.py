@@ -455,6 +455,35 @@ def list_aliases() -> Call[dict[str, str]]:
     )
 
 
+def list_tenants(
+    collection: str, cursor: str | None, level: ConsistencyLevel | None = None
+) -> Call[tuple[dict[str, int], str | None]]:
+    return Call(
+        "GET",
+        f"{_collection(collection)}/tenants",
+        lambda a: (
+            {one["name"]: int(one["records"]) for one in a.body["tenants"]},
+            a.body.get("cursor"),
+        ),
+        query={"limit": "1000"} | ({"cursor": cursor} if cursor else {}),
+        level=level,
+        is_read=True,
+        sees_writes=True,
+    )
+
+
+def delete_tenant(
+    collection: str, tenant: str, request_id: str | None
+) -> Call[models.DeleteResult]:
+    return Call(
+        "DELETE",
+        f"{_collection(collection)}/tenants/{quote(tenant, safe='')}",
+        lambda a: models.DeleteResult.from_json(a.body, a.token),
+        request_id=request_id,
+        writes=True,
+    )
+
+
 def compact_collection(name: str) -> Call[None]:
     return Call("POST", _collection(name) + "/compact", lambda a: None, writes=True)
 

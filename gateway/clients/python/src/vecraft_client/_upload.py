@@ -115,7 +115,8 @@ def upload(
     saved = None
     if checkpoint:
         identity = client.get_collection(collection).raw.get("id", collection)
-        saved = Checkpoint(Path(checkpoint), str(identity))
+        tenant = f"/{client._tenant}" if client._tenant else ""
+        saved = Checkpoint(Path(checkpoint), f"{identity}{tenant}")
     return _Upload(client, collection, skip_bad_rows, start, saved).run(
         islice(rows, start, None), concurrency, Progress(total, start, progress)
     )

@@ -406,6 +406,19 @@ def request_id_of(value: Any) -> str:
     return text
 
 
+def tenant_name(value: Any) -> str:
+    """The name of a tenant, which is sent as a header or in a path. Numbers and UUIDs are text."""
+    is_number = hasattr(value, "__index__") and not isinstance(value, bool)
+    text = str(value) if is_number or isinstance(value, UUID) else value
+    if not isinstance(text, str) or not _REQUEST_ID.fullmatch(text) or text in (".", ".."):
+        raise refused(
+            f"{shown(value)} is not a tenant: use 1 to 128 of A-Z a-z 0-9 . _ : -,"
+            " and neither . nor ..",
+            "tenant",
+        )
+    return text
+
+
 def header(value: Any, field: str) -> str:
     """A text that is sent as a header, without the line end that it may have from a file."""
     text = value.strip() if isinstance(value, str) else ""

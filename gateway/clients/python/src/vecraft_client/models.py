@@ -521,6 +521,11 @@ class Collection:
     raw: Json
 
     @property
+    def tenancy(self) -> bool:
+        """Whether each record belongs to a tenant."""
+        return bool(self.raw.get("tenancy"))
+
+    @property
     def aliases(self) -> list[str]:
         """Its further names."""
         return list(self.raw.get("aliases", ()))

@@ -161,7 +161,9 @@ class CollectionOptions(CollectionChanges, total=False):
     """The settings of a new collection, besides dimension, metric, schema and embedding."""
 
     shards: Annotated[int | None, whole]
-    """Parts among which records are spread by id."""
+    """Parts among which records are spread by id, or by tenant."""
+    tenancy: Annotated[bool, _flag]
+    """Whether each record belongs to a tenant, which ``tenant()`` names."""
 
 
 @cache

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import copy
 import os
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, overload
+from uuid import UUID
 
 from vecraft_client import (
     Analysis,
@@ -18,6 +20,7 @@ from vecraft_client import (
     upload,
 )
 from vecraft_client._queries import is_several, is_texts
+from vecraft_client._sync import Operations
 from vecraft_client._values import refused
 from vecraft_client.options import CollectionChanges, QueryOptions, SearchOptions, Unpack, lists
 
@@ -28,13 +31,15 @@ class Collection:
     """One collection of a database. Safe for use by many threads."""
 
     def __init__(self, client: VecraftClient, info: models.Collection) -> None:
-        self._client = client
+        self._database = client
+        self._client: Operations = client
         self.name = info.name
         self.dimension = info.dimension
         self.metric = info.metric
 
     def __repr__(self) -> str:
-        return f"Collection({self.name!r}, dimension={self.dimension}, metric={self.metric!r})"
+        whole = f"Collection({self.name!r}, dimension={self.dimension}, metric={self.metric!r})"
+        return f"{whole}.tenant({self._client._tenant!r})" if self._client._tenant else whole
 
     def info(self) -> models.Collection:
         """The definition, and how many records there are now."""
@@ -46,6 +51,22 @@ class Collection:
     ) -> models.Collection:
         """Adds fields to the schema, text fields or named vectors, or changes settings."""
         return self._client.alter_collection(self.name, schema=schema, **options)
+
+    # --- tenants ---
+
+    def tenant(self, name: str | int | UUID) -> Collection:
+        """The records of one tenant, in a collection with ``tenancy``."""
+        own = copy.copy(self)
+        own._client = self._database.tenant(name)
+        return own
+
+    def tenants(self) -> dict[str, int]:
+        """The tenants that have records, each with their number."""
+        return self._client.list_tenants(self.name)
+
+    def delete_tenant(self, name: str | int | UUID) -> models.DeleteResult:
+        """Deletes all records of a tenant."""
+        return self._client.delete_tenant(self.name, name)
 
     # --- writes ---
 

@@ -12,10 +12,12 @@ from types import TracebackType
 
 from vecraft_client import (
     AuthenticationError,
+    ConsistencyLevel,
     NotFoundError,
     PermissionDeniedError,
     VecraftClient,
     VecraftError,
+    _calls,
 )
 from vecraft_client._embedding import Embedding, model_name, settings_of
 from vecraft_client.errors import InvalidValueError
@@ -99,7 +101,11 @@ def _await_writes(client: VecraftClient) -> None:
     with contextlib.suppress(AuthenticationError, PermissionDeniedError):
         for collection in client.list_collections():
             try:
-                client.count(collection.name, consistency_level="strong")
+                if collection.tenancy:
+                    # The list reads every shard, and a count only that of its tenant.
+                    client._run(_calls.list_tenants(collection.name, None, ConsistencyLevel.STRONG))
+                else:
+                    client.count(collection.name, consistency_level="strong")
             except VecraftError as error:
                 # Neither answers from an earlier state, and the other collections stay usable.
                 if error.code not in ("collection_not_found", "data_damaged"):
@@ -143,7 +149,7 @@ class Database:
                 ``"Xenova/all-MiniLM-L6-v2"`` or its folder, ``"hashing"``, which needs no model, or
                 the settings of a provider. For a folder's database the model is downloaded now.
             options: the other keywords of ``VecraftClient.create_collection``, such as
-                ``text_fields``, ``vectors``, ``ttl`` and ``shards``.
+                ``text_fields``, ``vectors``, ``ttl``, ``tenancy`` and ``shards``.
         """
         provider = settings_of(embedding)
         if self._folder and isinstance(provider, Mapping) and provider.get("provider") == "onnx":

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param vectors further vectors of a record, by name
  * @param ttl the expiry of records; absent: none
  * @param audit what the audit log records; absent: {@code access}
+ * @param tenancy whether each record belongs to a tenant; cannot be changed
  */
 @ValidationRule(
     value = "self.cluster == oldSelf.cluster",
@@ -64,6 +65,9 @@ import org.jspecify.annotations.Nullable;
     value = "self.shards == oldSelf.shards",
     message = "the number of shards cannot be changed",
     fieldPath = ".shards")
+@ValidationRule(
+    value = "(has(self.tenancy) && self.tenancy) == (has(oldSelf.tenancy) && oldSelf.tenancy)",
+    message = "tenancy cannot be changed")
 @ValidationRule(
     value =
         "has(self.embedding) == has(oldSelf.embedding) && (!has(self.embedding) ||"
@@ -128,7 +132,9 @@ public record CollectionSpec(
     @JsonPropertyDescription(
             "What the audit log records: reads is each read, results also what it returned. The"
                 + " level of the cluster holds if it is higher.")
-        @Nullable AuditLevel audit) {
+        @Nullable AuditLevel audit,
+    @JsonPropertyDescription("Keeps records apart by tenant; cannot be changed.")
+        @Nullable Boolean tenancy) {
   private static final long WINDOW_S = 3_600;
 
   public CollectionSpec(
@@ -146,7 +152,8 @@ public record CollectionSpec(
       @Nullable Map<String, TextFieldSpec> textFields,
       @Nullable Map<String, NamedVectorSpec> vectors,
       @Nullable ExpirySpec ttl,
-      @Nullable AuditLevel audit) {
+      @Nullable AuditLevel audit,
+      @Nullable Boolean tenancy) {
     this.cluster = cluster;
     this.name = name;
     this.vector = vector;
@@ -163,6 +170,7 @@ public record CollectionSpec(
     this.vectors = vectors == null ? Map.of() : Map.copyOf(vectors);
     this.ttl = ttl;
     this.audit = audit;
+    this.tenancy = tenancy;
   }
 
   /** A collection without text fields, named vectors and expiry. */
@@ -190,6 +198,7 @@ public record CollectionSpec(
         index,
         timeTravelWindowSeconds,
         deletionPolicy,
+        null,
         null,
         null,
         null,

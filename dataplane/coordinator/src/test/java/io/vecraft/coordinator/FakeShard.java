@@ -10,6 +10,7 @@ import io.vecraft.proto.storage.TaskResult;
 import io.vecraft.proto.storage.TaskResults;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.OperationOutcome;
+import io.vecraft.storage.read.RecordReader;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.SearchHits;
 import io.vecraft.storage.read.SearchSpec;
@@ -258,6 +259,11 @@ public final class FakeShard implements ShardReader {
     return TaskResults.newBuilder()
         .addAllResults(Collections.nCopies(tasks.getTasksCount(), TaskResult.getDefaultInstance()))
         .build();
+  }
+
+  @Override
+  public RecordReader ofTenant(String tenant) {
+    throw new UnsupportedOperationException("tenants are tested with real shards");
   }
 
   @Override

@@ -1,7 +1,6 @@
 package io.vecraft.coordinator.query;
 
 import io.vecraft.common.Deadline;
-import io.vecraft.journal.catalog.ShardHash;
 import io.vecraft.proto.storage.FetchTask;
 import io.vecraft.proto.storage.ShardTask;
 import io.vecraft.proto.storage.ShardTasks;
@@ -49,7 +48,7 @@ final class Rounds {
 
   /** Whether the shard of a record is read. */
   boolean reaches(String id) {
-    return shards.readable().contains(ShardHash.shardOf(id, shards.total()));
+    return shards.readable().contains(shards.shardOf(id));
   }
 
   /** Asks every shard. */
@@ -75,7 +74,7 @@ final class Rounds {
     }
     var tasks = new TreeMap<Integer, ShardTask>();
     ids.stream()
-        .collect(Collectors.groupingBy(id -> ShardHash.shardOf(id, shards.total())))
+        .collect(Collectors.groupingBy(shards::shardOf))
         .forEach((shard, own) -> tasks.put(shard, task.apply(own).build()));
     pending.add(new Request(tasks, then));
   }

@@ -7,8 +7,11 @@ import java.util.Map;
 
 /** The shards of a collection as one query reads them: all at one stamp. */
 public interface Shards {
-  /** How many the collection has. */
+  /** How many the read concerns: all of the collection, or the one of a tenant. */
   int total();
+
+  /** The number of the one that has a record. */
+  int shardOf(String id);
 
   /** The numbers of those that are read; fewer than all only for a partial answer. */
   List<Integer> readable();

@@ -52,7 +52,7 @@ final class CollectionDescriber {
           planner.plan(
               collection.getDefinition().getName(),
               ReadOptions.of(ConsistencyLevel.EVENTUAL, deadline),
-              ReadPlanner.ShardChoice.ALL);
+              ReadPlanner.ShardChoice.EVERY_TENANT);
     } catch (VecraftException e) {
       // A collection whose replicas have failed, or that was dropped meanwhile, is still described.
       if (e.code() == ErrorCode.NOT_READY || e.code() == ErrorCode.DEADLINE_EXCEEDED) {

@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
  * @param stalenessMs upper bound: every write acknowledged longer than this before the read is in
  *     the answer
  * @param maxAllowedStalenessMs the bound asked for, 0 when there was none
- * @param indexVersion operations applied up to {@code asOf} to the shards that the read concerns
+ * @param indexVersion operations applied up to {@code asOf} to the shards that the read concerns; 0
+ *     for a tenant, because they include those of its neighbours
  * @param cacheHit the answer came from the result cache
  * @param syncPerformed the journal was asked before reading
  * @param shardsAnswered shards whose part is in the answer
@@ -47,7 +48,7 @@ public record ConsistencyInfo(
         Math.max(plan.asOf(), options.sessionStamp()),
         TimeUnit.NANOSECONDS.toMillis(plan.stalenessNanos()),
         bounded ? options.maxStalenessMs() : 0,
-        indexVersion,
+        plan.tenant().isPresent() ? 0 : indexVersion,
         cacheHit,
         plan.synced(),
         answered,

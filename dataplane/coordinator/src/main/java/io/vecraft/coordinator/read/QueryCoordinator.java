@@ -97,9 +97,9 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
               request.ids().forEach(id -> shards.add(ShardHash.shardOf(id, total)));
               return shards::contains;
             });
-    int total = plan.collection().getPlacementsCount();
+
     Map<Integer, List<String>> idsByShard =
-        request.ids().stream().collect(Collectors.groupingBy(id -> ShardHash.shardOf(id, total)));
+        request.ids().stream().collect(Collectors.groupingBy(plan::shardOf));
     RoleFilter role = RoleFilter.of(plan, request.options());
     record Part(List<String> asked, List<RecordView> found) {}
     ShardFanOut.Parts<Part> parts =
@@ -160,7 +160,7 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
   @Override
   public ChecksumAnswer checksums(ChecksumRequestSpec request) {
     ReadOptions options = request.options().withAllShards();
-    ReadPlan plan = planner.plan(request.collection(), options, ShardChoice.ALL);
+    ReadPlan plan = planner.plan(request.collection(), options, ShardChoice.EVERY_TENANT);
     List<ChecksumAnswer.Shard> shards = checksums.of(plan, options);
     long indexVersion = reads.indexVersion(plan, options.deadline());
     return new ChecksumAnswer(
@@ -232,6 +232,11 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
   @Override
   public ScrollAnswer scroll(ScrollRequestSpec request) {
     return scrolls.scroll(request);
+  }
+
+  @Override
+  public TenantsAnswer tenants(TenantsSpec request) {
+    return TenantListing.page(planner, reads, request);
   }
 
   @Override

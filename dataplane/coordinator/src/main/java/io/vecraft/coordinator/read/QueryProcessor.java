@@ -50,6 +50,9 @@ public interface QueryProcessor {
   /** Fails with {@code record_not_found} when the record never existed inside the window. */
   HistoryAnswer history(HistoryRequestSpec request);
 
+  /** Fails with {@code invalid_argument} for a collection without tenancy. */
+  TenantsAnswer tenants(TenantsSpec request);
+
   /** On a single node it waits, as reads do, for what was acknowledged before the start. */
   CollectionDescription describe(String collection, Deadline deadline);
 

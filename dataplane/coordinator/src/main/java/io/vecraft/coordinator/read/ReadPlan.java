@@ -4,6 +4,8 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.CheckedFilter;
 import io.vecraft.coordinator.Warning;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.journal.api.Tenants;
+import io.vecraft.journal.catalog.ShardHash;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
@@ -17,6 +19,7 @@ import java.util.stream.Stream;
  * What a read is to do: every target is read as of one stamp.
  *
  * @param collection the collection as the catalog has it
+ * @param tenant whose records are read; its shard is then the only one
  * @param targets the shards to read, each with a replica whose frontier has reached the stamp
  * @param shardsTotal shards that the read concerns; more than the targets only where a partial
  *     answer is allowed
@@ -27,6 +30,7 @@ import java.util.stream.Stream;
  */
 record ReadPlan(
     CollectionState collection,
+    Optional<String> tenant,
     List<Target> targets,
     int shardsTotal,
     long asOf,
@@ -44,11 +48,17 @@ record ReadPlan(
     return RoleFilter.of(this, options).and(CheckedFilter.of(filter, collection));
   }
 
+  /** The shard of a record, by the id that clients use. */
+  int shardOf(String id) {
+    return ShardHash.shardOf(collection, Tenants.storedId(tenant, id));
+  }
+
   /** The same plan for those of its shards whose numbers pass. */
   ReadPlan only(IntPredicate shards) {
     List<Target> some =
         targets.stream().filter(target -> shards.test(target.id().shard())).toList();
-    return new ReadPlan(collection, some, shardsTotal, asOf, stalenessNanos, synced, warnings);
+    return new ReadPlan(
+        collection, tenant, some, shardsTotal, asOf, stalenessNanos, synced, warnings);
   }
 
   /**

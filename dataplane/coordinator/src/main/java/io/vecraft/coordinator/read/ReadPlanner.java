@@ -7,7 +7,9 @@ import io.vecraft.coordinator.Barriers;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.read.ReadPlan.Target;
+import io.vecraft.journal.api.Tenants;
 import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.journal.catalog.ShardHash;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.ShardPlacement;
@@ -55,7 +57,11 @@ final class ReadPlanner {
 
   /** Which shards a read concerns. */
   interface ShardChoice {
+    /** All that have records of the read's tenant, or all of a collection without tenancy. */
     ShardChoice ALL = collection -> shard -> true;
+
+    /** As {@link #ALL}, for a read that shows no record and so needs no tenant. */
+    ShardChoice EVERY_TENANT = collection -> shard -> true;
 
     Predicate<Integer> of(CollectionState collection);
   }
@@ -69,12 +75,15 @@ final class ReadPlanner {
     long synced = barrierStamp.get();
     Catalog catalog = cluster.catalogs().current();
     Optional<CollectionState> found = catalog.resolve(name);
-    if (found.isEmpty() || !options.aliases().accepts(name, found.get())) {
+    if (found.isEmpty()
+        || !options.aliases().accepts(name, found.get())
+        || !Tenants.fits(options.tenant(), found.get().getDefinition())
+            && needsFit(options, wanted)) {
       return Optional.empty();
     }
     CollectionState collection = found.get();
     requireExisted(collection, options);
-    List<ShardId> shards = shards(collection, wanted);
+    List<ShardId> shards = shards(collection, narrowed(wanted, options));
     List<Target> targets = new ArrayList<>(shards.size());
     long floor = floor(collection, options);
     long enough = floor;
@@ -107,7 +116,28 @@ final class ReadPlanner {
     }
     return Optional.of(
         new ReadPlan(
-            collection, targets, shards.size(), asOf, staleness(asOf, age), false, warnings));
+            collection,
+            options.tenant(),
+            targets,
+            shards.size(),
+            asOf,
+            staleness(asOf, age),
+            false,
+            warnings));
+  }
+
+  private static boolean needsFit(ReadOptions options, ShardChoice wanted) {
+    return wanted != ShardChoice.EVERY_TENANT || options.tenant().isPresent();
+  }
+
+  /** A tenant's records are all in one shard. */
+  private static ShardChoice narrowed(ShardChoice wanted, ReadOptions options) {
+    if (options.tenant().isEmpty()) {
+      return wanted;
+    }
+    return collection ->
+        Predicate.isEqual(
+            ShardHash.shardOf(options.tenant().get(), collection.getPlacementsCount()));
   }
 
   /** The plan of a read of all shards, also a strong one, if it needs no waiting. */
@@ -134,7 +164,15 @@ final class ReadPlanner {
     }
     return atOnce(name, options.at(stamp), ShardChoice.ALL, now)
         .map(p ->
-            new ReadPlan(p.collection(), p.targets(), p.shardsTotal(), stamp, 0, true, List.of()));
+            new ReadPlan(
+                p.collection(),
+                p.tenant(),
+                p.targets(),
+                p.shardsTotal(),
+                stamp,
+                0,
+                true,
+                List.of()));
   }
 
   /** The smallest frontier of the targets. */
@@ -171,7 +209,7 @@ final class ReadPlanner {
   private ReadPlan afterBarrier(
       String name, ReadOptions options, ShardChoice wanted, long startedNanos) {
     try {
-      return synced(name, options, wanted, startedNanos);
+      return synced(name, options, narrowed(wanted, options), startedNanos);
     } catch (VecraftException e) {
       if (e.code() == ErrorCode.DEADLINE_EXCEEDED
           && cluster.catalogs().current().resolve(name).filter(this::isReplaying).isPresent()) {
@@ -221,7 +259,14 @@ final class ReadPlanner {
             ? 0
             : cluster.clock().samples().ageNanos(asOf, started);
     return new ReadPlan(
-        collection, targets, shards.size(), asOf, staleness(asOf, age), true, warnings);
+        collection,
+        options.tenant(),
+        targets,
+        shards.size(),
+        asOf,
+        staleness(asOf, age),
+        true,
+        warnings);
   }
 
   private record Routed(CollectionState collection, Barriers.Barrier barrier) {}
@@ -245,6 +290,9 @@ final class ReadPlanner {
       Catalog catalog = cluster.catalogAt(barrier);
       barrierStamp.accumulateAndGet(barrier.stamp(), Math::max);
       CollectionState collection = options.aliases().check(name, catalog.requireResolved(name));
+      if (needsFit(options, wanted)) {
+        Tenants.requireFit(options.tenant(), name, collection.getDefinition());
+      }
       partitions = partitions(collection, wanted);
       if (barrier.closed().containsAll(partitions)) {
         return new Routed(collection, barrier);

@@ -3,6 +3,7 @@ package io.vecraft.coordinator.read;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.Replicas;
+import io.vecraft.storage.read.RecordReader;
 import io.vecraft.storage.read.ShardReader;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,7 +59,8 @@ final class ReplicaChecksums {
       options.deadline().check("comparing replicas");
       try {
         reader.awaitFrontier(plan.asOf(), options.deadline());
-        long checksum = reader.within(options.deadline()).checksum(plan.asOf());
+        long checksum =
+            RecordReader.of(reader.within(options.deadline()), plan.tenant()).checksum(plan.asOf());
         answers.add(new ChecksumAnswer.Replica(reader.node(), Optional.of(checksum), ""));
         any = true;
       } catch (VecraftException e) {

@@ -77,6 +77,7 @@ final class ResultCache {
   record TreeKey(
       long collectionId,
       long schemaStamp,
+      Optional<String> tenant,
       ByteString tree,
       ByteString roleFilter,
       List<Long> applied) {}
@@ -154,6 +155,7 @@ final class ResultCache {
 
     private final long collectionId;
     private final long schemaStamp;
+    private final Optional<String> tenant;
     private final float[] vector;
 
     /** It is compared as a whole, so that no option can be left out. */
@@ -165,21 +167,29 @@ final class ResultCache {
     /**
      * @param applied operations applied, by shard
      */
-    Key(long collectionId, long schemaStamp, SearchSpec search, long[] applied) {
+    Key(
+        long collectionId,
+        long schemaStamp,
+        Optional<String> tenant,
+        SearchSpec search,
+        long[] applied) {
       this.collectionId = collectionId;
       this.schemaStamp = schemaStamp;
+      this.tenant = tenant;
       this.vector = search.vector();
       this.search = search.with(NO_VECTOR);
       this.applied = applied;
       int h = Arrays.hashCode(vector);
       h = 31 * h + Arrays.hashCode(applied);
       h = 31 * h + this.search.hashCode();
+      h = 31 * h + tenant.hashCode();
       this.hash = 31 * h + Long.hashCode(collectionId);
     }
 
     private Key(Key other, float[] vector) {
       this.collectionId = other.collectionId;
       this.schemaStamp = other.schemaStamp;
+      this.tenant = other.tenant;
       this.vector = vector;
       this.search = other.search;
       this.applied = other.applied;
@@ -207,6 +217,7 @@ final class ResultCache {
           && hash == k.hash
           && collectionId == k.collectionId
           && schemaStamp == k.schemaStamp
+          && tenant.equals(k.tenant)
           && Arrays.equals(applied, k.applied)
           && Arrays.equals(vector, k.vector)
           && search.equals(k.search);

@@ -13,7 +13,7 @@ import io.vecraft.proto.storage.ShardTasks;
 import io.vecraft.proto.storage.SortedIds;
 import io.vecraft.proto.storage.TaskResult;
 import io.vecraft.proto.storage.TaskResults;
-import io.vecraft.storage.read.ShardReader;
+import io.vecraft.storage.read.RecordReader;
 import io.vecraft.storage.read.WireFilters;
 import java.util.List;
 import java.util.Optional;
@@ -71,7 +71,7 @@ final class RoleFilter {
   }
 
   /** Those of the ids whose records the caller may read; all of them without a filter. */
-  List<String> visible(List<String> ids, ShardReader reader, long asOf, Deadline deadline) {
+  List<String> visible(List<String> ids, RecordReader reader, long asOf, Deadline deadline) {
     if (filter.isEmpty() || ids.isEmpty()) {
       return ids;
     }
@@ -81,7 +81,7 @@ final class RoleFilter {
   }
 
   /** Runs a round of a query as if the hidden records did not exist, except for statistics. */
-  TaskResults run(ShardTasks tasks, ShardReader reader, long asOf, Deadline deadline) {
+  TaskResults run(ShardTasks tasks, RecordReader reader, long asOf, Deadline deadline) {
     if (filter.isEmpty()) {
       return reader.run(tasks, asOf, deadline);
     }
@@ -133,6 +133,7 @@ final class RoleFilter {
       // These take no filter, so their results are cut.
       case FETCH, VALUES -> task;
       case TEXT_STATISTICS, SPARSE_STATISTICS, KIND_NOT_SET -> task;
+      case TENANTS -> throw new IllegalArgumentException("no query lists tenants");
     };
   }
 

@@ -25,6 +25,14 @@ record ScrollCursor(
   private static final int HEADER_BYTES = 1 + 4 * Long.BYTES + Integer.BYTES;
   private static final int LONGEST_BYTES = HEADER_BYTES + 4096;
 
+  /** The cursor of one tenant continues no scroll of another. */
+  static long digest(Optional<String> tenant, Optional<Filter> filter) {
+    return digest(filter)
+        ^ tenant
+            .map(t -> Hashing.sha256().hashString(t, StandardCharsets.UTF_8).asLong())
+            .orElse(0L);
+  }
+
   static long digest(Optional<Filter> filter) {
     return filter
         .map(f -> Hashing.sha256().hashString(f.toString(), StandardCharsets.UTF_8).asLong())

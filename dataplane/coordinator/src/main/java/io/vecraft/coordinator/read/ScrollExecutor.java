@@ -67,7 +67,8 @@ final class ScrollExecutor implements AutoCloseable {
 
   /** It covers the filter of the caller's roles, so a scroll ends when they change. */
   private static long digest(ScrollRequestSpec request, ReadPlan plan) {
-    return ScrollCursor.digest(RoleFilter.of(plan, request.options()).and(request.filter()));
+    return ScrollCursor.digest(
+        plan.tenant(), RoleFilter.of(plan, request.options()).and(request.filter()));
   }
 
   /** A scroll through an alias stays with the collection in which it began. */

@@ -194,7 +194,11 @@ final class SearchExecutor {
 
   private static ResultCache.Key key(SearchSpec search, ReadPlan plan, long[] applied) {
     return new ResultCache.Key(
-        plan.collection().getId(), plan.collection().getSchemaStamp(), search, applied);
+        plan.collection().getId(),
+        plan.collection().getSchemaStamp(),
+        plan.tenant(),
+        search,
+        applied);
   }
 
   private static ResultCache.Result merge(

@@ -6,6 +6,7 @@ import io.vecraft.coordinator.ReplicaFailures;
 import io.vecraft.coordinator.Replicas;
 import io.vecraft.coordinator.read.HedgedParts.Result;
 import io.vecraft.coordinator.read.ReadPlan.Target;
+import io.vecraft.storage.read.RecordReader;
 import io.vecraft.storage.read.ShardReader;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -56,10 +57,13 @@ final class ShardFanOut {
 
   /** All parts, or with {@code allow_partial} at least one. */
   <T> Parts<T> run(
-      ReadPlan plan, ReadOptions options, PartKind kind, BiFunction<Target, ShardReader, T> part) {
+      ReadPlan plan, ReadOptions options, PartKind kind, BiFunction<Target, RecordReader, T> part) {
     // The count comes with the answer where the replica is in another process: so after it.
     BiFunction<Target, ShardReader, Answered<T>> answered =
-        (target, r) -> new Answered<>(part.apply(target, r), r.operationsApplied(plan.asOf()));
+        (target, r) ->
+            new Answered<>(
+                part.apply(target, RecordReader.of(r, plan.tenant())),
+                r.operationsApplied(plan.asOf()));
     List<Result<Answered<T>>> results =
         results(plan, plan.targets(), kind, options.deadline(), !options.allowPartial(), answered);
     var parts = new ArrayList<T>(results.size());
@@ -81,6 +85,15 @@ final class ShardFanOut {
 
   /** One part, from the target's replica or another one. */
   <T> T read(
+      ReadPlan plan,
+      Target target,
+      PartKind kind,
+      Deadline deadline,
+      Function<RecordReader, T> part) {
+    return ask(plan, target, kind, deadline, r -> part.apply(RecordReader.of(r, plan.tenant())));
+  }
+
+  private <T> T ask(
       ReadPlan plan,
       Target target,
       PartKind kind,
@@ -165,7 +178,7 @@ final class ShardFanOut {
       sum +=
           known.isPresent()
               ? known.getAsLong()
-              : read(
+              : ask(
                   plan, target, PartKind.VERSION, deadline, r -> r.operationsApplied(plan.asOf()));
     }
     return sum;

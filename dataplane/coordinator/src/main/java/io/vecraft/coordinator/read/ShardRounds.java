@@ -11,7 +11,7 @@ import io.vecraft.proto.storage.ShardTasks;
 import io.vecraft.proto.storage.TaskResult;
 import io.vecraft.proto.storage.TaskResults;
 import io.vecraft.storage.read.AnswerSize;
-import io.vecraft.storage.read.ShardReader;
+import io.vecraft.storage.read.RecordReader;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -65,6 +65,11 @@ final class ShardRounds implements Shards {
   @Override
   public int total() {
     return plan.shardsTotal();
+  }
+
+  @Override
+  public int shardOf(String id) {
+    return plan.shardOf(id);
   }
 
   @Override
@@ -145,7 +150,7 @@ final class ShardRounds implements Shards {
       this.tasks = tasks;
     }
 
-    Reply ask(ReadPlan.Target target, ShardReader reader) {
+    Reply ask(ReadPlan.Target target, RecordReader reader) {
       int shard = target.id().shard();
       try {
         TaskResults results =

@@ -90,7 +90,11 @@ final class ShortReads {
   private boolean allowsWalk(long k, int ef) {
     long candidates = Math.max(k, ef > 0 ? ef : DEFAULT_CANDIDATES);
     for (ReadPlan.Target target : plan.targets()) {
-      comparisons += candidates * COMPARISONS_PER_CANDIDATE + target.reader().unlinkedVectors();
+      // A tenant is scanned, or walked only where that costs less.
+      comparisons +=
+          plan.tenant().isPresent()
+              ? target.reader().rowsOfTenant(plan.tenant().get())
+              : candidates * COMPARISONS_PER_CANDIDATE + target.reader().unlinkedVectors();
     }
     return comparisons <= COMPARISONS_MAX;
   }

@@ -4,6 +4,7 @@ import io.vecraft.common.Deadline;
 import io.vecraft.coordinator.query.Shards;
 import io.vecraft.proto.storage.ShardTasks;
 import io.vecraft.proto.storage.TaskResults;
+import io.vecraft.storage.read.RecordReader;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -41,6 +42,11 @@ final class ShortRounds implements Shards {
   }
 
   @Override
+  public int shardOf(String id) {
+    return plan.shardOf(id);
+  }
+
+  @Override
   public List<Integer> readable() {
     return readable;
   }
@@ -58,8 +64,7 @@ final class ShortRounds implements Shards {
       if (own != null) {
         results.put(
             target.id().shard(),
-            target
-                .reader()
+            RecordReader.of(target.reader(), plan.tenant())
                 .runAtOnce(own, plan.asOf(), deadline, ShortReads.postingsPerShard(plan))
                 .orElseThrow(NotShort::new));
       }

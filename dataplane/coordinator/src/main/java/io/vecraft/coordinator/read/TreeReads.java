@@ -103,6 +103,7 @@ final class TreeReads {
     return new ResultCache.TreeKey(
         plan.collection().getId(),
         plan.collection().getSchemaStamp(),
+        plan.tenant(),
         tree,
         role.bytes(),
         Longs.asList(applied));

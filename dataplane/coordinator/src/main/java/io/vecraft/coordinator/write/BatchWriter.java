@@ -146,7 +146,7 @@ final class BatchWriter {
     positions.forEach(p ->
         shards.add(
             ShardHash.shardOf(
-                request.items().get(p).id(), collection.getDefinition().getShards())));
+                collection, request.context().storedId(request.items().get(p).id()))));
     return shards;
   }
 
@@ -232,6 +232,7 @@ final class BatchWriter {
         .setRequestDigest(request.digest())
         .setPrincipal(context.principal())
         .setTraceId(context.traceId())
+        .setTenant(context.tenant().orElse(""))
         .addAllOperations(group.operations())
         .setMinStamp(floor)
         .build();

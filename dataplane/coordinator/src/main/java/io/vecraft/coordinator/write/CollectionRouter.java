@@ -34,13 +34,13 @@ final class CollectionRouter {
         .catalogs()
         .current()
         .resolve(name)
-        .filter(found -> context.aliases().accepts(name, found))
+        .filter(found -> context.accepts(name, found))
         .orElseGet(() -> newest(context, name));
   }
 
   /** The collection of a name or an alias as it is now. */
   CollectionState newest(WriteContext context, String name) {
-    return context.aliases().check(name, cluster.catalogs().refresh().requireResolved(name));
+    return context.check(name, cluster.catalogs().refresh().requireResolved(name));
   }
 
   /** As {@link #find}, but the default collection is made for its first vector. */
@@ -50,7 +50,8 @@ final class CollectionRouter {
     } catch (VecraftException e) {
       boolean makes =
           e.code() == ErrorCode.COLLECTION_NOT_FOUND
-              && name.equals(QueryCoordinator.DEFAULT_COLLECTION);
+              && name.equals(QueryCoordinator.DEFAULT_COLLECTION)
+              && context.tenant().isEmpty();
       for (int i = 0; makes && i < items.size(); i++) {
         if (items.get(i) instanceof WriteItem.Upsert upsert && upsert.vector().length > 0) {
           return makeDefault(context, upsert.vector().length, items);
@@ -68,10 +69,8 @@ final class CollectionRouter {
             .setDimension(dimension)
             .build();
     // A request that is refused must not leave a collection behind.
-    context
-        .aliases()
-        .check(
-            definition.getName(), CollectionState.newBuilder().setDefinition(definition).build());
+    context.check(
+        definition.getName(), CollectionState.newBuilder().setDefinition(definition).build());
     var validation = new WriteValidation(DefinitionRules.complete(definition), metadataBytesMax);
     for (int i = 0; i < items.size(); i++) {
       var unused = validation.checked(items.get(i), "vectors[" + i + "]");
@@ -129,7 +128,7 @@ final class CollectionRouter {
         .catalogs()
         .refresh()
         .resolve(name)
-        .map(now -> context.aliases().check(name, now))
+        .map(now -> context.check(name, now))
         .filter(now -> !now.equals(used));
   }
 }

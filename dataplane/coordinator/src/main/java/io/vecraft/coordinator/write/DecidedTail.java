@@ -5,6 +5,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.journal.api.OperationEffect;
+import io.vecraft.journal.api.Tenants;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.catalog.ShardHomes;
 import io.vecraft.proto.journal.CollectionState;
@@ -37,6 +38,7 @@ final class DecidedTail implements Lineage.Tail {
   private final ClusterAccess cluster;
   private final JournalLineage lineage;
   private final Optional<CollectionState> collection;
+  private final Optional<String> tenant;
   private final List<Source> sources = new ArrayList<>();
   private final Set<Integer> opened = new TreeSet<>();
   private long after;
@@ -45,10 +47,12 @@ final class DecidedTail implements Lineage.Tail {
       ClusterAccess cluster,
       JournalLineage lineage,
       Optional<CollectionState> collection,
+      Optional<String> tenant,
       long after) {
     this.cluster = cluster;
     this.lineage = lineage;
     this.collection = collection;
+    this.tenant = tenant;
     this.after = after;
     Set<Integer> partitions = new TreeSet<>(cluster.catalogs().refresh().partitions().data());
     collection.ifPresent(c -> {
@@ -134,8 +138,9 @@ final class DecidedTail implements Lineage.Tail {
 
   private Optional<Lineage.DecidedRecord> decided(int partition, Record record) {
     List<Lineage.DecidedOperation> operations =
-        lineage.decided(partition, record).stream()
+        lineage.decided(partition, record, collection).stream()
             .filter(o -> collection.map(c -> c.getId() == o.collectionId()).orElse(true))
+            .filter(this::isOfTenant)
             .toList();
     return operations.isEmpty()
         ? Optional.empty()
@@ -149,12 +154,27 @@ final class DecidedTail implements Lineage.Tail {
                 operations));
   }
 
+  /** A tenant of a collection also learns of changes of the collection itself. */
+  private boolean isOfTenant(Lineage.DecidedOperation operation) {
+    return tenant.isEmpty()
+        || operation.tenant().equals(tenant.get())
+        || collection.isPresent() && operation.id().isEmpty();
+  }
+
   private boolean concerns(Record record) {
     var catalog = cluster.catalogs().current();
     return record.getOperationsList().stream()
         .filter(o -> !JournalLineage.isInternal(o))
+        .filter(this::mayBeOfTenant)
         .mapToLong(o -> JournalLineage.collectionId(catalog, o, record.getStamp()))
         .anyMatch(id -> collection.map(c -> c.getId() == id).orElse(true));
+  }
+
+  /** Spares the replicas the questions about what other tenants wrote. */
+  private boolean mayBeOfTenant(Operation operation) {
+    return tenant.isEmpty()
+        || !OperationEffect.writesRecord(operation)
+        || Tenants.tenantOf(OperationEffect.id(operation)).equals(tenant.get());
   }
 
   /** Waits for the shards of a conditional record, unless there are others to hand on meanwhile. */

@@ -234,7 +234,9 @@ public final class ExpirySweeper implements AutoCloseable {
   private long delete(
       CollectionState collection, ShardId shard, List<RecordView> due, Deadline deadline) {
     int partition = collection.getPlacements(shard.shard()).getPartition();
-    List<Operation> deletes = due.stream().map(r -> Operations.deleteOf(collection, r)).toList();
+    // The records were read with their stored ids, which name their tenants.
+    List<Operation> deletes =
+        due.stream().map(r -> Operations.deleteOf(collection, Optional.empty(), r)).toList();
     Append append =
         Append.newBuilder()
             .setRequestId(requestIds.next())

@@ -10,6 +10,7 @@ import io.vecraft.coordinator.write.Appender.Outcome;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.journal.api.RequestParts;
 import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.journal.catalog.ShardHash;
 import io.vecraft.proto.journal.Append;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.NamedVector;
@@ -17,6 +18,7 @@ import io.vecraft.proto.journal.OpenShard;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.OperationOutcome.Kind;
+import io.vecraft.storage.read.RecordReader;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
@@ -83,10 +85,11 @@ final class FilterWriter {
       WriteContext context, String name, Filter filter, Optional<FilterPatch> patch, Ack ack) {
 
     ByteString digest() {
-      return patch
-          .map(p -> new String(p.metadata(), StandardCharsets.UTF_8))
-          .map(json -> RequestDigest.ofTexts("patch_by_filter", name, filter.toString(), json))
-          .orElseGet(() -> RequestDigest.ofTexts("delete_by_filter", name, filter.toString()));
+      return context.digest(
+          patch
+              .map(p -> new String(p.metadata(), StandardCharsets.UTF_8))
+              .map(json -> RequestDigest.ofTexts("patch_by_filter", name, filter.toString(), json))
+              .orElseGet(() -> RequestDigest.ofTexts("delete_by_filter", name, filter.toString())));
     }
   }
 
@@ -145,8 +148,7 @@ final class FilterWriter {
       long barrier = cluster.barriers().sync(partitions(), context.deadline()).stamp();
       cluster.replicas().awaitCatalog(barrier, context.deadline());
       // The first attempt of a retry may have been for an earlier collection of the name.
-      int shards = asOf < collection.getCreatedStamp() ? 0 : collection.getPlacementsCount();
-      for (int number = 0; number < shards; number++) {
+      for (int number : asOf < collection.getCreatedStamp() ? List.<Integer>of() : shards()) {
         var shard = new ShardId(collection.getId(), number);
         List<List<RecordView>> chunks =
             cluster
@@ -173,9 +175,7 @@ final class FilterWriter {
             "metadata.text");
       }
       List<Operation> samples =
-          ShardIds.numbers(collection).stream()
-              .map(shard -> sample.toBuilder().setShard(shard).build())
-              .toList();
+          shards().stream().map(shard -> sample.toBuilder().setShard(shard).build()).toList();
       // Only here: waiting between chunks would turn a large patch into a partial one.
       new TextBacklogLimit(cluster).await(context, samples);
       capacity.check(context, samples);
@@ -211,16 +211,17 @@ final class FilterWriter {
     private List<List<RecordView>> chunks(
         ShardReader reader, Optional<Filter> filter, long asOf, int count) {
       var matches = new ArrayList<RecordView>();
+      RecordReader records = RecordReader.of(reader, context.tenant());
       try (ShardReader.Pin pin = reader.pin(asOf)) {
         Optional<String> after = Optional.empty();
         while (true) {
           context.deadline().check("reading what matches the filter");
           List<RecordView> page =
-              reader.scroll(filter, after, CHUNK, asOf, Include.NOTHING, context.deadline());
+              records.scroll(filter, after, CHUNK, asOf, Include.NOTHING, context.deadline());
           matches.addAll(page);
           if (page.size() < CHUNK) {
             return request.patch().isPresent()
-                ? PatchedRecords.chunks(reader, collection.getDefinition(), matches, asOf, count)
+                ? PatchedRecords.chunks(records, collection.getDefinition(), matches, asOf, count)
                 : Lists.partition(matches, count);
           }
           after = Optional.of(page.getLast().id());
@@ -234,7 +235,7 @@ final class FilterWriter {
       for (int attempt = 1; ; attempt++) {
         List<Operation> chunk = operationsOf(records);
         if (request.patch().isPresent()) {
-          versions.checkMatches(chunk);
+          versions.checkMatches(context, chunk);
         }
         if (!written.isEmpty()) {
           // A small request can add much data. As a part it does not pass for a retry of its mark.
@@ -255,7 +256,9 @@ final class FilterWriter {
 
     private List<Operation> operationsOf(List<RecordView> records) {
       if (request.patch().isEmpty()) {
-        return records.stream().map(record -> Operations.deleteOf(collection, record)).toList();
+        return records.stream()
+            .map(record -> Operations.deleteOf(collection, context.tenant(), record))
+            .toList();
       }
       FilterPatch patch = request.patch().get();
       List<WriteItem.Patch> patches =
@@ -276,7 +279,7 @@ final class FilterWriter {
               first.toBuilder()
                   .setPatch(
                       first.getPatch().toBuilder()
-                          .setId(item.id())
+                          .setId(context.storedId(item.id()))
                           .setPrecondition(item.condition().toProto()))
                   .build())
           .toList();
@@ -305,6 +308,7 @@ final class FilterWriter {
           .setRequestDigest(digest)
           .setPrincipal(context.principal())
           .setTraceId(context.traceId())
+          .setTenant(context.tenant().orElse(""))
           .setMinStamp(Math.max(context.sessionStamp(), collection.getSchemaStamp()))
           .addAllOperations(chunk)
           .build();
@@ -337,9 +341,17 @@ final class FilterWriter {
       return new FilterAnswer(asOf, changed, all - changed, stamp, session, checked.warnings());
     }
 
+    /** The shards that may have records of the request. */
+    private List<Integer> shards() {
+      return context
+          .tenant()
+          .map(tenant -> List.of(ShardHash.shardOf(tenant, collection.getPlacementsCount())))
+          .orElseGet(() -> ShardIds.numbers(collection));
+    }
+
     private Set<Integer> partitions() {
       var partitions = new TreeSet<Integer>();
-      collection.getPlacementsList().forEach(p -> partitions.add(p.getPartition()));
+      shards().forEach(shard -> partitions.add(collection.getPlacements(shard).getPartition()));
       return partitions;
     }
   }

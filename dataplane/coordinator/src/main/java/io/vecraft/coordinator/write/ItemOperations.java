@@ -73,14 +73,15 @@ final class ItemOperations {
 
   /** The same for a transaction, whose patches {@link TransactionPatchLimit} checks. */
   Operation inTransaction(WriteItem item, String field) {
-    Operation operation = Operations.of(collection, validation.checked(item, field));
+    Operation operation =
+        Operations.of(collection, context.tenant(), validation.checked(item, field));
     if (!(item instanceof WriteItem.Upsert upsert)) {
       return operation;
     }
     if (isLargeByItsText(upsert, operation) && !takesLarge(operation)) {
       // As in the first releases, the text is embedded and not kept.
       var former = new WriteValidation(collection.getDefinition(), MetadataJson.BYTES_MAX);
-      return Operations.of(collection, former.checked(item, field));
+      return Operations.of(collection, context.tenant(), former.checked(item, field));
     }
     return defaultExpiry.isPresent() ? expiring(operation, defaultExpiry.get(), field) : operation;
   }

@@ -4,6 +4,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.journal.api.OperationEffect;
+import io.vecraft.journal.api.Tenants;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.catalog.ShardHash;
@@ -60,7 +61,9 @@ public final class JournalLineage implements Lineage {
     for (; next.isPresent(); next = records.next()) {
       Record record = next.get().getRecord();
       List<DecidedOperation> shown =
-          decided(next.get().getPartition(), record).stream().filter(visible).toList();
+          decided(next.get().getPartition(), record, Optional.empty()).stream()
+              .filter(visible)
+              .toList();
       if (shown.isEmpty()) {
         continue;
       }
@@ -117,18 +120,26 @@ public final class JournalLineage implements Lineage {
   }
 
   @Override
-  public Tail tail(Optional<String> collection, long afterStamp) {
+  public Tail tail(Optional<String> collection, Optional<String> tenant, long afterStamp) {
     Catalog catalog = cluster.catalogs().current();
     Optional<CollectionState> state =
         collection.map(name ->
             catalog
                 .collection(name)
+                .filter(known -> Tenants.fits(tenant, known.getDefinition()))
                 .orElseGet(() -> cluster.catalogs().refresh().requireCollection(name)));
-    return new DecidedTail(cluster, this, state, afterStamp);
+    state
+        .map(CollectionState::getDefinition)
+        .ifPresent(found -> Tenants.requireFit(tenant, found.getName(), found));
+    return new DecidedTail(cluster, this, state, tenant, afterStamp);
   }
 
-  /** The operations of a record that clients know of, with what became of them. */
-  List<DecidedOperation> decided(int partition, Record record) {
+  /**
+   * The operations of a record that clients know of, with what became of them.
+   *
+   * @param followed a collection that may have been dropped since
+   */
+  List<DecidedOperation> decided(int partition, Record record, Optional<CollectionState> followed) {
     Catalog catalog = cluster.catalogs().current();
     List<Operation> operations = withShards(partition, record.getOperationsList(), catalog);
     Map<ShardId, Optional<Map<Integer, Kind>>> outcomes = new HashMap<>();
@@ -156,11 +167,20 @@ public final class JournalLineage implements Lineage {
         appliedBy = cluster.replicas().appliedBy(shard.get(), record.getStamp());
       }
       long collectionId = collectionId(catalog, operation, record.getStamp());
+      // Of a dropped collection only the record says so, and not one of expiry or of a full backup.
+      boolean tenancy =
+          followed
+              .filter(c -> c.getId() == collectionId)
+              .or(() -> catalog.collection(collectionId))
+              .map(c -> c.getDefinition().getTenancy())
+              .orElse(!record.getTenant().isEmpty());
+      String stored = OperationEffect.id(operation);
       decided.add(
           new DecidedOperation(
               collectionId,
               name(catalog, collectionId, operation),
-              OperationEffect.id(operation),
+              tenancy ? Tenants.tenantOf(stored) : "",
+              tenancy ? Tenants.idOf(stored) : stored,
               Operations.kind(operation),
               outcome,
               partition,
@@ -183,9 +203,7 @@ public final class JournalLineage implements Lineage {
           Optional<CollectionState> c = catalog.collection(o.getCollectionId());
           return c.isEmpty() || !OperationEffect.writesRecord(o)
               ? o
-              : o.toBuilder()
-                  .setShard(ShardHash.shardOf(OperationEffect.id(o), c.get().getPlacementsCount()))
-                  .build();
+              : o.toBuilder().setShard(ShardHash.shardOf(c.get(), OperationEffect.id(o))).build();
         })
         .toList();
   }

@@ -50,7 +50,7 @@ public final class JournalWritePath implements WritePath {
       WriteContext context, String collection, List<WriteItem.Upsert> items, Ack ack) {
     requireSome(items.size(), "vectors");
     WriteValidation.checkIds(items, "vectors");
-    var digest = RequestDigest.ofItems("upsert", collection, items);
+    var digest = context.digest(RequestDigest.ofItems("upsert", collection, items));
     List<WriteItem.Upsert> named = named(context, items);
     var request = new BatchWriter.Request(context, collection, named, "vectors", digest, ack);
     return guard.guarded(
@@ -73,7 +73,7 @@ public final class JournalWritePath implements WritePath {
   public WriteAnswer patch(WriteContext context, String collection, WriteItem item, Ack ack) {
     List<WriteItem> items = List.of(item);
     WriteValidation.checkIds(items, "vectors");
-    var digest = RequestDigest.ofItems("patch", collection, items);
+    var digest = context.digest(RequestDigest.ofItems("patch", collection, items));
     var request = new BatchWriter.Request(context, collection, items, "vectors", digest, ack);
     return guard.guarded(
         context, digest, () -> batches.write(request, router.find(context, collection)));
@@ -84,7 +84,7 @@ public final class JournalWritePath implements WritePath {
       WriteContext context, String collection, List<WriteItem.Delete> items, Ack ack) {
     requireSome(items.size(), "ids");
     WriteValidation.checkIds(items, "ids");
-    var digest = RequestDigest.ofItems("delete", collection, items);
+    var digest = context.digest(RequestDigest.ofItems("delete", collection, items));
     var request = new BatchWriter.Request(context, collection, items, "ids", digest, ack);
     return guard.guarded(
         context, digest, () -> batches.write(request, router.find(context, collection)));
@@ -113,7 +113,7 @@ public final class JournalWritePath implements WritePath {
     requireSome(operations.size(), "operations");
     return guard.guarded(
         context,
-        RequestDigest.ofTransaction(operations),
+        context.digest(RequestDigest.ofTransaction(operations)),
         () -> transactions.write(context, operations, ack));
   }
 

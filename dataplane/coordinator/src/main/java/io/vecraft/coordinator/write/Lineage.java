@@ -45,9 +45,16 @@ public interface Lineage {
    * Decided records in stamp order, those above {@code afterStamp}, without end.
    *
    * @param collection only records that touch it
+   * @param tenant only operations on its records, and those on the collection itself; needed
+   *     exactly if the collection has tenancy
    * @param afterStamp where to resume; 0 for the beginning
    */
-  Tail tail(Optional<String> collection, long afterStamp);
+  Tail tail(Optional<String> collection, Optional<String> tenant, long afterStamp);
+
+  /** The same without a tenant. */
+  default Tail tail(Optional<String> collection, long afterStamp) {
+    return tail(collection, Optional.empty(), afterStamp);
+  }
 
   /** A position in the decided records. For one thread. */
   interface Tail extends AutoCloseable {
@@ -99,6 +106,7 @@ public interface Lineage {
    *
    * @param collectionId id of the collection, 0 where there is none
    * @param collection its name, empty when it is gone, except for its creation and its drop
+   * @param tenant of the record, empty without tenancy
    * @param id of the record, empty for operations on collections and keys
    * @param kind {@code upsert}, {@code patch}, {@code delete}, {@code create_collection}, ...
    * @param outcome {@code written}, {@code created}, {@code updated}, {@code deleted}, {@code
@@ -113,6 +121,7 @@ public interface Lineage {
   record DecidedOperation(
       long collectionId,
       String collection,
+      String tenant,
       String id,
       String kind,
       String outcome,

@@ -1,6 +1,7 @@
 package io.vecraft.coordinator.write;
 
 import com.google.protobuf.ByteString;
+import io.vecraft.journal.api.Tenants;
 import io.vecraft.journal.catalog.ShardHash;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Delete;
@@ -10,17 +11,19 @@ import io.vecraft.proto.journal.Upsert;
 import io.vecraft.storage.read.RecordView;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Optional;
 
 /** Items as operations of the journal. */
 final class Operations {
   private Operations() {}
 
-  /** The operation of an item in its collection. */
-  static Operation of(CollectionState collection, WriteItem item) {
+  /** The operation of an item in its collection; without a tenant its id is the stored one. */
+  static Operation of(CollectionState collection, Optional<String> tenant, WriteItem item) {
     if (item instanceof WriteItem.Pinned pinned) {
-      return of(collection, pinned.written());
+      return of(collection, tenant, pinned.written());
     }
-    int shard = ShardHash.shardOf(item.id(), collection.getPlacementsCount());
+    String id = Tenants.storedId(tenant, item.id());
+    int shard = ShardHash.shardOf(collection, id);
     var operation =
         Operation.newBuilder()
             .setCollectionId(collection.getId())
@@ -31,7 +34,7 @@ final class Operations {
       case WriteItem.Upsert u -> {
         var upsert =
             Upsert.newBuilder()
-                .setId(u.id())
+                .setId(id)
                 .setVector(vector(u.vector()))
                 .addAllNamedVectors(u.vectors())
                 .setMetadata(ByteString.copyFrom(u.metadata()))
@@ -42,7 +45,7 @@ final class Operations {
         operation.setUpsert(upsert);
       }
       case WriteItem.Patch p -> {
-        var patch = Patch.newBuilder().setId(p.id()).setMetadata(ByteString.copyFrom(p.metadata()));
+        var patch = Patch.newBuilder().setId(id).setMetadata(ByteString.copyFrom(p.metadata()));
         patch.addAllVectors(p.vectors());
         if (p.condition().conditional()) {
           patch.setPrecondition(p.condition().toProto());
@@ -51,7 +54,7 @@ final class Operations {
       }
       case WriteItem.Pinned _ -> throw new IllegalStateException("pinned");
       case WriteItem.Delete d -> {
-        var delete = Delete.newBuilder().setId(d.id());
+        var delete = Delete.newBuilder().setId(id);
         if (d.condition().conditional()) {
           delete.setPrecondition(d.condition().toProto());
         }
@@ -62,9 +65,9 @@ final class Operations {
   }
 
   /** The delete of a record that was read; it holds while the record has that version. */
-  static Operation deleteOf(CollectionState collection, RecordView read) {
+  static Operation deleteOf(CollectionState collection, Optional<String> tenant, RecordView read) {
     var item = new WriteItem.Delete(read.id(), Condition.ifVersion(read.version()));
-    Operation.Builder operation = of(collection, item).toBuilder();
+    Operation.Builder operation = of(collection, tenant, item).toBuilder();
     operation.getDeleteBuilder().setVersionRead(true);
     return operation.build();
   }

@@ -6,8 +6,8 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.storage.read.Include;
+import io.vecraft.storage.read.RecordReader;
 import io.vecraft.storage.read.RecordView;
-import io.vecraft.storage.read.ShardReader;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +28,11 @@ final class PatchedRecords {
 
   /** Reads the records in answers of bounded size. */
   static void read(
-      ShardReader reader, List<String> ids, long asOf, Include include, Consumer<RecordView> each) {
+      RecordReader reader,
+      List<String> ids,
+      long asOf,
+      Include include,
+      Consumer<RecordView> each) {
     for (List<String> slice : Lists.partition(ids, SLICE)) {
       List<RecordView> records;
       try {
@@ -56,7 +60,7 @@ final class PatchedRecords {
    * @param count most records of a chunk
    */
   static List<List<RecordView>> chunks(
-      ShardReader reader,
+      RecordReader reader,
       CollectionDefinition definition,
       List<RecordView> matches,
       long asOf,

@@ -49,7 +49,7 @@ record TransactionPatchLimit(ClusterAccess cluster, int metadataBytesMax) {
       }
     }
     if (patches.isEmpty()
-        || seemsToFit(operations, patches)
+        || seemsToFit(context, operations, patches)
         || VersionLimit.isRetry(cluster, context)) {
       return;
     }
@@ -65,7 +65,7 @@ record TransactionPatchLimit(ClusterAccess cluster, int metadataBytesMax) {
                   now,
                   context.deadline(),
                   reader ->
-                      new Measure(operations, before, metadataBytesMax)
+                      new Measure(context, operations, before, metadataBytesMax)
                           .of(reader, shard.getValue(), now));
       if (measure.refusal.isPresent()) {
         throw measure.refusal.get();
@@ -75,9 +75,11 @@ record TransactionPatchLimit(ClusterAccess cluster, int metadataBytesMax) {
   }
 
   private boolean seemsToFit(
-      List<Operation> operations, Map<ShardId, Map<String, Integer>> patches) {
+      WriteContext context,
+      List<Operation> operations,
+      Map<ShardId, Map<String, Integer>> patches) {
     Deadline deadline = Deadline.afterMillis(ASK_MILLIS);
-    var measure = new Measure(operations, 0, metadataBytesMax);
+    var measure = new Measure(context, operations, 0, metadataBytesMax);
     for (Map.Entry<ShardId, Map<String, Integer>> shard : patches.entrySet()) {
       try {
         cluster.replicas().of(shard.getKey()).stream()
@@ -92,12 +94,14 @@ record TransactionPatchLimit(ClusterAccess cluster, int metadataBytesMax) {
 
   /** The sum over the records that were read, and the first reason to refuse them. */
   private static final class Measure {
+    private final WriteContext context;
     private final List<Operation> operations;
     private final int metadataBytesMax;
     long bytes;
     Optional<VecraftException> refusal = Optional.empty();
 
-    Measure(List<Operation> operations, long bytes, int metadataBytesMax) {
+    Measure(WriteContext context, List<Operation> operations, long bytes, int metadataBytesMax) {
+      this.context = context;
       this.operations = operations;
       this.bytes = bytes;
       this.metadataBytesMax = metadataBytesMax;
@@ -128,7 +132,7 @@ record TransactionPatchLimit(ClusterAccess cluster, int metadataBytesMax) {
                 ErrorCode.CONFLICT,
                 ("operation %d: the patch would make the metadata of record %s larger than %d bytes"
                         + " (--max-metadata-bytes); nothing was applied")
-                    .formatted(position, record.id(), metadataBytesMax),
+                    .formatted(position, context.idOf(operations.get(position)), metadataBytesMax),
                 "operations[" + position + "]"));
       }
       bytes += stored.length > MetadataJson.BYTES_MAX ? stored.length : 0;

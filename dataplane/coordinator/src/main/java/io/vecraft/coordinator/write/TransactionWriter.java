@@ -70,14 +70,14 @@ final class TransactionWriter {
     }
     long sessionStamp = Math.max(written.stamp(), context.sessionStamp());
     if (conditional) {
-      aborted(operations, written, kinds)
+      aborted(context, operations, written, kinds)
           .ifPresent(conflict -> {
             throw conflict.inSession(sessionStamp);
           });
     }
     var results = new ArrayList<ItemResult>(operations.size());
     for (int i = 0; i < operations.size(); i++) {
-      String id = OperationEffect.id(written.operations().get(i));
+      String id = context.idOf(written.operations().get(i));
       results.add(
           ItemResult.of(id, written.stamp(), outcome(written.operations().get(i), kinds.get(i))));
     }
@@ -85,7 +85,7 @@ final class TransactionWriter {
   }
 
   private Written append(WriteContext context, List<TransactionOperation> operations) {
-    var digest = RequestDigest.ofTransaction(operations);
+    var digest = context.digest(RequestDigest.ofTransaction(operations));
     List<TransactionOperation> named = named(context, operations);
     Map<String, CollectionState> collections = new HashMap<>();
     named.forEach(
@@ -105,6 +105,7 @@ final class TransactionWriter {
                   .setRequestDigest(digest)
                   .setPrincipal(context.principal())
                   .setTraceId(context.traceId())
+                  .setTenant(context.tenant().orElse(""))
                   .addAllOperations(resolved)
                   .setMinStamp(floor(context, named, collections))
                   .build(),
@@ -242,7 +243,10 @@ final class TransactionWriter {
 
   /** Nothing is applied when a condition has failed; the first such operation is named. */
   private static Optional<VecraftException> aborted(
-      List<TransactionOperation> operations, Written written, Map<Integer, Kind> kinds) {
+      WriteContext context,
+      List<TransactionOperation> operations,
+      Written written,
+      Map<Integer, Kind> kinds) {
     Optional<Integer> aborted = Optional.empty();
     for (int i = 0; i < operations.size(); i++) {
       Operation operation = written.operations().get(i);
@@ -259,7 +263,7 @@ final class TransactionWriter {
                     .formatted(
                         i,
                         Operations.kind(operation),
-                        OperationEffect.id(operation),
+                        context.idOf(operation),
                         operations.get(i).collection(),
                         why),
                 "operations[" + i + "]"));

@@ -56,15 +56,19 @@ final class VersionLimit {
    * @throws VecraftException {@code back_pressure}
    */
   void check(WriteContext context, List<Operation> operations, IntFunction<String> field) {
-    check(operations, position -> field.apply(position) + ".id", _ -> isRetry(cluster, context));
+    check(
+        context,
+        operations,
+        position -> field.apply(position) + ".id",
+        _ -> isRetry(cluster, context));
   }
 
   /**
    * The same for a chunk of a patch by filter. A record that no longer has the version that was
    * matched shows that an earlier attempt has written the chunk.
    */
-  void checkMatches(List<Operation> patches) {
-    check(patches, _ -> "filters", position -> hasChanged(patches.get(position)));
+  void checkMatches(WriteContext context, List<Operation> patches) {
+    check(context, patches, _ -> "filters", position -> hasChanged(patches.get(position)));
   }
 
   private boolean hasChanged(Operation patch) {
@@ -86,7 +90,11 @@ final class VersionLimit {
         .max(Comparator.comparingLong(ShardReader::frontier));
   }
 
-  private void check(List<Operation> operations, IntFunction<String> field, IntPredicate isRetry) {
+  private void check(
+      WriteContext context,
+      List<Operation> operations,
+      IntFunction<String> field,
+      IntPredicate isRetry) {
     Map<ShardId, List<Integer>> byShard = new TreeMap<>(ShardIds.ORDER);
     for (int i = 0; i < operations.size(); i++) {
       byShard.computeIfAbsent(ShardIds.of(operations.get(i)), s -> new ArrayList<>()).add(i);
@@ -100,7 +108,7 @@ final class VersionLimit {
           throw new VecraftException(
               ErrorCode.BACK_PRESSURE,
               "record %s has %d versions in its time-travel window, the limit is %d"
-                  .formatted(OperationEffect.id(operations.get(position)), max, max),
+                  .formatted(context.idOf(operations.get(position)), max, max),
               field.apply(position));
         });
   }

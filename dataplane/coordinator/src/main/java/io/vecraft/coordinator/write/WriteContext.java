@@ -1,8 +1,14 @@
 package io.vecraft.coordinator.write;
 
+import com.google.protobuf.ByteString;
 import io.vecraft.common.Deadline;
 import io.vecraft.coordinator.AliasGuard;
+import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.api.RequestParts;
+import io.vecraft.journal.api.Tenants;
+import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.Operation;
+import java.util.HexFormat;
 import java.util.Optional;
 
 /**
@@ -52,6 +58,36 @@ public record WriteContext(
         deadline,
         aliases,
         tenant);
+  }
+
+  /** Whether records that the request names by {@code name} may be written to the collection. */
+  boolean accepts(String name, CollectionState found) {
+    return aliases.accepts(name, found) && Tenants.fits(tenant, found.getDefinition());
+  }
+
+  /** Returns the collection if it is {@linkplain #accepts accepted}, and says why otherwise. */
+  CollectionState check(String name, CollectionState found) {
+    Tenants.requireFit(tenant, name, aliases.check(name, found).getDefinition());
+    return found;
+  }
+
+  /** The id under which a record of the request is stored. */
+  String storedId(String id) {
+    return Tenants.storedId(tenant, id);
+  }
+
+  /** The id by which the request names the record of one of its operations. */
+  String idOf(Operation operation) {
+    String stored = OperationEffect.id(operation);
+    return tenant.isPresent() ? Tenants.idOf(stored) : stored;
+  }
+
+  /** The digest of the request with that body: the same body for another tenant is no retry. */
+  ByteString digest(ByteString ofBody) {
+    return tenant
+        .map(name ->
+            RequestDigest.ofTexts("tenant", name, HexFormat.of().formatHex(ofBody.toByteArray())))
+        .orElse(ofBody);
   }
 
   /** The same for the records of a tenant. */

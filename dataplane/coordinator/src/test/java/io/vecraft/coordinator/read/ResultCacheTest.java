@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.TestSearch;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ResultCacheTest {
@@ -13,7 +14,7 @@ class ResultCacheTest {
   /** Searches as the coordinator does; returns whether the cache had the result. */
   private boolean hits(int query) {
     var search = TestSearch.near(query).k(1).include(Include.NOTHING).build();
-    var key = new ResultCache.Key(1, 1, search, new long[] {1});
+    var key = new ResultCache.Key(1, 1, Optional.empty(), search, new long[] {1});
     boolean hit = cache.get(key).isPresent();
     if (!hit) {
       cache.put(key, new ResultCache.Result(List.of(), true, "scan", 0));
@@ -33,7 +34,11 @@ class ResultCacheTest {
     float[] vector = {1};
     var key =
         new ResultCache.Key(
-            1, 1, TestSearch.near(vector).k(1).include(Include.NOTHING).build(), new long[] {1});
+            1,
+            1,
+            Optional.empty(),
+            TestSearch.near(vector).k(1).include(Include.NOTHING).build(),
+            new long[] {1});
     cache.put(key, new ResultCache.Result(List.of(), true, "scan", 0));
     vector[0] = 2;
     assertThat(List.of(hits(1), hits(2))).containsExactly(true, false);

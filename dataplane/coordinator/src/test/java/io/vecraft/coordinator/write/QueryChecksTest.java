@@ -55,6 +55,11 @@ class QueryChecksTest {
         }
 
         @Override
+        public int shardOf(String id) {
+          return 0;
+        }
+
+        @Override
         public List<Integer> readable() {
           return List.of(0);
         }

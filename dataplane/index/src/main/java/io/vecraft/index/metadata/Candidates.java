@@ -19,6 +19,24 @@ public final class Candidates {
     this.narrowed = narrowed;
   }
 
+  /**
+   * The candidates of a filter where no rows but these can match, now or later.
+   *
+   * @param all whether each of them does
+   */
+  public static Candidates among(RoaringBitmap rows, boolean all) {
+    return new Candidates(rows, all ? rows : new RoaringBitmap(), Integer.MAX_VALUE, true);
+  }
+
+  /** The same where no rows but these can match, now or later. */
+  public Candidates within(RoaringBitmap rows) {
+    RoaringBitmap may = RoaringBitmap.and(possible, rows);
+    RoaringBitmap uncovered = rows.selectRange(bound, Integer.MAX_VALUE);
+    RoaringBitmap must = exact() && uncovered.isEmpty() ? may : RoaringBitmap.and(certain, rows);
+    may.or(uncovered);
+    return new Candidates(may, must, Integer.MAX_VALUE, true);
+  }
+
   /** Rows below it are covered. */
   public int bound() {
     return bound;

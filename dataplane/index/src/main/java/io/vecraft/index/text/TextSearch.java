@@ -225,9 +225,8 @@ public final class TextSearch {
       }
       List<Long> counts = new ArrayList<>();
       for (BytesRef term : distinct) {
-        Query with = new TermQuery(new Term(names.terms(), term));
-        counts.add(
-            (long) RoaringBitmap.andCardinality(visible, view.rows(with, _ -> _ -> true, check)));
+        check.run();
+        counts.add(SubsetCounts.rowsWith(view, new Term(names.terms(), term), visible));
       }
       return new FieldStatistics(
           documents, tokens, Arrays.stream(places).mapToObj(counts::get).toList());

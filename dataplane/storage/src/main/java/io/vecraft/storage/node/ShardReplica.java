@@ -12,6 +12,7 @@ import io.vecraft.proto.storage.ShardTasks;
 import io.vecraft.proto.storage.TaskResults;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.OperationOutcome;
+import io.vecraft.storage.read.RecordReader;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.SearchHits;
 import io.vecraft.storage.read.SearchSpec;
@@ -468,6 +469,16 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
   }
 
   @Override
+  public RecordReader ofTenant(String tenant) {
+    return new TenantReader(this, tenant);
+  }
+
+  @Override
+  public int rowsOfTenant(String tenant) {
+    return use(m -> m.state().tenants().rowsAtMost(tenant));
+  }
+
+  @Override
   public List<RecordView> byVersion(VersionPage page, long asOf) {
     return read(asOf, m -> m.reads().byVersion(page, asOf));
   }
@@ -552,7 +563,7 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
     });
   }
 
-  private <T> T read(long asOf, Function<MountedShard, T> read) {
+  <T> T read(long asOf, Function<MountedShard, T> read) {
     long frontier = frontier();
     if (asOf > frontier) {
       throw new IllegalArgumentException("as of " + asOf + " is above the frontier " + frontier);

@@ -3,8 +3,6 @@ package io.vecraft.storage.read;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.Filter;
-import io.vecraft.proto.storage.ShardTasks;
-import io.vecraft.proto.storage.TaskResults;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -22,7 +20,7 @@ import java.util.OptionalLong;
  * When the process starts again, or the replica is made anew, it is another reader: this one's
  * values stay where they are, and its calls fail with {@code unavailable} or {@code not_ready}.
  */
-public interface ShardReader {
+public interface ShardReader extends RecordReader {
   ShardId shard();
 
   /** Name of the storage node. */
@@ -92,25 +90,16 @@ public interface ShardReader {
     return 0;
   }
 
-  SearchHits search(SearchSpec search, long asOf, Deadline deadline);
-
-  /** A round of a query: one result for each task, in their order. */
-  TaskResults run(ShardTasks tasks, long asOf, Deadline deadline);
-
   /**
-   * The same for tasks without filters that search words or walk a graph, or read what these have
-   * found. The caller has judged the walks by {@link #unlinkedVectors}.
-   *
-   * @param postingsMax bounds the other work, as the number of postings that take as long
-   * @return empty if the round would wait or exceed that, and always from another process
+   * The records of one tenant of a collection with tenancy, as if the shard had no others. Ids are
+   * those that its clients use; this reader's own are the stored ones.
    */
-  default Optional<TaskResults> runAtOnce(
-      ShardTasks tasks, long asOf, Deadline deadline, int postingsMax) {
-    return Optional.empty();
-  }
+  RecordReader ofTenant(String tenant);
 
-  /** The records among {@code ids} that exist at S, in the order of {@code ids}. */
-  List<RecordView> get(List<String> ids, long asOf, Include include);
+  /** The most rows that a search of the tenant goes through, as far as that is known at once. */
+  default int rowsOfTenant(String tenant) {
+    return Integer.MAX_VALUE;
+  }
 
   /**
    * Records by ascending id (bytes of UTF-8) after {@code afterId}, at most {@code limit}; fewer
@@ -123,6 +112,7 @@ public interface ShardReader {
    * The same, ending at a deadline, as a filter on words may have to analyse each record. A replica
    * in another process gets the deadline by {@link #within}.
    */
+  @Override
   default List<RecordView> scroll(
       Optional<Filter> filter,
       Optional<String> afterId,
@@ -140,15 +130,10 @@ public interface ShardReader {
   long count(Optional<Filter> filter, long asOf);
 
   /** The same, ending at a deadline as a scroll does. */
+  @Override
   default long count(Optional<Filter> filter, long asOf, Deadline deadline) {
     return count(filter, asOf);
   }
-
-  /**
-   * Versions of a record, newest first, that begin below {@code beforeStamp}; at most one after
-   * {@link LargeRecords} have filled a page.
-   */
-  List<VersionView> history(String id, long beforeStamp, int limit);
 
   /**
    * Position of the first of the records that has so many versions or more, 1 at least, which the
@@ -178,9 +163,6 @@ public interface ShardReader {
    * stamp. {@code snapshot_expired} when what became of them is no longer kept.
    */
   Optional<List<OperationOutcome>> outcomes(long stamp);
-
-  /** Checksum of the set of records at S, equal on every replica of the shard. */
-  long checksum(long asOf);
 
   /** Keeps the safe point at or below {@code stamp} until closed. */
   Pin pin(long stamp);

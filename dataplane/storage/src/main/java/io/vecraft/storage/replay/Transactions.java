@@ -31,10 +31,7 @@ public final class Transactions {
   public static Optional<ShardId> shardOf(Operation operation, Catalog catalog) {
     return catalog
         .collection(operation.getCollectionId())
-        .map(c ->
-            new ShardId(
-                c.getId(),
-                ShardHash.shardOf(OperationEffect.id(operation), c.getDefinition().getShards())));
+        .map(c -> new ShardId(c.getId(), ShardHash.shardOf(c, OperationEffect.id(operation))));
   }
 
   /** The DATA partition of a shard. */

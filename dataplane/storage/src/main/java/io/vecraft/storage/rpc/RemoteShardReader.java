@@ -28,6 +28,7 @@ import io.vecraft.proto.storage.VersionsRequest;
 import io.vecraft.proto.storage.VersionsResponse;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.OperationOutcome;
+import io.vecraft.storage.read.RecordReader;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.SearchHits;
 import io.vecraft.storage.read.SearchSpec;
@@ -71,6 +72,11 @@ final class RemoteShardReader implements ShardReader {
   @Override
   public ShardReader within(Deadline deadline) {
     return new RemoteShardReader(node, replica, shard, Optional.of(deadline));
+  }
+
+  @Override
+  public RecordReader ofTenant(String tenant) {
+    return new RemoteShardReader(node, replica, shard.toBuilder().setTenant(tenant).build(), due);
   }
 
   /** When a call without a deadline of its own is due. */

@@ -6,6 +6,7 @@ import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.journal.api.Tenants;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.storage.AtRequest;
@@ -51,6 +52,7 @@ import io.vecraft.storage.read.CollectionMetric;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.OlderProcess;
 import io.vecraft.storage.read.OperationOutcome;
+import io.vecraft.storage.read.RecordReader;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.SearchHits;
 import io.vecraft.storage.read.SearchSpec;
@@ -176,7 +178,8 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
         deadline -> {
           NodeStates.Replica replica = readable(request.getShard(), request.getAsOf());
           SearchSpec spec = searchSpec(request);
-          SearchHits hits = replica.reader().search(spec, request.getAsOf(), deadline);
+          SearchHits hits =
+              reader(replica, request.getShard()).search(spec, request.getAsOf(), deadline);
           return WireReads.toWire(hits).setPosition(position(replica, request.getAsOf())).build();
         });
   }
@@ -209,7 +212,9 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
           OlderProcess.refuseAnythingUnknown("a storage node", request);
           NodeStates.Replica replica = readable(request.getShard(), request.getAsOf());
           return RunResponse.newBuilder()
-              .setResults(replica.reader().run(request.getTasks(), request.getAsOf(), deadline))
+              .setResults(
+                  reader(replica, request.getShard())
+                      .run(request.getTasks(), request.getAsOf(), deadline))
               .setPosition(position(replica, request.getAsOf()))
               .build();
         });
@@ -225,8 +230,7 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
           return records(
               replica,
               request.getAsOf(),
-              replica
-                  .reader()
+              reader(replica, request.getShard())
                   .get(request.getIdsList(), request.getAsOf(), Include.of(request.getInclude())));
         });
   }
@@ -241,8 +245,7 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
           return records(
               replica,
               request.getAsOf(),
-              replica
-                  .reader()
+              reader(replica, request.getShard())
                   .scroll(
                       filter(request.hasFilter(), request.getFilter()),
                       request.hasAfterId() ? Optional.of(request.getAfterId()) : Optional.empty(),
@@ -284,8 +287,9 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
         request.getShard(),
         request.getAsOf(),
         (reader, deadline) ->
-            reader.count(
-                filter(request.hasFilter(), request.getFilter()), request.getAsOf(), deadline));
+            RecordReader.of(reader, tenant(request.getShard()))
+                .count(
+                    filter(request.hasFilter(), request.getFilter()), request.getAsOf(), deadline));
   }
 
   private static Optional<Filter> filter(boolean present, FilterNode filter) {
@@ -307,7 +311,8 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
         observer,
         request.getShard(),
         request.getStamp(),
-        (reader, _) -> reader.checksum(request.getStamp()));
+        (reader, _) ->
+            RecordReader.of(reader, tenant(request.getShard())).checksum(request.getStamp()));
   }
 
   private void number(
@@ -335,8 +340,7 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
           requireAtMost(request.getLimit(), "limit");
           NodeStates.Replica replica = replica(request.getShard());
           var answer = HistoryResponse.newBuilder();
-          replica
-              .reader()
+          reader(replica, request.getShard())
               .history(request.getId(), request.getBeforeStamp(), request.getLimit())
               .forEach(version -> answer.addVersions(WireReads.toWire(version)));
           return answer.setPosition(position(replica, request.getBeforeStamp() - 1)).build();
@@ -471,6 +475,16 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
           node.decide(request.getTransactionStamp(), deadline);
           return DecideResponse.getDefaultInstance();
         });
+  }
+
+  private static RecordReader reader(NodeStates.Replica replica, ShardRef shard) {
+    return RecordReader.of(replica.reader(), tenant(shard));
+  }
+
+  private static Optional<String> tenant(ShardRef shard) {
+    return shard.hasTenant()
+        ? Optional.of(Tenants.check(shard.getTenant(), "tenant"))
+        : Optional.empty();
   }
 
   private NodeStates.Replica replica(ShardRef shard) {

@@ -30,6 +30,7 @@ import org.roaringbitmap.RoaringBitmap;
 /** The tasks of a query that read fields: facets, order and values. Used by one thread. */
 final class FieldTasks {
   private final ShardState state;
+  private final Optional<TenantRows> tenant;
   private final long asOf;
   private final Deadline deadline;
 
@@ -37,6 +38,11 @@ final class FieldTasks {
   private final Map<Matches, MatchingRows> found = new HashMap<>();
 
   FieldTasks(ShardState state, long asOf, Deadline deadline) {
+    this(state, Optional.empty(), asOf, deadline);
+  }
+
+  FieldTasks(ShardState state, Optional<TenantRows> tenant, long asOf, Deadline deadline) {
+    this.tenant = tenant;
     this.state = state;
     this.asOf = asOf;
     this.deadline = deadline;
@@ -126,7 +132,7 @@ final class FieldTasks {
         matches.hasFilter()
             ? Optional.of(WireFilters.fromWire(matches.getFilter()))
             : Optional.empty();
-    var rows = new MatchingRows(state, filter, asOf, deadline);
+    var rows = new MatchingRows(state, tenant, filter, asOf, deadline);
     if (matches.hasText()) {
       rows.restrictTo(new TextTasks(state, asOf, deadline).rows(matches.getText()));
     }

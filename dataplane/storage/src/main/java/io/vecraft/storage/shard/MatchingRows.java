@@ -14,6 +14,7 @@ final class MatchingRows {
   private static final int ROWS_PER_LOOK_AT_THE_CLOCK = 32;
 
   private final VersionTable rows;
+  private final Optional<TenantRows> tenant;
   private final long asOf;
   private final Deadline deadline;
   private final String work;
@@ -22,17 +23,28 @@ final class MatchingRows {
   private @Nullable RoaringBitmap all;
   private int steps;
 
-  MatchingRows(ShardState state, Optional<Filter> filter, long asOf, Deadline deadline) {
+  MatchingRows(
+      ShardState state,
+      Optional<TenantRows> tenant,
+      Optional<Filter> filter,
+      long asOf,
+      Deadline deadline) {
+    this.tenant = tenant;
     this.rows = state.rows();
     this.asOf = asOf;
     this.deadline = deadline;
     this.work = "reading the records of shard " + state.id().shard();
-    this.narrowing = filter.map(f -> new Narrowing(state, f, asOf, deadline));
+    this.narrowing = Narrowing.of(state, tenant, filter, asOf, deadline);
     int end = rows.firstAbove(asOf);
     this.possible =
         narrowing
             .map(n -> n.possibleBelow(end))
             .orElseGet(() -> RoaringBitmap.bitmapOfRange(0, end));
+  }
+
+  /** The tenant that all of them belong to. */
+  Optional<TenantRows> tenant() {
+    return tenant;
   }
 
   /** Keeps only these rows; called before any other method. */

@@ -15,6 +15,9 @@ import org.roaringbitmap.RoaringBitmap;
  * by the index.
  */
 final class Narrowing {
+  /** A tenant with so few rows matches each, because the index of fields plans the whole shard. */
+  private static final int MATCHED_ROWS_MAX = 64;
+
   private final ShardState state;
   private final RowConditions conditions;
   private final FilterMatcher matcher;
@@ -22,16 +25,47 @@ final class Narrowing {
 
   /** Answers for the rows that are visible at {@code asOf}. */
   Narrowing(ShardState state, Filter filter, long asOf, Deadline deadline) {
+    this(state, Optional.empty(), filter, asOf, deadline);
+  }
+
+  private Narrowing(
+      ShardState state, Optional<TenantRows> tenant, Filter filter, long asOf, Deadline deadline) {
     this.state = state;
-    this.conditions = new RowConditions(state, asOf, deadline);
+    this.conditions = new RowConditions(state, tenant.map(TenantRows::name), asOf, deadline);
     this.matcher = FilterMatcher.of(filter, state.schema(), conditions);
+    this.candidates =
+        tenant.isPresent()
+            ? Optional.of(plan(tenant.get().versions(), filter, asOf))
+            : plan(filter, asOf);
+  }
+
+  /** The records of a tenant that pass a filter; empty if there is neither. */
+  static Optional<Narrowing> of(
+      ShardState state,
+      Optional<TenantRows> tenant,
+      Optional<Filter> filter,
+      long asOf,
+      Deadline deadline) {
+    return tenant.isEmpty() && filter.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Narrowing(state, tenant, filter.orElse(Filter.ALL), asOf, deadline));
+  }
+
+  private Optional<Candidates> plan(Filter filter, long asOf) {
     Optional<MetadataIndex> index = state.metadata();
     if (index.isEmpty() && conditions.hasRows()) {
       int end = state.rows().firstAbove(asOf);
-      this.candidates = Optional.of(MetadataIndex.planWithoutFields(filter, conditions::rows, end));
-    } else {
-      this.candidates = index.map(i -> i.plan(filter, conditions::rows));
+      return Optional.of(MetadataIndex.planWithoutFields(filter, conditions::rows, end));
     }
+    return index.map(i -> i.plan(filter, conditions::rows));
+  }
+
+  private Candidates plan(RoaringBitmap own, Filter filter, long asOf) {
+    boolean all = filter.equals(Filter.ALL);
+    if (all || own.getCardinality() <= MATCHED_ROWS_MAX) {
+      return Candidates.among(own, all);
+    }
+    return plan(filter, asOf).map(c -> c.within(own)).orElseGet(() -> Candidates.among(own, false));
   }
 
   /** Whether the record version of a row matches; visibility is another question. */

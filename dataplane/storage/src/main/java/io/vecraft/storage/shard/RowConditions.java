@@ -4,6 +4,7 @@ import io.vecraft.common.Deadline;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.index.filter.FilterContext;
 import io.vecraft.index.text.Words;
+import io.vecraft.journal.api.Tenants;
 import io.vecraft.storage.read.FilterWords;
 import java.nio.charset.StandardCharsets;
 import java.util.IdentityHashMap;
@@ -20,13 +21,15 @@ import org.roaringbitmap.RoaringBitmap;
  */
 final class RowConditions implements FilterContext {
   private final ShardState state;
+  private final Optional<String> tenant;
   private final long asOf;
   private final Deadline deadline;
   private final String work;
   private final Map<Filter, RoaringBitmap> lookedUp = new IdentityHashMap<>(2);
   private long foundById;
 
-  RowConditions(ShardState state, long asOf, Deadline deadline) {
+  RowConditions(ShardState state, Optional<String> tenant, long asOf, Deadline deadline) {
+    this.tenant = tenant;
     this.state = state;
     this.asOf = asOf;
     this.deadline = deadline;
@@ -76,7 +79,8 @@ final class RowConditions implements FilterContext {
   private RoaringBitmap rowsOf(List<String> ids) {
     var rows = new RoaringBitmap();
     for (String id : ids) {
-      int row = state.reads().visibleRow(id.getBytes(StandardCharsets.UTF_8), asOf);
+      byte[] stored = Tenants.storedId(tenant, id).getBytes(StandardCharsets.UTF_8);
+      int row = state.reads().visibleRow(stored, asOf);
       if (row != VersionTable.NONE) {
         rows.add(row);
         foundById++;

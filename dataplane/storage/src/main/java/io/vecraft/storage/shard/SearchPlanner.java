@@ -32,7 +32,20 @@ final class SearchPlanner {
   /** Matches that a walk should have met before their lack counts: else chance explains it. */
   private static final int EXPECTED_MATCHES_MIN = 8;
 
+  /** The most records of a tenant that is always searched exactly. */
+  static final int TENANT_SCAN_MAX = 20_000;
+
   private SearchPlanner() {}
+
+  /**
+   * Whether to compare all records of a tenant, whatever the graph would cost. The graph is that of
+   * all tenants, so its recall would depend on the neighbours.
+   *
+   * @param ef as the search has it; one that is given asks for speed
+   */
+  static boolean scanTenant(int records, int ef) {
+    return ef == 0 && records <= TENANT_SCAN_MAX;
+  }
 
   /** Whether to compare all vectors. */
   static boolean scanAll(int vectors, int ef) {

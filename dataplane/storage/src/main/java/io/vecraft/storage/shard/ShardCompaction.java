@@ -152,6 +152,12 @@ public final class ShardCompaction implements AutoCloseable {
         }
       }
     }
+    // Otherwise the first read of the new state would have to index all its rows.
+    while (from.tenants().isUsed() && to.tenants().follow()) {
+      if (stop.getAsBoolean()) {
+        return false;
+      }
+    }
     while (to.text().backlog() > 0) {
       to.text().follow(/* wait= */ true);
       followLayout();

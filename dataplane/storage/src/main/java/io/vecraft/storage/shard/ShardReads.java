@@ -88,12 +88,18 @@ public final class ShardReads {
       long stamp,
       Include include,
       Deadline deadline) {
+    return scroll(
+        new MatchingRows(state, Optional.empty(), filter, stamp, deadline),
+        afterId,
+        limit,
+        stamp,
+        include);
+  }
+
+  List<RecordView> scroll(
+      MatchingRows matching, Optional<String> afterId, int limit, long stamp, Include include) {
     Iterator<Integer> matches =
-        byId(
-            new MatchingRows(state, filter, stamp, deadline),
-            afterId.map(id -> id.getBytes(StandardCharsets.UTF_8)),
-            limit,
-            stamp);
+        byId(matching, afterId.map(id -> id.getBytes(StandardCharsets.UTF_8)), limit, stamp);
     List<RecordView> found = new ArrayList<>();
     var large = new LargeRecords();
     while (!large.fillPage() && matches.hasNext()) {
@@ -111,12 +117,17 @@ public final class ShardReads {
   }
 
   private Iterator<Integer> walk(MatchingRows matches, Optional<byte[]> after, long stamp) {
-    IdOrder.Cursor cursor = order.above(after, rows.firstAbove(stamp));
+    Optional<TenantRows> tenant = matches.tenant();
+    IdOrder.Cursor cursor =
+        order.above(after.or(() -> tenant.map(TenantRows::prefix)), rows.firstAbove(stamp));
     return new AbstractIterator<>() {
       @Override
       protected @Nullable Integer computeNext() {
         for (var entry = cursor.next(); entry.isPresent(); entry = cursor.next()) {
           matches.step();
+          if (tenant.isPresent() && !tenant.get().owns(entry.get().id())) {
+            break;
+          }
           int row = visibleRow(entry.get().id(), stamp);
           if (row != NONE && matches.possible().contains(row) && matches.accepts(row)) {
             return row;
@@ -125,6 +136,11 @@ public final class ShardReads {
         return endOfData();
       }
     };
+  }
+
+  /** The first id above {@code after} that a row has, at least among those below {@code end}. */
+  Optional<byte[]> idAbove(Optional<byte[]> after, int end) {
+    return order.above(after, end).next().map(IdOrder.Entry::id);
   }
 
   private Iterator<Integer> sorted(
@@ -173,7 +189,7 @@ public final class ShardReads {
   /** The same, ending at a deadline. */
   public long count(Optional<Filter> filter, long stamp, Deadline deadline) {
     if (filter.isPresent()) {
-      return new MatchingRows(state, filter, stamp, deadline).count();
+      return new MatchingRows(state, Optional.empty(), filter, stamp, deadline).count();
     }
     int end = rows.firstAbove(stamp);
     return end == 0 ? 0 : rows.live(end - 1);
@@ -275,29 +291,31 @@ public final class ShardReads {
     long sum = 0;
     int end = rows.firstAbove(stamp);
     for (int row = 0; row < end; row++) {
-      if (!rows.visible(row, stamp)) {
-        continue;
-      }
-      PayloadLog.Version version = payloads.version(rows.payload(row));
-      Hasher hasher =
-          Hashing.murmur3_128()
-              .newHasher()
-              .putInt(version.id().length)
-              .putBytes(version.id())
-              .putLong(rows.begin(row))
-              .putInt(version.metadata().length)
-              .putBytes(version.metadata());
-      if (rows.ordinal(row) != NONE) {
-        for (float number : vectors.read(rows.ordinal(row))) {
-          hasher.putInt(Float.floatToRawIntBits(number));
-        }
-      }
-      for (NamedVector named : state.named().read(row)) {
-        hasher.putInt(named.getSerializedSize()).putBytes(named.toByteArray());
-      }
-      sum += hasher.hash().asLong();
+      sum += rows.visible(row, stamp) ? hash(row) : 0;
     }
     return sum;
+  }
+
+  /** What the version of a row adds to a checksum. */
+  long hash(int row) {
+    PayloadLog.Version version = payloads.version(rows.payload(row));
+    Hasher hasher =
+        Hashing.murmur3_128()
+            .newHasher()
+            .putInt(version.id().length)
+            .putBytes(version.id())
+            .putLong(rows.begin(row))
+            .putInt(version.metadata().length)
+            .putBytes(version.metadata());
+    if (rows.ordinal(row) != NONE) {
+      for (float number : vectors.read(rows.ordinal(row))) {
+        hasher.putInt(Float.floatToRawIntBits(number));
+      }
+    }
+    for (NamedVector named : state.named().read(row)) {
+      hasher.putInt(named.getSerializedSize()).putBytes(named.toByteArray());
+    }
+    return hasher.hash().asLong();
   }
 
   RecordView view(int row, Include include) {

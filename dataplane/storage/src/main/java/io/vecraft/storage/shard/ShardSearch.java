@@ -1,7 +1,6 @@
 package io.vecraft.storage.shard;
 
 import io.vecraft.common.Deadline;
-import io.vecraft.index.filter.Filter;
 import io.vecraft.index.vector.IntIterator;
 import io.vecraft.index.vector.OrdinalFilter;
 import io.vecraft.index.vector.SearchResult;
@@ -34,6 +33,7 @@ public final class ShardSearch {
   private static final int EF_PLANNED = 64;
 
   private final ShardState state;
+  private final Optional<TenantRows> tenant;
   private final ShardReads reads;
   private final VersionTable rows;
   private final ShardVectors vectors;
@@ -45,17 +45,19 @@ public final class ShardSearch {
 
   public ShardSearch(
       ShardState state, ShardReads reads, SearchSpec spec, long stamp, Deadline deadline) {
-    this(state, reads, state.vectors(), spec, stamp, deadline);
+    this(state, reads, Optional.empty(), state.vectors(), spec, stamp, deadline);
   }
 
-  /** A search of one of the state's {@link ShardState#graphs}. */
+  /** A search of one of the state's {@link ShardState#graphs}, perhaps for one tenant. */
   ShardSearch(
       ShardState state,
       ShardReads reads,
+      Optional<TenantRows> tenant,
       ShardVectors vectors,
       SearchSpec spec,
       long stamp,
       Deadline deadline) {
+    this.tenant = tenant;
     this.state = state;
     this.reads = reads;
     this.rows = state.rows();
@@ -80,9 +82,8 @@ public final class ShardSearch {
     if (index.isEmpty()) {
       return new Found(new SearchResult(new int[0], new float[0], 0, 0), true, "scan", 0);
     }
-    return spec.filter().isPresent()
-        ? filtered(index.get(), spec.filter().get())
-        : unfiltered(index.get());
+    Optional<Narrowing> narrowing = Narrowing.of(state, tenant, spec.filter(), stamp, deadline);
+    return narrowing.isPresent() ? filtered(index.get(), narrowing.get()) : unfiltered(index.get());
   }
 
   private Found unfiltered(VectorIndex index) {
@@ -98,9 +99,11 @@ public final class ShardSearch {
     return new Found(result, false, "graph", result.visited());
   }
 
-  private Found filtered(VectorIndex index, Filter filter) {
-    Narrowing narrowing = new Narrowing(state, filter, stamp, deadline);
+  private Found filtered(VectorIndex index, Narrowing narrowing) {
     int end = rows.firstAbove(stamp);
+    if (tenant.isPresent() && SearchPlanner.scanTenant(tenant.get().records(), options.getEf())) {
+      return scanMatching(index, narrowing, end, 0);
+    }
     long possible = narrowing.possibleCount(end);
     double share;
     if (SearchPlanner.areFewVectors(index.size(), possible)) {

@@ -52,6 +52,7 @@ public final class ShardState implements AutoCloseable {
   private final ShardVectors vectors;
   private final VectorColumns named;
   private final ShardText text;
+  private final TenantIndex tenants;
   private volatile ShardShape shape;
   private final ShardReads reads;
   private volatile Optional<MetadataIndex> metadata;
@@ -75,6 +76,7 @@ public final class ShardState implements AutoCloseable {
     this.vectors = memory.vectors();
     this.metadata = memory.metadata();
     this.named = memory.named();
+    this.tenants = new TenantIndex(rows, payloads);
     this.text = new ShardText(id, rows, payloads);
     text.define(shape.textFields());
     this.shape = shape;
@@ -432,6 +434,11 @@ public final class ShardState implements AutoCloseable {
     return text;
   }
 
+  /** The rows by tenant; it stays empty in a collection without tenancy. */
+  public TenantIndex tenants() {
+    return tenants;
+  }
+
   /** The index of declared fields; empty while none is declared. */
   Optional<MetadataIndex> metadata() {
     return metadata;
@@ -477,6 +484,7 @@ public final class ShardState implements AutoCloseable {
         + payloads.size()
         + named.bytes()
         + fields
+        + tenants.bytes()
         + text.offHeapBytes();
   }
 
@@ -498,13 +506,14 @@ public final class ShardState implements AutoCloseable {
 
   /** Memory outside the Java heap. */
   public long offHeapBytes() {
-    return memory.offHeapBytes() + text.offHeapBytes();
+    return memory.offHeapBytes() + tenants.bytes() + text.offHeapBytes();
   }
 
   /** Frees the memory. No read may be in progress. */
   @Override
   public void close() {
     text.close();
+    tenants.close();
     memory.close();
   }
 }

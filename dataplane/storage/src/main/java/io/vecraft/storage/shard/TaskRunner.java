@@ -8,7 +8,10 @@ import io.vecraft.proto.storage.ShardTask;
 import io.vecraft.proto.storage.ShardTasks;
 import io.vecraft.proto.storage.TaskResult;
 import io.vecraft.proto.storage.TaskResults;
+import io.vecraft.proto.storage.TenantCounts;
+import io.vecraft.proto.storage.TenantsTask;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Runs one round of a query on a shard, on the caller's thread. */
@@ -18,28 +21,37 @@ public final class TaskRunner {
   private final Supplier<VectorTasks> vectors;
   private final Supplier<FieldTasks> fields;
   private final FetchTasks records;
+  private final Function<TenantsTask, TenantCounts> tenants;
 
   /** A runner of tasks at a stamp, which must not be above what has been applied. */
   public TaskRunner(ShardState state, ShardReads reads, long asOf, Deadline deadline) {
-    this(state, reads, asOf, deadline, WorkLimit.NONE);
+    this(state, reads, Optional.empty(), asOf, deadline, WorkLimit.NONE);
   }
 
-  private TaskRunner(
-      ShardState state, ShardReads reads, long asOf, Deadline deadline, WorkLimit limit) {
+  /** The same, perhaps for the records of a tenant; ids are the stored ones, except in filters. */
+  TaskRunner(
+      ShardState state,
+      ShardReads reads,
+      Optional<TenantRows> tenant,
+      long asOf,
+      Deadline deadline,
+      WorkLimit limit) {
     this.deadline = deadline;
     // They are made on first use, so that a round without words never touches the text index.
-    this.text = Suppliers.memoize(() -> new TextTasks(state, asOf, deadline, limit));
-    this.vectors = Suppliers.memoize(() -> new VectorTasks(state, asOf, deadline, limit));
-    this.fields = Suppliers.memoize(() -> new FieldTasks(state, asOf, deadline));
+    this.text = Suppliers.memoize(() -> new TextTasks(state, tenant, asOf, deadline, limit));
+    this.vectors = Suppliers.memoize(() -> new VectorTasks(state, tenant, asOf, deadline, limit));
+    this.fields = Suppliers.memoize(() -> new FieldTasks(state, tenant, asOf, deadline));
     this.records = new FetchTasks(reads, asOf, limit);
+    this.tenants = task -> TenantList.of(state, task, asOf, deadline);
   }
 
-  /** As {@link io.vecraft.storage.read.ShardReader#runAtOnce}. */
+  /** As {@link io.vecraft.storage.read.RecordReader#runAtOnce}. */
   public static Optional<TaskResults> runAtOnce(
       ShardState state, ShardTasks tasks, long asOf, Deadline deadline, int postingsMax) {
     var limit = new WorkLimit(postingsMax);
     try {
-      return Optional.of(new TaskRunner(state, state.reads(), asOf, deadline, limit).run(tasks));
+      return Optional.of(
+          new TaskRunner(state, state.reads(), Optional.empty(), asOf, deadline, limit).run(tasks));
     } catch (WorkLimit.Exceeded e) {
       return Optional.empty();
     }
@@ -71,6 +83,7 @@ public final class TaskRunner {
       case ORDER -> result.setSorted(fields.get().order(task.getOrder()));
       case VALUES -> result.setValues(fields.get().values(task.getValues()));
       case FETCH -> result.setRecords(records.fetch(task.getFetch(), preceding.getRanked()));
+      case TENANTS -> result.setTenants(tenants.apply(task.getTenants()));
       case KIND_NOT_SET ->
           throw new VecraftException(ErrorCode.INVALID_ARGUMENT, "a task has no kind", "tasks");
     };

@@ -4,6 +4,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.index.filter.Filter;
 import io.vecraft.index.text.FieldStatistics;
 import io.vecraft.index.text.IndexedField;
 import io.vecraft.index.text.RankingQuery;
@@ -27,6 +28,7 @@ final class TextTasks {
   private static final int SELECTIVE = 16;
 
   private final ShardState state;
+  private final Optional<TenantRows> tenant;
   private final VersionTable rows;
   private final long asOf;
   private final int end;
@@ -34,10 +36,16 @@ final class TextTasks {
   private final WorkLimit limit;
 
   TextTasks(ShardState state, long asOf, Deadline deadline) {
-    this(state, asOf, deadline, WorkLimit.NONE);
+    this(state, Optional.empty(), asOf, deadline, WorkLimit.NONE);
   }
 
-  TextTasks(ShardState state, long asOf, Deadline deadline, WorkLimit limit) {
+  TextTasks(
+      ShardState state,
+      Optional<TenantRows> tenant,
+      long asOf,
+      Deadline deadline,
+      WorkLimit limit) {
+    this.tenant = tenant;
     this.limit = limit;
     this.state = state;
     this.rows = state.rows();
@@ -48,7 +56,7 @@ final class TextTasks {
 
   TextStatistics textStatistics(TextQuery query) {
     var statistics = TextStatistics.newBuilder();
-    for (FieldStatistics field : search(query, TextSearch::statistics)) {
+    for (FieldStatistics field : search(query, this::statistics)) {
       statistics
           .addFieldsBuilder()
           .setDocuments(field.documents())
@@ -59,25 +67,36 @@ final class TextTasks {
   }
 
   RankedIds text(TextTask task) {
-    Optional<Narrowing> filter =
-        task.hasFilter()
-            ? Optional.of(
-                new Narrowing(state, WireFilters.fromWire(task.getFilter()), asOf, deadline))
-            : Optional.empty();
+    Optional<Filter> asked =
+        task.hasFilter() ? Optional.of(WireFilters.fromWire(task.getFilter())) : Optional.empty();
+    Optional<Narrowing> filter = Narrowing.of(state, tenant, asked, asOf, deadline);
+    var visible = new Visible(filter);
     TextSearch.Hits found =
         search(
             task.getQuery(),
             search ->
                 search.best(
                     task.getLimit(),
-                    task.hasStatistics() ? given(task) : search.statistics(),
+                    task.hasStatistics() ? given(task) : statistics(search),
                     filter.flatMap(this::fewRows),
-                    new Visible(filter)));
-    var ranked = RankedIds.newBuilder().setExact(true).setVisited(found.visited());
+                    visible));
+    // Postings are scored in blocks, whose sizes would show how often other tenants use a word.
+    long visited = tenant.isPresent() ? visible.asked : found.visited();
+    var ranked = RankedIds.newBuilder().setExact(true).setVisited(visited);
     for (TextSearch.Hit hit : found.hits()) {
       ranked.addIdsBytes(UnsafeByteOperations.unsafeWrap(hit.id())).addScores(hit.score());
     }
     return ranked.build();
+  }
+
+  /** The words of one tenant do not weigh on the scores of another. */
+  private List<FieldStatistics> statistics(TextSearch search) {
+    if (tenant.isEmpty()) {
+      return search.statistics();
+    }
+    // Counting walks the postings, as the search itself does.
+    limit.spend(search.postings());
+    return search.statistics(tenant.get().visible());
   }
 
   /** The rows up to the stamp that match, visible or not. */
@@ -132,7 +151,8 @@ final class TextTasks {
   }
 
   private Optional<RoaringBitmap> fewRows(Narrowing filter) {
-    if (filter.possibleCount(end) > end / SELECTIVE) {
+    // The rows of a tenant always lead, so that no row of a neighbour counts as visited.
+    if (tenant.isEmpty() && filter.possibleCount(end) > end / SELECTIVE) {
       return Optional.empty();
     }
     var few = new RoaringBitmap();
@@ -146,6 +166,7 @@ final class TextTasks {
   private final class Visible implements TextSearch.Records {
     private final Optional<Narrowing> filter;
     private final boolean noneEnded = end == 0 || rows.live(end - 1) == end;
+    private long asked;
 
     Visible(Optional<Narrowing> filter) {
       this.filter = filter;
@@ -153,6 +174,7 @@ final class TextTasks {
 
     @Override
     public boolean accepts(int row) {
+      asked++;
       // A row with terms below the bound is a version that has begun, so only its end is read.
       return (noneEnded || rows.end(row) > asOf) && (filter.isEmpty() || filter.get().matches(row));
     }

@@ -5,6 +5,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.index.sparse.SparseEntries;
+import io.vecraft.index.sparse.SparsePostings;
 import io.vecraft.index.vector.IntIterator;
 import io.vecraft.index.vector.MaxSim;
 import io.vecraft.index.vector.Metric;
@@ -47,6 +48,7 @@ final class VectorTasks {
   private static final int TIE_FACTOR = 4;
 
   private final ShardState state;
+  private final Optional<TenantRows> tenant;
   private final ShardReads reads;
   private final long asOf;
   private final Deadline deadline;
@@ -54,10 +56,12 @@ final class VectorTasks {
   private final WorkLimit work;
 
   VectorTasks(ShardState state, long asOf, Deadline deadline) {
-    this(state, asOf, deadline, WorkLimit.NONE);
+    this(state, Optional.empty(), asOf, deadline, WorkLimit.NONE);
   }
 
-  VectorTasks(ShardState state, long asOf, Deadline deadline, WorkLimit work) {
+  VectorTasks(
+      ShardState state, Optional<TenantRows> tenant, long asOf, Deadline deadline, WorkLimit work) {
+    this.tenant = tenant;
     this.work = work;
     this.state = state;
     this.reads = state.reads();
@@ -76,9 +80,16 @@ final class VectorTasks {
     if (!(column.get().values() instanceof SparseValues values)) {
       throw unfit(task);
     }
+    if (tenant.isPresent()) {
+      return ofTenant(column.get(), values).statistics(indices);
+    }
     Arrays.stream(values.frequencies(indices, end, this::checkTime))
         .forEach(statistics::addDocumentFrequencies);
     return statistics.setDocuments(column.get().slots().live(end - 1)).build();
+  }
+
+  private TenantSparse ofTenant(VectorColumn column, SparseValues values) {
+    return new TenantSparse(tenant.orElseThrow(), column.slots(), values, end, this::checkTime);
   }
 
   RankedIds nearest(NearestTask task) {
@@ -99,7 +110,8 @@ final class VectorTasks {
     return switch (column.get().values()) {
       case DenseValues dense -> nearestDense(dense.vectors(), task, filter);
       case SparseValues sparse ->
-          nearestSparse(sparse, query(column.get(), task.getQuery()), task.getLimit(), filter);
+          nearestSparse(
+              column.get(), sparse, query(column.get(), task.getQuery()), task.getLimit(), filter);
       case MultiValues _ ->
           throw new VecraftException(
               ErrorCode.INVALID_ARGUMENT,
@@ -162,7 +174,8 @@ final class VectorTasks {
       var options =
           SearchOptions.newBuilder().setK((int) k).setEf(task.getEf()).setExact(task.getExact());
       var spec = new SearchSpec(query, filter, options.build());
-      ShardSearch.Found found = new ShardSearch(state, reads, vectors, spec, asOf, deadline).find();
+      ShardSearch.Found found =
+          new ShardSearch(state, reads, tenant, vectors, spec, asOf, deadline).find();
       SearchResult hits = found.result();
       visited += found.visited();
       if (hits.size() < k
@@ -210,25 +223,28 @@ final class VectorTasks {
   }
 
   private RankedIds nearestSparse(
-      SparseValues values, SparseQuery query, int limit, Optional<Filter> filter) {
+      VectorColumn column,
+      SparseValues values,
+      SparseQuery query,
+      int limit,
+      Optional<Filter> filter) {
     IntPredicate matches = matching(filter);
     VersionTable rows = state.rows();
     var best = new BestRows(state, limit);
     long[] visited = {0};
-    values
-        .begun()
-        .score(
-            query.indices(),
-            query.weights(),
-            end,
-            this::checkTime,
-            (row, sum) -> {
-              visited[0]++;
-              float score = finite(sum);
-              if (best.admits(score) && rows.visible(row, asOf) && matches.test(row)) {
-                best.add(row, score, Float.NaN);
-              }
-            });
+    SparsePostings.Scores scored =
+        (row, sum) -> {
+          visited[0]++;
+          float score = finite(sum);
+          if (best.admits(score) && rows.visible(row, asOf) && matches.test(row)) {
+            best.add(row, score, Float.NaN);
+          }
+        };
+    if (tenant.isPresent()) {
+      ofTenant(column, values).score(query.indices(), query.weights(), scored);
+    } else {
+      values.begun().score(query.indices(), query.weights(), end, this::checkTime, scored);
+    }
     return best.ranked(true, visited[0]);
   }
 
@@ -276,10 +292,8 @@ final class VectorTasks {
   }
 
   private IntPredicate matching(Optional<Filter> filter) {
-    if (filter.isEmpty()) {
-      return _ -> true;
-    }
-    return new Narrowing(state, filter.get(), asOf, deadline)::matches;
+    Optional<Narrowing> narrowing = Narrowing.of(state, tenant, filter, asOf, deadline);
+    return narrowing.isPresent() ? narrowing.get()::matches : _ -> true;
   }
 
   private static float[] dense(ShardVectors vectors, VectorQuery task) {

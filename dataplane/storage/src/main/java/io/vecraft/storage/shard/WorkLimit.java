@@ -15,6 +15,9 @@ final class WorkLimit {
   /** Reading the id of a row, and sorting by it. */
   static final int ID = 40;
 
+  /** Finding a row of a tenant, and reading the length of its text. */
+  static final int TENANT_ROW = 10;
+
   /** So many bytes of a record count as one posting. */
   static final int RECORD_BYTES = 8;
 

@@ -136,7 +136,9 @@ class FieldTasksTest {
   void noTextIsAnalysedAfterTheDeadline() {
     try (FieldShard shard = shard(false)) {
       var words = new Filter.Words(FieldPath.parse("tag"), Filter.Words.Match.ALL, "x");
-      var late = new RowConditions(shard.state(), 0, new Deadline(System.nanoTime() - 1));
+      var late =
+          new RowConditions(
+              shard.state(), Optional.empty(), 0, new Deadline(System.nanoTime() - 1));
       assertThatThrownBy(() -> late.byTexts(words).test(List.of("x")))
           .isInstanceOfSatisfying(
               VecraftException.class,

@@ -68,6 +68,29 @@ class WorkLimitTest {
   }
 
   @Test
+  void theRowsOfATenantCountAndAreNotIndexedInBulk() {
+    TextShards.apply(
+        shard,
+        1,
+        IntStream.range(0, 4 * RECORDS)
+            .mapToObj(i -> record((i < 2 ? "small/" : "large/") + i, i < 4 ? "red" : "blue"))
+            .toList());
+    run(words("red"));
+    assertThat(atOnce("small", 200_000)).isEmpty();
+    assertThat(shard.tenants().isUsed()).isFalse();
+
+    TaskResults waited = new TenantReads(shard, "small", 1, deadline).run(words("red"));
+    assertThat(waited.getResults(0).getRanked().getIdsList()).containsExactly("0", "1");
+    assertThat(atOnce("small", 2 * WorkLimit.TERM)).contains(waited);
+    assertThat(atOnce("large", 2 * WorkLimit.TERM)).isEmpty();
+    assertThat(atOnce("large", 200_000)).isPresent();
+  }
+
+  private Optional<TaskResults> atOnce(String tenant, int postingsMax) {
+    return TenantReads.runAtOnce(shard, tenant, words("red"), 1, deadline, postingsMax);
+  }
+
+  @Test
   void theBytesOfRecordsCount() {
     TextShards.apply(shard, 1, List.of(record("a", "x".repeat(8_000))));
     ShardTasks.Builder tasks = ShardTasks.newBuilder();

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.edge.model.ModelSource;
 import io.vecraft.program.cli.connection.ClientCommand;
+import io.vecraft.program.cli.connection.RecordsCommand;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.cli.serve.AuditLevels;
@@ -224,6 +225,9 @@ final class CollectionCommand implements Runnable {
     @Option(names = "--shards", paramLabel = "N", description = "Number of shards.")
     Optional<Integer> shards = Optional.empty();
 
+    @Option(names = "--tenancy", description = "Keep its records apart by tenant; cannot change.")
+    boolean tenancy;
+
     @Option(
         names = "--embedding",
         paramLabel = "PROVIDER",
@@ -241,6 +245,9 @@ final class CollectionCommand implements Runnable {
       dimension.ifPresent(n -> body.put("dimension", n));
       metric.ifPresent(m -> body.put("metric", m));
       shards.ifPresent(n -> body.put("shards", n));
+      if (tenancy) {
+        body.put("tenancy", true);
+      }
       embedding.ifPresent(e -> body.set("embedding", embedding(e, dimension)));
       changeable.addTo(body);
       RestClient.Answer answer = api.send(RestClient.Call.of("PUT", path(name)).body(body));
@@ -273,7 +280,7 @@ final class CollectionCommand implements Runnable {
   }
 
   @Command(name = "describe", description = "Show a collection and the state of its shards.")
-  static final class Describe extends ClientCommand {
+  static final class Describe extends RecordsCommand {
     @Parameters(paramLabel = "NAME", description = "Its name.")
     String name = "";
 

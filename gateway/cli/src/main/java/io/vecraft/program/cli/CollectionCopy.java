@@ -1,15 +1,19 @@
 package io.vecraft.program.cli;
 
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.program.cli.connection.ScrollPage;
 import io.vecraft.program.cli.output.Progress;
+import io.vecraft.program.imports.engine.ImportTarget;
 import io.vecraft.program.imports.engine.ImportWriter;
 import io.vecraft.program.rest.RestClient;
+import io.vecraft.program.rest.TenantPages;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -44,21 +48,37 @@ final class CollectionCopy {
 
   /** Copies all records into an empty collection; returns how many there are. */
   long to(RestClient target, String name) throws IOException {
+    var described = new ImportTarget(source, collection);
+    try (Progress progress =
+        Progress.onStandardError("records", OptionalLong.of(described.count()))) {
+      if (described.hasTenancy()) {
+        for (Iterator<JsonNode> all = TenantPages.of(source, collection).iterator();
+            all.hasNext(); ) {
+          Optional<String> tenant = Optional.of(all.next().path("name").asText());
+          copy(source.ofTenant(tenant), target.ofTenant(tenant), name, progress);
+        }
+      } else {
+        copy(source, target, name, progress);
+      }
+    }
+    return copied;
+  }
+
+  private void copy(RestClient from, RestClient target, String name, Progress progress)
+      throws IOException {
     String path = RestClient.path(collection) + "/vectors/";
-    long total = source.post(path + "count", RestClient.object()).path("count").asLong();
     ObjectNode page = RestClient.object().put("limit", BATCH);
     page.putArray("include").add("metadata").add("vector");
-    try (Progress progress = Progress.onStandardError("records", OptionalLong.of(total));
-        var writer =
-            new ImportWriter(
-                target,
-                name,
-                CONCURRENCY,
-                batch -> progress.add(batch.records()),
-                (batch, refusal) -> refusal)) {
+    try (var writer =
+        new ImportWriter(
+            target,
+            name,
+            CONCURRENCY,
+            batch -> progress.add(batch.records()),
+            (batch, refusal) -> refusal)) {
       Optional<String> cursor;
       do {
-        byte[] answer = source.bytes(RestClient.Call.of("POST", path + "scroll").body(page));
+        byte[] answer = from.bytes(RestClient.Call.of("POST", path + "scroll").body(page));
         cursor =
             ScrollPage.read(
                 answer,
@@ -73,7 +93,6 @@ final class CollectionCopy {
       send(writer);
       writer.finish();
     }
-    return copied;
   }
 
   /** Adds the record that begins here, without its version: it gets one of the target. */

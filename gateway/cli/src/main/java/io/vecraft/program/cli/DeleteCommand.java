@@ -3,8 +3,8 @@ package io.vecraft.program.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.vecraft.program.cli.connection.ClientCommand;
 import io.vecraft.program.cli.connection.RecordCalls;
+import io.vecraft.program.cli.connection.RecordsCommand;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.cli.output.TerminalText;
@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 
 /** Deletes records by their ids or by a filter. */
 @Command(name = "delete", description = "Delete records by their ids or by a filter.")
-final class DeleteCommand extends ClientCommand {
+final class DeleteCommand extends RecordsCommand {
   @Parameters(index = "0", paramLabel = "COLLECTION", description = "Where they are.")
   String collection = "";
 

@@ -3,8 +3,8 @@ package io.vecraft.program.cli;
 import static io.vecraft.program.failure.ShellWords.quoted;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.vecraft.program.cli.connection.ClientCommand;
 import io.vecraft.program.cli.connection.ConsistencyOptions;
+import io.vecraft.program.cli.connection.RecordsCommand;
 import io.vecraft.program.cli.connection.ScrollPage;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.output.Output;
@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
       "Write the records of a collection, all of one instant, as JSON lines.",
       "Without --level it reads at level strong: every acknowledged write is included."
     })
-final class ExportCommand extends ClientCommand {
+final class ExportCommand extends RecordsCommand {
   private static final byte[] END = "}\n".getBytes(StandardCharsets.UTF_8);
   private static final byte[] END_WITHOUT_VECTORS =
       ",\"vectors\":{}}\n".getBytes(StandardCharsets.UTF_8);
@@ -84,13 +84,22 @@ final class ExportCommand extends ClientCommand {
     // As bytes: its warnings are about its number of records, not about the export.
     byte[] described = api.bytes(RestClient.Call.of("GET", RestClient.path(collection)));
     ObjectNode definition = DefinitionFile.of(RestClient.JSON.readTree(described));
+    // Before a file is created: an export that is refused, as without a tenant, leaves none.
+    ObjectNode selection = RestClient.object();
+    filter.ifPresent(f -> selection.set("filters", SearchCommand.filter(f)));
+    read.body(selection);
+    long total =
+        count(
+            api,
+            RestClient.Call.of("POST", RestClient.path(collection) + "/vectors/count")
+                .body(selection));
     marksMissing = !noVectors && definition.has("dimension");
     if (file.isPresent()) {
       Path target = file.get().toAbsolutePath();
       Path part = part(target);
       long count;
       try (OutputStream stream = new BufferedOutputStream(Files.newOutputStream(part))) {
-        count = copy(api, stream);
+        count = copy(api, selection, total, stream);
       }
       Path beside = DefinitionFile.beside(target);
       Files.writeString(part(beside), definition.toPrettyString() + "\n");
@@ -106,7 +115,7 @@ final class ExportCommand extends ClientCommand {
               DefinitionFile.beside(file.get()));
     } else {
       OutputStream stream = new BufferedOutputStream(System.out);
-      long count = copy(api, stream);
+      long count = copy(api, selection, total, stream);
       stream.flush();
       commandLine()
           .getErr()
@@ -137,20 +146,16 @@ final class ExportCommand extends ClientCommand {
     Files.move(part(target), target, StandardCopyOption.REPLACE_EXISTING);
   }
 
-  private long copy(RestClient api, OutputStream stream) throws IOException {
+  private long copy(RestClient api, ObjectNode body, long total, OutputStream stream)
+      throws IOException {
     String path = RestClient.path(collection) + "/vectors/";
-    ObjectNode body = RestClient.object();
-    filter.ifPresent(f -> body.set("filters", SearchCommand.filter(f)));
-    read.body(body);
-    OptionalLong total =
-        OptionalLong.of(count(api, RestClient.Call.of("POST", path + "count").body(body)));
     body.put("limit", page);
     body.putArray("include").add("metadata");
     if (!noVectors) {
       body.withArray("include").add("vector");
     }
     long count = 0;
-    try (Progress progress = Progress.onStandardError("records", total)) {
+    try (Progress progress = Progress.onStandardError("records", OptionalLong.of(total))) {
       Optional<String> cursor;
       do {
         Page read = copy(api.bytes(scroll(path, body)), stream);

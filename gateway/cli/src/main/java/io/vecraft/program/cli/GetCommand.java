@@ -1,9 +1,9 @@
 package io.vecraft.program.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.vecraft.program.cli.connection.ClientCommand;
 import io.vecraft.program.cli.connection.ConsistencyOptions;
 import io.vecraft.program.cli.connection.RecordCalls;
+import io.vecraft.program.cli.connection.RecordsCommand;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.cli.output.ResultTable;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 
 /** Shows records by their ids. */
 @Command(name = "get", description = "Show records by their ids.")
-final class GetCommand extends ClientCommand {
+final class GetCommand extends RecordsCommand {
   private static final int SHORT_VECTOR = 8;
 
   @Parameters(index = "0", paramLabel = "COLLECTION", description = "Where they are.")

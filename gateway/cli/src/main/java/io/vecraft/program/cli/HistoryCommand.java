@@ -3,8 +3,8 @@ package io.vecraft.program.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.vecraft.program.cli.connection.ClientCommand;
 import io.vecraft.program.cli.connection.RecordCalls;
+import io.vecraft.program.cli.connection.RecordsCommand;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.cli.output.TextFormatter;
@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 
 /** Shows every version of a record. */
 @Command(name = "history", description = "Show who wrote a record, when, and by which request.")
-final class HistoryCommand extends ClientCommand {
+final class HistoryCommand extends RecordsCommand {
   @Parameters(index = "0", paramLabel = "COLLECTION", description = "Where it is.")
   String collection = "";
 

@@ -3,7 +3,7 @@ package io.vecraft.program.cli;
 import static io.vecraft.program.failure.ShellWords.quoted;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.vecraft.program.cli.connection.ClientCommand;
+import io.vecraft.program.cli.connection.RecordsCommand;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.output.ImportConsole;
 import io.vecraft.program.cli.output.Output;
@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
     description =
         "Write the records of a file into a collection. Give the same command again to resume after"
             + " an interruption.")
-final class ImportCommand extends ClientCommand {
+final class ImportCommand extends RecordsCommand {
   /** What becomes of several records with one id. */
   enum Duplicates {
     LAST,
@@ -111,7 +111,7 @@ final class ImportCommand extends ClientCommand {
     FileImport.Result done =
         new FileImport(api, read.of(file), name, settings, console)
             .run(wanted, DefinitionFile.find(file));
-    report(out, name, done, Vecraft.secondsSince(began));
+    report(out, name, api.tenant(), done, Vecraft.secondsSince(began));
     return ExitCodes.OK;
   }
 
@@ -130,7 +130,8 @@ final class ImportCommand extends ClientCommand {
     }
   }
 
-  private void report(Output out, String name, FileImport.Result done, double seconds) {
+  private void report(
+      Output out, String name, Optional<String> tenant, FileImport.Result done, double seconds) {
     long records = done.imported();
     if (connection.json) {
       ObjectNode result = RestClient.object();
@@ -144,7 +145,11 @@ final class ImportCommand extends ClientCommand {
         records < 1_000 ? "" : String.format(Locale.ROOT, " (%,.0f/s)", records / seconds);
     out.line(
         "Imported %s into %s in %.1f s%s; it holds %,d.",
-        TextFormatter.records(records), name, seconds, rate, done.inCollection());
+        TextFormatter.records(records),
+        name + tenant.map(t -> ", tenant " + t + ",").orElse(""),
+        seconds,
+        rate,
+        done.inCollection());
     if (done.duplicates().count() > 0) {
       out.line("Duplicate ids: %s; the last record of an id was kept.", done.duplicates());
     }
@@ -155,7 +160,7 @@ final class ImportCommand extends ClientCommand {
         .ifPresent(first ->
             out.line(
                 "Search it: vecraft search %s %s",
-                quoted(name),
+                quoted(name) + tenant.map(t -> " --tenant=" + t).orElse(""),
                 first.vector().isPresent()
                     ? "--like " + quoted(first.id())
                     : "\"what you look for\""));

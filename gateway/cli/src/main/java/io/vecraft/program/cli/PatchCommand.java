@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.vecraft.program.cli.connection.ClientCommand;
+import io.vecraft.program.cli.connection.RecordsCommand;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.cli.output.TerminalText;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "patch",
     description = "Change the metadata of a record, or of all records that match a filter.")
-final class PatchCommand extends ClientCommand {
+final class PatchCommand extends RecordsCommand {
   @Parameters(index = "0", paramLabel = "COLLECTION", description = "Where they are.")
   String collection = "";
 

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.vecraft.program.cli.connection.ClientCommand;
 import io.vecraft.program.cli.connection.ConsistencyOptions;
 import io.vecraft.program.cli.connection.RecordCalls;
+import io.vecraft.program.cli.connection.RecordsCommand;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.cli.output.PageText;
@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
     name = "search",
     sortOptions = false,
     description = "Find the records of a collection by words, by a vector, or by both.")
-final class SearchCommand extends ClientCommand {
+final class SearchCommand extends RecordsCommand {
   /** What a search ranks by. */
   enum Mode {
     TEXT,

@@ -1,6 +1,5 @@
 package io.vecraft.program.cli;
 
-import io.vecraft.program.cli.access.WhoamiCommand;
 import io.vecraft.common.TemporaryDirectory;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.program.cli.access.AccessCommand;
@@ -11,6 +10,7 @@ import io.vecraft.program.cli.access.LogoutCommand;
 import io.vecraft.program.cli.access.RoleCommand;
 import io.vecraft.program.cli.access.TokenCommand;
 import io.vecraft.program.cli.access.UserCommand;
+import io.vecraft.program.cli.access.WhoamiCommand;
 import io.vecraft.program.cli.archive.ArchiveCommand;
 import io.vecraft.program.cli.archive.SnapshotCommand;
 import io.vecraft.program.cli.arguments.Defaults;
@@ -75,6 +75,7 @@ public final class Vecraft implements Runnable {
           StatusCommand.class,
           CollectionCommand.class,
           AliasCommand.class,
+          TenantCommand.class,
           ImportCommand.class,
           ExportCommand.class,
           SearchCommand.class,

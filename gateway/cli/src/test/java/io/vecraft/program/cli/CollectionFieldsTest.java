@@ -194,8 +194,11 @@ class CollectionFieldsTest {
     String name = newName();
     create(Way.REST, name, sample);
     String file = directory.resolve(name + ".jsonl").toString();
-    run(List.of("export", name, file));
-    run(List.of("import", file, "--collection", name + "-copy"));
+    List<String> tenant = sample.path().equals("tenancy") ? List.of("--tenant=a") : List.of();
+    run(Stream.concat(Stream.of("export", name, file), tenant.stream()).toList());
+    run(
+        Stream.concat(Stream.of("import", file, "--collection", name + "-copy"), tenant.stream())
+            .toList());
     JsonNode copied = sample.in(describe(name + "-copy"));
     if (DefinitionFile.OF_THE_CLUSTER.contains(sample.path())) {
       assertThat(copied.isMissingNode()).isTrue();

@@ -5,6 +5,7 @@ import io.vecraft.client.RestRequest.RecordCall;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,34 +33,44 @@ public final class AsyncOperations {
   private final Connection connection;
   private final Optional<SessionTokens> session;
   private final RecordParts.Limits limits;
+  private final Optional<String> tenant;
 
   /** A thread that will wait for the futures, and so may as well send the requests. */
   private final @Nullable Thread waiting;
 
   AsyncOperations(
       Connection connection, Optional<SessionTokens> session, RecordParts.Limits limits) {
-    this(connection, session, limits, null);
+    this(connection, session, limits, Optional.empty(), null);
   }
 
   private AsyncOperations(
       Connection connection,
       Optional<SessionTokens> session,
       RecordParts.Limits limits,
+      Optional<String> tenant,
       @Nullable Thread waiting) {
     this.connection = connection;
     this.session = session;
     this.limits = limits;
+    this.tenant = tenant;
     this.waiting = waiting;
   }
 
   /** The same calls, which block this thread where that is faster. */
   AsyncOperations blocking() {
-    return new AsyncOperations(connection, session, limits, Thread.currentThread());
+    return new AsyncOperations(connection, session, limits, tenant, Thread.currentThread());
+  }
+
+  /** See {@link Operations#tenant}. It throws at once if the name is none of a tenant. */
+  public AsyncOperations tenant(String name) {
+    return new AsyncOperations(connection, session, limits, Optional.of(Checks.tenant(name)), null);
   }
 
   <T> CompletableFuture<T> send(Supplier<Call<T>> call) {
-    return later(
-        () -> connection.send(call.get(), session, Thread.currentThread().equals(waiting)));
+    return later(() -> {
+      Call<T> made = tenant.isPresent() ? call.get().ofTenant(tenant.get()) : call.get();
+      return connection.send(made, session, Thread.currentThread().equals(waiting));
+    });
   }
 
   /** The work, or what it throws as a failed future. */
@@ -550,6 +561,32 @@ public final class AsyncOperations {
   /** See {@link Operations#aliases}. */
   public CompletableFuture<Map<String, String>> aliases() {
     return info(Aliases.PATH, Aliases::of);
+  }
+
+  /** See {@link Operations#tenants}. */
+  public CompletableFuture<Map<String, Long>> tenants(String collection) {
+    return tenants(collection, "", new LinkedHashMap<>());
+  }
+
+  private CompletableFuture<Map<String, Long>> tenants(
+      String collection, String cursor, Map<String, Long> all) {
+    return send(() -> TenantPage.after(cursor, path(collection)))
+        .thenCompose(page -> {
+          all.putAll(page.records());
+          return page.cursor().isEmpty()
+              ? CompletableFuture.completedFuture(Collections.unmodifiableMap(all))
+              : tenants(collection, page.cursor(), all);
+        });
+  }
+
+  /** See {@link Operations#deleteTenant}. */
+  public CompletableFuture<DeleteResult> deleteTenant(String collection, String name) {
+    return send(() ->
+        Call.of(
+            Call.Kind.WRITE,
+            RestRequest.of(
+                "DELETE", path(collection) + "/tenants/" + RestRequest.encode(Checks.tenant(name))),
+            DeleteResult::of));
   }
 
   /** See {@link Operations#compactCollection}. */

@@ -37,6 +37,10 @@ record Call<T>(
     return new Call<>(request, Kind.READ, consistency, parse, result -> false);
   }
 
+  Call<T> ofTenant(String name) {
+    return new Call<>(request.tenant(name), kind, consistency, parse, isUndecided);
+  }
+
   /** Whether it shows what is written now. */
   boolean seesWrites() {
     return kind == Kind.OWN_READ || (kind == Kind.READ && !consistency.isPast());

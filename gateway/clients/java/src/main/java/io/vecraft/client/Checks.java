@@ -10,6 +10,7 @@ final class Checks {
   private static final int NAME_BYTES_MAX = 255;
   private static final Pattern COLLECTION = Pattern.compile("[^\\p{Cc}\\p{Cs}./\\\\:*?\"<>|]+");
   private static final Pattern REQUEST_ID = Pattern.compile("[A-Za-z0-9._:-]{1,128}");
+  private static final Pattern TENANT = Pattern.compile("(?!\\.\\.?$)[A-Za-z0-9._:-]{1,128}");
   private static final Pattern HEADER = Pattern.compile("[ -~]+");
 
   private Checks() {}
@@ -34,6 +35,16 @@ final class Checks {
           field, shown(id) + " is not a record id: use 1 to " + ID_BYTES_MAX + " bytes of UTF-8");
     }
     return id;
+  }
+
+  static String tenant(String name) {
+    if (!TENANT.matcher(name).matches()) {
+      throw Failure.invalid(
+          "tenant",
+          shown(name)
+              + " is not a tenant: use 1 to 128 of A-Z a-z 0-9 . _ : -, and neither . nor ..");
+    }
+    return name;
   }
 
   static String requestId(String id) {

@@ -25,6 +25,11 @@ public record CollectionInfo(
     Map<String, FieldType> schema,
     long records,
     Map<String, @Nullable Object> details) {
+  /** Whether each record belongs to a {@linkplain Operations#tenant tenant}. */
+  public boolean hasTenancy() {
+    return Boolean.TRUE.equals(details.get("tenancy"));
+  }
+
   /** Its further names. */
   public List<String> aliases() {
     return details.get("aliases") instanceof List<?> names

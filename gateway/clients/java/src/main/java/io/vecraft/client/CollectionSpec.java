@@ -73,6 +73,11 @@ public final class CollectionSpec {
     return set("shards", shards);
   }
 
+  /** Whether each record belongs to a {@linkplain Operations#tenant tenant}; cannot change. */
+  public CollectionSpec tenancy(boolean isWanted) {
+    return set("tenancy", isWanted);
+  }
+
   /** The number of storage nodes that have each shard. */
   public CollectionSpec replicas(int replicas) {
     return set("replicas", replicas);

@@ -34,6 +34,15 @@ public abstract class Operations {
     return async;
   }
 
+  /**
+   * The same calls for the records of one tenant, in collections with {@linkplain
+   * CollectionSpec#tenancy tenancy}. They share the connections and the session of these, so it is
+   * cheap to ask for them in each request of an application.
+   */
+  public final Operations tenant(String name) {
+    return new Operations(async.tenant(name)) {};
+  }
+
   static VecraftException interrupted() {
     Thread.currentThread().interrupt();
     return Failure.local("interrupted", "the thread was interrupted");
@@ -428,6 +437,16 @@ public abstract class Operations {
   /** The aliases, each with the name of its collection. */
   public Map<String, String> aliases() {
     return await(async.aliases());
+  }
+
+  /** The tenants of a collection that have records, each with their number. */
+  public Map<String, Long> tenants(String collection) {
+    return await(async.tenants(collection));
+  }
+
+  /** Deletes all records of a tenant. */
+  public DeleteResult deleteTenant(String collection, String name) {
+    return await(async.deleteTenant(collection, name));
   }
 
   /**

@@ -123,6 +123,11 @@ public final class RestRequest {
     return header("X-Request-Id", Checks.requestId(id));
   }
 
+  /** Sets the tenant whose records are meant. */
+  public RestRequest tenant(String name) {
+    return header("X-Tenant", Checks.tenant(name));
+  }
+
   /** The same request, which is sent once whatever the client's {@link RetryPolicy} says. */
   public RestRequest once() {
     return new RestRequest(method, path, body, headers, false);

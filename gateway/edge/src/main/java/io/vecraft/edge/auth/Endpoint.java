@@ -62,6 +62,9 @@ public enum Endpoint {
       "vecraft.v1.RecordService/DeleteMany"),
   TRANSACTION(RECORDS_WRITE, COLLECTIONS, "vecraft.v1.TransactionService/Commit"),
 
+  LIST_TENANTS(RECORDS_READ, WHOLE_COLLECTION, "vecraft.v1.TenantService/ListTenants"),
+  DELETE_TENANT(RECORDS_DELETE, COLLECTION, "vecraft.v1.TenantService/DeleteTenant"),
+
   LIST_COLLECTIONS(COLLECTION_READ, VISIBLE, "vecraft.v1.CollectionService/ListCollections"),
   GET_COLLECTION(COLLECTION_READ, DEFINITION, "vecraft.v1.CollectionService/GetCollection"),
   CHECKSUMS(COLLECTION_READ, WHOLE_COLLECTION),
@@ -192,7 +195,16 @@ public enum Endpoint {
   /** Whether the call may turn a text into a vector; a new row counts as one that does. */
   boolean mayEmbed() {
     return switch (this) {
-      case GET_RECORDS, SCROLL, COUNT, HISTORY, DELETE_RECORDS, GET_COLLECTION, CHECKSUMS -> false;
+      case GET_RECORDS,
+          SCROLL,
+          COUNT,
+          HISTORY,
+          DELETE_RECORDS,
+          GET_COLLECTION,
+          CHECKSUMS,
+          LIST_TENANTS,
+          DELETE_TENANT ->
+          false;
       default -> true;
     };
   }
@@ -228,7 +240,8 @@ public enum Endpoint {
     }
     return switch (scope) {
       case PUBLIC -> "no key";
-      case CALLER -> this == WHOAMI ? "any key" : "any key; for others " + grant + " on the cluster";
+      case CALLER ->
+          this == WHOAMI ? "any key" : "any key; for others " + grant + " on the cluster";
       case CLUSTER -> grant + " on the cluster" + exempt().map(who -> ", or " + who).orElse("");
       case COLLECTION, DEFINITION -> grant + " on the collection";
       case WHOLE_COLLECTION -> grant + " on the whole collection";

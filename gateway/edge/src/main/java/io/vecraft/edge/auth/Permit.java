@@ -134,6 +134,19 @@ public final class Permit {
     checked = true;
   }
 
+  /** The same for all records of a tenant, which the call names in its path or message. */
+  public synchronized void checkTenant(String collection, String named) {
+    if (namedTenant.isPresent() && !namedTenant.get().equals(named)) {
+      throw new VecraftException(
+          ErrorCode.INVALID_HEADER,
+          "header %s names tenant %s, but the call is about tenant %s"
+              .formatted(Tenants.HEADER, namedTenant.get(), named),
+          Tenants.HEADER);
+    }
+    tenant = Optional.of(named);
+    checkByFilter(collection);
+  }
+
   /** The check of {@link Scope#COLLECTIONS}; the error names the first that is refused. */
   public void checkEach(List<String> collections) {
     checkSteps(collections.stream().map(name -> new Need(name, endpoint.permission())).toList());
@@ -188,6 +201,14 @@ public final class Permit {
     return Decision.of(
             held, Extent.WHOLE, collection.getName(), Optional.of(collection), Optional.empty())
         .allowed();
+  }
+
+  /**
+   * Whether the call has a tenant, of which no filter hides records in a collection with tenancy.
+   */
+  public synchronized boolean seesItsTenantOf(CollectionDefinition collection) {
+    Rights held = principal.access().of(endpoint.permission()).unfiltered();
+    return tenant.isPresent() && !held.on(collection.getName(), tenant.get()).isEmpty();
   }
 
   /** What the passed checks of collections have decided, in their order. */

@@ -63,7 +63,12 @@ public final class CollectionBody {
               "shards",
               upTo(Limit.SHARDS).documentedDefault(1),
               stored("shards"),
-              "Parts among which records are spread by id")
+              "Parts among which records are spread by id, or by tenant")
+          .field(
+              "tenancy",
+              Types.BOOL.documentedDefault(false),
+              stored("tenancy"),
+              "Every record belongs to a tenant, and every call for records names one")
           .field(
               "schema",
               SCHEMA,

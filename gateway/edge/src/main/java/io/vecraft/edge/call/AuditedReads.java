@@ -23,6 +23,8 @@ import io.vecraft.coordinator.read.SearchAnswer.ScoredHit;
 import io.vecraft.coordinator.read.SearchManyAnswer;
 import io.vecraft.coordinator.read.SearchManySpec;
 import io.vecraft.coordinator.read.SearchRequestSpec;
+import io.vecraft.coordinator.read.TenantsAnswer;
+import io.vecraft.coordinator.read.TenantsSpec;
 import io.vecraft.edge.audit.AuditKind;
 import io.vecraft.edge.audit.AuditLevel;
 import io.vecraft.edge.json.JsonOut;
@@ -216,6 +218,15 @@ final class AuditedReads implements QueryProcessor {
                 Optional.empty(),
                 answer.versions().size(),
                 () -> answer.versions().stream().map(v -> new Result(request.id(), v.version()))));
+  }
+
+  @Override
+  public TenantsAnswer tenants(TenantsSpec request) {
+    return read(
+        request.collection(),
+        () -> query.tenants(request),
+        answer ->
+            shown(answer.consistency(), Optional.empty(), answer.tenants().size(), Stream::empty));
   }
 
   @Override

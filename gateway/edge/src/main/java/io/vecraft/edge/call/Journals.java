@@ -51,11 +51,14 @@ public final class Journals {
       throw Checks.invalid("a request id is 1 to 128 of A-Z a-z 0-9 . _ : -", "request_id");
     }
     BiPredicate<String, String> mayRead = call.permit().visibleRecords();
-    Predicate<Lineage.DecidedOperation> visible = o -> mayRead.test(o.collection(), "");
+    Optional<String> tenant = call.permit().tenant();
+    Predicate<Lineage.DecidedOperation> visible =
+        o ->
+            mayRead.test(o.collection(), o.tenant()) && tenant.map(o.tenant()::equals).orElse(true);
     Lineage.RequestTrace trace =
         page.map(wanted -> lineage.operation(requestId, visible, wanted))
             .orElseGet(() -> lineage.operation(requestId, visible));
-    if (trace.operations().isEmpty() && !mayRead.test("", "")) {
+    if (trace.operations().isEmpty() && (tenant.isPresent() || !mayRead.test("", ""))) {
       // The error of an unknown request: the caller must not learn that this one exists.
       throw new VecraftException(
           ErrorCode.REQUEST_NOT_FOUND, "the journal knows no request " + requestId, "request_id");
@@ -169,7 +172,7 @@ public final class Journals {
       Optional<String> behind = collection.map(name -> admin.aliases().getOrDefault(name, name));
       call.permit().checkCollectionOrCluster(behind);
       call.audit().shows(call, AuditKind.TAIL_OPENED, event -> {});
-      Lineage.Tail tail = lineage.tail(behind, afterStamp);
+      Lineage.Tail tail = lineage.tail(behind, call.permit().tenant(), afterStamp);
       return new Guarded(
           tail, () -> call.permit().requireStillAllowed(keys.current(call.principal())), leave);
     } catch (RuntimeException e) {

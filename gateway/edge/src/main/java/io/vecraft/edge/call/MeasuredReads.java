@@ -24,6 +24,8 @@ import io.vecraft.coordinator.read.SearchAnswer;
 import io.vecraft.coordinator.read.SearchManyAnswer;
 import io.vecraft.coordinator.read.SearchManySpec;
 import io.vecraft.coordinator.read.SearchRequestSpec;
+import io.vecraft.coordinator.read.TenantsAnswer;
+import io.vecraft.coordinator.read.TenantsSpec;
 import io.vecraft.edge.metrics.Metrics;
 import java.util.EnumSet;
 import java.util.List;
@@ -197,6 +199,11 @@ public final class MeasuredReads implements QueryProcessor {
   @Override
   public CountAnswer count(CountRequestSpec request) {
     return read(request.options(), () -> query.count(request), CountAnswer::consistency);
+  }
+
+  @Override
+  public TenantsAnswer tenants(TenantsSpec request) {
+    return query.tenants(request);
   }
 
   @Override

@@ -14,7 +14,10 @@ import io.vecraft.coordinator.read.HistoryAnswer;
 import io.vecraft.coordinator.read.HistoryRequestSpec;
 import io.vecraft.coordinator.read.ScrollAnswer;
 import io.vecraft.coordinator.read.ScrollRequestSpec;
+import io.vecraft.coordinator.read.TenantsAnswer;
+import io.vecraft.coordinator.read.TenantsSpec;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.journal.api.Tenants;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.storage.read.Include;
 import java.util.List;
@@ -80,6 +83,16 @@ public final class Reads {
         .history(new HistoryRequestSpec(collection, id, limit, cursor, read.options(call)));
   }
 
+  /** A page of the tenants that have records. The cursor is the last tenant of the page before. */
+  public TenantsAnswer tenants(
+      Call call, String collection, int limit, Optional<String> cursor, ReadParams read) {
+    call.permit().check(collection);
+    if (cursor.isPresent() && !Tenants.isName(cursor.get())) {
+      throw Checks.invalid("the cursor is not one of a list of tenants", "cursor");
+    }
+    return reads.of(call).tenants(new TenantsSpec(collection, limit, cursor, read.options(call)));
+  }
+
   /** Checksums of all replicas of a collection at one stamp. */
   public ChecksumAnswer checksums(Call call, String collection, ReadParams read) {
     call.permit().check(collection);
@@ -103,8 +116,17 @@ public final class Reads {
   }
 
   /** The counts cover all records, so a caller who may read only some does not get them. */
-  private static CollectionDescription shown(Call call, CollectionDescription description) {
+  private CollectionDescription shown(Call call, CollectionDescription description) {
     CollectionDefinition definition = description.state().getDefinition();
+    if (definition.getTenancy() && call.permit().seesItsTenantOf(definition)) {
+      CountAnswer own =
+          reads
+              .of(call)
+              .count(
+                  new CountRequestSpec(
+                      definition.getName(), Optional.empty(), new ReadParams().options(call)));
+      return new CollectionDescription(description.state(), own.count(), List.of(), own.warnings());
+    }
     if (call.permit().seesAllOf(definition)) {
       return description;
     }

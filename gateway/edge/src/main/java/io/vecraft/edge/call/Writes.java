@@ -15,6 +15,7 @@ import io.vecraft.coordinator.write.WritePath;
 import io.vecraft.edge.auth.Permission;
 import io.vecraft.edge.auth.Permit;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.journal.api.Tenants;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -120,6 +121,12 @@ public final class Writes {
   public FilterAnswer deleteByFilter(Call call, String collection, Filter filter, Ack ack) {
     call.permit().checkByFilter(collection);
     return writes.deleteByFilter(call.writeContext(), collection, filter, ack);
+  }
+
+  /** Deletes all records of a tenant. */
+  public FilterAnswer deleteTenant(Call call, String collection, String tenant) {
+    call.permit().checkTenant(collection, Tenants.check(tenant, "tenant"));
+    return writes.deleteByFilter(call.writeContext(), collection, Filter.ALL, Ack.JOURNAL);
   }
 
   /** Patches the metadata of all records that match. */

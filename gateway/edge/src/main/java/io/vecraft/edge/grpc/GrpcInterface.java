@@ -1,6 +1,5 @@
 package io.vecraft.edge.grpc;
 
-import io.vecraft.edge.call.Callers;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.RequestContext;
 import com.linecorp.armeria.common.grpc.GrpcSerializationFormats;
@@ -16,6 +15,7 @@ import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.grpc.stub.StreamObserver;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.edge.call.CallFactory;
+import io.vecraft.edge.call.Callers;
 import io.vecraft.edge.call.Health;
 import io.vecraft.edge.call.Services;
 import io.vecraft.edge.limits.Limit;
@@ -49,6 +49,7 @@ public final class GrpcInterface {
             new QueryGrpc(runner, convert, services),
             new RecordGrpc(runner, convert, services.writes(), services.reads()),
             new TransactionGrpc(runner, convert, services.writes()),
+            new TenantGrpc(runner, convert, services.writes(), services.reads()),
             new CollectionGrpc(runner, convert, services.collections(), services.reads()),
             new LineageGrpc(
                 runner, convert, services.journals(), services.reads(), services.audit()),

@@ -88,6 +88,7 @@ final class LineageGrpc extends LineageServiceGrpc.LineageServiceImplBase {
     return DecidedOperation.newBuilder()
         .setCollectionId(operation.collectionId())
         .setCollection(operation.collection())
+        .setTenant(operation.tenant())
         .setId(operation.id())
         .setKind(operation.kind())
         .setOutcome(operation.outcome())

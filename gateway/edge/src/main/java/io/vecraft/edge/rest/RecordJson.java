@@ -181,6 +181,9 @@ final class RecordJson {
     if (!operation.collection().isEmpty()) {
       out.text("collection", operation.collection());
     }
+    if (!operation.tenant().isEmpty()) {
+      out.text("tenant", operation.tenant());
+    }
     if (!operation.id().isEmpty()) {
       out.text("id", operation.id());
     }

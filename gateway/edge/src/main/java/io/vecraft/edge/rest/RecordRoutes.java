@@ -10,7 +10,6 @@ import io.vecraft.coordinator.read.GetAnswer;
 import io.vecraft.coordinator.read.HistoryAnswer;
 import io.vecraft.coordinator.read.ScrollAnswer;
 import io.vecraft.coordinator.write.Ack;
-import io.vecraft.coordinator.write.FilterAnswer;
 import io.vecraft.coordinator.write.ItemResult;
 import io.vecraft.coordinator.write.WriteAnswer;
 import io.vecraft.coordinator.write.WriteItem;
@@ -240,19 +239,10 @@ final class RecordRoutes {
     }
     Filter filter = params.filter().get();
     byte[] metadata = params.item().metadata();
-    return filtered(
-        x, "updated", writes.patchByFilter(x.call(), collection, filter, metadata, params.ack()));
-  }
-
-  private Answer filtered(Exchange x, String changed, FilterAnswer answer) {
-    JsonOut out =
-        new JsonOut()
-            .object()
-            .stamp("as_of", answer.asOf())
-            .number(changed, answer.changed())
-            .number("skipped", answer.skipped());
-    answer.warnings().forEach(x.call().warnings()::add);
-    return writers.written(200, out, x.call(), answer.stamp(), answer.sessionStamp());
+    return writers.filtered(
+        x.call(),
+        "updated",
+        writes.patchByFilter(x.call(), collection, filter, metadata, params.ack()));
   }
 
   private Answer deleteOne(Exchange x, byte[] body) {
@@ -292,7 +282,8 @@ final class RecordRoutes {
         yield writers.written(200, out, x.call(), answer.stamp(), answer.sessionStamp());
       }
       case DeleteBody.Delete.Matching(var filter, var ack) ->
-          filtered(x, "deleted", writes.deleteByFilter(x.call(), collection, filter, ack));
+          writers.filtered(
+              x.call(), "deleted", writes.deleteByFilter(x.call(), collection, filter, ack));
     };
   }
 

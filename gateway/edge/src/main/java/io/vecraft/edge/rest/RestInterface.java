@@ -1,7 +1,6 @@
 package io.vecraft.edge.rest;
 
 import io.vecraft.edge.body.AccessCheckBody;
-import io.vecraft.edge.call.Callers;
 import io.vecraft.edge.body.AliasBody;
 import io.vecraft.edge.body.Bodies;
 import io.vecraft.edge.body.CollectionBody;
@@ -18,6 +17,7 @@ import io.vecraft.edge.body.ShardBody;
 import io.vecraft.edge.body.SnapshotBody;
 import io.vecraft.edge.body.SwapBody;
 import io.vecraft.edge.body.TransactionBody;
+import io.vecraft.edge.call.Callers;
 import io.vecraft.edge.call.Services;
 import io.vecraft.edge.limits.Limit;
 import java.util.ArrayList;
@@ -82,8 +82,10 @@ public final class RestInterface {
     routes.addAll(new KeyRoutes(bodies, services, writers).routes());
     routes.addAll(new IdentityRoutes(new IdentityBody(bodies), services, writers).routes());
     routes.addAll(new AuditRoutes(services.audit(), tails, services.checks()).routes());
-    routes.addAll(new CallerRoutes(new AccessCheckBody(bodies), new Callers(services), routes).routes());
+    routes.addAll(
+        new CallerRoutes(new AccessCheckBody(bodies), new Callers(services), routes).routes());
     routes.addAll(new AliasRoutes(new AliasBody(bodies), services, writers).routes());
+    routes.addAll(new TenantRoutes(services, writers).routes());
     routes.addAll(new ArchiveRoutes(services.archives(), new SnapshotBody(bodies)).routes());
     routes.addAll(
         new SystemRoutes(

@@ -3,6 +3,7 @@ package io.vecraft.edge.rest;
 import com.google.common.primitives.Floats;
 import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.read.ConsistencyInfo;
+import io.vecraft.coordinator.write.FilterAnswer;
 import io.vecraft.coordinator.write.ItemResult;
 import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.HeaderNames;
@@ -46,6 +47,22 @@ final class Writers {
         .text("session_token", token)
         .endObject();
     return Answer.json(status, out).header(HeaderNames.SESSION_TOKEN, token);
+  }
+
+  /**
+   * The answer to a write by filter.
+   *
+   * @param changed the name of its count
+   */
+  Answer filtered(Call call, String changed, FilterAnswer answer) {
+    JsonOut out =
+        new JsonOut()
+            .object()
+            .stamp("as_of", answer.asOf())
+            .number(changed, answer.changed())
+            .number("skipped", answer.skipped());
+    answer.warnings().forEach(call.warnings()::add);
+    return written(200, out, call, answer.stamp(), answer.sessionStamp());
   }
 
   /** Milliseconds of staleness as they are told. */

@@ -42,6 +42,7 @@ public final class RestClient implements AutoCloseable {
           .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
           .build();
 
+  private static final String TENANT_HEADER = "X-Tenant";
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
   private static final Map<String, String> OPTIONS =
@@ -56,7 +57,8 @@ public final class RestClient implements AutoCloseable {
   private final VecraftClient client;
   private final URI endpoint;
   private final Bearer bearer;
-  private final Set<String> warned = ConcurrentHashMap.newKeySet();
+  private final Optional<String> tenant;
+  private final Set<String> warned;
   private volatile Consumer<String> warnings = warning -> {};
 
   /**
@@ -88,6 +90,8 @@ public final class RestClient implements AutoCloseable {
       URI endpoint, Bearer bearer, Duration timeout, Duration patience, Optional<Path> authority) {
     this.endpoint = endpoint;
     this.bearer = bearer;
+    this.tenant = Optional.empty();
+    this.warned = ConcurrentHashMap.newKeySet();
     VecraftClient.Builder builder =
         VecraftClient.builder()
             .endpoint(endpoint.toString())
@@ -100,6 +104,28 @@ public final class RestClient implements AutoCloseable {
     } catch (InvalidArgumentException e) {
       throw new UsageException(OPTIONS.getOrDefault(e.field().orElse(""), "") + e.reason());
     }
+  }
+
+  private RestClient(RestClient shared, Optional<String> tenant) {
+    this.client = shared.client;
+    this.endpoint = shared.endpoint;
+    this.bearer = shared.bearer;
+    this.warned = shared.warned;
+    this.warnings = shared.warnings;
+    this.tenant = tenant;
+  }
+
+  /** The same connections, for the records of a tenant or of none. Closing either closes both. */
+  public RestClient ofTenant(Optional<String> name) {
+    return new RestClient(this, name);
+  }
+
+  public Optional<String> tenant() {
+    return tenant;
+  }
+
+  private RestRequest withTenant(RestRequest request) {
+    return tenant.map(request::tenant).orElse(request);
   }
 
   /** One call: {@code path} is everything after the endpoint, already encoded. */
@@ -187,7 +213,7 @@ public final class RestClient implements AutoCloseable {
 
   private RestResponse exchange(Call call) {
     try {
-      return client.call(call.request());
+      return client.call(withTenant(call.request()));
     } catch (VecraftException e) {
       throw failure(e);
     }
@@ -213,7 +239,7 @@ public final class RestClient implements AutoCloseable {
   /** The same with another media type. */
   public InputStream stream(String path, String type) {
     try {
-      return client.stream(RestRequest.of("GET", path).header("Accept", type));
+      return client.stream(withTenant(RestRequest.of("GET", path).header("Accept", type)));
     } catch (VecraftException e) {
       throw failure(e);
     }
@@ -243,6 +269,10 @@ public final class RestClient implements AutoCloseable {
     String field = e.field().orElse("");
     if (e.status() == 0 && field.startsWith("token_")) {
       throw new UsageException(OPTIONS.getOrDefault(field, "") + e.reason());
+    }
+    if (field.equals(TENANT_HEADER)) {
+      String reason = e.reason().replace("in the header " + TENANT_HEADER, "with --tenant");
+      return new ApiException(e.status(), e.code(), reason, "", requestId);
     }
     String message = e.status() == 401 ? bearer.refusal(e.reason()) : e.reason();
     return new ApiException(e.status(), e.code(), message, field, requestId);

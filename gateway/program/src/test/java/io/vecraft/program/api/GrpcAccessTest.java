@@ -1,6 +1,5 @@
 package io.vecraft.program.api;
 
-import io.vecraft.edge.limits.Limits;
 import static io.vecraft.program.api.ErrorAnswers.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -22,6 +21,7 @@ import io.grpc.stub.MetadataUtils;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.auth.Scope;
 import io.vecraft.edge.grpc.GrpcInterface;
+import io.vecraft.edge.limits.Limits;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
 import io.vecraft.proto.api.LineageServiceGrpc;
@@ -66,6 +66,7 @@ class GrpcAccessTest {
           requests("Delete", FIRST + "id: 'a'"),
           requests("DeleteMany", FIRST + "ids: 'a'", FIRST + "all: true"),
           requests("History", FIRST + "id: 'a'"),
+          requests("DeleteTenant", FIRST + "tenant: 'a'"),
           requests(
               "Commit",
               "operations {collection: 'first' delete {id: 'a'}}"
@@ -105,7 +106,12 @@ class GrpcAccessTest {
     // Health has a stream in its protocol, which the server does not implement.
     methods.remove("grpc.health.v1.Health/Watch");
     try (Standalone server =
-        Standalone.start(StandaloneConfig.builder(directory).port(0).requireKeys(true).limits(Limits.defaults().with(AccessMatrix.LIMITS)).build())) {
+        Standalone.start(
+            StandaloneConfig.builder(directory)
+                .port(0)
+                .requireKeys(true)
+                .limits(Limits.defaults().with(AccessMatrix.LIMITS))
+                .build())) {
       var matrix =
           new AccessMatrix(server.port(), Files.readString(directory.resolve("admin.key")).strip());
       ManagedChannel channel = channel(server);

@@ -3,6 +3,7 @@ package io.vecraft.program.standalone;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.vecraft.journal.api.Tenants;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -32,6 +33,7 @@ final class SearchConnection implements AutoCloseable {
   private final byte[] buffer = new byte[16 << 10];
   private final String headers;
   private String token = "";
+  private String tenantHeader = "";
   private int sent;
 
   SearchConnection(int port, String key) throws IOException {
@@ -47,6 +49,11 @@ final class SearchConnection implements AutoCloseable {
       socket.close();
       throw e;
     }
+  }
+
+  /** Sets the tenant of the next searches. */
+  void tenant(Optional<String> tenant) {
+    tenantHeader = tenant.map(name -> Tenants.HEADER + ": " + name + "\r\n").orElse("");
   }
 
   /** Returns whether the search was answered with 200. */
@@ -105,7 +112,7 @@ final class SearchConnection implements AutoCloseable {
     // A client sends a token only after it has written.
     String session = ++sent % 2 == 0 || token.isEmpty() ? "" : "\r\nX-Session-Token: " + token;
     String request =
-        ("POST " + path + " HTTP/1.1\r\n" + headers)
+        ("POST " + path + " HTTP/1.1\r\n" + headers + tenantHeader)
             + ("X-Request-Id: " + id + session)
             + ("\r\nContent-Type: application/json\r\nContent-Length: " + body.length())
             + ("\r\n\r\n" + body);

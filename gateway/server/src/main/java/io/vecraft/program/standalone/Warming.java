@@ -227,6 +227,9 @@ final class Warming implements AutoCloseable {
 
     private boolean aim(WarmingGateway gateway, Target target) {
       CollectionDefinition definition = target.collection().getDefinition();
+      if (!gateway.chooseTenant(definition, target.shard())) {
+        return false;
+      }
       return words
           ? gateway.aimAtWords(target.collection(), target.shard(), target.size())
           : gateway.aim(definition.getName(), definition.getDimension());

@@ -12,16 +12,20 @@ import io.vecraft.coordinator.read.ReadOptions;
 import io.vecraft.coordinator.read.SearchAnswer;
 import io.vecraft.coordinator.read.SearchRequestSpec;
 import io.vecraft.edge.GatewayServer;
+import io.vecraft.journal.api.Tenants;
 import io.vecraft.program.assembly.GatewayAssembly;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.query.QueryTree;
 import io.vecraft.proto.storage.Included;
 import io.vecraft.proto.storage.SearchOptions;
+import io.vecraft.proto.storage.ShardTasks;
+import io.vecraft.proto.storage.TenantCounts;
 import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.ShardReader;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -41,12 +45,14 @@ final class WarmingGateway implements AutoCloseable {
       SearchOptions.newBuilder().setK(10).setInclude(Included.newBuilder().setVector(true)).build();
 
   private static final long TIMEOUT_MS = 5_000;
+  private static final int TENANTS_COMPARED = 16;
 
   private final CloseStack opened = new CloseStack();
   private final Random random = new Random(1);
   private final QueryCoordinator query;
   private final SearchConnection connection;
   private String collection = "";
+  private Optional<String> tenant = Optional.empty();
   private float[] from = new float[0];
   private float[] to = from;
   private StoredWords words = StoredWords.NONE;
@@ -75,12 +81,46 @@ final class WarmingGateway implements AutoCloseable {
   }
 
   /**
+   * Chooses whose records the next queries of a shard read: in a collection with tenancy, those of
+   * the largest of its first tenants. That also builds the shard's index of tenants.
+   *
+   * @return false if the shard is gone, or has no tenant with records
+   */
+  boolean chooseTenant(CollectionDefinition definition, ShardReader shard) {
+    tenant = definition.getTenancy() ? largeTenant(shard) : Optional.empty();
+    connection.tenant(tenant);
+    return Tenants.fits(tenant, definition);
+  }
+
+  private static Optional<String> largeTenant(ShardReader shard) {
+    ShardTasks.Builder list = ShardTasks.newBuilder();
+    list.addTasksBuilder().getTenantsBuilder().setLimit(TENANTS_COMPARED);
+    try {
+      return shard
+          .run(list.build(), shard.frontier(), Deadline.afterMillis(TIMEOUT_MS))
+          .getResults(0)
+          .getTenants()
+          .getEntriesList()
+          .stream()
+          .max(Comparator.comparingLong(TenantCounts.Entry::getRecords))
+          .map(TenantCounts.Entry::getTenant);
+    } catch (VecraftException e) {
+      return Optional.empty();
+    }
+  }
+
+  private ReadOptions eventual() {
+    return ReadOptions.of(ConsistencyLevel.EVENTUAL, Deadline.afterMillis(TIMEOUT_MS))
+        .ofTenant(tenant);
+  }
+
+  /**
    * Chooses two stored vectors, between which the next queries lie.
    *
    * @return false if the collection is gone, or a search of it would have to ask the journal
    */
   boolean aim(String name, int dimension) {
-    var read = ReadOptions.of(ConsistencyLevel.EVENTUAL, Deadline.afterMillis(TIMEOUT_MS));
+    ReadOptions read = eventual();
     if (!query.answersAtOnce(name, read)) {
       return false;
     }
@@ -133,7 +173,7 @@ final class WarmingGateway implements AutoCloseable {
       return false;
     }
     collection = definition.getName();
-    var read = ReadOptions.of(ConsistencyLevel.EVENTUAL, Deadline.afterMillis(TIMEOUT_MS));
+    ReadOptions read = eventual();
     if (awaitedStamp < state.getCreatedStamp() || awaitedStamp < shard.safePoint()) {
       awaitedStamp = shard.frontier();
     }

@@ -28,6 +28,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** The searches that a server sends to itself. */
@@ -113,6 +115,19 @@ class WarmingTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"\"dimension\":2", "\"text_fields\":{\"text\":{}}"})
+  void aCollectionWithTenancyIsSearchedAsOneOfItsTenants(String setting) throws Exception {
+    try (var server = Standalone.start(config().warmUp(BUDGET).build())) {
+      send(server, "PUT", "/v1/collections/c", "{\"tenancy\":true," + setting + "}");
+      String vector = setting.contains("dimension") ? "\"vector\":[1,0]," : "";
+      String records =
+          "{\"vectors\":[{\"id\":\"a\"," + vector + "\"metadata\":{\"text\":\"red\"}}]}";
+      send(server, "POST", "/v1/collections/c/vectors", records, "X-Tenant", "acme");
+      assertThat(server.awaitWarm()).isPositive();
+    }
+  }
+
   @Test
   void itsGatewayTakesOneConnectionAndNoKeyOfAClient() throws Exception {
     try (var server = Standalone.start(config().build())) {
@@ -162,10 +177,14 @@ class WarmingTest {
         """);
   }
 
-  private String send(Standalone server, String method, String path, String body) throws Exception {
+  private String send(Standalone server, String method, String path, String body, String... headers)
+      throws Exception {
     var request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + path))
             .method(method, BodyPublishers.ofString(body));
+    if (headers.length > 0) {
+      request.headers(headers);
+    }
     var answer = http.send(request.build(), BodyHandlers.ofString());
     assertThat(answer.statusCode()).as(answer.body()).isBetween(200, 201);
     return answer.body();

@@ -17,7 +17,7 @@ public final class ShardHash {
   public static int shardOf(CollectionState collection, String storedId) {
     boolean tenancy = collection.getDefinition().getTenancy();
     return shardOf(
-        tenancy ? Tenants.tenantOf(storedId) : storedId, collection.getPlacementsCount());
+        tenancy ? Tenants.tenantOf(storedId) : storedId, collection.getDefinition().getShards());
   }
 
   /** The shard of a tenant, or of an id without tenancy: 0 to {@code shards - 1}. */

@@ -87,6 +87,10 @@ public final class FeatureLevels {
 
   /** What must be in force before a collection gets this definition. */
   public static Need need(CollectionDefinition definition) {
+    Need ofFields = ofFields(definition);
+    if (ofFields.level() > SEARCH) {
+      return ofFields;
+    }
     if (!CollectionNames.isOfFirstLevel(definition.getName())) {
       return new Need(SEARCH, "the name \"" + definition.getName() + "\"", "name");
     }
@@ -95,7 +99,7 @@ public final class FeatureLevels {
     }
     return TextFields.hasLocalModel(definition)
         ? new Need(SEARCH, "a local model", "embedding")
-        : ofFields(definition);
+        : ofFields;
   }
 
   /**
@@ -138,6 +142,9 @@ public final class FeatureLevels {
   }
 
   private static Need ofFields(CollectionDefinition definition) {
+    if (definition.getTenancy()) {
+      return new Need(ACCESS, "tenancy", "tenancy");
+    }
     if (!definition.getAudit().isEmpty()) {
       return new Need(ACCESS, "the audit of reads", "audit");
     }

@@ -49,6 +49,9 @@ final class CollectionPlan {
         Setting.of("dimension", vector(spec).dimension()).omittedAt(0).fixed("the dimension"),
         Setting.of("metric", vector(spec).metric().text()).fixed("the metric"),
         Setting.of("shards", spec.shards()).fixed("the number of shards"),
+        Setting.of("tenancy", Boolean.TRUE.equals(spec.tenancy()))
+            .omittedAt(false)
+            .fixed("tenancy"),
         Setting.of("time_travel_window_s", spec.timeTravelWindowSeconds()),
         Setting.of("replicas", spec.replicas()),
         Setting.of("pool", pool).omittedAt(CaughtUp.SHARED),

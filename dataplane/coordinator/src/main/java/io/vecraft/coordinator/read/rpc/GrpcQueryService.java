@@ -14,6 +14,7 @@ import io.vecraft.proto.query.CollectionQuery;
 import io.vecraft.proto.query.CollectionScroll;
 import io.vecraft.proto.query.CollectionSearch;
 import io.vecraft.proto.query.CollectionSearchMany;
+import io.vecraft.proto.query.CollectionTenants;
 import io.vecraft.proto.query.CountResult;
 import io.vecraft.proto.query.DescribeRequest;
 import io.vecraft.proto.query.Description;
@@ -29,6 +30,7 @@ import io.vecraft.proto.query.RecordHistory;
 import io.vecraft.proto.query.ScrollResult;
 import io.vecraft.proto.query.SearchManyResult;
 import io.vecraft.proto.query.SearchResult;
+import io.vecraft.proto.query.TenantsResult;
 import io.vecraft.storage.rpc.RpcServerCalls;
 import io.vecraft.storage.rpc.StrictMessages;
 import java.time.Duration;
@@ -136,6 +138,13 @@ public final class GrpcQueryService implements BindableService {
       calls.answer(
           observer,
           deadline -> WireAnswers.toWire(query.history(WireQueries.fromWire(request, deadline))));
+    }
+
+    @Override
+    public void tenants(CollectionTenants request, StreamObserver<TenantsResult> observer) {
+      calls.answer(
+          observer,
+          deadline -> WireAnswers.toWire(query.tenants(WireQueries.fromWire(request, deadline))));
     }
 
     @Override

@@ -30,6 +30,8 @@ import io.vecraft.coordinator.read.SearchManyAnswer;
 import io.vecraft.coordinator.read.SearchManySpec;
 import io.vecraft.coordinator.read.SearchRequestSpec;
 import io.vecraft.coordinator.read.SingleSearches;
+import io.vecraft.coordinator.read.TenantsAnswer;
+import io.vecraft.coordinator.read.TenantsSpec;
 import io.vecraft.journal.api.WireErrors;
 import io.vecraft.journal.client.GrpcJournalApi;
 import io.vecraft.proto.query.CollectionChecksums;
@@ -219,6 +221,15 @@ public final class RemoteQueryProcessor implements QueryProcessor, AutoCloseable
     return WireAnswers.fromWire(
         call(
             QueryServiceGrpc.getHistoryMethod(),
+            WireQueries.toWire(request),
+            request.options().deadline()));
+  }
+
+  @Override
+  public TenantsAnswer tenants(TenantsSpec request) {
+    return WireAnswers.fromWire(
+        call(
+            QueryServiceGrpc.getTenantsMethod(),
             WireQueries.toWire(request),
             request.options().deadline()));
   }

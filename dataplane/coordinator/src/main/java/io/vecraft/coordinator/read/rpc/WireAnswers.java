@@ -17,6 +17,7 @@ import io.vecraft.coordinator.read.ScrollAnswer;
 import io.vecraft.coordinator.read.SearchAnswer;
 import io.vecraft.coordinator.read.SearchAnswer.ScoredHit;
 import io.vecraft.coordinator.read.SearchInfo;
+import io.vecraft.coordinator.read.TenantsAnswer;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.query.ChecksumsResult;
 import io.vecraft.proto.query.Consistency;
@@ -28,6 +29,7 @@ import io.vecraft.proto.query.QueryResult;
 import io.vecraft.proto.query.ScoredRecord;
 import io.vecraft.proto.query.ScrollResult;
 import io.vecraft.proto.query.SearchResult;
+import io.vecraft.proto.query.TenantsResult;
 import io.vecraft.storage.rpc.WireReads;
 import java.util.ArrayList;
 import java.util.List;
@@ -184,6 +186,23 @@ final class WireAnswers {
   static CountAnswer fromWire(CountResult answer) {
     return new CountAnswer(
         answer.getCount(), fromWire(answer.getConsistency()), fromWire(answer.getWarningsList()));
+  }
+
+  static TenantsResult toWire(TenantsAnswer answer) {
+    return TenantsResult.newBuilder()
+        .addAllTenants(answer.tenants())
+        .setMore(answer.more())
+        .setConsistency(toWire(answer.consistency()))
+        .addAllWarnings(toWire(answer.warnings()))
+        .build();
+  }
+
+  static TenantsAnswer fromWire(TenantsResult answer) {
+    return new TenantsAnswer(
+        answer.getTenantsList(),
+        answer.getMore(),
+        fromWire(answer.getConsistency()),
+        fromWire(answer.getWarningsList()));
   }
 
   static HistoryResult toWire(HistoryAnswer answer) {

@@ -13,6 +13,7 @@ import io.vecraft.coordinator.read.QuerySpec;
 import io.vecraft.coordinator.read.ReadOptions;
 import io.vecraft.coordinator.read.ScrollRequestSpec;
 import io.vecraft.coordinator.read.SearchRequestSpec;
+import io.vecraft.coordinator.read.TenantsSpec;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.journal.api.Tenants;
 import io.vecraft.proto.query.CollectionCount;
@@ -20,6 +21,7 @@ import io.vecraft.proto.query.CollectionGet;
 import io.vecraft.proto.query.CollectionQuery;
 import io.vecraft.proto.query.CollectionScroll;
 import io.vecraft.proto.query.CollectionSearch;
+import io.vecraft.proto.query.CollectionTenants;
 import io.vecraft.proto.query.Granted;
 import io.vecraft.proto.query.Level;
 import io.vecraft.proto.query.Options;
@@ -239,6 +241,23 @@ final class WireQueries {
         request.getId(),
         positive(request.getLimit(), "limit"),
         request.hasCursor() ? Optional.of(request.getCursor()) : Optional.empty(),
+        fromWire(request.getOptions(), deadline));
+  }
+
+  static CollectionTenants toWire(TenantsSpec request) {
+    var wire =
+        CollectionTenants.newBuilder()
+            .setCollection(request.collection())
+            .setOptions(toWire(request.options()));
+    request.after().ifPresent(wire.getPageBuilder().setLimit(request.limit())::setAfter);
+    return wire.build();
+  }
+
+  static TenantsSpec fromWire(CollectionTenants request, Deadline deadline) {
+    return new TenantsSpec(
+        request.getCollection(),
+        positive(request.getPage().getLimit(), "limit"),
+        request.getPage().hasAfter() ? Optional.of(request.getPage().getAfter()) : Optional.empty(),
         fromWire(request.getOptions(), deadline));
   }
 

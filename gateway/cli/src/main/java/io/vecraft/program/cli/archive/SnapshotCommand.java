@@ -14,11 +14,11 @@ import io.vecraft.program.cli.output.Progress;
 import io.vecraft.program.cli.output.TextFormatter;
 import io.vecraft.program.failure.ShellWords;
 import io.vecraft.program.failure.UsageException;
+import io.vecraft.program.imports.engine.ImportTarget;
 import io.vecraft.program.recovery.ArchivedDatabases;
 import io.vecraft.program.recovery.DatabaseRestore;
 import io.vecraft.program.recovery.Past;
 import io.vecraft.program.recovery.UnfinishedRestore;
-import io.vecraft.program.rest.RestClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -257,12 +257,7 @@ public final class SnapshotCommand implements Runnable {
         out.line("Restored %s:", server.moment());
         for (JsonNode collection : server.api().get("/v1/collections").path("collections")) {
           String name = collection.path("name").asText();
-          long records =
-              server
-                  .api()
-                  .post(RestClient.path(name) + "/vectors/count", RestClient.object())
-                  .path("count")
-                  .asLong();
+          long records = new ImportTarget(server.api(), name).count();
           out.line("  %s: %s", name, TextFormatter.records(records));
         }
       }

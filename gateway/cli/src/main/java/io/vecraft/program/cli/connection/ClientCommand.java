@@ -24,12 +24,17 @@ public abstract class ClientCommand implements Callable<Integer> {
     return connection.open();
   }
 
+  /** The client that {@link #run} gets. */
+  RestClient scoped(RestClient api) {
+    return api;
+  }
+
   @Override
   public final Integer call() throws Exception {
     try (RestClient api = open()) {
       api.onWarning(
           warning -> commandLine().getErr().println("warning: " + TerminalText.printable(warning)));
-      return run(api, new Output(commandLine().getOut()));
+      return run(scoped(api), new Output(commandLine().getOut()));
     }
   }
 

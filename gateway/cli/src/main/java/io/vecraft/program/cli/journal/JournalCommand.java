@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.vecraft.program.cli.arguments.Moments;
 import io.vecraft.program.cli.audit.EventText;
 import io.vecraft.program.cli.connection.ClientCommand;
+import io.vecraft.program.cli.connection.RecordsCommand;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.cli.output.TextFormatter;
@@ -166,7 +167,7 @@ public final class JournalCommand extends ClientCommand {
   @Command(
       name = "tail",
       description = "Follow the records of all partitions in their order, until interrupted.")
-  static final class Tail extends ClientCommand {
+  static final class Tail extends RecordsCommand {
     @Option(names = "--collection", paramLabel = "NAME", description = "Only this collection's.")
     Optional<String> collection = Optional.empty();
 

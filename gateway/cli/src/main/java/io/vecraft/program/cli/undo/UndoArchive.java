@@ -2,6 +2,7 @@ package io.vecraft.program.cli.undo;
 
 import io.vecraft.common.CloseStack;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.Tenants;
 import io.vecraft.journal.archive.ArchivedJournal;
 import io.vecraft.journal.archive.Changes;
 import io.vecraft.journal.archive.RecoverablePoint;
@@ -119,7 +120,8 @@ final class UndoArchive implements AutoCloseable {
    *
    * @param since the timestamp, by the id of the record
    */
-  Set<String> upsertedAfter(long collection, Map<String, Long> since) {
+  Set<String> upsertedAfter(UndoPlan.Target collection, Map<String, Long> since) {
+    String prefix = Tenants.storedId(collection.tenant(), "");
     long from = since.values().stream().min(Long::compare).orElse(Stamp.INFINITY);
     Optional<String> any = Optional.empty();
     var upserted = new HashSet<String>();
@@ -130,10 +132,13 @@ final class UndoArchive implements AutoCloseable {
           new Changes.Filter(any, any, any, any, from, Stamp.INFINITY, Integer.MAX_VALUE),
           progress::add,
           change -> {
-            if (change.collectionId() == collection
+            if (change.collectionId() == collection.id()
                 && change.kind().equals("upsert")
-                && change.stamp() > since.getOrDefault(change.id(), Stamp.INFINITY)) {
-              upserted.add(change.id());
+                && change.id().startsWith(prefix)) {
+              String id = change.id().substring(prefix.length());
+              if (change.stamp() > since.getOrDefault(id, Stamp.INFINITY)) {
+                upserted.add(id);
+              }
             }
           });
     }

@@ -148,7 +148,7 @@ public final class UndoCommand extends ClientCommand {
     var rows = new ArrayList<List<String>>();
     steps.stream()
         .collect(
-            Collectors.groupingBy(s -> s.collection().name(), TreeMap::new, Collectors.toList()))
+            Collectors.groupingBy(s -> s.collection().label(), TreeMap::new, Collectors.toList()))
         .forEach((collection, own) -> {
           Stream<String> counts = Stream.of(Action.values()).map(a -> "" + count(own, a));
           rows.add(Stream.concat(Stream.of(collection), counts).toList());
@@ -190,7 +190,7 @@ public final class UndoCommand extends ClientCommand {
 
   private static List<String> row(Step step) {
     return List.of(
-        step.collection().name(),
+        step.collection().label(),
         TerminalText.flat(step.id()),
         name(step.action()),
         TerminalText.flat(step.reason()));
@@ -208,12 +208,9 @@ public final class UndoCommand extends ClientCommand {
     }
     ArrayNode records = answer.putArray("records");
     for (Step step : listed) {
-      records
-          .addObject()
-          .put("collection", step.collection().name())
-          .put("id", step.id())
-          .put("action", name(step.action()))
-          .put("reason", step.reason());
+      ObjectNode record = records.addObject().put("collection", step.collection().name());
+      step.collection().tenant().ifPresent(tenant -> record.put("tenant", tenant));
+      record.put("id", step.id()).put("action", name(step.action())).put("reason", step.reason());
     }
     return answer;
   }

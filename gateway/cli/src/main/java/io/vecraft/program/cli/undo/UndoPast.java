@@ -36,12 +36,14 @@ final class UndoPast {
   }
 
   private States read(Target collection, List<String> ids, long stamp) {
-    UndoRecords archived = replayed.get(collection);
+    Target whole = collection.of(Optional.empty());
+    UndoRecords archived = replayed.get(whole);
     if (archived != null) {
-      return archived.at(ids, stamp);
+      return new UndoRecords(archived.api().ofTenant(collection.tenant()), archived.collection())
+          .at(ids, stamp);
     }
     try {
-      return new UndoRecords(api, collection.name()).at(ids, stamp);
+      return collection.records(api).at(ids, stamp);
     } catch (ApiException e) {
       if (!e.code().equals("snapshot_expired")) {
         throw e;
@@ -52,7 +54,7 @@ final class UndoPast {
                   ExitCodes.FAILURE,
                   "the earlier records of %s are only in an archive, because %s. Add --from ARCHIVE"
                       .formatted(collection.name(), e.getMessage())));
-      replayed.put(collection, source.replay(collection, end));
+      replayed.put(whole, source.replay(collection, end));
       return read(collection, ids, stamp);
     }
   }

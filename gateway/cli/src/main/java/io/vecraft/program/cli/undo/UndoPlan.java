@@ -2,6 +2,7 @@ package io.vecraft.program.cli.undo;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Lists;
+import io.vecraft.journal.api.Tenants;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.output.Progress;
 import io.vecraft.program.cli.undo.UndoRecords.State;
@@ -11,6 +12,7 @@ import io.vecraft.program.imports.engine.DefaultExpiry;
 import io.vecraft.program.rest.RestClient;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,8 +45,22 @@ final class UndoPlan {
   private final UndoPast past;
   private final Optional<UndoArchive> archive;
 
-  /** A collection of the running database. */
-  record Target(long id, String name, long created, Optional<DefaultExpiry> expiry) {
+  /** A collection of the running database, or one tenant of it. */
+  record Target(
+      long id, String name, long created, Optional<DefaultExpiry> expiry, Optional<String> tenant) {
+    Target of(Optional<String> other) {
+      return new Target(id, name, created, expiry, other);
+    }
+
+    UndoRecords records(RestClient api) {
+      return new UndoRecords(api.ofTenant(tenant), name);
+    }
+
+    /** As a grant names it. */
+    String label() {
+      return name + tenant.map(own -> "/" + own).orElse("");
+    }
+
     /** The records as an upsert has to give them, so that none gains a time of expiry. */
     States asWritten(States read) {
       return expiry.map(read::withoutDefault).orElse(read);
@@ -111,11 +127,20 @@ final class UndoPlan {
   /** One step for each record that the writes name. */
   List<Step> of(List<Write> writes) {
     var existing = new HashMap<Long, Target>();
+    var withTenancy = new HashSet<Long>();
     for (JsonNode c : api.get("/v1/collections").path("collections")) {
       long id = c.path("id").asLong();
       existing.put(
           id,
-          new Target(id, c.path("name").asText(), c.path("created").asLong(), DefaultExpiry.of(c)));
+          new Target(
+              id,
+              c.path("name").asText(),
+              c.path("created").asLong(),
+              DefaultExpiry.of(c),
+              Optional.empty()));
+      if (c.path("tenancy").asBoolean()) {
+        withTenancy.add(id);
+      }
     }
     if (writes.stream().noneMatch(write -> existing.containsKey(write.collection()))) {
       throw new UndoRefusal(
@@ -124,31 +149,35 @@ final class UndoPlan {
               + " collection restore --to "
               + (writes.getFirst().stamp() - 1));
     }
-    var stamps = new LinkedHashMap<Long, Map<String, List<Long>>>();
+    var stamps = new LinkedHashMap<Target, Map<String, List<Long>>>();
     for (Write write : writes) {
+      long id = write.collection();
+      Target collection =
+          existing.getOrDefault(
+              id, new Target(id, "#" + id, 0, Optional.empty(), Optional.empty()));
+      // Expiry deletes records of several tenants in one request.
+      Optional<String> tenant =
+          Optional.of(Tenants.tenantOf(write.record())).filter(_ -> withTenancy.contains(id));
       stamps
-          .computeIfAbsent(write.collection(), c -> new LinkedHashMap<>())
+          .computeIfAbsent(collection.of(tenant), c -> new LinkedHashMap<>())
           .merge(
-              write.record(),
+              tenant.isPresent() ? Tenants.idOf(write.record()) : write.record(),
               List.of(write.stamp()),
               (some, more) -> Stream.concat(some.stream(), more.stream()).distinct().toList());
     }
     var steps = new ArrayList<Step>();
     long records = stamps.values().stream().mapToLong(Map::size).sum();
     try (Progress progress = Progress.onStandardError("records read", OptionalLong.of(records))) {
-      stamps.forEach((id, ofRecords) -> {
-        Target collection = existing.get(id);
-        steps.addAll(
-            collection == null
-                ? dropped(id, ofRecords.keySet())
-                : decide(collection, ofRecords, progress));
-      });
+      stamps.forEach((collection, ofRecords) ->
+          steps.addAll(
+              existing.containsKey(collection.id())
+                  ? decide(collection, ofRecords, progress)
+                  : dropped(collection, ofRecords.keySet())));
     }
     return steps;
   }
 
-  private static List<Step> dropped(long collection, Set<String> ids) {
-    var gone = new Target(collection, "#" + collection, 0, Optional.empty());
+  private static List<Step> dropped(Target gone, Set<String> ids) {
     return ids.stream()
         .map(id -> new Step(gone, id, Action.LEAVE, 0, 0, "its collection was dropped"))
         .toList();
@@ -170,9 +199,7 @@ final class UndoPlan {
     });
     if (!unknownSince.isEmpty()) {
       Set<String> written =
-          archive
-              .map(a -> a.upsertedAfter(collection.id(), unknownSince))
-              .orElse(unknownSince.keySet());
+          archive.map(a -> a.upsertedAfter(collection, unknownSince)).orElse(unknownSince.keySet());
       steps.replaceAll(step -> written.contains(step.id()) ? step.left(Step.CHANGED) : step);
     }
     return steps;
@@ -190,7 +217,7 @@ final class UndoPlan {
         }
       }
     }
-    var database = new UndoRecords(api, collection.name());
+    var database = collection.records(api);
     long present = database.now(ids.getFirst());
     States now = collection.asWritten(database.at(ids, present));
     return ids.stream()
@@ -220,7 +247,7 @@ final class UndoPlan {
       return known(step.left(Step.CHANGED));
     }
     // Only its history shows whether a missing record was created and deleted again since.
-    Optional<JsonNode> last = new UndoRecords(api, collection.name()).lastChange(id, present);
+    Optional<JsonNode> last = collection.records(api).lastChange(id, present);
     if (last.isEmpty()) {
       return new Decided(step, OptionalLong.of(effect.last()));
     }

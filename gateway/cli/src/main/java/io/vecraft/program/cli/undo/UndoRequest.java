@@ -4,6 +4,7 @@ import static io.vecraft.program.failure.ShellWords.quoted;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.edge.limits.Limit;
+import io.vecraft.journal.api.Tenants;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.program.cli.output.ExitCodes;
@@ -38,7 +39,8 @@ record UndoRequest(String id, List<Write> writes) {
    * One operation, whether or not it had an effect.
    *
    * @param name of the collection; may be empty if it is dropped
-   * @param record its id; empty for operations on collections and keys
+   * @param record its id as it is stored, with its tenant; empty for operations on collections and
+   *     keys
    */
   record Write(
       long stamp,
@@ -131,7 +133,9 @@ record UndoRequest(String id, List<Write> writes) {
                 operation.path("kind").asText().intern(),
                 operation.path("collection_id").asLong(),
                 operation.path("collection").asText().intern(),
-                operation.path("id").asText(),
+                Tenants.storedId(
+                    Optional.ofNullable(operation.path("tenant").textValue()),
+                    operation.path("id").asText()),
                 page.path("principal").asText()));
       }
       cursor = RestClient.encode(page.path("cursor").asText());

@@ -160,7 +160,7 @@ final class UndoWriter {
           .put("collection", item.step().collection().name())
           .set(item.step().action() == Action.DELETE ? "delete" : "upsert", item.record());
     }
-    post("/v1/transactions", body);
+    post(items, "/v1/transactions", body);
     items.forEach(item -> results.add(item.step()));
   }
 
@@ -168,7 +168,7 @@ final class UndoWriter {
     ObjectNode body = RestClient.object();
     body.putArray("vectors").addAll(items.stream().map(Item::record).toList());
     String collection = items.getFirst().step().collection().name();
-    JsonNode answers = post(RestClient.path(collection) + "/vectors", body).path("results");
+    JsonNode answers = post(items, RestClient.path(collection) + "/vectors", body).path("results");
     for (int i = 0; i < items.size(); i++) {
       Step step = items.get(i).step();
       String outcome = answers.path(i).path("outcome").asText();
@@ -187,8 +187,11 @@ final class UndoWriter {
     }
   }
 
-  private JsonNode post(String path, ObjectNode body) {
+  /** The items are of one tenant, as their group or their transaction was. */
+  private JsonNode post(List<Item> items, String path, ObjectNode body) {
     sent++;
-    return api.send(RestClient.Call.of("POST", path).body(body).requestId(run + sent)).body();
+    return api.ofTenant(items.getFirst().step().collection().tenant())
+        .send(RestClient.Call.of("POST", path).body(body).requestId(run + sent))
+        .body();
   }
 }

@@ -104,6 +104,10 @@ public final class FileImport {
                 TargetShape.of(wanted.definition(exported, Optional.empty()), exported.isEmpty()));
     Optional<ImportState> known = Optional.empty();
     if (target.description().isPresent()) {
+      if (api.tenant().isPresent() && !target.hasTenancy()) {
+        throw new UsageException(
+            "--tenant: collection %s was created without tenancy".formatted(target.name()));
+      }
       // What was read with other types is read and sent again.
       boolean fromStart = settings.restart() || extendSchema(wanted);
       exported.ifPresent(this::warnOfOtherMetric);
@@ -141,7 +145,13 @@ public final class FileImport {
     return file.open(types, target.embeds(), shape, display);
   }
 
+  /** The export of a tenant may become a collection of its own, and the reverse. */
   private void create(ObjectNode definition) {
+    if (api.tenant().isPresent()) {
+      definition.put("tenancy", true);
+    } else {
+      definition.remove("tenancy");
+    }
     try {
       target.create(definition);
     } catch (ApiException e) {
@@ -199,7 +209,12 @@ public final class FileImport {
       throws IOException {
     return ImportState.open(
         ImportState.directory(),
-        api.endpoint() + " " + target.name() + " " + target.id(),
+        api.endpoint()
+            + " "
+            + target.name()
+            + " "
+            + target.id()
+            + target.tenant().map(t -> "/" + t).orElse(""),
         file.path(),
         settings.batch(),
         file.options(),
@@ -270,6 +285,10 @@ public final class FileImport {
       records = run.run(source, state);
     } catch (ApiException e) {
       boolean refused = e.status() >= 400 && e.status() < 500 && e.status() != 429;
+      if (e.code().equals("tenant_required")) {
+        state.finish();
+        throw e;
+      }
       throw new AdvisedException(
           refused ? e.in(file.path()) : e, advice(state, run.stored(), refused));
     } catch (ImportException e) {

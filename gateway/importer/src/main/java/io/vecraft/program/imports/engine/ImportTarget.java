@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.index.filter.FieldType;
 import io.vecraft.program.rest.ApiException;
 import io.vecraft.program.rest.RestClient;
+import io.vecraft.program.rest.TenantPages;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -58,6 +59,19 @@ public final class ImportTarget {
     return description.map(d -> d.hasNonNull("embedding")).orElse(true);
   }
 
+  public boolean hasTenancy() {
+    return description.filter(d -> d.path("tenancy").asBoolean()).isPresent();
+  }
+
+  /** Whose records are meant: the tenant that is named, or the only one that the caller may be. */
+  Optional<String> tenant() {
+    if (api.tenant().isPresent() || !hasTenancy()) {
+      return api.tenant();
+    }
+    ObjectNode question = RestClient.object().put("operation", "count").put("collection", name);
+    return Optional.ofNullable(api.post("/v1/access/check", question).path("tenant").textValue());
+  }
+
   public void create(ObjectNode definition) {
     api.send(RestClient.Call.of("PUT", path()).body(definition));
     created = true;
@@ -74,7 +88,8 @@ public final class ImportTarget {
 
   /** Removes the collection if this import created it and it holds nothing; whether it did. */
   boolean removeIfNew() {
-    if (!created || count() > 0) {
+    // Another import may be writing another tenant of it.
+    if (!created || api.tenant().isPresent() || count() > 0) {
       return false;
     }
     api.send(RestClient.Call.of("DELETE", path()));
@@ -141,6 +156,9 @@ public final class ImportTarget {
 
   /** A strong count: returns once all that was acknowledged is visible to searches. */
   public long count() {
+    if (hasTenancy() && tenant().isEmpty()) {
+      return TenantPages.records(api, name);
+    }
     return api.send(
             RestClient.Call.of("POST", path() + "/vectors/count")
                 .body(RestClient.object())

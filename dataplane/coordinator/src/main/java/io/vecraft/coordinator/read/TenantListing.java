@@ -1,0 +1,65 @@
+package io.vecraft.coordinator.read;
+
+import io.vecraft.common.Deadline;
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.Tenants;
+import io.vecraft.proto.storage.ShardTask;
+import io.vecraft.proto.storage.ShardTasks;
+import io.vecraft.proto.storage.TenantCounts;
+import io.vecraft.proto.storage.TenantsTask;
+import io.vecraft.storage.read.RecordReader;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Lists the tenants of a collection: the first ones of each shard, merged. */
+final class TenantListing {
+  /** Names are ASCII, so this is the order of the bytes of stored ids, which shards use. */
+  private static final Comparator<String> ORDER =
+      Comparator.comparing(name -> name + Tenants.SEPARATOR);
+
+  private TenantListing() {}
+
+  static TenantsAnswer page(ReadPlanner planner, ShardFanOut reads, TenantsSpec request) {
+    ReadOptions options = request.options().withAllShards();
+    ReadPlan plan =
+        planner.plan(request.collection(), options, ReadPlanner.ShardChoice.EVERY_TENANT);
+    if (!plan.collection().getDefinition().getTenancy()) {
+      throw new VecraftException(
+          ErrorCode.INVALID_ARGUMENT,
+          "collection %s was created without tenancy".formatted(request.collection()),
+          "collection");
+    }
+    ShardFanOut.Parts<List<TenantCounts.Entry>> parts =
+        reads.run(plan, options, PartKind.PAGE, (_, reader) -> ofShard(reader, plan, request));
+    List<TenantCounts.Entry> all =
+        parts.parts().stream()
+            .flatMap(List::stream)
+            .sorted(Comparator.comparing(TenantCounts.Entry::getTenant, ORDER))
+            .toList();
+    return new TenantsAnswer(
+        all.subList(0, Math.min(all.size(), request.limit())),
+        all.size() > request.limit(),
+        ConsistencyInfo.of(plan, options, parts.indexVersion(), parts.parts().size(), false),
+        plan.warnings());
+  }
+
+  private static List<TenantCounts.Entry> ofShard(
+      RecordReader reader, ReadPlan plan, TenantsSpec request) {
+    Deadline deadline = request.options().deadline();
+    if (plan.tenant().isPresent()) {
+      String own = plan.tenant().get();
+      long records = reader.count(Optional.empty(), plan.asOf(), deadline);
+      boolean passed = request.after().filter(after -> ORDER.compare(own, after) <= 0).isPresent();
+      return records == 0 || passed
+          ? List.of()
+          : List.of(TenantCounts.Entry.newBuilder().setTenant(own).setRecords(records).build());
+    }
+    var task = TenantsTask.newBuilder().setLimit(request.limit() + 1);
+    request.after().ifPresent(task::setAfter);
+    ShardTasks tasks =
+        ShardTasks.newBuilder().addTasks(ShardTask.newBuilder().setTenants(task)).build();
+    return reader.run(tasks, plan.asOf(), deadline).getResults(0).getTenants().getEntriesList();
+  }
+}

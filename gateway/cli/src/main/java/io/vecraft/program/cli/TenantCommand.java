@@ -1,0 +1,130 @@
+package io.vecraft.program.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.journal.api.Tenants;
+import io.vecraft.program.cli.connection.ClientCommand;
+import io.vecraft.program.cli.output.ExitCodes;
+import io.vecraft.program.cli.output.Output;
+import io.vecraft.program.cli.output.TextFormatter;
+import io.vecraft.program.failure.UsageException;
+import io.vecraft.program.rest.RestClient;
+import io.vecraft.program.rest.TenantPages;
+import java.time.Duration;
+import java.util.Optional;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The tenants of a collection. */
+@Command(
+    name = "tenant",
+    mixinStandardHelpOptions = true,
+    synopsisSubcommandLabel = "COMMAND",
+    description =
+        "List, count and delete the tenants of a collection. Commands for records take --tenant.",
+    subcommands = {
+      TenantCommand.ListAll.class,
+      TenantCommand.Count.class,
+      TenantCommand.Delete.class,
+      CommandLine.HelpCommand.class
+    })
+final class TenantCommand implements Runnable {
+  @Spec CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public void run() {
+    throw new ParameterException(spec.commandLine(), "Missing command");
+  }
+
+  private static String checked(String tenant) {
+    if (!Tenants.isName(tenant)) {
+      throw new UsageException(Tenants.RULE);
+    }
+    return tenant;
+  }
+
+  @Command(name = "list", description = "List the tenants that have records, with their number.")
+  static final class ListAll extends ClientCommand {
+    @Parameters(paramLabel = "COLLECTION", description = "A collection with tenancy.")
+    String collection = "";
+
+    @Override
+    protected int run(RestClient api, Output out) {
+      ObjectNode answer = RestClient.object();
+      ArrayNode tenants = answer.putArray("tenants");
+      TenantPages.of(api, collection).forEach(tenants::add);
+      if (connection.json) {
+        out.json(answer);
+      } else if (tenants.isEmpty()) {
+        out.line("No tenant has records.");
+      } else {
+        out.objects(tenants);
+      }
+      return ExitCodes.OK;
+    }
+  }
+
+  @Command(name = "count", description = "Count the records of a tenant.")
+  static final class Count extends ClientCommand {
+    @Parameters(index = "0", paramLabel = "COLLECTION", description = "A collection with tenancy.")
+    String collection = "";
+
+    @Parameters(index = "1", paramLabel = "TENANT", description = "Its name.")
+    String tenant = "";
+
+    @Override
+    protected int run(RestClient api, Output out) {
+      RestClient.Call count =
+          RestClient.Call.of("POST", RestClient.path(collection) + "/vectors/count")
+              .body(RestClient.object().put("consistency_level", "strong"));
+      JsonNode answer = api.ofTenant(Optional.of(checked(tenant))).send(count).body();
+      if (connection.json) {
+        out.json(answer);
+      } else {
+        out.line("Tenant %s has %s.", tenant, TextFormatter.records(answer.path("count").asLong()));
+      }
+      return ExitCodes.OK;
+    }
+  }
+
+  @Command(
+      name = "delete",
+      description =
+          "Delete all records of a tenant. Ends with 4 if some changed meanwhile and were skipped.")
+  static final class Delete extends ClientCommand {
+    @Parameters(index = "0", paramLabel = "COLLECTION", description = "A collection with tenancy.")
+    String collection = "";
+
+    @Parameters(index = "1", paramLabel = "TENANT", description = "Its name.")
+    String tenant = "";
+
+    @Override
+    protected RestClient open() {
+      return connection.open(Duration.ofMinutes(2));
+    }
+
+    @Override
+    protected int run(RestClient api, Output out) {
+      String path = RestClient.path(collection) + "/tenants/" + RestClient.encode(checked(tenant));
+      JsonNode answer = api.send(RestClient.Call.of("DELETE", path)).body();
+      long skipped = answer.path("skipped").asLong();
+      if (connection.json) {
+        out.json(answer);
+      } else {
+        out.line(
+            "Deleted %s of tenant %s%s.",
+            TextFormatter.records(answer.path("deleted").asLong()),
+            tenant,
+            skipped == 0
+                ? ""
+                : "; skipped " + TextFormatter.records(skipped) + " that changed meanwhile");
+      }
+      return skipped == 0 ? ExitCodes.OK : ExitCodes.CONFLICT;
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package io.vecraft.edge.grpc;
+
+import io.grpc.stub.StreamObserver;
+import io.vecraft.coordinator.read.TenantsAnswer;
+import io.vecraft.coordinator.write.FilterAnswer;
+import io.vecraft.edge.call.Checks;
+import io.vecraft.edge.call.Reads;
+import io.vecraft.edge.call.Writes;
+import io.vecraft.edge.limits.Limit;
+import io.vecraft.proto.api.DeleteManyResponse;
+import io.vecraft.proto.api.DeleteTenantRequest;
+import io.vecraft.proto.api.ListTenantsRequest;
+import io.vecraft.proto.api.ListTenantsResponse;
+import io.vecraft.proto.api.TenantServiceGrpc;
+import java.util.Optional;
+
+/** {@code TenantService}. */
+final class TenantGrpc extends TenantServiceGrpc.TenantServiceImplBase {
+  private final GrpcRunner runner;
+  private final Convert convert;
+  private final Writes writes;
+  private final Reads reads;
+
+  TenantGrpc(GrpcRunner runner, Convert convert, Writes writes, Reads reads) {
+    this.runner = runner;
+    this.convert = convert;
+    this.writes = writes;
+    this.reads = reads;
+  }
+
+  @Override
+  public void listTenants(ListTenantsRequest request, StreamObserver<ListTenantsResponse> out) {
+    runner.read(out, call -> list(call, request));
+  }
+
+  private ListTenantsResponse list(GrpcCall call, ListTenantsRequest request) {
+    TenantsAnswer answer =
+        reads.tenants(
+            call.call().inSession(convert.token(request.getRead().getSessionToken())),
+            convert.collection(request.getCollection(), "collection"),
+            request.getLimit() == 0
+                ? Checks.DEFAULT_LIMIT
+                : convert.checks().positive(Limit.PAGE, request.getLimit(), "limit"),
+            Optional.of(request.getCursor()).filter(cursor -> !cursor.isEmpty()),
+            convert.read(request.getRead(), call.headers()));
+    var response = ListTenantsResponse.newBuilder().setCursor(answer.cursor().orElse(""));
+    answer
+        .tenants()
+        .forEach(one ->
+            response.addTenantsBuilder().setName(one.getTenant()).setRecords(one.getRecords()));
+    return response
+        .setConsistencyInfo(Convert.consistency(answer.consistency()))
+        .addAllWarnings(Convert.warnings(answer.warnings(), ""))
+        .setSessionToken(call.token(convert.tokens().encode(answer.consistency().sessionStamp())))
+        .build();
+  }
+
+  @Override
+  public void deleteTenant(DeleteTenantRequest request, StreamObserver<DeleteManyResponse> out) {
+    runner.write(
+        out,
+        call -> {
+          String collection = convert.collection(request.getCollection(), "collection");
+          FilterAnswer answer = writes.deleteTenant(call.call(), collection, request.getTenant());
+          return DeleteManyResponse.newBuilder()
+              .setAsOf(answer.asOf())
+              .setDeleted(answer.changed())
+              .setSkipped(answer.skipped())
+              .setHlc(answer.stamp())
+              .setRequestId(call.call().requestId())
+              .setSessionToken(call.token(convert.tokens().encode(answer.sessionStamp())))
+              .build();
+        });
+  }
+}

@@ -1,0 +1,63 @@
+package io.vecraft.edge.rest;
+
+import static com.linecorp.armeria.common.HttpMethod.DELETE;
+import static com.linecorp.armeria.common.HttpMethod.GET;
+
+import io.vecraft.coordinator.read.TenantsAnswer;
+import io.vecraft.edge.auth.Endpoint;
+import io.vecraft.edge.call.Checks;
+import io.vecraft.edge.call.Services;
+import io.vecraft.edge.json.JsonOut;
+import io.vecraft.edge.limits.Limit;
+import java.util.List;
+
+/** The tenants of a collection. */
+final class TenantRoutes {
+  private static final String TENANTS = "/v1/collections/{collection}/tenants";
+
+  private final Services services;
+  private final Writers writers;
+
+  TenantRoutes(Services services, Writers writers) {
+    this.services = services;
+    this.writers = writers;
+  }
+
+  List<Route> routes() {
+    return List.of(
+        Route.of(GET, TENANTS, Endpoint.LIST_TENANTS, this::list, "limit", "cursor", "as_of"),
+        Route.of(DELETE, TENANTS + "/{tenant}", Endpoint.DELETE_TENANT, this::delete));
+  }
+
+  private String collection(Exchange x) {
+    return services.checks().collection(x.parameter(0), "collection");
+  }
+
+  private Answer list(Exchange x, byte[] body) {
+    int limit =
+        x.queryNumber("limit")
+            .map(n -> services.checks().positive(Limit.PAGE, n, "limit"))
+            .orElse(Checks.DEFAULT_LIMIT);
+    TenantsAnswer answer =
+        services.reads().tenants(x.call(), collection(x), limit, x.queryText("cursor"), x.read());
+    JsonOut out = new JsonOut(2_048).object().array("tenants");
+    answer
+        .tenants()
+        .forEach(one ->
+            out.object()
+                .text("name", one.getTenant())
+                .number("records", one.getRecords())
+                .endObject());
+    out.endArray().text("cursor", answer.cursor());
+    Writers.consistency(out, answer.consistency());
+    Writers.warnings(out, answer.warnings());
+    return writers.read(out.endObject(), answer.consistency());
+  }
+
+  private Answer delete(Exchange x, byte[] body) {
+    return writers.filtered(
+        x.call(),
+        "deleted",
+        services.writes().deleteTenant(x.call(), collection(x), x.parameter(1)));
+  }
+}
