@@ -55,7 +55,7 @@ def main() -> None:
             check_names(kept, names)
             check_python(kept, program, server.endpoint, work / version)
             everything.create(server)
-            everything.check_python(work / version / "gateway/clients/python/src", server.endpoint)
+            everything.check_python(work / version / "gateway/clients/python/src", server)
             if (kept / "java.tar.xz").exists():
                 java_client.check(kept, program, work / version / "java")
                 java_client.check_everything(work / version / "java", server.endpoint)

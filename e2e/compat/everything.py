@@ -1,4 +1,4 @@
-"""A server with text fields, named vectors, expiry and free names, as released programs and their data meet it."""
+"""A server with text fields, named vectors, expiry, free names and users, as released programs meet it."""
 
 from __future__ import annotations
 
@@ -20,6 +20,7 @@ COLLECTIONS: dict[str, dict[str, Any]] = {
         "text_fields": {"title": {"weight": 2, "language": "german"}},
         "vectors": {"image": {"dimension": 2}, "terms": {"kind": "sparse"}, "tokens": {"kind": "multi", "dimension": 2}},
         "ttl": {"field": "end", "default_s": 3600},
+        "audit": "results",
     },
     "Any Name, \N{LATIN SMALL LETTER A WITH DIAERESIS}": {"dimension": 2},
 }
@@ -27,17 +28,23 @@ RECORDS = [
     {"id": "all", "vector": [1, 0], "text": "words", "vectors": {"terms": {"indices": [1], "values": [1]}}},
     {"id": "none", "vectors": {}},
 ]
+USER = "reader"
+PASSWORD = "a sentence of its own"
 # Runs with the released package.
 PYTHON = """
 import sys
 from vecraft_client import VecraftClient
 
 with VecraftClient(sys.argv[1]) as client:
-    assert set(sys.argv[2:]) <= {collection.name for collection in client.list_collections()}
+    assert set(sys.argv[3:]) <= {collection.name for collection in client.list_collections()}
     assert client.get_collection("only-texts").dimension == 0
     assert not client.get("with-everything", "none").vector
     assert {record.id for record in client.scroll("with-everything")} == {"all", "none"}
     assert [hit.id for hit in client.vector_search([1, 0], collection="with-everything").results] == ["all"]
+
+with VecraftClient(sys.argv[1], api_key=sys.argv[2]) as user:
+    assert [collection.name for collection in user.list_collections()] == ["with-everything"]
+    assert [hit.id for hit in user.vector_search([1, 0], collection="with-everything").results] == ["all"]
 """
 
 
@@ -45,16 +52,22 @@ def create(server: Server) -> None:
     for name, definition in COLLECTIONS.items():
         server.done("PUT", f"/v1/collections/{quote(name, safe='')}", definition)
     server.done("POST", "/v1/collections/with-everything/vectors", {"vectors": RECORDS, "ack": "applied"})
+    user = {"kind": "user", "password": PASSWORD, "grants": ["search:with-*"]}
+    server.done("PUT", f"/v1/identities/{USER}", user)
+    key = {"name": "restricted", "grants": ["search:with-*"], "owner": USER, "expires": "2099-01-01T00:00:00Z"}
+    server.done("POST", f"/v1/keys/{server.done('POST', '/v1/keys', key)['id']}/rotate", {})
 
 
 def drop(server: Server) -> None:
+    server.done("DELETE", f"/v1/identities/{USER}")
     for name in COLLECTIONS:
         server.done("DELETE", f"/v1/collections/{quote(name, safe='')}")
 
 
-def check_python(source: pathlib.Path, endpoint: str) -> None:
+def check_python(source: pathlib.Path, server: Server) -> None:
     """The released client in ``source`` lists all collections, and uses those whose names it accepts."""
-    command = [sys.executable, "-c", PYTHON, endpoint, *COLLECTIONS]
+    session = server.done("POST", "/v1/sessions", {"name": USER, "password": PASSWORD})["token"]
+    command = [sys.executable, "-c", PYTHON, server.endpoint, session, *COLLECTIONS]
     if subprocess.run(command, env=os.environ | {"PYTHONPATH": str(source)}).returncode:
         raise SystemExit(f"The client in {source} fails on the collections of this release.")
 

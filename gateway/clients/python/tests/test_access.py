@@ -54,8 +54,7 @@ def test_users_keys_and_tokens(endpoint: str) -> None:
         assert key.id not in [left.id for left in admin.list_keys()]
 
 
-def test_no_secret_gets_into_an_error_or_a_path() -> None:
-    client = VecraftClient("http://127.0.0.1:1")
+def test_no_secret_gets_into_an_error_or_a_path(client: VecraftClient) -> None:
     with pytest.raises(InvalidArgumentError) as refused:
         client.login("ana", 123456789012)  # type: ignore[arg-type]
     assert "1234" not in str(refused.value)

@@ -2,6 +2,7 @@ package io.vecraft.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vecraft.client.ApiKey;
 import io.vecraft.client.CollectionInfo;
 import io.vecraft.client.VecraftClient;
 
@@ -17,6 +18,7 @@ public final class Everything {
       assertThat(client.collection("only-texts").dimension()).isZero();
       assertThat(client.get("with-everything", "all").vector()).containsExactly(1, 0);
       assertThat(client.get("with-everything", "none").vector()).isEmpty();
+      assertThat(client.keys()).extracting(ApiKey::name).contains("restricted");
     }
   }
 }

@@ -65,6 +65,10 @@ class GapRestoreTest {
     api.post(DOCS + "/vectors", body);
   }
 
+  private static ObjectNode password() {
+    return RestClient.object().put("password", "correct horse battery");
+  }
+
   private static int count(RestClient api, String collection) {
     ObjectNode strong = RestClient.object().put("consistency_level", "strong");
     return api.post(RestClient.path(collection) + "/vectors/count", strong).path("count").asInt();
@@ -85,6 +89,7 @@ class GapRestoreTest {
             .build();
     try (Standalone server = Standalone.start(config);
         RestClient api = client(server)) {
+      api.send(RestClient.Call.of("PUT", "/v1/identities/ana").body(password().put("kind", "user")));
       ObjectNode definition = RestClient.object().put("dimension", 2).put("shards", 1);
       api.send(RestClient.Call.of("PUT", DOCS).body(definition.put("time_travel_window_s", 1)));
       await()
@@ -102,7 +107,7 @@ class GapRestoreTest {
   }
 
   @Test
-  void shardsAndCollectionsComeBackFromAFullBackup() throws IOException {
+  void shardsCollectionsAndUsersComeBackFromAFullBackup() throws IOException {
     cutTheJournal();
     var archive = new ArchiveSettings(directory.resolve("archive").toString());
     String from = "--from=" + archive.place();
@@ -148,6 +153,8 @@ class GapRestoreTest {
         RestClient api = client(server)) {
       write(api);
       assertThat(count(api, "docs")).isEqualTo(written);
+      assertThat(api.post("/v1/sessions", password().put("name", "ana")).path("token").asText())
+          .startsWith("vt_");
     }
   }
 }

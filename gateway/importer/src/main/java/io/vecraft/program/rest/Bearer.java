@@ -46,7 +46,7 @@ public final class Bearer {
   /** The message for a server that answered 401 with this reason. */
   String refusal(String reason) {
     return origin.isEmpty()
-        ? "the server requires an API key: set VECRAFT_API_KEY or use --api-key"
+        ? "the server requires an API key: set VECRAFT_API_KEY or use --api-key. Users run vecraft login"
         : "the server does not accept " + origin + ": " + reason;
   }
 }

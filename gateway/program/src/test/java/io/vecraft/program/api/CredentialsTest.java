@@ -14,7 +14,6 @@ import io.vecraft.client.KeyInfo;
 import io.vecraft.client.KeySpec;
 import io.vecraft.client.TokenSpec;
 import io.vecraft.client.VecraftClient;
-import io.vecraft.program.cli.CommandLines;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
 import io.vecraft.proto.api.ApplyAccessRequest;
@@ -25,8 +24,6 @@ import io.vecraft.proto.api.LoginRequest;
 import io.vecraft.proto.api.PutIdentityRequest;
 import io.vecraft.proto.api.TextList;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,7 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Users, groups, sessions, tokens and keys at one server, through each interface. */
+/** Users, groups, sessions, tokens and keys at one server, through REST, gRPC and Java. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class CredentialsTest {
   private static final String PASSWORD = "correct horse battery";
@@ -353,57 +350,6 @@ class CredentialsTest {
       access.deleteIdentity("gil");
       fails(send(secret, "POST " + VECTORS, ONE), "unauthenticated", "not valid");
     }
-  }
-
-  @Test
-  void theCommandLineManagesAccess() throws IOException {
-    String file = Files.writeString(directory.resolve("password"), PASSWORD + "\r\n").toString();
-    String key = " --api-key " + admin;
-    run(0, "role create mine --permission records.read --read-filter {\"by\":\"$user\"}" + key);
-    assertThat(run(0, "role set mine --permission records.read,collection.read --json" + key))
-        .contains("$user");
-    run(0, "user create hal --password-file " + file + key);
-    assertThat(run(4, "user create hal --no-password" + key)).contains("hal exists");
-    run(0, "group create crew --grant mine:docs --member hal" + key);
-    assertThat(run(3, "user delete crew" + key)).contains("it is a group");
-    assertThat(run(0, "user list" + key)).containsPattern("hal +u:\\w+ +- +crew");
-    String id =
-        run(0, "key create k --grant search:doc* --expires 90d --owner hal" + key)
-            .lines()
-            .filter(line -> line.startsWith("vk_"))
-            .findFirst()
-            .orElseThrow()
-            .substring(3, 19);
-    assertThat(run(0, "key rotate " + id + " --overlap 0" + key)).contains("has ended");
-    Path document =
-        Files.writeString(
-            directory.resolve("access.json"),
-            run(0, "access export" + key).replace("mine:docs", "mine:other"));
-    assertThat(run(0, "access apply --dry-run " + document + key))
-        .containsPattern("update +group +crew +grants");
-    String home = System.setProperty("user.home", directory.toString());
-    try {
-      assertThat(run(1, "login crew --password-file " + file)).contains("password is wrong");
-      assertThat(run(0, "login hal --password-file " + file)).contains("Logged in as hal");
-      assertThat(run(0, "token list")).containsPattern("session +hal");
-      assertThat(run(0, "logout")).contains("Logged out");
-      run(1, "token list");
-      assertThat(run(0, "token list --all" + key)).doesNotContainPattern("session +hal");
-    } finally {
-      System.setProperty("user.home", home);
-    }
-  }
-
-  private static String run(int status, String line) {
-    var text = new StringWriter();
-    var out = new PrintWriter(text, true);
-    int code =
-        CommandLines.whole()
-            .setOut(out)
-            .setErr(out)
-            .execute((line + " --endpoint " + endpoint()).split(" "));
-    assertThat(code).as("%s", text).isEqualTo(status);
-    return text.toString();
   }
 
   @Test

@@ -146,6 +146,58 @@ class DatabaseRestoreTest {
     }
   }
 
+  @Test
+  void usersAndRotatedKeysAreAsAtTheEndOfTheArchive() throws IOException {
+    String user = "{\"kind\":\"user\",\"password\":\"%s\",\"grants\":[\"read\"]}";
+    String login = "{\"name\":\"ana\",\"password\":\"%s\"}";
+    String beforeUsers;
+    String withUser;
+    String leaked;
+    String rotated;
+    String session;
+    try (Standalone server = start("lost", true)) {
+      var http = new RawHttp(server.port());
+      String admin = adminKey("lost");
+      JsonNode key =
+          ok(http.send("POST", "/v1/keys", "{\"name\":\"1\",\"grants\":[\"read\"]}", admin));
+      leaked = "X-Api-Key: " + key.path("key").asText();
+      beforeUsers =
+          ok(http.send("PUT", "/v1/collections/a", "{\"dimension\":2}", admin))
+              .path("hlc")
+              .asText();
+      withUser =
+          ok(http.send("PUT", "/v1/identities/ana", user.formatted("the first password"), admin))
+              .path("hlc")
+              .asText();
+      ok(http.send("PUT", "/v1/identities/ana", user.formatted("the second password"), admin));
+      String rotate = "/v1/keys/" + key.path("id").asText() + "/rotate";
+      rotated = ok(http.send("POST", rotate, "{\"overlap_s\":0}", admin)).path("key").asText();
+      session =
+          ok(http.send("POST", "/v1/sessions", login.formatted("the second password")))
+              .path("token")
+              .asText();
+    }
+    // The first moment is below the feature level of rotated keys.
+    restore(beforeUsers, "early");
+    restore(withUser, "late");
+
+    for (String data : List.of("early", "late")) {
+      try (Standalone server = start(data, true)) {
+        var http = new RawHttp(server.port());
+        ok(http.send("GET", "/v1/collections/a", "", "X-Api-Key: " + rotated));
+        assertThat(
+                List.of(
+                    http.send("GET", "/v1/collections", "", leaked),
+                    http.send("GET", "/v1/collections", "", "X-Api-Key: " + session),
+                    http.send("POST", "/v1/sessions", login.formatted("the first password")),
+                    http.send("POST", "/v1/sessions", login.formatted("the second password"))))
+            .extracting(RawHttp.Response::status)
+            .containsExactly(401, 401, 401, data.equals("late") ? 201 : 401);
+        ok(http.send("PUT", "/v1/identities/new", "{\"kind\":\"group\"}", adminKey(data)));
+      }
+    }
+  }
+
   private String adminKey(String data) throws IOException {
     return "X-Api-Key: " + Files.readString(directory.resolve(data).resolve("admin.key")).strip();
   }

@@ -131,8 +131,10 @@ public final class ArchivedJournal implements JournalApi {
    */
   public ArchivedJournal withKeysOf(ArchivedJournal later) {
     AccessState valid = point.isBeforeSystemGap() ? AccessState.EMPTY : later.catalog().access();
+    var access =
+        new RestoredAccess(catalog().access(), partition(Partitions.SYSTEM).lastOffset(), valid);
     return new ArchivedJournal(
-        point, end, partitions, new PortableOperations(Optional.of(valid), true), written);
+        point, end, partitions, new PortableOperations(Optional.of(access), true), written);
   }
 
   /**
