@@ -251,6 +251,7 @@ public final class JournalLineage implements Lineage {
           SEAL_SHARD,
           REMEMBER_REQUESTS,
           BEGIN_AUDIT,
+          EXPECT_ACCESS,
           KIND_NOT_SET ->
           true;
       default -> false;

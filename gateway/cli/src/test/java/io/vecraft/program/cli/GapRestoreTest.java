@@ -89,7 +89,8 @@ class GapRestoreTest {
             .build();
     try (Standalone server = Standalone.start(config);
         RestClient api = client(server)) {
-      api.send(RestClient.Call.of("PUT", "/v1/identities/ana").body(password().put("kind", "user")));
+      api.send(
+          RestClient.Call.of("PUT", "/v1/identities/ana").body(password().put("kind", "user")));
       ObjectNode definition = RestClient.object().put("dimension", 2).put("shards", 1);
       api.send(RestClient.Call.of("PUT", DOCS).body(definition.put("time_travel_window_s", 1)));
       await()

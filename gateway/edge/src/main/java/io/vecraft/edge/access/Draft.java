@@ -363,13 +363,14 @@ public final class Draft {
   }
 
   private static List<String> grants(List<String> given) {
+    if (given.size() > GRANTS_MAX) {
+      throw invalid("at most " + GRANTS_MAX + " grants", "grants");
+    }
     return checked(given).stream().distinct().toList();
   }
 
+  /** It does not count them: releases take any number for a key over gRPC. */
   private static List<String> checked(List<String> grants) {
-    if (grants.size() > GRANTS_MAX) {
-      throw invalid("at most " + GRANTS_MAX + " grants", "grants");
-    }
     var unused = Grant.parse(grants);
     return grants;
   }

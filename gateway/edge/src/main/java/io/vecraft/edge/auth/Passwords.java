@@ -65,6 +65,10 @@ public final class Passwords {
 
   /** Whether a password is the stored one. Without a stored one it takes as long, and is not. */
   public static boolean matches(String password, String stored) {
+    if (password.codePointCount(0, password.length()) > CHARS_MAX) {
+      // No stored one is that long, and normalising could make it many times longer.
+      return false;
+    }
     Matcher parts = STORED.matcher(stored);
     if (!parts.matches()) {
       var unused = hash(password);

@@ -170,7 +170,7 @@ public final class Tokens implements AutoCloseable {
   }
 
   /** Removes those that have expired. */
-  void sweep(long nowMs) {
+  public void sweep(long nowMs) {
     remove(known().stream().filter(t -> t.getExpiresMs() <= nowMs).map(Token::getId).toList());
   }
 

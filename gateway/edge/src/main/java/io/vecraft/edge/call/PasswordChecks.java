@@ -16,8 +16,9 @@ import java.util.function.Supplier;
 
 /**
  * Bounds the work of hashing passwords, and slows down guessing. Failures count for a name and an
- * address together, and for an address alone, so that a stranger cannot lock a user out. Safe for
- * concurrent use.
+ * address together, and for an address alone, so that a stranger cannot lock a user out. Many users
+ * may share an address: its count falls with time, and spares those who have logged in from it.
+ * Safe for concurrent use.
  */
 final class PasswordChecks {
   private static final int AT_ONCE = 4;
@@ -27,11 +28,14 @@ final class PasswordChecks {
   private static final int DOUBLINGS_MAX = 8;
   private static final int REMEMBERED_MAX = 100_000;
   private static final Duration FORGET_AFTER = Duration.ofMinutes(15);
+  private static final Duration KNOWN_FOR = Duration.ofDays(30);
+  private static final long ADDRESS_DECAY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final Semaphore running = new Semaphore(AT_ONCE, true);
   private final Semaphore admitted = new Semaphore(AT_ONCE + WAITING_MAX);
   private final LongSupplier nanoTime;
   private final Cache<String, Failures> failures;
+  private final Cache<String, Boolean> knownPairs;
 
   /** Each failure beyond the free ones doubles the pause, from one second on. */
   private record Failures(int count, long lastNanos) {
@@ -47,13 +51,17 @@ final class PasswordChecks {
 
   PasswordChecks(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
-    this.failures =
-        Caffeine.newBuilder()
-            .executor(Runnable::run)
-            .ticker(nanoTime::getAsLong)
-            .maximumSize(REMEMBERED_MAX)
-            .expireAfterWrite(FORGET_AFTER)
-            .build();
+    this.failures = cache(FORGET_AFTER);
+    this.knownPairs = cache(KNOWN_FOR);
+  }
+
+  private <V> Cache<String, V> cache(Duration life) {
+    return Caffeine.newBuilder()
+        .executor(Runnable::run)
+        .ticker(nanoTime::getAsLong)
+        .maximumSize(REMEMBERED_MAX)
+        .expireAfterWrite(life)
+        .build();
   }
 
   /** The text to store for a new password. */
@@ -70,35 +78,51 @@ final class PasswordChecks {
    * @throws VecraftException {@code rate_limited} during the pause after wrong ones
    */
   boolean matches(String name, String password, String stored, String source, Deadline deadline) {
-    // What was typed as a name may be long, or a password.
-    String pair = source + " " + Hashing.sha256().hashString(name, StandardCharsets.UTF_8);
-    requireNoPause(pair, source);
+    requireNoPause(name, source);
     return inTurn(
         deadline,
         () -> {
-          requireNoPause(pair, source);
+          requireNoPause(name, source);
           boolean matches = Passwords.matches(password, stored);
-          if (matches) {
-            failures.invalidate(pair);
-          } else {
-            count(pair);
-            count(source);
-          }
+          note(name, source, matches);
           return matches;
         });
   }
 
-  private void count(String key) {
+  /** Counts the outcome of an attempt. */
+  void note(String name, String source, boolean right) {
+    String pair = pair(name, source);
+    if (right) {
+      failures.invalidate(pair);
+      knownPairs.put(pair, true);
+    } else {
+      count(pair, Long.MAX_VALUE);
+      count(source, ADDRESS_DECAY_NANOS);
+    }
+  }
+
+  /** What was typed as a name may be long, or a password. */
+  private static String pair(String name, String source) {
+    return source + " " + Hashing.sha256().hashString(name, StandardCharsets.UTF_8);
+  }
+
+  private void count(String key, long decayNanos) {
     failures
         .asMap()
         .merge(
             key,
             new Failures(1, nanoTime.getAsLong()),
-            (old, one) -> new Failures(old.count + 1, one.lastNanos));
+            (old, one) -> {
+              long decayed = (one.lastNanos - old.lastNanos) / decayNanos;
+              return new Failures((int) Math.max(0, old.count - decayed) + 1, one.lastNanos);
+            });
   }
 
-  private void requireNoPause(String pair, String source) {
-    long nanos = Math.max(pause(pair, FREE_OF_NAME), pause(source, FREE_OF_ADDRESS));
+  /** Throws {@code rate_limited} during the pause after wrong passwords. */
+  void requireNoPause(String name, String source) {
+    String pair = pair(name, source);
+    long ofAddress = knownPairs.getIfPresent(pair) == null ? pause(source, FREE_OF_ADDRESS) : 0;
+    long nanos = Math.max(pause(pair, FREE_OF_NAME), ofAddress);
     if (nanos > 0) {
       throw new VecraftException(
           ErrorCode.RATE_LIMITED,

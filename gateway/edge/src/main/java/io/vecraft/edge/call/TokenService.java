@@ -11,6 +11,7 @@ import io.vecraft.edge.auth.Secret;
 import io.vecraft.journal.catalog.CatalogSource;
 import io.vecraft.proto.edge.Token;
 import io.vecraft.proto.journal.Identity;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -30,6 +31,7 @@ public final class TokenService {
   private static final int SESSIONS_OF_USER_MAX = 100;
   private static final int TOKENS_OF_PRINCIPAL_MAX = 1_000;
   private static final int TOKENS_MAX = 20_000;
+  private static final int GRANTS_BYTES_MAX = 4 << 10;
 
   private final Authenticator authenticator;
   private final CatalogSource catalogs;
@@ -66,6 +68,7 @@ public final class TokenService {
   /** Makes a session. A wrong name, a wrong password and a disabled user get the same answer. */
   public Made login(Call call, String name, String password, Optional<Long> ttlS) {
     long lifeMs = lifeMs(ttlS.orElse(TTL_MAX_S));
+    passwords.requireNoPause(name, call.principal().name());
     Optional<Identity> user = user(name);
     String stored = user.filter(u -> !u.getDisabled()).map(Identity::getPasswordHash).orElse("");
     if (!passwords.matches(name, password, stored, call.principal().name(), call.deadline())) {
@@ -114,11 +117,17 @@ public final class TokenService {
     if (name.length() > Draft.NAME_CHARS_MAX) {
       throw Checks.invalid("a name has at most " + Draft.NAME_CHARS_MAX + " characters", "name");
     }
-    List<String> wanted = grants.orElse(maker.access().grants());
+    List<String> wanted = grants.orElse(maker.access().grants()).stream().distinct().toList();
     if (wanted.isEmpty() || wanted.size() > Draft.GRANTS_MAX) {
       throw Checks.invalid("a token needs 1 to " + Draft.GRANTS_MAX + " grants", "grants");
     }
     if (grants.isPresent()) {
+      // Every caller may make tokens, and every gateway keeps all of them in memory.
+      if (String.join("", wanted).getBytes(StandardCharsets.UTF_8).length > GRANTS_BYTES_MAX) {
+        throw Checks.invalid(
+            "the grants of a token have at most " + GRANTS_BYTES_MAX + " bytes; use a pattern",
+            "grants");
+      }
       maker.access().requireHas(wanted, authenticator.directory().roles());
     }
     long endMs = token.getCreatedMs() + lifeMs(ttlS.orElse(TTL_DEFAULT_S));
@@ -143,17 +152,23 @@ public final class TokenService {
   }
 
   private void requireRoom(String principal, long nowMs) {
-    List<Token> alive =
-        authenticator.tokens().known().stream()
-            .filter(token -> !token.getSession() && token.getExpiresMs() > nowMs)
-            .toList();
-    long own = alive.stream().filter(token -> token.getPrincipal().equals(principal)).count();
-    if (own >= TOKENS_OF_PRINCIPAL_MAX || alive.size() >= TOKENS_MAX) {
+    if (isFull(principal)) {
+      authenticator.tokens().sweep(nowMs);
+    }
+    if (isFull(principal)) {
       throw new VecraftException(
           ErrorCode.LIMIT_EXCEEDED,
           "a caller has at most %d tokens, and a database %d; revoke some, or let an issuer sign them"
               .formatted(TOKENS_OF_PRINCIPAL_MAX, TOKENS_MAX));
     }
+  }
+
+  /** Expired tokens count as long as they are stored. */
+  private boolean isFull(String principal) {
+    List<Token> stored =
+        authenticator.tokens().known().stream().filter(token -> !token.getSession()).toList();
+    long own = stored.stream().filter(token -> token.getPrincipal().equals(principal)).count();
+    return own >= TOKENS_OF_PRINCIPAL_MAX || stored.size() >= TOKENS_MAX;
   }
 
   private static long lifeMs(long ttlS) {

@@ -65,8 +65,11 @@ final class CallInterceptor implements ServerInterceptor {
       requestId = calls.requestId(headers).orElseGet(calls::newRequestId);
       Endpoint endpoint =
           declared.orElseThrow(() -> Permit.defect(method + " declares no permission"));
-      services.traffic().inFlight().requests().enter(1);
-      entered = true;
+      // A caller without a credential must not take the place of one that has it.
+      if (endpoint != Endpoint.LOGIN) {
+        services.traffic().inFlight().requests().enter(1);
+        entered = true;
+      }
       boolean streaming = !server.getMethodDescriptor().getType().serverSendsOneMessage();
       long timeoutMs = timeout(context, headers, streaming);
       Deadline deadline = Deadline.afterMillis(timeoutMs);
@@ -75,7 +78,7 @@ final class CallInterceptor implements ServerInterceptor {
       return new Noted<>(
           Contexts.interceptCall(
               Context.current().withValue(GrpcCall.KEY, grpc),
-              new Counted<>(server, grpc),
+              new Counted<>(server, grpc, entered),
               metadata,
               next),
           call);
@@ -142,11 +145,13 @@ final class CallInterceptor implements ServerInterceptor {
    */
   private final class Counted<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final GrpcCall grpc;
+    private final boolean entered;
     private final AtomicBoolean ended = new AtomicBoolean();
     private volatile boolean refused;
 
-    Counted(ServerCall<Q, A> server, GrpcCall grpc) {
+    Counted(ServerCall<Q, A> server, GrpcCall grpc, boolean entered) {
       super(server);
+      this.entered = entered;
       this.grpc = grpc;
       ServiceRequestContext.current().log().whenComplete().thenAccept(log -> end(0));
     }
@@ -204,7 +209,9 @@ final class CallInterceptor implements ServerInterceptor {
       if (ended.getAndSet(true)) {
         return;
       }
-      services.traffic().inFlight().requests().leave(1);
+      if (entered) {
+        services.traffic().inFlight().requests().leave(1);
+      }
       grpc.call().audit().ended(grpc.call());
       services
           .traffic()

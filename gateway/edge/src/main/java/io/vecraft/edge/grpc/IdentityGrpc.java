@@ -10,6 +10,7 @@ import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.IdentityService;
 import io.vecraft.edge.call.Services;
 import io.vecraft.edge.call.TokenService;
+import io.vecraft.edge.limits.LoginLimit;
 import io.vecraft.proto.api.AccessDocument;
 import io.vecraft.proto.api.AccessReceipt;
 import io.vecraft.proto.api.ApplyAccessRequest;
@@ -186,6 +187,7 @@ final class IdentityGrpc extends IdentityServiceGrpc.IdentityServiceImplBase {
     runner.write(
         out,
         call -> {
+          LoginLimit.check(request.getSerializedSize());
           var ttlS = ifSet(request.hasTtlS(), request.getTtlS());
           return message(
               tokens().login(call.call(), request.getName(), request.getPassword(), ttlS));

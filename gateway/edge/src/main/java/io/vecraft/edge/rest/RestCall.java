@@ -14,11 +14,13 @@ import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.write.RequestIds;
+import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.CallFactory;
 import io.vecraft.edge.call.Faults;
 import io.vecraft.edge.call.HeaderNames;
 import io.vecraft.edge.limits.Limit;
+import io.vecraft.edge.limits.LoginLimit;
 import java.net.InetAddress;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -49,6 +51,8 @@ final class RestCall {
   private String principal = "";
   private long timeoutMs;
   private boolean write;
+  private boolean login;
+  private long loginBytes;
   private boolean entered;
   private @Nullable Call session;
   private volatile @Nullable Call admitted;
@@ -83,6 +87,7 @@ final class RestCall {
     }
     routeName = match.name();
     write = route.writes();
+    login = route.endpoint() == Endpoint.LOGIN;
     timeoutMs = tools.calls().timeoutMs(headers);
     Deadline deadline = Deadline.afterMillis(timeoutMs);
     Call call = tools.calls().call(route.endpoint(), headers, requestId, deadline, client);
@@ -149,6 +154,11 @@ final class RestCall {
 
   /** Counts bytes of the body as long as the request runs. */
   void hold(long bytes) {
+    if (login) {
+      loginBytes += bytes;
+      LoginLimit.check(loginBytes);
+      return;
+    }
     tools.traffic().inFlight().bytes().enter(bytes);
     heldBytes.addAndGet(bytes);
   }

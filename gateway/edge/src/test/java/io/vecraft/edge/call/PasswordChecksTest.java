@@ -1,6 +1,7 @@
 package io.vecraft.edge.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vecraft.common.Deadline;
@@ -30,5 +31,19 @@ class PasswordChecksTest {
     assertThatThrownBy(() -> tries(RIGHT, "guesser")).hasMessageContaining("again in 2 s");
     nanos += TimeUnit.SECONDS.toNanos(2);
     assertThat(tries(RIGHT, "guesser")).isTrue();
+  }
+
+  @Test
+  void aSharedAddressSparesItsUsersAndRecovers() {
+    assertThat(tries(RIGHT, "office")).isTrue();
+    for (int i = 0; i < 108; i++) {
+      checks.note("name" + i, "office", false);
+    }
+    assertThatThrownBy(() -> checks.requireNoPause("new", "office"))
+        .hasMessageContaining("again in 256 s");
+    assertThat(tries(RIGHT, "office")).isTrue();
+    nanos += TimeUnit.SECONDS.toNanos(256);
+    checks.note("typo", "office", false);
+    assertThatCode(() -> checks.requireNoPause("new", "office")).doesNotThrowAnyException();
   }
 }

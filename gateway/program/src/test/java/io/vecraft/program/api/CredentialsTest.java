@@ -36,6 +36,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -133,6 +135,9 @@ class CredentialsTest {
     assertThat(level()).isEqualTo(before).isLessThan(4);
     done(admin, "POST /v1/keys", "{'name':'k','grants':['search:docs']}");
     assertThat(level()).isEqualTo(4);
+    done(admin, "POST /v1/keys", "{'name':'k','grants':['read']}", "X-Request-Id: plain");
+    assertThat(done(admin, "GET /v1/operations/plain", "").findValuesAsText("kind"))
+        .containsExactly("put_key");
   }
 
   @Test
@@ -173,6 +178,21 @@ class CredentialsTest {
     done(bo, change, body.formatted(PASSWORD));
     fails(send(bo, "POST " + SEARCH, NEAR), "unauthenticated", "log in again");
     assertThat(login("bo", "another long one").status()).isEqualTo(201);
+  }
+
+  @Test
+  void loginsAndTokensAreSmall() {
+    String large = "x".repeat(20_000);
+    fails(login("nobody", large), "body_too_large", "a login is over the limit of 16384");
+    var request = LoginRequest.newBuilder().setName("nobody").setPassword(large).build();
+    assertThatThrownBy(() -> grpc("none").login(request))
+        .hasMessageContaining("a login is over the limit of 16384");
+    String grants =
+        IntStream.range(0, 100)
+            .mapToObj(i -> "'read:%s%d'".formatted("c".repeat(50), i))
+            .collect(Collectors.joining(","));
+    fails(
+        send(admin, "POST /v1/tokens", "{'grants':[" + grants + "]}"), "invalid_argument", "4096");
   }
 
   @Test

@@ -79,7 +79,8 @@ final class RestoredAccess {
         .forEach(kept::addCredentials);
     Set<String> granted = grantedRoles(kept.build());
     later.roles().values().stream()
-        .filter(role -> then.roles().containsKey(role.getName()) || granted.contains(role.getName()))
+        .filter(
+            role -> then.roles().containsKey(role.getName()) || granted.contains(role.getName()))
         .forEach(kept::addRoles);
     return AccessState.restore(later.keys().values(), kept.build());
   }
