@@ -24,7 +24,11 @@ import org.jspecify.annotations.Nullable;
  * limits and timeouts, is Armeria's work. Used by the connection's event loop.
  */
 final class DirectConnection extends ChannelInboundHandlerAdapter {
-  private static final int HEAD_BYTES_MAX = 2 << 10;
+  /** Tried first, so that no large part of a body is copied with a head. */
+  private static final int HEAD_BYTES_USUAL = 2 << 10;
+
+  /** Enough for the longest signed token. */
+  private static final int HEAD_BYTES_MAX = 10 << 10;
 
   private final DirectPath path;
   private final HeadReader head = new HeadReader();
@@ -121,11 +125,12 @@ final class DirectConnection extends ChannelInboundHandlerAdapter {
 
   /** Decides about the request at the beginning of the bytes; false if all of them are taken. */
   private boolean next(ChannelHandlerContext context, ByteBuf bytes, boolean more) {
-    int first = Math.min(bytes.readableBytes(), HEAD_BYTES_MAX);
-    int headBytes =
-        head.read(bytes.toString(bytes.readerIndex(), first, StandardCharsets.ISO_8859_1));
+    int headBytes = readHead(bytes, HEAD_BYTES_USUAL);
+    if (headBytes < 0 && bytes.readableBytes() > HEAD_BYTES_USUAL) {
+      headBytes = readHead(bytes, HEAD_BYTES_MAX);
+    }
     if (headBytes < 0) {
-      if (more && first < HEAD_BYTES_MAX) {
+      if (more && bytes.readableBytes() < HEAD_BYTES_MAX) {
         held = bytes.retain();
       } else {
         leave(context, bytes);
@@ -150,6 +155,11 @@ final class DirectConnection extends ChannelInboundHandlerAdapter {
     passedNanos = System.nanoTime();
     passing = length;
     return true;
+  }
+
+  private int readHead(ByteBuf bytes, int bytesMax) {
+    int length = Math.min(bytes.readableBytes(), bytesMax);
+    return head.read(bytes.toString(bytes.readerIndex(), length, StandardCharsets.ISO_8859_1));
   }
 
   /**

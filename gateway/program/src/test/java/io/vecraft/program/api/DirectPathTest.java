@@ -139,6 +139,8 @@ class DirectPathTest {
         general(200, SEARCH, "{\"vector\":[1,0],\"exact\":true}", admin),
         general(200, SEARCH, "{\"vector\":[1,0],\"ef\":2000}", admin),
         general(200, SEARCH, QUERY + " ".repeat(70_000), admin),
+        direct(200, QUERY, admin, "As-Long-As-A-Token: " + "x".repeat(8 << 10)),
+        general(200, SEARCH, QUERY, admin, "Longer: " + "x".repeat(12 << 10)),
         general(200, "/v1/collections/d%6fcs/search", QUERY, admin),
         general(401, SEARCH, QUERY, "X-Api-Key: vk_0123456789abcdef_unknown"),
         general(400, SEARCH + "?k=1", QUERY, admin),
