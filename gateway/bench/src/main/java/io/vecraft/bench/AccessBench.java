@@ -3,6 +3,8 @@ package io.vecraft.bench;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.math.Quantiles;
+import com.google.common.math.Stats;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +14,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -24,23 +27,34 @@ import java.util.concurrent.locks.LockSupport;
 public final class AccessBench {
   private static final String COLLECTION = "/v1/collections/bench";
   private static final int QUERIES = 500;
+  private static final String GRANT = "read:bench";
+  private static final String UNAUDITED = "access";
   private static final int EF = 64;
 
+  /** Of each case in each round. */
+  private static final int SEARCHES = 1_000;
+
+  /** They come before those, and fill the processor's caches after a pause. */
+  private static final int FIRST_SEARCHES = 30;
+
   /** Longer than a gateway collects events, so that a case pays for all of its own. */
-  private static final Duration SETTLE = Duration.ofMillis(250);
+  private static final Duration SETTLE = Duration.ofMillis(120);
 
   private final Plan plan;
   private final MeasuredServer server;
   private final SetupCalls calls;
   private final Report report;
+  private String level = UNAUDITED;
+  private long searches;
+  private long auditedSearches;
 
   /**
    * What to measure.
    *
-   * @param searches of each case in each round
-   * @param rounds that count; half as many come before them, while the server compiles its code
+   * @param seconds of the rounds that count; for half as long before them the server compiles its
+   *     code
    */
-  public record Plan(int vectors, int dimension, int searches, int rounds, long seed) {}
+  public record Plan(int vectors, int dimension, int seconds, long seed) {}
 
   /**
    * One way to search.
@@ -62,19 +76,26 @@ public final class AccessBench {
    * Measures and shows the result.
    *
    * @param work where the server's data is meanwhile
+   * @param serverClass whose main method takes a data directory and a file of issuers
    */
-  public static ObjectNode run(Plan plan, Path work, ReportOutput screen) throws IOException {
+  public static ObjectNode run(Plan plan, Path work, Class<?> serverClass, ReportOutput screen)
+      throws IOException {
     Report report = new Report(screen);
     report.root().set("machine", Report.JSON.valueToTree(Machine.describe()));
     report.root().set("plan", Report.JSON.valueToTree(plan));
     screen.line("Machine: " + report.root().get("machine"));
     Path scratch = Files.createTempDirectory(Files.createDirectories(work), "access-");
-    var flags = new ArrayList<>(MeasuredServer.WITHOUT_CACHE);
-    flags.addAll(List.of("--warm-up-s", "0"));
-    try (MeasuredServer server = MeasuredServer.start(scratch.resolve("data"), true, flags);
-        SetupCalls calls = new SetupCalls(server.port())) {
-      MeasuredServer.pinDriver(true);
-      new AccessBench(plan, server, calls, report).run();
+    try {
+      BenchIssuer issuer = BenchIssuer.create(scratch, GRANT);
+      Path data = scratch.resolve("data");
+      var command =
+          new ArrayList<>(MeasuredServer.java(MeasuredServer.HEAP, serverClass.getName()));
+      command.addAll(List.of(data.toString(), issuer.settings().toString()));
+      try (MeasuredServer server = MeasuredServer.launch(data, true, command);
+          SetupCalls calls = new SetupCalls(server.port())) {
+        MeasuredServer.pinDriver(true);
+        new AccessBench(plan, server, calls, report).run(issuer.token());
+      }
     } finally {
       MeasuredServer.pinDriver(false);
       WorkDirectory.delete(scratch);
@@ -83,37 +104,61 @@ public final class AccessBench {
     return report.root();
   }
 
-  private void run() throws IOException {
+  private void run(String signedToken) throws IOException {
     Mixture set = Mixture.of(plan.dimension(), plan.vectors(), QUERIES, plan.seed());
     load(set);
-    String grants = "\"grants\":[\"read:bench\"]";
     String key =
-        calls
-            .post("/v1/keys", "{\"name\":\"bench\"," + grants + "}", "strong")
-            .path("key")
-            .asText();
-    String token = calls.post("/v1/tokens", "{" + grants + "}", "strong").path("token").asText();
+        post("/v1/keys", "{\"name\":\"bench\",\"grants\":[\"%s\"]}".formatted(GRANT), "key");
     List<Case> cases =
         List.of(
-            of(set, "no key", "", "access", "no key"),
-            of(set, "no key, again", "", "access", "no key"),
-            of(set, "key", key, "access", "no key"),
-            of(set, "token", token, "access", "no key"),
+            of(set, "no credential", "", UNAUDITED, "no credential"),
+            of(set, "no credential, again", "", UNAUDITED, "no credential"),
+            of(set, "key", key, UNAUDITED, "no credential"),
+            of(set, "session token", login(), UNAUDITED, "no credential"),
+            of(set, "signed token", signedToken, UNAUDITED, "no credential"),
             of(set, "key, audit reads", key, "reads", "key"),
             of(set, "key, audit results", key, "results", "key"));
-    var order = new ArrayList<>(cases);
     var random = new Random(plan.seed());
-    for (int round = -plan.rounds() / 2; round < plan.rounds(); round++) {
-      report.screen().working(round < 0 ? "warming up" : "round " + (round + 1));
+    rounds(cases, random, Duration.ofSeconds(plan.seconds()).dividedBy(2), "warming up");
+    cases.forEach(one -> one.micros().clear());
+    rounds(cases, random, Duration.ofSeconds(plan.seconds()), "measuring");
+    // The figures count only if every audited search has its event.
+    Await.until(this::areAllRecorded, "the audit events");
+    show(cases);
+    double direct = 100.0 * metric("vecraft_gateway_direct_searches_total") / searches;
+    report.root().put("audited_searches", auditedSearches).put("direct_percent", direct);
+    report
+        .screen()
+        .line(
+            "All %,d audited searches are in the log. %.1f%% of all searches took the direct path."
+                .formatted(auditedSearches, direct));
+  }
+
+  private String login() {
+    String password = UUID.randomUUID().toString();
+    calls.put(
+        "/v1/identities/bench",
+        "{\"kind\":\"user\",\"password\":\"%s\",\"grants\":[\"%s\"]}".formatted(password, GRANT));
+    return post(
+        "/v1/sessions", "{\"name\":\"bench\",\"password\":\"%s\"}".formatted(password), "token");
+  }
+
+  private String post(String path, String body, String field) {
+    return calls.post(path, body, "strong").required(field).asText();
+  }
+
+  /** At least two rounds, so that their spread is known. */
+  private void rounds(List<Case> cases, Random random, Duration time, String what)
+      throws IOException {
+    var order = new ArrayList<>(cases);
+    report.screen().working("%s for %d s".formatted(what, time.toSeconds()));
+    long began = System.nanoTime();
+    for (int round = 1; round <= 2 || System.nanoTime() - began < time.toNanos(); round++) {
       Collections.shuffle(order, random);
       for (Case one : order) {
-        double micros = measure(one);
-        if (round >= 0) {
-          one.micros().add(micros);
-        }
+        one.micros().add(measure(one));
       }
     }
-    show(cases);
   }
 
   private void load(Mixture set) {
@@ -138,73 +183,79 @@ public final class AccessBench {
 
   /** Microseconds of the server for one search. */
   private double measure(Case one) throws IOException {
-    calls.patch(COLLECTION, "{\"audit\":\"%s\"}".formatted(one.audit()));
+    if (!level.equals(one.audit())) {
+      level = one.audit();
+      calls.patch(COLLECTION, "{\"audit\":\"%s\"}".formatted(level));
+    }
     try (var connection = new RestConnection(server.port(), 0, one.requests())) {
-      connection.ask(0);
-      long recorded = recorded(connection);
-      Duration before = server.cpu();
-      for (int i = 0; i < plan.searches(); i++) {
-        connection.ask(i % QUERIES);
+      search(connection, FIRST_SEARCHES);
+      long before = ProcessorClock.nanos(server);
+      search(connection, SEARCHES);
+      if (!level.equals(UNAUDITED)) {
+        LockSupport.parkNanos(SETTLE.toNanos());
       }
-      LockSupport.parkNanos(SETTLE.toNanos());
-      Duration used = server.cpu().minus(before);
-      if (!one.audit().equals("access")) {
-        // A figure counts only if every search has its event.
-        Await.until(() -> recorded(connection) - recorded >= plan.searches(), "the audit events");
-      }
-      return used.toNanos() / 1e3 / plan.searches();
+      return (ProcessorClock.nanos(server) - before) / 1e3 / SEARCHES;
     }
   }
 
-  private static long recorded(RestConnection connection) {
-    try {
+  private void search(RestConnection connection, int count) throws IOException {
+    for (int i = 0; i < count; i++) {
+      connection.ask(i % QUERIES);
+    }
+    searches += count;
+    auditedSearches += level.equals(UNAUDITED) ? 0 : count;
+  }
+
+  private boolean areAllRecorded() {
+    if (metric("vecraft_gateway_audit_lost_events_total") > 0) {
+      throw new IllegalStateException("the server has lost audit events");
+    }
+    boolean written = metric("vecraft_gateway_audit_buffered_bytes") == 0;
+    if (written && metric("vecraft_gateway_audit_events_total") < auditedSearches) {
+      throw new IllegalStateException("the server has fewer audit events than audited searches");
+    }
+    return written;
+  }
+
+  private long metric(String name) {
+    try (var connection = new RestConnection(server.port(), 0, new byte[0][])) {
       connection.send("GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(ISO_8859_1));
+      return connection
+          .lastBody()
+          .lines()
+          .filter(line -> line.startsWith(name + " "))
+          .mapToLong(line -> (long) Double.parseDouble(line.substring(name.length() + 1)))
+          .findFirst()
+          .orElseThrow();
     } catch (IOException e) {
       throw new IllegalStateException("the server's metrics cannot be read", e);
     }
-    if (metric(connection.lastBody(), "vecraft_gateway_audit_lost_events_total") > 0) {
-      throw new IllegalStateException("the server has lost audit events");
-    }
-    return metric(connection.lastBody(), "vecraft_gateway_audit_events_total");
-  }
-
-  private static long metric(String metrics, String name) {
-    return metrics
-        .lines()
-        .filter(line -> line.startsWith(name + " "))
-        .mapToLong(line -> (long) Double.parseDouble(line.substring(name.length() + 1)))
-        .findFirst()
-        .orElseThrow();
   }
 
   private void show(List<Case> cases) {
+    int rounds = cases.getFirst().micros().size();
     Report.Table table =
         report.part(
             "access",
-            "Processor time of a search in %,d x %d, medians of %d rounds of %,d searches"
-                .formatted(plan.vectors(), plan.dimension(), plan.rounds(), plan.searches()));
+            "Processor time of a search in %,d x %d, %d rounds of %,d searches each"
+                .formatted(plan.vectors(), plan.dimension(), rounds, SEARCHES));
     for (Case one : cases) {
       Case base = cases.stream().filter(c -> c.name().equals(one.base())).findFirst().orElseThrow();
       var added = new ArrayList<Double>();
-      for (int round = 0; round < plan.rounds(); round++) {
+      for (int round = 0; round < rounds; round++) {
         added.add(100 * (one.micros().get(round) / base.micros().get(round) - 1));
       }
+      // The mean has the rare costs too, such as a collection of garbage or a full segment.
+      double mean = Stats.meanOf(one.micros());
       table
           .row()
           .put("case", one.name())
-          .put("cpu us", quantile(one.micros(), 0.5))
+          .put("cpu us", mean)
           .put("compared with", one.base())
-          .put("added %", quantile(added, 0.5))
-          .put("lower quartile %", quantile(added, 0.25))
-          .put("upper quartile %", quantile(added, 0.75));
+          .put("added %", 100 * (mean / Stats.meanOf(base.micros()) - 1))
+          .put("standard error %", Stats.of(added).sampleStandardDeviation() / Math.sqrt(rounds))
+          .put("median of rounds %", Quantiles.median().compute(added));
     }
     table.show();
-  }
-
-  private static double quantile(List<Double> values, double share) {
-    double[] sorted = values.stream().mapToDouble(Double::doubleValue).sorted().toArray();
-    double place = share * (sorted.length - 1);
-    double below = sorted[(int) place];
-    return below + (sorted[(int) Math.ceil(place)] - below) * (place - Math.floor(place));
   }
 }

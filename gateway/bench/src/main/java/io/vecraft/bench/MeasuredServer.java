@@ -54,18 +54,24 @@ final class MeasuredServer implements AutoCloseable {
    * @param flags of {@code standalone}; without {@code --port} it takes a free one
    */
   static MeasuredServer start(Path data, boolean pin, List<String> flags) throws IOException {
-    boolean pinned = pin && canPin();
-    var command = new ArrayList<String>();
-    if (pinned) {
-      command.addAll(List.of("taskset", "-c", "0"));
-    }
-    command.addAll(program(HEAP));
+    var command = new ArrayList<>(program(HEAP));
     command.add("standalone");
     command.addAll(List.of("--data", data.toString()));
     if (!flags.contains("--port")) {
       command.addAll(List.of("--port", "0"));
     }
     command.addAll(flags);
+    return launch(data, pin, command);
+  }
+
+  /** The same for any command that prints an endpoint as {@code standalone} does. */
+  static MeasuredServer launch(Path data, boolean pin, List<String> server) throws IOException {
+    boolean pinned = pin && canPin();
+    var command = new ArrayList<String>();
+    if (pinned) {
+      command.addAll(List.of("taskset", "-c", "0"));
+    }
+    command.addAll(server);
     long begin = System.nanoTime();
     Process process =
         new ProcessBuilder(command)
@@ -112,6 +118,11 @@ final class MeasuredServer implements AutoCloseable {
 
   /** What runs {@code vecraft} in another process, with the Java flags of this one. */
   static List<String> program(String heap) {
+    return java(heap, "io.vecraft.program.cli.Vecraft");
+  }
+
+  /** The same for another main class. */
+  static List<String> java(String heap, String mainClass) {
     var command = new ArrayList<String>();
     command.add(ProcessHandle.current().info().command().orElse("java"));
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
@@ -119,7 +130,7 @@ final class MeasuredServer implements AutoCloseable {
         .forEach(command::add);
     command.add("-Xmx" + heap);
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    command.add("io.vecraft.program.cli.Vecraft");
+    command.add(mainClass);
     return command;
   }
 

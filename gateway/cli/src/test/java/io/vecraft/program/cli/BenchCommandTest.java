@@ -80,6 +80,30 @@ class BenchCommandTest {
 
   @Test
   @Tag("long")
+  void measuresEachCredentialAndAuditLevel() throws Exception {
+    Path json = directory.resolve("report.json");
+    Path work = directory.resolve("work");
+    assertThat(
+            Vecraft.run(
+                "bench",
+                "access",
+                "--vectors=100",
+                "--dimension=8",
+                "--seconds=1",
+                "--json=" + json,
+                "--work=" + work))
+        .isZero();
+    JsonNode report = RestClient.JSON.readTree(Files.readAllBytes(json));
+    assertThat(report.path("access").findValuesAsText("case"))
+        .contains("no credential", "key", "session token", "signed token", "key, audit results");
+    assertThat(report.path("access").findValues("cpu us"))
+        .allMatch(micros -> micros.asDouble() > 0);
+    assertThat(report.path("audited_searches").asLong()).isPositive();
+    assertThat(work).isEmptyDirectory();
+  }
+
+  @Test
+  @Tag("long")
   void measuresAGrowingCollection() throws Exception {
     Path json = directory.resolve("report.json");
     assertThat(

@@ -17,17 +17,17 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description =
-        "Measure the processor time of a search without a key, with a key, with a token and with"
-            + " auditing of reads, on one server.")
+        "Measure the processor time of a search without a credential, with a key, a session token and"
+            + " a signed token, and with auditing of reads, on one server.")
 final class BenchAccessCommand implements Callable<Integer> {
   @Spec CommandSpec spec = CommandSpec.create();
 
   @Option(
       names = "--vectors",
-      defaultValue = "50000",
+      defaultValue = "20000",
       paramLabel = "N",
       description = "100 to 200,000. Default: ${DEFAULT-VALUE}.")
-  int vectors = 50_000;
+  int vectors = 20_000;
 
   @Option(
       names = "--dimension",
@@ -37,18 +37,13 @@ final class BenchAccessCommand implements Callable<Integer> {
   int dimension = 384;
 
   @Option(
-      names = "--searches",
-      defaultValue = "10000",
+      names = "--seconds",
+      defaultValue = "90",
       paramLabel = "N",
-      description = "Of each case in each round, at least 1,000. Default: ${DEFAULT-VALUE}.")
-  int searches = 10_000;
-
-  @Option(
-      names = "--rounds",
-      defaultValue = "12",
-      paramLabel = "N",
-      description = "Half as many warm the server up before them. Default: ${DEFAULT-VALUE}.")
-  int rounds = 12;
+      description =
+          "Of the rounds that count, 1 to 3,600; half as many warm the server up before them."
+              + " Default: ${DEFAULT-VALUE}.")
+  int seconds = 90;
 
   @Option(
       names = "--seed",
@@ -70,12 +65,12 @@ final class BenchAccessCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     require("--vectors", vectors, 100, 200_000);
     require("--dimension", dimension, 2, 1_024);
-    require("--searches", searches, 1_000, 10_000_000);
-    require("--rounds", rounds, 1, 1_000);
+    require("--seconds", seconds, 1, 3_600);
     var report =
         AccessBench.run(
-            new AccessBench.Plan(vectors, dimension, searches, rounds, seed),
+            new AccessBench.Plan(vectors, dimension, seconds, seed),
             work.orElseGet(BenchCommand::usualWork),
+            BenchAccessServer.class,
             BenchCommand.screen(spec));
     BenchCommand.save(report, json);
     return ExitCodes.OK;
