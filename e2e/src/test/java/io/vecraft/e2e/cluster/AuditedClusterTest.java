@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.e2e.http.Rest;
+import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.program.local.LocalCluster;
 import io.vecraft.program.local.LocalCluster.Signal;
@@ -56,7 +57,16 @@ class AuditedClusterTest {
   private static void live(LocalCluster cluster, Rest rest) throws IOException {
     send(rest, "PUT", DOCS, "{\"dimension\":2}");
     send(rest, "POST", DOCS + "/vectors", "{\"vectors\":[{\"id\":\"a\",\"vector\":[1,2]}]}");
-    assertThat(send(rest, "GET", "/v1/journal", "").has("audit")).isFalse();
+    String key =
+        send(rest, "POST", "/v1/keys", "{\"name\":\"a\",\"grants\":[\"write:docs\"]}")
+            .path("id")
+            .asText();
+    send(rest, "DELETE", "/v1/keys/" + key, "");
+    assertThat(rest.get("/v1/operations/none").status()).isEqualTo(404);
+    JsonNode released = send(rest, "GET", "/v1/journal", "");
+    assertThat(released.has("audit")).isFalse();
+    assertThat(released.at("/partitions/0/feature_level").asInt())
+        .isBetween(FeatureLevels.FIRST, FeatureLevels.ACCESS - 1);
     send(rest, "PATCH", DOCS, "{\"audit\":\"results\"}");
     read(rest, "before");
 
@@ -100,7 +110,7 @@ class AuditedClusterTest {
     List<JsonNode> events =
         send(rest, "GET", "/v1/audit?limit=10000", "").path("events").valueStream().toList();
     assertThat(events)
-        .filteredOn(event -> event.has("results"))
+        .filteredOn(event -> !event.path("results").isEmpty())
         .map(event -> event.path("request_id").asText())
         .containsExactly(requestIds);
     for (String gateway :

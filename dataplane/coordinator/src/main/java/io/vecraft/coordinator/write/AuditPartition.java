@@ -17,6 +17,7 @@ import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.TraceRequest;
 import io.vecraft.proto.journal.TracedRecord;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The AUDIT partition, as gateways write and read it. It is in no frontier, so no other read or
@@ -95,8 +96,11 @@ public final class AuditPartition {
                 .build());
   }
 
-  /** The first few records with events of a request, from a timestamp on; found by an index. */
-  public List<Record> find(String requestId, long fromStamp) {
+  /**
+   * The first few records with events of a request, from a timestamp on. The index of each segment
+   * since then is read, which takes long in a large log.
+   */
+  public List<Record> find(String requestId, long fromStamp, Deadline deadline) {
     TraceRequest request =
         TraceRequest.newBuilder()
             .addPartitions(Partitions.AUDIT)
@@ -104,7 +108,10 @@ public final class AuditPartition {
             .setFromStamp(fromStamp)
             .setLimit(TRACE_RECORDS)
             .build();
-    return cluster.journal().trace(request).getRecordsList().stream()
+    var found =
+        CompletableFuture.supplyAsync(
+            () -> cluster.journal().trace(request), Thread::startVirtualThread);
+    return Waits.await(found, deadline, "the audit log").getRecordsList().stream()
         .map(TracedRecord::getRecord)
         .toList();
   }

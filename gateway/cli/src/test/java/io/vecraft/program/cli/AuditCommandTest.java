@@ -47,7 +47,7 @@ class AuditCommandTest {
       Map<String, ?> record = Map.of("id", ID, "vector", List.of(1));
       client.call(
           RestRequest.of("POST", "/v1/collections/docs/vectors")
-              .json(Map.of("vectors", List.of(record))));
+              .json(Map.of("vectors", List.of(record), "ack", "applied")));
       for (String request : List.of("-2-3", "second", "third")) {
         client.call(
             RestRequest.of("POST", "/v1/collections/docs/search")

@@ -24,7 +24,7 @@ public final class AuditScan {
       Pattern.compile("([1-9][0-9]{0,17})-([0-9]{1,9})-([0-9]{1,18})");
 
   /** How far the clock of a gateway may be ahead of the journal's. */
-  private static final long SKEW_MS = TimeUnit.MINUTES.toMillis(10);
+  static final long SKEW_MS = TimeUnit.MINUTES.toMillis(10);
 
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final int RECORDS_MAX = 4_096;
@@ -107,7 +107,7 @@ public final class AuditScan {
       }
     }
     offset = low;
-    stamp = 0;
+    stamp = query.from().isPresent() ? -1 : 0;
     isFromBeginning = low == 1 && query.from().isEmpty();
   }
 
@@ -160,7 +160,7 @@ public final class AuditScan {
   private List<Record> records(Deadline deadline) {
     if (query.requestId().isPresent() && end != ENDLESS) {
       stamp = stamp < 0 ? at(offset, deadline).getStamp() : stamp;
-      List<Record> found = partition.find(query.requestId().get(), stamp);
+      List<Record> found = partition.find(query.requestId().get(), stamp, deadline);
       if (found.isEmpty()) {
         finish();
       } else if (found.getLast().getOffset() < offset) {

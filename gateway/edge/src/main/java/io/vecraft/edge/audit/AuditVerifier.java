@@ -3,8 +3,11 @@ package io.vecraft.edge.audit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Comparators;
 import io.vecraft.common.error.VecraftException;
 import java.security.MessageDigest;
+import java.time.DateTimeException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -41,6 +44,14 @@ public final class AuditVerifier {
 
   private @Nullable JsonNode end;
   private String earliest = "";
+  private String latest = "";
+
+  /** By the end line, the time up to which the export is complete. */
+  private String until = "";
+
+  /** By the end line, the time after which it can have no event. */
+  private String lastPossible = "";
+
   private long lines;
   private long events;
   private int headsFound;
@@ -122,8 +133,16 @@ public final class AuditVerifier {
       ofCopy.add("line %d follows the end line".formatted(lines));
     } else if (line.startsWith(AuditExport.END)) {
       try {
-        end = AuditQuery.parse(line);
-      } catch (VecraftException e) {
+        JsonNode parsed = AuditQuery.parse(line);
+        until = time(parsed.path("time"), 0);
+        // The clocks of other gateways may be ahead, and an export waits for its own event.
+        lastPossible = time(parsed.path("time"), AuditScan.SKEW_MS);
+        if (parsed.has("to")) {
+          until = Comparators.min(until, time(parsed.path("to"), 0));
+          lastPossible = Comparators.min(lastPossible, time(parsed.path("to"), 0));
+        }
+        end = parsed;
+      } catch (VecraftException | DateTimeException | ArithmeticException e) {
         ofCopy.add("line %d, the end line, is damaged".formatted(lines));
       }
     } else {
@@ -137,9 +156,14 @@ public final class AuditVerifier {
     }
   }
 
+  private static String time(JsonNode text, long laterMs) {
+    return AuditChain.time(Instant.parse(text.asText()).plusMillis(laterMs).toEpochMilli());
+  }
+
   private void add(Event event, byte[] line) {
     events++;
     earliest = earliest.isEmpty() || event.time().compareTo(earliest) < 0 ? event.time() : earliest;
+    latest = event.time().compareTo(latest) > 0 ? event.time() : latest;
     Event before = newest.get(event.gateway());
     long previous = before == null ? 0 : before.number();
     if (event.number() <= previous) {
@@ -212,6 +236,12 @@ public final class AuditVerifier {
     } else if (!last.path("sha256").asText().equals(HexFormat.of().formatHex(digest.digest()))) {
       problems.add("the lines differ from those that were exported");
     }
+    if (last != null && latest.compareTo(lastPossible) > 0) {
+      problems.add(
+          "the export is said to end at %s, but has an event of %s".formatted(until, latest));
+    } else if (last != null) {
+      notes.add("the export ends at %s; later events are not checked".formatted(until));
+    }
     return new Report(events, newest.size(), headsFound, problems, notes);
   }
 
@@ -221,10 +251,7 @@ public final class AuditVerifier {
     int outside = 0;
     for (Event head : heads.values()) {
       boolean early = !whole && head.time().compareTo(earliest) < 0;
-      boolean late =
-          last != null
-              && (head.time().compareTo(last.path("time").asText()) > 0
-                  || (last.has("to") && head.time().compareTo(last.path("to").asText()) > 0));
+      boolean late = last != null && head.time().compareTo(until) > 0;
       if (early || late) {
         outside++;
       } else {
@@ -232,7 +259,11 @@ public final class AuditVerifier {
       }
     }
     absent.addTo(problems);
-    if (outside > 0) {
+    if (outside > 0 && outside == heads.size() && headsFound == 0) {
+      problems.add(
+          "all %d heads are before or after the export, so it cannot be compared with them: export a longer time"
+              .formatted(outside));
+    } else if (outside > 0) {
       notes.add("%d heads are before or after the export, and are not checked".formatted(outside));
     }
     if (headsFound == 0) {

@@ -37,6 +37,9 @@ public final class AuditService {
   private static final long FLUSH_MS = 5_000;
   private static final long STEP_MS = 30_000;
 
+  /** How long an answer that has writes waits for its reads. */
+  private static final long READS_MS = 10_000;
+
   private final AuditPartition partition;
   private final AuditWriter writer;
   private final CallFactory calls;
@@ -78,16 +81,16 @@ public final class AuditService {
   /** A page; it ends early when it is large, or has taken half of the call's time. */
   public Page page(Call call, Parameters parameters, int limit) {
     AuditScan scan = open(call, parameters, AuditKind.AUDIT_READ);
-    return new Page(collect(scan, call, limit, line -> true), scan.cursor());
+    return new Page(collect(scan, call, call.deadline(), limit, line -> true), scan.cursor());
   }
 
   private static List<String> collect(
-      AuditScan scan, Call call, int limit, Predicate<String> wanted) {
+      AuditScan scan, Call call, Deadline deadline, int limit, Predicate<String> wanted) {
     Deadline half = part(call, Long.MAX_VALUE);
     var events = new ArrayList<String>();
     long chars = 0;
     do {
-      for (AuditScan.Event event : scan.next(limit - events.size(), call.deadline())) {
+      for (AuditScan.Event event : scan.next(limit - events.size(), deadline)) {
         if (wanted.test(event.line())) {
           events.add(event.line());
           chars += event.line().length();
@@ -215,7 +218,9 @@ public final class AuditService {
       return ofReadsAlone(call, requestId, e);
     }
     try {
-      return isFirstPage ? withReads(call, trace) : new Operation(trace, List.of(), false);
+      return isFirstPage
+          ? withReads(call, trace, part(call, READS_MS))
+          : new Operation(trace, List.of(), false);
     } catch (VecraftException e) {
       // The answer about writes never depends on the audit log.
       return new Operation(trace, List.of(), true);
@@ -224,7 +229,7 @@ public final class AuditService {
 
   private Operation ofReadsAlone(Call call, String requestId, VecraftException notFound) {
     var none = new Lineage.RequestTrace(requestId, "", "", List.of(), Optional.empty());
-    Operation found = withReads(call, none);
+    Operation found = withReads(call, none, call.deadline());
     if (found.reads().isEmpty()) {
       throw found.readsIncomplete()
           ? new VecraftException(
@@ -242,14 +247,14 @@ public final class AuditService {
     return new Operation(trace, found.reads(), found.readsIncomplete());
   }
 
-  private Operation withReads(Call call, Lineage.RequestTrace trace) {
+  private Operation withReads(Call call, Lineage.RequestTrace trace, Deadline deadline) {
     writer.flush(part(call, FLUSH_MS));
     if (!partition.hasBegun()) {
       return new Operation(trace, List.of(), false);
     }
     AuditQuery query = AuditQuery.ofReads(trace.requestId());
-    AuditScan scan = AuditScan.open(partition, query, Optional.empty(), false, call.deadline());
-    List<String> reads = collect(scan, call, READS_MAX, visible(call));
+    AuditScan scan = AuditScan.open(partition, query, Optional.empty(), false, deadline);
+    List<String> reads = collect(scan, call, deadline, READS_MAX, visible(call));
     if (!reads.isEmpty()) {
       call.audit()
           .shows(call, AuditKind.AUDIT_READ, event -> query.describe(event.object("conditions")));

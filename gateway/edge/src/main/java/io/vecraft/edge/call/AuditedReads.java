@@ -59,6 +59,9 @@ final class AuditedReads implements QueryProcessor {
   private final AuditRecorder recorder;
   private final Call call;
 
+  /** Searches so far: a large batch is read in parts, one after the other. */
+  private int rows;
+
   private record Result(String id, long version) {}
 
   /**
@@ -245,8 +248,11 @@ final class AuditedReads implements QueryProcessor {
   }
 
   private <A> A read(String collection, Supplier<A> read, Function<A, Shown> shown) {
+    ReadPath.Audited before = path.audited(collection);
     A answer = attempt(collection, read);
-    ReadPath.Audited audited = path.auditedIfFound(collection);
+    ReadPath.Audited after = path.auditedIfFound(collection);
+    // The collection may be dropped, or its alias moved, while it is read.
+    ReadPath.Audited audited = before.level().compareTo(after.level()) > 0 ? before : after;
     if (audited.level() != AuditLevel.ACCESS) {
       record(audited, shown.apply(answer));
     }
@@ -271,8 +277,8 @@ final class AuditedReads implements QueryProcessor {
     var added = new ArrayList<CompletableFuture<Boolean>>(shown.rows().size());
     for (Row row : shown.rows()) {
       JsonOut event = recorder.event(AuditKind.READ, call, audited.collection(), null);
-      if (shown.rows().size() > 1) {
-        event.number("row", added.size());
+      if (rows > 0 || shown.rows().size() > 1) {
+        event.number("row", rows);
       }
       row.k().ifPresent(k -> event.number("k", k));
       event
@@ -291,7 +297,7 @@ final class AuditedReads implements QueryProcessor {
                 r -> event.object().text("id", r.id()).stamp("version", r.version()).endObject());
         event.endArray();
       }
-      added.add(recorder.read(call, added.isEmpty() ? withRequest(event) : event));
+      added.add(recorder.read(call, rows++ == 0 ? withRequest(event) : event));
     }
     recorder.requireIfStrict(call, added);
   }

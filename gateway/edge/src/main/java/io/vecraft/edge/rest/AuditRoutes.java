@@ -75,7 +75,7 @@ final class AuditRoutes {
       throw Checks.invalid("an export has all events; a page has a limit", "limit");
     }
     var source = new Source(audit.export(x.call(), x::queryText), event -> event.line() + "\n");
-    return streams.open(TailStream.Form.LINES, source, x.call().requestId(), Optional.empty());
+    return streams.open(TailStream.Form.LINES, source, x.call(), Optional.empty());
   }
 
   private HttpResponse tail(Exchange x) {
@@ -88,7 +88,7 @@ final class AuditRoutes {
         new Source(
             lines,
             event -> "id: " + event.cursor() + "\nevent: audit\ndata: " + event.line() + "\n\n");
-    return streams.open(TailStream.Form.EVENTS, source, x.call().requestId(), TailStream.end(x));
+    return streams.open(TailStream.Form.EVENTS, source, x.call(), TailStream.end(x));
   }
 
   private record Source(AuditService.Lines lines, Function<AuditScan.Event, String> text)

@@ -228,6 +228,6 @@ final class LineageRoutes {
     long from = x.queryText("from").map(text -> StampText.before(text, "from")).orElse(0L);
     long after = CallFactory.lastEventId(x.headers()).orElse(from);
     Lineage.Tail tail = journals.tail(x.call(), collection, after);
-    return tails.open(tail, x.call().requestId(), TailStream.end(x));
+    return tails.open(tail, x.call(), TailStream.end(x));
   }
 }

@@ -8,6 +8,7 @@ import com.linecorp.armeria.common.ResponseHeaders;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.write.Lineage;
+import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.Faults;
 import io.vecraft.edge.call.HeaderNames;
 import io.vecraft.edge.json.JsonOut;
@@ -87,8 +88,8 @@ final class TailStream {
    *
    * @param end when to stop; never, unless the server does, where there is none
    */
-  HttpResponse open(Lineage.Tail tail, String requestId, Optional<Deadline> end) {
-    return open(Form.EVENTS, new Records(tail), requestId, end);
+  HttpResponse open(Lineage.Tail tail, Call call, Optional<Deadline> end) {
+    return open(Form.EVENTS, new Records(tail), call, end);
   }
 
   /** Without a timeout of its own a tail has no end. */
@@ -99,28 +100,25 @@ final class TailStream {
   }
 
   /** The same for any source. */
-  HttpResponse open(Form form, Source source, String requestId, Optional<Deadline> end) {
+  HttpResponse open(Form form, Source source, Call call, Optional<Deadline> end) {
     HttpResponseWriter writer = HttpResponse.streaming();
     writer.write(
         ResponseHeaders.builder(200)
             .contentType(form.type())
             .set("cache-control", "no-store")
-            .set(HeaderNames.REQUEST_ID, requestId)
+            .set(HeaderNames.REQUEST_ID, call.requestId())
             .build());
     threads.execute(() -> {
       try (source) {
-        send(form, source, writer, requestId, end);
+        send(form, source, writer, call, end);
       }
     });
     return writer;
   }
 
   private void send(
-      Form form,
-      Source source,
-      HttpResponseWriter writer,
-      String requestId,
-      Optional<Deadline> end) {
+      Form form, Source source, HttpResponseWriter writer, Call call, Optional<Deadline> end) {
+    String requestId = call.requestId();
     try {
       long lastSent = System.nanoTime();
       while (writer.isOpen()
@@ -150,7 +148,9 @@ final class TailStream {
       Thread.currentThread().interrupt();
       writer.close(e);
     } catch (RuntimeException e) {
-      fail(form, writer, Faults.of(e, false, requestId));
+      VecraftException error = Faults.of(e, false, requestId);
+      call.audit().failed(error);
+      fail(form, writer, error);
     }
   }
 

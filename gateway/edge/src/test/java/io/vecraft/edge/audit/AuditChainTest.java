@@ -142,6 +142,27 @@ class AuditChainTest {
   }
 
   @Test
+  void anEndLineWithAnEarlierTimeDoesNotSetTheHeadsAside() {
+    writeTwoGateways(List.of("a"));
+    long early = clock.getAndAdd(3_600_000);
+    var genuine = new ArrayList<>(log);
+    new Gateway("00000000000000cc", 1 << 20).open().stop();
+    List<String> kept = List.copyOf(heads);
+    log.retainAll(genuine);
+    new Gateway("00000000000000dd", 1 << 20).open().stop();
+    assertThat(problems(exported(log), kept))
+        .anyMatch(p -> p.contains("cc") && p.contains("missing"));
+
+    clock.set(early);
+    assertThat(problems(exported(log), kept)).singleElement().asString().contains("said to end at");
+    assertThat(problems(exported(genuine), kept)).as("an older export").isEmpty();
+    assertThat(problems(exported(genuine), kept.subList(4, 6)))
+        .singleElement()
+        .asString()
+        .contains("all 2 heads");
+  }
+
+  @Test
   void textsStayTextAndACopyMayHaveBlankLinesAndAByteOrderMark() {
     String id = "\u001b[2J\u009b\u202e\"\n\u007f😀";
     writeTwoGateways(List.of(id));

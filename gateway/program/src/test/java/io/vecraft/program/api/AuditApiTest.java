@@ -16,6 +16,7 @@ import io.vecraft.client.AuditPage;
 import io.vecraft.client.AuditQuery;
 import io.vecraft.client.RestRequest;
 import io.vecraft.client.VecraftClient;
+import io.vecraft.coordinator.query.QueryLimits;
 import io.vecraft.edge.audit.AuditSettings;
 import io.vecraft.proto.api.AuditLine;
 import io.vecraft.proto.api.AuditServiceGrpc;
@@ -33,7 +34,9 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -141,6 +144,103 @@ class AuditApiTest {
   }
 
   @Test
+  void aSearchOnTheDirectPathHasOneEventWithWhatItReturned() {
+    db.createWithWords("words", ",\"audit\":\"results\"");
+    JsonNode key = db.key("search:words");
+    var answers = new ArrayList<List<String>>();
+    for (String call : AuditedServer.SHORT_SEARCHES) {
+      // A search leaves the direct path while an index catches up, and then has one event too.
+      long before = db.directSearches();
+      await()
+          .pollInSameThread()
+          .pollDelay(Duration.ZERO)
+          .until(() -> {
+            JsonNode answer = db.shortSearch(key.path("key").asText(), "words", call);
+            answers.add(results(answer.path("results")));
+            return db.directSearches() > before;
+          });
+    }
+
+    assertThat(answers).noneMatch(List::isEmpty);
+    assertThat(db.events("kind=read&principal=" + key.path("id").asText()))
+        .map(event -> results(event.path("results")))
+        .isEqualTo(answers);
+  }
+
+  @Test
+  void theSearchesOfABatchAreNumberedOverAllItsParts() {
+    db.createWithWords("batched", ",\"audit\":\"reads\"");
+    int searches = QueryLimits.QUERIES_MAX + 1;
+    String texts = String.join(",", Collections.nCopies(searches, "\"red\""));
+    db.admin(
+        "POST",
+        "/v1/collections/batched/search/batch",
+        "{\"texts\":[%s],\"k\":1}".formatted(texts));
+
+    List<JsonNode> events = db.events("kind=read&collection=batched");
+    assertThat(events)
+        .map(event -> event.path("row").asInt(-1))
+        .isEqualTo(IntStream.range(0, searches).boxed().toList());
+    assertThat(events).filteredOn(event -> event.has("request")).hasSize(1);
+  }
+
+  @Test
+  void loginsAndChangesOfAccessAreRecordedWithoutPasswordsOrTokens() {
+    String password = "correct horse battery";
+    db.admin(
+        "PUT",
+        "/v1/identities/ada",
+        "{\"kind\":\"user\",\"password\":\"%s\",\"grants\":[\"read\"]}".formatted(password),
+        "X-Request-Id: hired");
+    String login = "{\"name\":\"%s\",\"password\":\"%s\"}";
+    db.http.send("POST", "/v1/sessions", login.formatted("ada", "a mistyped password"));
+    db.http.send("POST", "/v1/sessions", login.formatted("typed-as-name", password));
+    String token =
+        ok(db.http.send("POST", "/v1/sessions", login.formatted("ada", password)))
+            .path("token")
+            .asText();
+    ok(db.search(token, "counted", "of-ada"));
+
+    assertThat(db.events("kind=change&request_id=hired"))
+        .singleElement()
+        .satisfies(event -> assertThat(event.path("subject").asText()).endsWith(" ada"));
+    List<JsonNode> events = db.events("principal=ada");
+    assertThat(texts(events, "kind")).containsExactly("login_failed", "login", "read");
+    assertThat(events.get(2).path("credential")).isEqualTo(events.get(1).path("credential"));
+    assertThat(db.events("kind=login_failed")).hasSize(2);
+    assertThat(String.join("\n", db.export()))
+        .doesNotContain(
+            password, "mistyped", "typed-as-name", "argon2", token.substring(token.length() - 20));
+  }
+
+  @Test
+  void theReadOfATenantNamesItAndIsHiddenFromOtherTenants() {
+    String base = "/v1/collections/shared";
+    db.admin("PUT", base, "{\"dimension\":2,\"tenancy\":true,\"audit\":\"results\"}");
+    var keys = new ArrayList<String>();
+    for (String tenant : List.of("t1", "t2")) {
+      String key = db.key("write:shared/" + tenant).path("key").asText();
+      ok(
+          db.send(
+              key,
+              "POST",
+              base + "/vectors",
+              "{\"ack\":\"applied\",\"vectors\":[{\"id\":\"a\",\"vector\":[1,0]}]}"));
+      ok(
+          db.send(
+              key, "POST", base + "/search", "{\"vector\":[1,0]}", "X-Request-Id: of-" + tenant));
+      keys.add(key);
+    }
+
+    assertThat(texts(db.events("collection=shared&record=a"), "tenant"))
+        .containsExactly("t1", "t2");
+    assertThat(texts(db.events("kind=read&tenant=t2"), "request_id")).containsExactly("of-t2");
+    assertThat(keys)
+        .map(key -> db.send(key, "GET", "/v1/operations/of-t1", "").status())
+        .containsExactly(200, 404);
+  }
+
+  @Test
   void aRequestIdShowsWhatWasReturnedToTheAuditorAndTheCallerAlone() {
     db.create("decided", ",\"audit\":\"results\"");
     String caller = db.key("read:decided").path("key").asText();
@@ -240,6 +340,21 @@ class AuditApiTest {
     }
     await().until(() -> db.events("kind=tail_closed&request_id=first-tail").size() == 1);
     assertThat(db.events("kind=tail_opened&request_id=first-tail")).hasSize(1);
+  }
+
+  @Test
+  void theEndOfATailWhoseKeyIsRevokedHasThatOutcome() throws IOException {
+    JsonNode key = db.key("auditor");
+    RestRequest tail = RestRequest.of("GET", "/v1/audit/tail?request_id=none").requestId("revoked");
+    try (VecraftClient client = client(key.path("key").asText());
+        BufferedReader lines = lines(client, tail)) {
+      db.send(db.adminKey, "DELETE", "/v1/keys/" + key.path("id").asText(), "");
+      assertThat(next(lines, "data: ")).contains("unauthenticated");
+      await()
+          .untilAsserted(() ->
+              assertThat(texts(db.events("kind=tail_closed&request_id=revoked"), "outcome"))
+                  .containsExactly("unauthenticated"));
+    }
   }
 
   private static BufferedReader lines(VecraftClient client, RestRequest request) {

@@ -33,6 +33,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +45,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The audit log over restarts, a restore, a full disk and the years. */
 class AuditLifeTest {
+  /** They fill a segment of the smallest size. */
+  private static final int SEGMENT_EVENTS = 200;
+
   @TempDir Path directory;
 
   private static AuditSettings settings(AuditSettings.Mode mode, Optional<Path> heads) {
@@ -178,10 +182,11 @@ class AuditLifeTest {
         new AuditedServer(
             directory,
             config -> config.audit(settings(AuditSettings.Mode.STRICT, Optional.empty())))) {
-      db.create("docs", "");
+      db.createWithWords("docs", "");
       String key = db.key("read").path("key").asText();
-      for (int i = 0; i < 5; i++) {
-        ok(db.search(key, "docs", "strict-" + i));
+      for (int i = 0; i < 2 * AuditedServer.SHORT_SEARCHES.size(); i++) {
+        db.shortSearch(
+            key, "docs", AuditedServer.SHORT_SEARCHES.get(i / 2), "X-Request-Id: strict-" + i);
         try (var files = Files.list(directory.resolve("journal/partition-250"))) {
           var stored = new StringBuilder();
           for (Path file : files.toList()) {
@@ -190,16 +195,20 @@ class AuditLifeTest {
           assertThat(stored).contains("strict-" + i);
         }
       }
+      assertThat(db.directSearches()).as("searches on threads that must not wait").isZero();
     }
   }
 
   @Test
   void eventsAreRemovedByAgeAndTheRestIsVerified() {
     var ahead = new AtomicLong();
+    String aSegment =
+        "{\"vectors\":[%s]}"
+            .formatted(String.join(",", Collections.nCopies(SEGMENT_EVENTS, "[0,0]")));
     CleanupSettings usual = CleanupSettings.DEFAULTS;
     var often =
         new CleanupSettings(
-            usual.segmentBytes(), usual.journalPause(), usual.compaction(), Duration.ofMillis(50));
+            1 << 16, usual.journalPause(), usual.compaction(), Duration.ofMillis(50));
     try (var db =
         new AuditedServer(
             directory,
@@ -211,14 +220,12 @@ class AuditLifeTest {
       db.create("docs", ",\"audit\":\"reads\"");
       for (int day = 0; day <= 8; day += 2) {
         ahead.set(Duration.ofDays(day).toMillis());
-        ok(db.search(db.adminKey, "docs", "day-" + day));
-        assertThat(db.events("kind=read&request_id=day-" + day)).hasSize(1);
+        db.admin("POST", "/v1/collections/docs/search/batch", aSegment, "X-Request-Id: day-" + day);
+        assertThat(db.events("limit=1000&kind=read&request_id=day-" + day)).hasSize(SEGMENT_EVENTS);
       }
 
-      await()
-          .ignoreExceptionsInstanceOf(AssertionError.class)
-          .until(() -> db.events("kind=read").size() == 3);
-      assertThat(db.events("kind=read").getFirst().path("request_id").asText()).isEqualTo("day-4");
+      await().untilAsserted(() -> assertThat(db.events("request_id=day-0")).isEmpty());
+      assertThat(db.events("limit=1000&kind=read&request_id=day-4")).hasSize(SEGMENT_EVENTS);
       AuditVerifier.Report report = verify(db.export(), List.of());
       assertThat(report.problems()).isEmpty();
       assertThat(report.notes()).anyMatch(note -> note.contains("earlier ones are not checked"));

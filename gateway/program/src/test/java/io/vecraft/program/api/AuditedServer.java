@@ -19,6 +19,14 @@ import java.util.stream.Stream;
 
 /** A server that requires keys, and the calls that tests of its audit log share. */
 final class AuditedServer implements AutoCloseable {
+  /** Path and body of each kind of search that the direct path answers. */
+  static final List<String> SHORT_SEARCHES =
+      List.of(
+          "/search {\"vector\":[0,0],\"k\":2}",
+          "/search {\"text\":\"red\"}",
+          "/search {\"text\":\"green\",\"vector\":[0,0],\"k\":2}",
+          "/query {\"query\":{\"text\":\"green\"}}");
+
   final Standalone server;
   final RawHttp http;
   final String adminKey;
@@ -75,10 +83,32 @@ final class AuditedServer implements AutoCloseable {
         "POST",
         "/v1/collections/" + name + "/vectors",
         """
-        {"vectors":[{"id":"a","vector":[1,0],"metadata":{"n":1}},
+        {"ack":"applied",
+         "vectors":[{"id":"a","vector":[1,0],"metadata":{"n":1,"text":"red"}},
                     {"id":"b","vector":[2,0],"metadata":{"n":2}},
-                    {"id":"c","vector":[3,0],"metadata":{"n":3}}]}
+                    {"id":"c","vector":[3,0],"metadata":{"n":3,"text":"red and green"}}]}
         """);
+  }
+
+  /** The same with a text field, in which a and c have words. */
+  void createWithWords(String name, String more) {
+    create(name, ",\"text_fields\":{\"text\":{}}" + more);
+  }
+
+  /** Sends one of {@link #SHORT_SEARCHES}. */
+  JsonNode shortSearch(String key, String collection, String call, String... headers) {
+    String[] parts = call.split(" ", 2);
+    return ok(send(key, "POST", "/v1/collections/" + collection + parts[0], parts[1], headers));
+  }
+
+  long directSearches() {
+    String name = "vecraft_gateway_direct_searches_total ";
+    return http.send("GET", "/metrics", "")
+        .text()
+        .lines()
+        .filter(line -> line.startsWith(name))
+        .mapToLong(line -> (long) Double.parseDouble(line.substring(name.length())))
+        .sum();
   }
 
   /** Searches for the nearest two records. */

@@ -106,6 +106,11 @@ public final class DatabaseRestore {
     return LostEnd.of(point);
   }
 
+  /** Says so if the archive lacks audit events of the moment. */
+  public Optional<String> lostAudit() {
+    return journal.lostAudit();
+  }
+
   /** Names of the collections. */
   public List<String> collections() {
     return journal.catalog().collections().stream().map(c -> c.getDefinition().getName()).toList();

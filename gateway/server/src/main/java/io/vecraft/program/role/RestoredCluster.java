@@ -87,6 +87,7 @@ final class RestoredCluster {
     UnfinishedRestore.remove(settings.directory());
     LOG.info("the journal is restored");
     restore.pausedExpiry().ifPresent(LOG::warn);
+    restore.lostAudit().ifPresent(LOG::warn);
   }
 
   /** Reports how far it is, now and then. */

@@ -9,6 +9,8 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.vecraft.edge.GatewayServer;
+import io.vecraft.edge.audit.AuditLevel;
+import io.vecraft.edge.audit.AuditSettings;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.limits.Limits;
 import io.vecraft.program.assembly.GatewayAssembly;
@@ -66,6 +68,23 @@ class WarmingTest {
     } finally {
       requests.setLevel(null);
       requests.detachAppender(logged);
+    }
+  }
+
+  @Test
+  void itLeavesNoAuditEventAtAnyLevel() throws Exception {
+    var all =
+        new AuditSettings(
+            Optional.of(AuditLevel.RESULTS), AuditSettings.Mode.STRICT, true, Optional.empty());
+    try (var server = Standalone.start(config().warmUp(BUDGET).audit(all).build())) {
+      fill(server);
+      assertThat(server.awaitWarm()).isPositive();
+
+      assertThat(
+              new ObjectMapper()
+                  .readTree(send(server, "GET", "/v1/audit", ""))
+                  .findValuesAsText("kind"))
+          .containsExactly("started", "audit_read");
     }
   }
 

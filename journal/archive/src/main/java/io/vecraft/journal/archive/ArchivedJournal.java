@@ -178,6 +178,15 @@ public final class ArchivedJournal implements JournalApi {
     return gaps.all().isEmpty() ? this : new GapPaddedJournal(this, gaps.all());
   }
 
+  /** Says so if a gap, which prevents no restore, cuts off the earlier part of the audit log. */
+  public Optional<String> lostAudit() {
+    return Optional.ofNullable(partitions.get(Partitions.AUDIT))
+        .flatMap(audit -> audit.gap(point.log()))
+        .map(gap ->
+            "the audit log is restored without its events up to a gap, because "
+                + Gap.describe(List.of(gap)));
+  }
+
   /** The gaps before the end. */
   MomentGaps gaps() {
     List<Gap> all = partitions.values().stream().flatMap(p -> p.gap(point.log()).stream()).toList();

@@ -119,6 +119,40 @@ class HealingTest {
   }
 
   @Test
+  void aGapInTheAuditLogPreventsNoRestoreIsNamedAndIsFilledAgain() {
+    try (var life = new Life(SEED)) {
+      for (int step = 0; step < 6; step++) {
+        life.write(4);
+        life.journal.audit();
+        life.archive();
+      }
+      life.cluster().log(Partitions.AUDIT, 1).stream()
+          .filter(name -> name.first() <= 2)
+          .forEach(name -> life.cluster().delete(Partitions.AUDIT, name));
+      long now = life.point().mark().stamp();
+
+      ArchivedJournal cut = ArchivedJournal.at(life.point(), now);
+      assertThat(cut.lostAudit().orElseThrow()).contains("of partition 250");
+      assertThat(
+              cut.restorable()
+                  .pull(
+                      PullRequest.newBuilder()
+                          .setPartition(Partitions.AUDIT)
+                          .setFromOffset(6)
+                          .build())
+                  .getRecordsList())
+          .containsExactly(life.journal.logs.get(Partitions.AUDIT).getLast());
+      assertThat(ArchiveCheck.run(life.point(), _ -> {}))
+          .singleElement()
+          .asString()
+          .contains("250");
+      life.heal();
+      assertThat(life.fullBackups).isZero();
+      assertThat(ArchivedJournal.at(life.point(), now).lostAudit()).isEmpty();
+    }
+  }
+
+  @Test
   void aLostObjectOfABaseIsReportedAndHealed() {
     try (var life = new Life(SEED)) {
       life.write(200);

@@ -144,6 +144,9 @@ public final class SnapshotCommand implements Runnable {
       restore.fork().ifPresent(fork -> out.line("Note: %s", fork.describe()));
       restore.pausedExpiry().ifPresent(paused -> out.line("Note: %s", paused));
       restore.lostEnd().ifPresent(lost -> spec.commandLine().getErr().println("warning: " + lost));
+      restore
+          .lostAudit()
+          .ifPresent(lost -> spec.commandLine().getErr().println("warning: " + lost));
       return restore;
     }
   }

@@ -99,11 +99,14 @@ final class SegmentReader {
   }
 
   /** See {@link SegmentStore#findRequest}. */
-  List<Long> findRequest(String requestId) {
+  List<Long> findRequest(String requestId, long fromStamp) {
     long request = RequestKeys.requestHash(requestId);
     return reading(v -> {
       var offsets = new ArrayList<Long>();
       for (SealedSegment sealed : v.sealed()) {
+        if (sealed.footer().lastStamp() < fromStamp) {
+          continue;
+        }
         try {
           offsets.addAll(sealed.findRequest(files, request));
         } catch (NoSuchFileException e) {

@@ -367,7 +367,12 @@ public final class SegmentStore implements AutoCloseable {
 
   /** Offsets of the durable records of a request, ascending. */
   public List<Long> findRequest(String requestId) {
-    return reader.findRequest(requestId);
+    return findRequest(requestId, 0);
+  }
+
+  /** The same without the sealed segments that end before a timestamp. */
+  public List<Long> findRequest(String requestId, long fromStamp) {
+    return reader.findRequest(requestId, fromStamp);
   }
 
   /**

@@ -23,7 +23,8 @@ final class Tracer {
     Predicate<Record> matches = RecordFilters.ofTrace(request);
     var found = new ArrayList<TracedRecord>();
     if (!request.getRequestId().isEmpty()) {
-      for (long offset : partition.store().findRequest(request.getRequestId())) {
+      for (long offset :
+          partition.store().findRequest(request.getRequestId(), request.getFromStamp())) {
         Record record = partition.store().read(offset, 1, 1).getFirst();
         if (!offer(partition, record, matches, found, limit)) {
           break;
