@@ -140,6 +140,8 @@ def test_people_and_services_of_a_provider(program: Program, provider: Provider)
         search(renewed)
         with pytest.raises(AuthenticationError, match="not signed with a key of its issuer"):
             search(ana["access_token"])
+        # The client still has the former token, and runs the command again when it is refused.
+        running.vector_search([1, 0, 0], collection="handbook")
         provider.stop()
         running.vector_search([1, 0, 0], collection="handbook")
 

@@ -50,7 +50,8 @@ class SignedTokenApiTest {
   private static final String DOCS = "/v1/collections/docs";
   private static final String SHOP = "/v1/collections/shop";
   private static final String SEARCH = "{\"vector\":[1,2],\"consistency_level\":\"strong\"}";
-  private static final String RECORD = "{\"vectors\":[{\"id\":\"%s\",\"vector\":[1,2]}]}";
+  private static final String RECORD =
+      "{\"ack\":\"applied\",\"vectors\":[{\"id\":\"%s\",\"vector\":[1,2]}]}";
 
   private final HttpServer provider =
       HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

@@ -29,7 +29,7 @@ class AccessReconcilersTest {
 
   private final FakeKubernetes kubernetes = new FakeKubernetes();
   private final FakeAccess gateway = new FakeAccess();
-  private final ApiKey key = key("writer", "grants: ['write:docs'], rotateAfterDays: 10");
+  private final ApiKey key = key("docs-writer", "grants: ['write:docs'], rotateAfterDays: 10");
 
   AccessReconcilersTest() throws IOException {
     kubernetes.put(
@@ -88,11 +88,11 @@ class AccessReconcilersTest {
   }
 
   private void change(String spec) {
-    key.setSpec(key("writer", spec).getSpec());
+    key.setSpec(key("docs-writer", spec).getSpec());
   }
 
   private JsonNode secret() {
-    return kubernetes.find(SECRETS + "writer").getFirst();
+    return kubernetes.find(SECRETS + "docs-writer").getFirst();
   }
 
   private String entry(String name) {
@@ -169,7 +169,7 @@ class AccessReconcilersTest {
     assertThat(entry("key")).isEqualTo(first);
     gateway.fail(0, "");
 
-    kubernetes.remove(SECRETS + "writer");
+    kubernetes.remove(SECRETS + "docs-writer");
     pass(key);
     assertThat(key.getStatus().id()).isEqualTo(id);
     assertThat(gateway.accepts(first)).isTrue();
@@ -196,18 +196,18 @@ class AccessReconcilersTest {
 
   @Test
   void anExistingSecretIsUsedUnlessItHasAnotherKey() throws IOException {
-    putSecret("writer", "key");
+    putSecret("docs-writer", "key");
     assertThat(pass(key).message()).contains("has the entry 'key' of another writer");
     assertThat(pass(key("first", "grants: [read]")).message()).contains("belongs to a cluster");
     assertThat(gateway.writes()).isEmpty();
 
-    putSecret("writer", "other");
+    putSecret("docs-writer", "other");
     assertThat(pass(key).holds()).isTrue();
     assertThat(entry("other")).isEqualTo("key");
     assertThat(secret().at("/metadata/labels/team").asText()).isEqualTo("search");
     assertThat(secret().at("/metadata/ownerReferences")).isEmpty();
 
-    ApiKey second = key("writer", "grants: [read]");
+    ApiKey second = key("docs-writer", "grants: [read]");
     second.getMetadata().setName("second");
     assertThat(pass(second).message()).contains("of ApiKey docs");
   }

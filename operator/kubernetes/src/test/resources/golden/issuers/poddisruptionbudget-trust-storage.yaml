@@ -1,0 +1,25 @@
+---
+apiVersion: "policy/v1"
+kind: "PodDisruptionBudget"
+metadata:
+  labels:
+    app.kubernetes.io/component: "storage"
+    app.kubernetes.io/instance: "trust"
+    app.kubernetes.io/managed-by: "vecraft-operator"
+    app.kubernetes.io/name: "vecraft"
+  name: "trust-storage"
+  namespace: "data"
+  ownerReferences:
+  - apiVersion: "vecraft.io/v1alpha1"
+    kind: "VecraftCluster"
+    blockOwnerDeletion: true
+    controller: true
+    name: "trust"
+    uid: "55555555-5555-5555-5555-555555555555"
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/component: "storage"
+      app.kubernetes.io/instance: "trust"
+      app.kubernetes.io/name: "vecraft"

@@ -1,0 +1,31 @@
+---
+apiVersion: "v1"
+kind: "Service"
+metadata:
+  labels:
+    app.kubernetes.io/component: "storage"
+    app.kubernetes.io/instance: "trust"
+    app.kubernetes.io/managed-by: "vecraft-operator"
+    app.kubernetes.io/name: "vecraft"
+  name: "trust-storage"
+  namespace: "data"
+  ownerReferences:
+  - apiVersion: "vecraft.io/v1alpha1"
+    kind: "VecraftCluster"
+    blockOwnerDeletion: true
+    controller: true
+    name: "trust"
+    uid: "55555555-5555-5555-5555-555555555555"
+spec:
+  clusterIP: "None"
+  ports:
+  - name: "internal"
+    port: 9000
+    protocol: "TCP"
+    targetPort: 9000
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/component: "storage"
+    app.kubernetes.io/instance: "trust"
+    app.kubernetes.io/name: "vecraft"
+  type: "ClusterIP"
