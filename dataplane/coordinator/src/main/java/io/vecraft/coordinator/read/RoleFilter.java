@@ -88,7 +88,7 @@ final class RoleFilter {
     var asked = ShardTasks.newBuilder();
     for (ShardTask task : tasks.getTasksList()) {
       asked.addTasks(narrowed(task));
-      if (task.hasFetch() || task.hasValues()) {
+      if (namesRecords(task)) {
         asked.addTasks(
             visibleAmong(
                 task.hasFetch() ? task.getFetch().getIdsList() : task.getValues().getIdsList()));
@@ -98,10 +98,14 @@ final class RoleFilter {
     var results = TaskResults.newBuilder();
     for (ShardTask task : tasks.getTasksList()) {
       TaskResult result = answers.next();
-      results.addResults(
-          task.hasFetch() || task.hasValues() ? only(idsIn(answers.next()), result) : result);
+      results.addResults(namesRecords(task) ? only(idsIn(answers.next()), result) : result);
     }
     return results.build();
+  }
+
+  /** A fetch without ids reads what the preceding task has ranked, and that has the filter. */
+  private static boolean namesRecords(ShardTask task) {
+    return task.hasValues() || task.getFetch().getIdsCount() > 0;
   }
 
   private ShardTask narrowed(ShardTask task) {

@@ -1,5 +1,6 @@
 package io.vecraft.program.api;
 
+import io.vecraft.edge.auth.Scope;
 import io.vecraft.edge.limits.Limit;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
@@ -29,7 +30,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -38,7 +38,8 @@ import java.util.stream.Stream;
  * tries them, for REST and gRPC alike.
  *
  * <p>A request names the collection {@code first}, or {@code first} and {@code second}. Each has an
- * alias and the record {@code a}, and the request {@code both} has written to both.
+ * alias and the record {@code a}, and the request {@code both} has written to both. It is also tried
+ * on {@code shop}, which has tenancy, and on {@code absent}.
  */
 final class AccessMatrix {
   /** Of its server: it sends many keys that are not valid. */
@@ -68,7 +69,20 @@ final class AccessMatrix {
   record Outcome(int status, String text) {}
 
   /** Sends one request with a key, or without. */
-  interface Caller extends Function<Optional<String>, Outcome> {}
+  interface Caller {
+    Outcome send(Optional<String> key, Target target);
+
+    default Outcome apply(Optional<String> key) {
+      return send(key, new Target("first", Optional.empty()));
+    }
+  }
+
+  /** The collection that a request names in place of {@code first}, and its tenant. */
+  record Target(String collection, Optional<String> tenant) {
+    String in(String request) {
+      return request.replace("first", collection);
+    }
+  }
 
   AccessMatrix(int port, String adminKey) {
     this.http = new RawHttp(port);
@@ -76,6 +90,11 @@ final class AccessMatrix {
     createCollections();
     write("X-Request-Id: both");
     addInvalidKeys();
+    asAdmin("PUT", "/v1/collections/shop", "{'dimension':2,'tenancy':true}");
+    asAdmin(
+        "PUT",
+        "/v1/roles/filtered",
+        "{'permissions':['records.read','collection.read'],'read_filter':{'a':1}}");
     for (String name : COLLECTIONS) {
       String set = "{\"actions\":[{\"set\":\"of-%s\",\"collection\":\"%1$s\"}]}".formatted(name);
       assertThat(http.send("POST", "/v1/aliases", set, admin).status()).isEqualTo(OK);
@@ -184,6 +203,7 @@ final class AccessMatrix {
   }
 
   private final class Trial {
+    private final Endpoint endpoint;
     private final Permission permission;
     private final String role;
     private final String request;
@@ -198,6 +218,7 @@ final class AccessMatrix {
         this.permission = endpoint.permission();
       }
       this.role = ROLES.stream().filter(this::hasPermission).findFirst().orElseThrow();
+      this.endpoint = endpoint;
       this.request = request;
       this.caller = caller;
     }
@@ -206,6 +227,7 @@ final class AccessMatrix {
       weaker().ifPresent(grant -> refused(List.of(grant), ""));
       refused(grants("admin", COLLECTIONS.stream()), " on the cluster");
       refused(List.of(allOthers(), "admin:*"), " on the cluster");
+      refused(List.of("filtered"), " on the cluster");
       served(List.of(role));
       // Handing out a grant needs what it gives, too.
       if (permission != Permission.ACCESS_MANAGE) {
@@ -223,8 +245,33 @@ final class AccessMatrix {
       assertThat(call(List.of("admin:first/other", "admin:second/other")).status())
           .as(request)
           .isEqualTo(DENIED);
+      onAbsent();
+      onAPart();
       served(grants(role, named.stream()));
       served(grants(least(), named.stream().map(name -> name.substring(0, 3) + "*")));
+    }
+
+    /** A refusal does not reveal whether the collection exists. */
+    private void onAbsent() {
+      Optional<String> key = Optional.of(key(List.of("admin:second")));
+      assertThat(caller.send(key, new Target("absent", Optional.empty())))
+          .as(request)
+          .isEqualTo(new Outcome(DENIED, caller.apply(key).text().replace("first", "absent")));
+    }
+
+    /** A filter or a tenant allows what stays within it, and the description. */
+    private void onAPart() {
+      boolean describes = endpoint.scope() == Scope.DEFINITION;
+      boolean ofRecords = endpoint.scope() != Scope.WHOLE_COLLECTION && permission.text().startsWith("records.");
+      expect(call(List.of("filtered:first", "admin:second")), describes || (ofRecords && permission == Permission.RECORDS_READ));
+      var tenantA = new Target("shop", Optional.of("a"));
+      expect(caller.send(Optional.of(key(List.of("admin:shop/a", "admin:second"))), tenantA), describes || ofRecords);
+      expect(caller.send(Optional.of(key(List.of("admin:shop/b", "admin:second"))), tenantA), describes);
+    }
+
+    private void expect(Outcome outcome, boolean allowed) {
+      assertThat(outcome.status()).as("%s: %s", request, outcome).isNotEqualTo(UNAUTHENTICATED);
+      assertThat(outcome.status() != DENIED).as("%s: %s", request, outcome).isEqualTo(allowed);
     }
 
     private String allOthers() {

@@ -140,11 +140,16 @@ class GrpcAccessTest {
     boolean names = prototype.getDescriptorForType().findFieldByName("collection") != null;
     for (String text :
         REQUESTS.getOrDefault(method.getBareMethodName(), List.of(names ? FIRST : ""))) {
-      Q request = marshaller.getMessageClass().cast(parse(text, prototype));
       matrix.verify(
           endpoint,
           method.getFullMethodName() + " " + text,
-          key -> firstAnswer(key.map(k -> withKey(channel, k)).orElse(channel), method, request));
+          (key, target) -> {
+            Channel keyed = key.map(k -> withKey(channel, k)).orElse(channel);
+            return firstAnswer(
+                target.tenant().map(name -> with(keyed, "x-tenant", name)).orElse(keyed),
+                method,
+                marshaller.getMessageClass().cast(parse(target.in(text), prototype)));
+          });
     }
   }
 
@@ -211,13 +216,17 @@ class GrpcAccessTest {
     }
   }
 
-  private static ManagedChannel channel(Standalone server) {
+  static ManagedChannel channel(Standalone server) {
     return ManagedChannelBuilder.forAddress("127.0.0.1", server.port()).usePlaintext().build();
   }
 
-  private static Channel withKey(Channel channel, String key) {
+  static Channel withKey(Channel channel, String key) {
+    return with(channel, "x-api-key", key);
+  }
+
+  private static Channel with(Channel channel, String header, String value) {
     var headers = new Metadata();
-    headers.put(Metadata.Key.of("x-api-key", Metadata.ASCII_STRING_MARSHALLER), key);
+    headers.put(Metadata.Key.of(header, Metadata.ASCII_STRING_MARSHALLER), value);
     return ClientInterceptors.intercept(
         channel, MetadataUtils.newAttachHeadersInterceptor(headers));
   }

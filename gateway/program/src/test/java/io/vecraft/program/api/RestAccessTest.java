@@ -146,9 +146,10 @@ class RestAccessTest {
         matrix.verify(
             endpoint,
             String.join(" ", method, target, body),
-            key -> {
+            (key, place) -> {
               String header = key.map(RestAccessTest::bearer).orElse("X-A: b");
-              return outcome(http.send(method, target, body, header, timeout));
+              String tenant = place.tenant().map("X-Tenant: "::concat).orElse("X-B: c");
+              return outcome(http.send(method, place.in(target), place.in(body), header, tenant, timeout));
             });
       }
     }

@@ -1,5 +1,14 @@
 package io.vecraft.program.api;
 
+import io.grpc.Channel;
+import io.grpc.ManagedChannel;
+import io.vecraft.proto.api.SearchRequest;
+import io.vecraft.proto.api.VectorSearchServiceGrpc;
+import io.vecraft.proto.api.ScoredVector;
+import io.vecraft.proto.api.CallerServiceGrpc;
+import io.vecraft.proto.api.CallerDescription;
+import io.vecraft.proto.api.WhoAmIRequest;
+import io.vecraft.proto.api.AccessCheckRequest;
 import static io.vecraft.program.api.ErrorAnswers.check;
 import static io.vecraft.program.api.ErrorAnswers.json;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -29,6 +38,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Every read of a role with a filter equals the administrator's with that filter added. */
 class RoleFiltersTest {
   private static final String DOCS = "/v1/collections/docs";
+  private static final String ONE_SHARD = "/v1/collections/docs-1";
+  private static final String TENANTS = "/v1/collections/docs-of-tenants";
+  private static final List<String> COLLECTIONS = List.of("/v1/collections/live", ONE_SHARD, TENANTS);
   private static final String VISIBLE = "{'$or':[{'acl':{'$in':['hr']}},{'owner':'ana'}]}";
   private static final String STRONG = "X-Consistency-Level: strong";
   private static final List<String> WORDS = List.of("red", "blue", "shoes", "coat", "road", "mud");
@@ -46,12 +58,13 @@ class RoleFiltersTest {
     server = Standalone.start(StandaloneConfig.builder(directory).port(0).requireKeys(true).build());
     http = new RawHttp(server.port());
     admin = Files.readString(directory.resolve("admin.key")).strip();
-    ok(
-        admin,
-        "PUT " + DOCS,
-        "{'dimension':3,'shards':3,'text_fields':{'text':{}},'schema':{'tag':'keyword'},"
+    String definition =
+        "{'dimension':3,%s,'text_fields':{'text':{}},'schema':{'tag':'keyword'},"
             + "'vectors':{'terms':{'kind':'sparse','weighting':'idf'},"
-            + "'tokens':{'kind':'multi','dimension':3}}}");
+            + "'tokens':{'kind':'multi','dimension':3}}}";
+    ok(admin, "PUT " + DOCS, definition.formatted("'shards':3"));
+    ok(admin, "PUT " + ONE_SHARD, definition.formatted("'shards':1"));
+    ok(admin, "PUT " + TENANTS, definition.formatted("'shards':2,'tenancy':true"));
     ok(admin, "POST /v1/aliases", "{'actions':[{'set':'live','collection':'docs'}]}");
     var random = new Random(Long.getLong("vecraft.seed", 1));
     past = write(random);
@@ -60,7 +73,7 @@ class RoleFiltersTest {
     ok(admin, "PUT /v1/roles/staff", reads.formatted("{'acl':{'$in':'$groups'}}"));
     ok(admin, "PUT /v1/roles/author", reads.formatted("{'owner':'$user'}"));
     ok(admin, "PUT /v1/identities/hr", "{'kind':'group','grants':['staff:doc*']}");
-    ana = login("ana", "['author:docs']");
+    ana = login("ana", "['author:docs*']");
     ok(admin, "PUT /v1/groups/hr/members/ana", "");
   }
 
@@ -98,7 +111,7 @@ class RoleFiltersTest {
                   random.nextInt(7),
                   random.nextInt(100)));
     }
-    ok(admin, "POST " + DOCS + "/vectors", "{'vectors':" + records + "}");
+    COLLECTIONS.forEach(path -> ok(admin, "POST " + path + "/vectors", "{'vectors':" + records + "}"));
     return ok(admin, "POST " + DOCS + "/vectors/count", "{}").at("/consistency_info/as_of").asText();
   }
 
@@ -108,7 +121,8 @@ class RoleFiltersTest {
 
   private static RawHttp.Response send(String key, String route, String body) {
     String[] parts = route.split(" ");
-    return http.send(parts[0], parts[1], body.replace('\'', '"'), "Authorization: Bearer " + key, STRONG);
+    String tenant = parts[1].startsWith(TENANTS + "/") ? "X-Tenant: acme" : "X-A: b";
+    return http.send(parts[0], parts[1], body.replace('\'', '"'), "Authorization: Bearer " + key, STRONG, tenant);
   }
 
   private static JsonNode ok(String key, String route, String body) {
@@ -127,6 +141,7 @@ class RoleFiltersTest {
       quoteCharacter = '"',
       value = {
         "search | 'vector':[1,0,1],'k':20",
+        "search | 'text':'red shoes'",
         "search | 'text':'red shoes','highlight':true,'facets':['tag']",
         "search | 'text':'red','vector':[1,0,1],'mode':'hybrid','group_by':'tag'",
         "search/batch | 'vectors':[[1,0,1],[0,1,1]],'k':15",
@@ -145,8 +160,11 @@ class RoleFiltersTest {
             + "'nearest':{'vector':[[1,0,1]],'using':'tokens'}}}",
       })
   void aReadEqualsThatOfTheAdministratorWithTheFilter(String route, String fields) {
-    String path = "POST /v1/collections/live/" + route;
-    String exact = route.startsWith("search") && fields.startsWith("'vector") ? "'exact':true," : "";
+    COLLECTIONS.forEach(collection -> compare("POST " + collection + "/" + route, fields));
+  }
+
+  private static void compare(String path, String fields) {
+    String exact = path.contains("/search") && fields.startsWith("'vector") ? "'exact':true," : "";
     for (String moment : List.of("", "'as_of':'" + past + "',")) {
       for (String own : List.of("", "{'price':{'$lt':70}}")) {
         String body = "{" + moment + fields + (own.isEmpty() ? "" : ",'filters':" + own) + "}";
@@ -155,13 +173,13 @@ class RoleFiltersTest {
         JsonNode everything = content(ok(admin, path, body));
         JsonNode expected =
             content(ok(admin, path, "{" + moment + exact + fields + ",'filters':" + both + "}"));
-        assertThat(expected).as(body).isNotEqualTo(everything);
+        assertThat(expected).as(path + body).isNotEqualTo(everything);
         for (int time = 0; time < 2; time++) {
           JsonNode answer = ok(ana, path, body);
-          assertThat(answer.at("/search_info/visited").asLong()).as(body).isZero();
-          assertThat(content(answer)).as(body).isEqualTo(expected);
+          assertThat(answer.at("/search_info/visited").asLong()).as(path + body).isZero();
+          assertThat(content(answer)).as(path + body).isEqualTo(expected);
         }
-        assertThat(content(ok(admin, path, body))).as(body).isEqualTo(everything);
+        assertThat(content(ok(admin, path, body))).as(path + body).isEqualTo(everything);
       }
     }
   }
@@ -227,6 +245,75 @@ class RoleFiltersTest {
     assertThat(found.at("/search_info/strategy").asText()).isEqualTo("hidden");
   }
 
+  /** The administrator's request shows that the direct path takes it, and fills the cache. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "search | 'text':'blue road'",
+        "search | 'text':'blue road','vector':[0,1,1]",
+        "query | 'query':{'text':'mud coat'}",
+        "query | 'query':{'fuse':[{'text':'mud'},{'nearest':{'vector':[1,1,0]}}]}",
+      })
+  void aShortSearchByWordsHasTheFilterWithAColdAndAWarmCache(String route, String fields) {
+    for (String collection : List.of(DOCS, ONE_SHARD)) {
+      String path = collection + "/" + route;
+      for (boolean cold : List.of(true, false)) {
+        String body = "{'k':%d,%s}".formatted(cold ? 11 : 12, fields);
+        JsonNode first = eventually(cold ? ana : admin, path, body, false);
+        JsonNode second = eventually(cold ? admin : ana, path, body, false);
+        JsonNode expected = content(ok(admin, "POST " + path, "{'filters':" + VISIBLE + "," + body.substring(1)));
+        assertThat(cold ? first : second).as(path + body).isEqualTo(expected);
+        assertThat(expected.path("results")).hasSize(cold ? 11 : 12);
+        assertThat(eventually(ana, path, body, true)).as(path + body).isEqualTo(expected);
+        assertThat(eventually(admin, path, body, true)).isEqualTo(cold ? second : first).isNotEqualTo(expected);
+      }
+    }
+  }
+
+  /** An eventual read, which the direct path answers unless the caller has a filter. */
+  private static JsonNode eventually(String key, String path, String body, boolean cached) {
+    double before = directSearches();
+    RawHttp.Response answer = http.send("POST", path, body.replace('\'', '"'), "X-Api-Key: " + key);
+    assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+    assertThat(directSearches() - before).as(path + body).isEqualTo(key.equals(admin) ? 1 : 0);
+    assertThat(json(answer).at("/consistency_info/cache_hit").asBoolean()).as(path + body).isEqualTo(cached);
+    return content(json(answer));
+  }
+
+  private static double directSearches() {
+    String name = "vecraft_gateway_direct_searches_total ";
+    return http.send("GET", "/metrics", "").text().lines()
+        .filter(line -> line.startsWith(name))
+        .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+        .sum();
+  }
+
+  @Test
+  void grpcHasTheFilterAndReportsIt() {
+    ManagedChannel plain = GrpcAccessTest.channel(server);
+    try {
+      Channel channel = GrpcAccessTest.withKey(plain, ana);
+      var search = SearchRequest.newBuilder().setCollection("docs-1").setK(20);
+      for (SearchRequest.Builder request : List.of(search.clone().setText("red"), search.addAllVector(List.of(1f, 0f, 1f)))) {
+        assertThat(VectorSearchServiceGrpc.newBlockingStub(channel).search(request.build()).getResultsList())
+            .extracting(ScoredVector::getId)
+            .hasSize(20)
+            .isSubsetOf(visibleIds());
+      }
+      var callers = CallerServiceGrpc.newBlockingStub(channel);
+      CallerDescription caller = callers.whoAmI(WhoAmIRequest.getDefaultInstance());
+      assertThat(caller.getGroupsList()).containsExactly("hr");
+      assertThat(caller.getRightsList()).extracting(CallerDescription.Right::getFilterJson).contains("{\"owner\":\"ana\"}");
+      var question = AccessCheckRequest.newBuilder().setCollection("docs");
+      assertThat(callers.checkAccess(question.setOperation("Search").build()).getFilterJson()).contains("$or", "hr", "ana");
+      assertThat(callers.checkAccess(question.setOperation("Upsert").build()).getReason()).contains("records.write");
+    } finally {
+      plain.shutdownNow();
+    }
+  }
+
   @Test
   void nothingElseRevealsHiddenRecords() {
     for (JsonNode described :
@@ -255,7 +342,7 @@ class RoleFiltersTest {
       assertThat(caller.groups()).containsExactly("hr");
       assertThat(caller.rights())
           .extracting(right -> right.collections() + right.filterJson().orElseThrow().replace('"', '\''))
-          .containsExactlyInAnyOrder("doc*{'acl':{'$in':['hr']}}", "docs{'owner':'ana'}");
+          .containsExactlyInAnyOrder("doc*{'acl':{'$in':['hr']}}", "docs*{'owner':'ana'}");
       assertThat(client.checkAccess(AccessCheck.of("scroll").collection("doc-absent")).grant())
           .contains("staff:doc*");
       assertThat(client.checkAccess(AccessCheck.of("upsert").collection("docs")).reason().orElseThrow())
