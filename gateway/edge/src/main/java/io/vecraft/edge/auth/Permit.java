@@ -61,7 +61,8 @@ public final class Permit {
   /** A permission that a step of a transaction needs on a name. */
   public record Need(String collection, Permission permission) {}
 
-  private record Passed(Need need, Decision decision) {}
+  /** A check, with the id of its collection if the catalog had one. */
+  private record Passed(Need need, Decision decision, Optional<Long> id) {}
 
   /** For a database without collections. */
   public Permit(Principal principal, Endpoint endpoint) {
@@ -152,7 +153,19 @@ public final class Permit {
     checkSteps(collections.stream().map(name -> new Need(name, endpoint.permission())).toList());
   }
 
-  /** The same where the permission depends on the step. */
+  /** The same for a swap. Grants go by name, so it must not give the caller other records. */
+  public void checkSwap(String first, String second) {
+    checkEach(List.of(first, second));
+    for (Permission permission : Permission.values()) {
+      if (permission.isOnTenants() && !principal.access().of(permission).areAlikeOn(first, second)) {
+        throw denied(
+            "the caller %s needs the permission %s alike on %s and %s, or on neither, to swap them"
+                .formatted(principal.name(), permission.text(), first, second));
+      }
+    }
+  }
+
+  /** As {@link #checkEach}, where the permission depends on the step. */
   public synchronized void checkSteps(List<Need> steps) {
     expect(Scope.COLLECTIONS);
     steps.stream().distinct().forEach(this::require);
@@ -254,9 +267,17 @@ public final class Permit {
       again.requireOnCluster();
     }
     if (!passed.isEmpty()) {
-      // The call stays with the collection that it found last, wherever an alias has moved.
+      // The call stays with the collection that it found last, whatever an alias or a swap does.
       Passed last = passed.getLast();
-      again.require(new Need(last.decision().collection(), last.need().permission()));
+      String before = last.decision().collection();
+      String name = last.id().flatMap(catalog.get()::collection).map(c -> c.getDefinition().getName()).orElse(before);
+      try {
+        again.require(new Need(name, last.need().permission()));
+      } catch (VecraftException e) {
+        throw name.equals(before)
+            ? e
+            : denied(lacks(last.need().permission()) + " on the name that collection " + before + " has since a swap");
+      }
       if (!again.tenant.equals(tenant)) {
         throw denied(lacks(last.need().permission()) + " on all tenants");
       }
@@ -299,9 +320,9 @@ public final class Permit {
   private void require(Need need) {
     String name = need.collection();
     Catalog known = catalog.get();
-    Optional<CollectionDefinition> found =
-        (endpoint.followsAliases() ? known.resolve(name) : known.collection(name))
-            .map(CollectionState::getDefinition);
+    Optional<CollectionState> state =
+        endpoint.followsAliases() ? known.resolve(name) : known.collection(name);
+    Optional<CollectionDefinition> found = state.map(CollectionState::getDefinition);
     String own = found.isPresent() ? found.get().getName() : name;
     // One call has one tenant, so a later step continues with that of an earlier one.
     Decision decision = Decision.of(held(need.permission()), endpoint.extent(), own, found, tenant);
@@ -313,7 +334,7 @@ public final class Permit {
       remember(name, found.orElseThrow());
     }
     tenant = decision.tenant();
-    passed.add(new Passed(need, decision));
+    passed.add(new Passed(need, decision, state.map(CollectionState::getId)));
     scope = null;
   }
 

@@ -75,6 +75,21 @@ final class Rights {
     return filtered;
   }
 
+  /** Whether they cover the same tenants, with the same filters, under two names. */
+  boolean areAlikeOn(String first, String second) {
+    Rights one = under(first);
+    Rights other = under(second);
+    return one.covers(other) && other.covers(one);
+  }
+
+  /** Those for a name, as if they held for every name. */
+  private Rights under(String collection) {
+    return new Rights(
+        on(collection).stream()
+            .map(right -> Right.of(new Allowance(Allowance.EVERY_COLLECTION, right.records().tenant(), Optional.empty()), right.filter(), false, ""))
+            .toList());
+  }
+
   /** What both allow. */
   Rights and(Rights other) {
     var both = new ArrayList<Right>();

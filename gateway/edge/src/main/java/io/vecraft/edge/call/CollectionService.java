@@ -109,7 +109,7 @@ public final class CollectionService {
 
   /** Exchanges two names; returns what the session's next token holds. */
   public long swap(Call call, String first, String second) {
-    call.permit().checkEach(List.of(first, second));
+    call.permit().checkSwap(first, second);
     return admin.swap(call.writeContext(), first, second);
   }
 

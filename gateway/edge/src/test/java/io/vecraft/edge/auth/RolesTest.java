@@ -1,5 +1,6 @@
 package io.vecraft.edge.auth;
 
+import java.util.function.Function;
 import static io.vecraft.edge.auth.TestAccess.CATALOG;
 import static io.vecraft.edge.auth.TestAccess.ROLES;
 import static io.vecraft.edge.auth.TestAccess.access;
@@ -171,6 +172,20 @@ class RolesTest {
     for (String less : List.of("search:shop", "read:shop/a")) {
       assertThatThrownBy(() -> tail.requireStillAllowed(new Principal("k", access(less), "k")))
           .hasMessageContaining("lacks the permission records.history");
+    }
+  }
+
+  @Test
+  void aSwapGivesItsCallerNoOtherRecords() {
+    Roles roles = Roles.of(List.of(Role.custom("deploy", List.of("collection.manage"), ""), ROLES.find("staff").orElseThrow()));
+    Function<String, Permit> swap =
+        grants -> permit(Access.of(List.of(grants.split(" ")), roles, TestAccess.ANA), Endpoint.SWAP_COLLECTIONS, "");
+    for (String alike : List.of("deploy", "deploy staff", "admin:docs admin:log-* read")) {
+      swap.apply(alike).checkSwap("docs", "log-1");
+    }
+    for (String more : List.of("search:docs", "staff search:log-1", "search:*/a search:docs")) {
+      assertThatThrownBy(() -> swap.apply("deploy " + more).checkSwap("docs", "log-1"))
+          .hasMessageContaining("records.read alike on docs and log-1");
     }
   }
 

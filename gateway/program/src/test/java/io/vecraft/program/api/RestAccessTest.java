@@ -1,5 +1,6 @@
 package io.vecraft.program.api;
 
+import org.awaitility.Awaitility;
 import static io.vecraft.program.api.ErrorAnswers.ANY;
 import static io.vecraft.program.api.ErrorAnswers.check;
 import static io.vecraft.program.api.ErrorAnswers.json;
@@ -218,6 +219,29 @@ class RestAccessTest {
           .contains("event: error")
           .contains("\"unauthenticated\"")
           .doesNotContain("\"id\":\"a\"");
+    }
+  }
+
+  @Test
+  void anOpenTailEndsWhenASwapTakesItsCollectionOutOfItsGrants() throws Exception {
+    try (Standalone server = start(true, Map.of())) {
+      var http = new RawHttp(server.port());
+      String admin = Files.readString(directory.resolve("admin.key")).strip();
+      http.send("PUT", "/v1/collections/x", "{\"dimension\":2}", bearer(admin));
+      http.send("PUT", "/v1/collections/secret", "{\"dimension\":2}", bearer(admin));
+      String reader = key(http, admin, "\"read:x\"");
+      var tail =
+          new FutureTask<>(() ->
+              http.send("GET", "/v1/journal/tail?collection=x&from=0", "", bearer(reader)).text());
+      Thread.ofVirtual().start(tail);
+      Awaitility.await().atMost(1, TimeUnit.MINUTES).until(() -> http.send("GET", "/metrics", "").text().contains("vecraft_gateway_subscriptions 1.0"));
+
+      http.send("POST", "/v1/collections/swap", "{\"a\":\"x\",\"b\":\"secret\"}", bearer(admin));
+      http.send("POST", "/v1/collections/secret/vectors", ONE, bearer(admin));
+
+      assertThat(tail.get(60, TimeUnit.SECONDS))
+          .contains("\"permission_denied\"")
+          .doesNotContain("secret", "\"id\":\"a\"");
     }
   }
 
