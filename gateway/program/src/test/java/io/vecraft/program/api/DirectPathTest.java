@@ -142,7 +142,8 @@ class DirectPathTest {
         direct(200, QUERY, admin, "As-Long-As-A-Token: " + "x".repeat(8 << 10)),
         general(200, SEARCH, QUERY, admin, "Longer: " + "x".repeat(12 << 10)),
         general(200, "/v1/collections/d%6fcs/search", QUERY, admin),
-        general(401, SEARCH, QUERY, "X-Api-Key: vk_0123456789abcdef_unknown"),
+        direct(401, QUERY, "X-Api-Key: vk_0123456789abcdef_short"),
+        general(401, SEARCH, QUERY, "X-Api-Key: vk_0123456789abcdef_" + "u".repeat(43)),
         general(400, SEARCH + "?k=1", QUERY, admin),
         general(400, SEARCH, "", admin),
         general(404, "/v1/collections/none/search", QUERY, admin));
