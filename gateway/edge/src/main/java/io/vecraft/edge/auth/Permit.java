@@ -157,7 +157,8 @@ public final class Permit {
   public void checkSwap(String first, String second) {
     checkEach(List.of(first, second));
     for (Permission permission : Permission.values()) {
-      if (permission.isOnTenants() && !principal.access().of(permission).areAlikeOn(first, second)) {
+      if (permission.isOnTenants()
+          && !principal.access().of(permission).areAlikeOn(first, second)) {
         throw denied(
             "the caller %s needs the permission %s alike on %s and %s, or on neither, to swap them"
                 .formatted(principal.name(), permission.text(), first, second));
@@ -270,13 +271,21 @@ public final class Permit {
       // The call stays with the collection that it found last, whatever an alias or a swap does.
       Passed last = passed.getLast();
       String before = last.decision().collection();
-      String name = last.id().flatMap(catalog.get()::collection).map(c -> c.getDefinition().getName()).orElse(before);
+      String name =
+          last.id()
+              .flatMap(catalog.get()::collection)
+              .map(c -> c.getDefinition().getName())
+              .orElse(before);
       try {
         again.require(new Need(name, last.need().permission()));
       } catch (VecraftException e) {
         throw name.equals(before)
             ? e
-            : denied(lacks(last.need().permission()) + " on the name that collection " + before + " has since a swap");
+            : denied(
+                lacks(last.need().permission())
+                    + " on the name that collection "
+                    + before
+                    + " has since a swap");
       }
       if (!again.tenant.equals(tenant)) {
         throw denied(lacks(last.need().permission()) + " on all tenants");

@@ -86,7 +86,13 @@ final class Rights {
   private Rights under(String collection) {
     return new Rights(
         on(collection).stream()
-            .map(right -> Right.of(new Allowance(Allowance.EVERY_COLLECTION, right.records().tenant(), Optional.empty()), right.filter(), false, ""))
+            .map(right ->
+                Right.of(
+                    new Allowance(
+                        Allowance.EVERY_COLLECTION, right.records().tenant(), Optional.empty()),
+                    right.filter(),
+                    false,
+                    ""))
             .toList());
   }
 

@@ -1,6 +1,5 @@
 package io.vecraft.edge.auth;
 
-import java.util.function.Function;
 import static io.vecraft.edge.auth.TestAccess.CATALOG;
 import static io.vecraft.edge.auth.TestAccess.ROLES;
 import static io.vecraft.edge.auth.TestAccess.access;
@@ -12,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.vecraft.coordinator.AliasGuard;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -177,9 +177,17 @@ class RolesTest {
 
   @Test
   void aSwapGivesItsCallerNoOtherRecords() {
-    Roles roles = Roles.of(List.of(Role.custom("deploy", List.of("collection.manage"), ""), ROLES.find("staff").orElseThrow()));
+    Roles roles =
+        Roles.of(
+            List.of(
+                Role.custom("deploy", List.of("collection.manage"), ""),
+                ROLES.find("staff").orElseThrow()));
     Function<String, Permit> swap =
-        grants -> permit(Access.of(List.of(grants.split(" ")), roles, TestAccess.ANA), Endpoint.SWAP_COLLECTIONS, "");
+        grants ->
+            permit(
+                Access.of(List.of(grants.split(" ")), roles, TestAccess.ANA),
+                Endpoint.SWAP_COLLECTIONS,
+                "");
     for (String alike : List.of("deploy", "deploy staff", "admin:docs admin:log-* read")) {
       swap.apply(alike).checkSwap("docs", "log-1");
     }

@@ -1,45 +1,45 @@
 package io.vecraft.program.api;
 
-import io.vecraft.edge.auth.Scope;
-import io.vecraft.edge.limits.Limit;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.EnumSet;
-import java.util.HashSet;
-import java.util.Set;
-import java.util.regex.Pattern;
-import org.awaitility.Awaitility;
 import static io.vecraft.program.api.ErrorAnswers.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.common.rpc.Tracing;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.auth.Permission;
 import io.vecraft.edge.auth.Roles;
+import io.vecraft.edge.auth.Scope;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.Health;
 import io.vecraft.edge.call.RequestSpans;
 import io.vecraft.edge.call.Services;
 import io.vecraft.edge.call.Traffic;
 import io.vecraft.edge.limits.InFlight;
+import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.limits.Limits;
 import io.vecraft.edge.metrics.Metrics;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 
 /**
  * Derives from a row of {@link Endpoint} which keys a call must refuse and which it must serve, and
  * tries them, for REST and gRPC alike.
  *
  * <p>A request names the collection {@code first}, or {@code first} and {@code second}. Each has an
- * alias and the record {@code a}, and the request {@code both} has written to both. It is also tried
- * on {@code shop}, which has tenancy, and on {@code absent}.
+ * alias and the record {@code a}, and the request {@code both} has written to both. It is also
+ * tried on {@code shop}, which has tenancy, and on {@code absent}.
  */
 final class AccessMatrix {
   /** Of its server: it sends many keys that are not valid. */
@@ -58,7 +58,8 @@ final class AccessMatrix {
   private final Set<String> roles = new HashSet<>();
 
   /** None, a wrong key, an expired one, a revoked one, and one whose owner is disabled. */
-  private final List<Optional<String>> invalid = new ArrayList<>(List.of(Optional.empty(), Optional.of("no")));
+  private final List<Optional<String>> invalid =
+      new ArrayList<>(List.of(Optional.empty(), Optional.of("no")));
 
   /**
    * What came of a call.
@@ -105,7 +106,8 @@ final class AccessMatrix {
     String key = "{'name':'k','grants':['admin']%s}";
     String user = "{'kind':'user','grants':['admin'],'disabled':%s}";
     asAdmin("PUT", "/v1/identities/former", user.formatted(false));
-    String owned = asAdmin("POST", "/v1/keys", key.formatted(",'owner':'former'")).path("key").asText();
+    String owned =
+        asAdmin("POST", "/v1/keys", key.formatted(",'owner':'former'")).path("key").asText();
     asAdmin("PUT", "/v1/identities/former", user.formatted(true));
     JsonNode revoked = asAdmin("POST", "/v1/keys", key.formatted(""));
     asAdmin("DELETE", "/v1/keys/" + revoked.path("id").asText(), "");
@@ -121,7 +123,9 @@ final class AccessMatrix {
     String expired = json(expiring).path("key").asText();
     Awaitility.await()
         .atMost(Duration.ofMinutes(2))
-        .until(() -> http.send("GET", "/v1/whoami", "", "X-Api-Key: " + expired).status() == UNAUTHENTICATED);
+        .until(() ->
+            http.send("GET", "/v1/whoami", "", "X-Api-Key: " + expired).status()
+                == UNAUTHENTICATED);
     Stream.of(expired, revoked.path("key").asText(), owned).map(Optional::of).forEach(invalid::add);
   }
 
@@ -224,7 +228,7 @@ final class AccessMatrix {
     }
 
     void onCluster() {
-      weaker().ifPresent(grant -> refused(List.of(grant), ""));
+      weaker().ifPresent(grant -> refused(List.of(grant), " on the cluster"));
       refused(grants("admin", COLLECTIONS.stream()), " on the cluster");
       refused(List.of(allOthers(), "admin:*"), " on the cluster");
       refused(List.of("filtered"), " on the cluster");
@@ -262,11 +266,18 @@ final class AccessMatrix {
     /** A filter or a tenant allows what stays within it, and the description. */
     private void onAPart() {
       boolean describes = endpoint.scope() == Scope.DEFINITION;
-      boolean ofRecords = endpoint.scope() != Scope.WHOLE_COLLECTION && permission.text().startsWith("records.");
-      expect(call(List.of("filtered:first", "admin:second")), describes || (ofRecords && permission == Permission.RECORDS_READ));
+      boolean ofRecords =
+          endpoint.scope() != Scope.WHOLE_COLLECTION && permission.text().startsWith("records.");
+      expect(
+          call(List.of("filtered:first", "admin:second")),
+          describes || (ofRecords && permission == Permission.RECORDS_READ));
       var tenantA = new Target("shop", Optional.of("a"));
-      expect(caller.send(Optional.of(key(List.of("admin:shop/a", "admin:second"))), tenantA), describes || ofRecords);
-      expect(caller.send(Optional.of(key(List.of("admin:shop/b", "admin:second"))), tenantA), describes);
+      expect(
+          caller.send(Optional.of(key(List.of("admin:shop/a", "admin:second"))), tenantA),
+          describes || ofRecords);
+      expect(
+          caller.send(Optional.of(key(List.of("admin:shop/b", "admin:second"))), tenantA),
+          describes);
     }
 
     private void expect(Outcome outcome, boolean allowed) {

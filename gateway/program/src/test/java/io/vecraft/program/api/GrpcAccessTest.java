@@ -3,6 +3,7 @@ package io.vecraft.program.api;
 import static io.vecraft.program.api.ErrorAnswers.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
@@ -40,6 +41,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Keys and grants in the methods and streams of gRPC. */
@@ -117,9 +119,10 @@ class GrpcAccessTest {
       ManagedChannel channel = channel(server);
       try {
         // What is filtered comes first, since other calls drop and swap the collections.
-        methods.values().stream()
-            .sorted(Comparator.comparing(method -> endpoint(method).scope() != Scope.VISIBLE))
-            .forEach(method -> verify(matrix, channel, method));
+        assertAll(
+            methods.values().stream()
+                .sorted(Comparator.comparing(method -> endpoint(method).scope() != Scope.VISIBLE))
+                .<Executable>map(method -> () -> verify(matrix, channel, method)));
       } finally {
         channel.shutdownNow();
       }

@@ -1,10 +1,10 @@
 package io.vecraft.program.api;
 
-import org.awaitility.Awaitility;
 import static io.vecraft.program.api.ErrorAnswers.ANY;
 import static io.vecraft.program.api.ErrorAnswers.check;
 import static io.vecraft.program.api.ErrorAnswers.json;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.edge.auth.Endpoint;
@@ -26,7 +26,9 @@ import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Keys, grants and the limits of what may be asked for at once. */
@@ -119,9 +121,11 @@ class RestAccessTest {
       var matrix =
           new AccessMatrix(server.port(), Files.readString(directory.resolve("admin.key")).strip());
       // What is filtered comes first, since other calls drop and swap the collections.
-      routes.entrySet().stream()
-          .sorted(Comparator.comparing(route -> route.getValue().scope() != Scope.VISIBLE))
-          .forEach(route -> verify(matrix, http, route.getKey(), route.getValue()));
+      assertAll(
+          routes.entrySet().stream()
+              .sorted(Comparator.comparing(route -> route.getValue().scope() != Scope.VISIBLE))
+              .<Executable>map(
+                  route -> () -> verify(matrix, http, route.getKey(), route.getValue())));
     }
   }
 
@@ -150,7 +154,8 @@ class RestAccessTest {
             (key, place) -> {
               String header = key.map(RestAccessTest::bearer).orElse("X-A: b");
               String tenant = place.tenant().map("X-Tenant: "::concat).orElse("X-B: c");
-              return outcome(http.send(method, place.in(target), place.in(body), header, tenant, timeout));
+              return outcome(
+                  http.send(method, place.in(target), place.in(body), header, tenant, timeout));
             });
       }
     }
@@ -234,7 +239,12 @@ class RestAccessTest {
           new FutureTask<>(() ->
               http.send("GET", "/v1/journal/tail?collection=x&from=0", "", bearer(reader)).text());
       Thread.ofVirtual().start(tail);
-      Awaitility.await().atMost(1, TimeUnit.MINUTES).until(() -> http.send("GET", "/metrics", "").text().contains("vecraft_gateway_subscriptions 1.0"));
+      Awaitility.await()
+          .atMost(1, TimeUnit.MINUTES)
+          .until(() ->
+              http.send("GET", "/metrics", "")
+                  .text()
+                  .contains("vecraft_gateway_subscriptions 1.0"));
 
       http.send("POST", "/v1/collections/swap", "{\"a\":\"x\",\"b\":\"secret\"}", bearer(admin));
       http.send("POST", "/v1/collections/secret/vectors", ONE, bearer(admin));

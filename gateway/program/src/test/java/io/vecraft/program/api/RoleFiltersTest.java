@@ -1,25 +1,25 @@
 package io.vecraft.program.api;
 
-import io.grpc.Channel;
-import io.grpc.ManagedChannel;
-import io.vecraft.proto.api.SearchRequest;
-import io.vecraft.proto.api.VectorSearchServiceGrpc;
-import io.vecraft.proto.api.ScoredVector;
-import io.vecraft.proto.api.CallerServiceGrpc;
-import io.vecraft.proto.api.CallerDescription;
-import io.vecraft.proto.api.WhoAmIRequest;
-import io.vecraft.proto.api.AccessCheckRequest;
 import static io.vecraft.program.api.ErrorAnswers.check;
 import static io.vecraft.program.api.ErrorAnswers.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.grpc.Channel;
+import io.grpc.ManagedChannel;
 import io.vecraft.client.AccessCheck;
 import io.vecraft.client.Caller;
 import io.vecraft.client.VecraftClient;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
+import io.vecraft.proto.api.AccessCheckRequest;
+import io.vecraft.proto.api.CallerDescription;
+import io.vecraft.proto.api.CallerServiceGrpc;
+import io.vecraft.proto.api.ScoredVector;
+import io.vecraft.proto.api.SearchRequest;
+import io.vecraft.proto.api.VectorSearchServiceGrpc;
+import io.vecraft.proto.api.WhoAmIRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,7 +40,8 @@ class RoleFiltersTest {
   private static final String DOCS = "/v1/collections/docs";
   private static final String ONE_SHARD = "/v1/collections/docs-1";
   private static final String TENANTS = "/v1/collections/docs-of-tenants";
-  private static final List<String> COLLECTIONS = List.of("/v1/collections/live", ONE_SHARD, TENANTS);
+  private static final List<String> COLLECTIONS =
+      List.of("/v1/collections/live", ONE_SHARD, TENANTS);
   private static final String VISIBLE = "{'$or':[{'acl':{'$in':['hr']}},{'owner':'ana'}]}";
   private static final String STRONG = "X-Consistency-Level: strong";
   private static final List<String> WORDS = List.of("red", "blue", "shoes", "coat", "road", "mud");
@@ -55,7 +56,8 @@ class RoleFiltersTest {
 
   @BeforeAll
   static void start() throws IOException {
-    server = Standalone.start(StandaloneConfig.builder(directory).port(0).requireKeys(true).build());
+    server =
+        Standalone.start(StandaloneConfig.builder(directory).port(0).requireKeys(true).build());
     http = new RawHttp(server.port());
     admin = Files.readString(directory.resolve("admin.key")).strip();
     String definition =
@@ -84,19 +86,33 @@ class RoleFiltersTest {
 
   private static String login(String name, String grants) {
     String password = "'password':'twelve characters'";
-    ok(admin, "PUT /v1/identities/" + name, "{'kind':'user',%s,'grants':%s}".formatted(password, grants));
+    ok(
+        admin,
+        "PUT /v1/identities/" + name,
+        "{'kind':'user',%s,'grants':%s}".formatted(password, grants));
     String body = "{'name':'%s',%s}".formatted(name, password).replace('\'', '"');
     return json(http.send("POST", "/v1/sessions", body)).path("token").asText();
   }
 
-  /** Gives all records new labels; r0 and r1 are always visible, and r2 never. Returns the stamp. */
+  /**
+   * Gives all records new labels; r0 and r1 are always visible, and r2 never. Returns the stamp.
+   */
   private static String write(Random random) {
     List<String> labels =
-        List.of("'acl':['hr'],", "'owner':'ana',", "'acl':['it'],", "", "'acl':['it','hr'],", "'owner':'bo',");
+        List.of(
+            "'acl':['hr'],",
+            "'owner':'ana',",
+            "'acl':['it'],",
+            "",
+            "'acl':['it','hr'],",
+            "'owner':'bo',");
     var records = new ArrayList<String>();
     for (int i = 0; i < RECORDS; i++) {
       String text =
-          random.ints(1 + random.nextInt(9), 0, WORDS.size()).mapToObj(WORDS::get).collect(Collectors.joining(" "));
+          random
+              .ints(1 + random.nextInt(9), 0, WORDS.size())
+              .mapToObj(WORDS::get)
+              .collect(Collectors.joining(" "));
       records.add(
           ("{'id':'r%s','vector':%s,'vectors':{'terms':{'indices':[%s],'values':[%s]},'tokens':[%s]},"
                   + "'metadata':{%s'text':'%s','tag':'t%s','price':%s}}")
@@ -111,8 +127,11 @@ class RoleFiltersTest {
                   random.nextInt(7),
                   random.nextInt(100)));
     }
-    COLLECTIONS.forEach(path -> ok(admin, "POST " + path + "/vectors", "{'vectors':" + records + "}"));
-    return ok(admin, "POST " + DOCS + "/vectors/count", "{}").at("/consistency_info/as_of").asText();
+    COLLECTIONS.forEach(
+        path -> ok(admin, "POST " + path + "/vectors", "{'vectors':" + records + "}"));
+    return ok(admin, "POST " + DOCS + "/vectors/count", "{}")
+        .at("/consistency_info/as_of")
+        .asText();
   }
 
   private static List<Float> vector(Random random) {
@@ -122,7 +141,13 @@ class RoleFiltersTest {
   private static RawHttp.Response send(String key, String route, String body) {
     String[] parts = route.split(" ");
     String tenant = parts[1].startsWith(TENANTS + "/") ? "X-Tenant: acme" : "X-A: b";
-    return http.send(parts[0], parts[1], body.replace('\'', '"'), "Authorization: Bearer " + key, STRONG, tenant);
+    return http.send(
+        parts[0],
+        parts[1],
+        body.replace('\'', '"'),
+        "Authorization: Bearer " + key,
+        STRONG,
+        tenant);
   }
 
   private static JsonNode ok(String key, String route, String body) {
@@ -132,7 +157,9 @@ class RoleFiltersTest {
   }
 
   private static JsonNode content(JsonNode answer) {
-    return ((ObjectNode) answer).without(List.of("consistency_info", "search_info", "session_token", "request_id", "cursor"));
+    return ((ObjectNode) answer)
+        .without(
+            List.of("consistency_info", "search_info", "session_token", "request_id", "cursor"));
   }
 
   @ParameterizedTest
@@ -195,7 +222,8 @@ class RoleFiltersTest {
     List<String> all = IntStream.range(0, RECORDS).mapToObj(i -> "'r" + i + "'").toList();
     JsonNode got = ok(ana, "POST " + DOCS + "/vectors/get", "{'ids':" + all + "}");
     List<String> visible = visibleIds();
-    assertThat(got.path("vectors").findValuesAsText("id")).containsExactlyInAnyOrderElementsOf(visible);
+    assertThat(got.path("vectors").findValuesAsText("id"))
+        .containsExactlyInAnyOrderElementsOf(visible);
     assertThat(got.path("missing")).hasSize(RECORDS - visible.size());
     for (String request :
         List.of(
@@ -263,11 +291,14 @@ class RoleFiltersTest {
         String body = "{'k':%d,%s}".formatted(cold ? 11 : 12, fields);
         JsonNode first = eventually(cold ? ana : admin, path, body, false);
         JsonNode second = eventually(cold ? admin : ana, path, body, false);
-        JsonNode expected = content(ok(admin, "POST " + path, "{'filters':" + VISIBLE + "," + body.substring(1)));
+        JsonNode expected =
+            content(ok(admin, "POST " + path, "{'filters':" + VISIBLE + "," + body.substring(1)));
         assertThat(cold ? first : second).as(path + body).isEqualTo(expected);
         assertThat(expected.path("results")).hasSize(cold ? 11 : 12);
         assertThat(eventually(ana, path, body, true)).as(path + body).isEqualTo(expected);
-        assertThat(eventually(admin, path, body, true)).isEqualTo(cold ? second : first).isNotEqualTo(expected);
+        assertThat(eventually(admin, path, body, true))
+            .isEqualTo(cold ? second : first)
+            .isNotEqualTo(expected);
       }
     }
   }
@@ -278,13 +309,17 @@ class RoleFiltersTest {
     RawHttp.Response answer = http.send("POST", path, body.replace('\'', '"'), "X-Api-Key: " + key);
     assertThat(answer.status()).as(answer.text()).isEqualTo(200);
     assertThat(directSearches() - before).as(path + body).isEqualTo(key.equals(admin) ? 1 : 0);
-    assertThat(json(answer).at("/consistency_info/cache_hit").asBoolean()).as(path + body).isEqualTo(cached);
+    assertThat(json(answer).at("/consistency_info/cache_hit").asBoolean())
+        .as(path + body)
+        .isEqualTo(cached);
     return content(json(answer));
   }
 
   private static double directSearches() {
     String name = "vecraft_gateway_direct_searches_total ";
-    return http.send("GET", "/metrics", "").text().lines()
+    return http.send("GET", "/metrics", "")
+        .text()
+        .lines()
         .filter(line -> line.startsWith(name))
         .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
         .sum();
@@ -296,8 +331,12 @@ class RoleFiltersTest {
     try {
       Channel channel = GrpcAccessTest.withKey(plain, ana);
       var search = SearchRequest.newBuilder().setCollection("docs-1").setK(20);
-      for (SearchRequest.Builder request : List.of(search.clone().setText("red"), search.addAllVector(List.of(1f, 0f, 1f)))) {
-        assertThat(VectorSearchServiceGrpc.newBlockingStub(channel).search(request.build()).getResultsList())
+      for (SearchRequest.Builder request :
+          List.of(search.clone().setText("red"), search.addAllVector(List.of(1f, 0f, 1f)))) {
+        assertThat(
+                VectorSearchServiceGrpc.newBlockingStub(channel)
+                    .search(request.build())
+                    .getResultsList())
             .extracting(ScoredVector::getId)
             .hasSize(20)
             .isSubsetOf(visibleIds());
@@ -305,10 +344,14 @@ class RoleFiltersTest {
       var callers = CallerServiceGrpc.newBlockingStub(channel);
       CallerDescription caller = callers.whoAmI(WhoAmIRequest.getDefaultInstance());
       assertThat(caller.getGroupsList()).containsExactly("hr");
-      assertThat(caller.getRightsList()).extracting(CallerDescription.Right::getFilterJson).contains("{\"owner\":\"ana\"}");
+      assertThat(caller.getRightsList())
+          .extracting(CallerDescription.Right::getFilterJson)
+          .contains("{\"owner\":\"ana\"}");
       var question = AccessCheckRequest.newBuilder().setCollection("docs");
-      assertThat(callers.checkAccess(question.setOperation("Search").build()).getFilterJson()).contains("$or", "hr", "ana");
-      assertThat(callers.checkAccess(question.setOperation("Upsert").build()).getReason()).contains("records.write");
+      assertThat(callers.checkAccess(question.setOperation("Search").build()).getFilterJson())
+          .contains("$or", "hr", "ana");
+      assertThat(callers.checkAccess(question.setOperation("Upsert").build()).getReason())
+          .contains("records.write");
     } finally {
       plain.shutdownNow();
     }
@@ -317,20 +360,34 @@ class RoleFiltersTest {
   @Test
   void nothingElseRevealsHiddenRecords() {
     for (JsonNode described :
-        List.of(ok(ana, "GET " + DOCS, ""), ok(ana, "GET /v1/collections", "").at("/collections/0"))) {
+        List.of(
+            ok(ana, "GET " + DOCS, ""), ok(ana, "GET /v1/collections", "").at("/collections/0"))) {
       assertThat(described.path("records").asLong()).isZero();
       assertThat(described.path("shard_states")).isEmpty();
       assertThat(described.at("/warnings/0/code").asText()).isEqualTo("counts_hidden");
     }
     for (String target :
-        List.of(DOCS + "/vectors/r0/history", DOCS + "/checksums", "/v1/journal/tail?collection=docs", "/v1/journal", "/v1/cluster")) {
+        List.of(
+            DOCS + "/vectors/r0/history",
+            DOCS + "/checksums",
+            "/v1/journal/tail?collection=docs",
+            "/v1/journal",
+            "/v1/cluster")) {
       check(send(ana, "GET " + target, ""), 403, "permission_denied", "");
     }
     ok(admin, "PUT /v1/roles/editor", "{'permissions':['records.write','records.delete']}");
     String editor = login("cy", "['editor:docs','author:docs']");
     String none = "'filters':{'price':-1}";
-    check(send(editor, "POST " + DOCS + "/vectors/delete", "{" + none + "}"), 403, "permission_denied", "");
-    check(send(editor, "POST " + DOCS + "/vectors/patch", "{'metadata':{}," + none + "}"), 403, "permission_denied", "");
+    check(
+        send(editor, "POST " + DOCS + "/vectors/delete", "{" + none + "}"),
+        403,
+        "permission_denied",
+        "");
+    check(
+        send(editor, "POST " + DOCS + "/vectors/patch", "{'metadata':{}," + none + "}"),
+        403,
+        "permission_denied",
+        "");
   }
 
   @Test
@@ -341,11 +398,16 @@ class RoleFiltersTest {
       assertThat(caller.user()).contains("ana");
       assertThat(caller.groups()).containsExactly("hr");
       assertThat(caller.rights())
-          .extracting(right -> right.collections() + right.filterJson().orElseThrow().replace('"', '\''))
+          .extracting(
+              right -> right.collections() + right.filterJson().orElseThrow().replace('"', '\''))
           .containsExactlyInAnyOrder("doc*{'acl':{'$in':['hr']}}", "docs*{'owner':'ana'}");
       assertThat(client.checkAccess(AccessCheck.of("scroll").collection("doc-absent")).grant())
           .contains("staff:doc*");
-      assertThat(client.checkAccess(AccessCheck.of("upsert").collection("docs")).reason().orElseThrow())
+      assertThat(
+              client
+                  .checkAccess(AccessCheck.of("upsert").collection("docs"))
+                  .reason()
+                  .orElseThrow())
           .contains("records.write on collection docs");
     }
     String route = "POST /v1/access/check";
