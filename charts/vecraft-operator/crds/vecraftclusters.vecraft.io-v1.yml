@@ -98,6 +98,36 @@ spec:
                 required:
                 - "url"
                 type: "object"
+              audit:
+                description: "The audit log. With it, gateways also print its heads\
+                  \ to their log."
+                properties:
+                  keepDays:
+                    description: "Days for which events are kept. Default: 400."
+                    maximum: 36500.0
+                    minimum: 1.0
+                    type: "integer"
+                  level:
+                    default: "Access"
+                    description: "What is recorded, unless a collection has its own\
+                      \ level."
+                    enum:
+                    - "Access"
+                    - "Reads"
+                    - "Results"
+                    type: "string"
+                  mode:
+                    default: "Buffered"
+                    description: "Strict lets an answer wait until its event is durable."
+                    enum:
+                    - "Buffered"
+                    - "Strict"
+                    type: "string"
+                  query:
+                    default: false
+                    description: "Record the filter and the query of searches."
+                    type: "boolean"
+                type: "object"
               authentication:
                 default: {}
                 description: "Access to the gateways."
@@ -106,7 +136,130 @@ spec:
                     description: "Secret whose entry `key` (32 characters or more)\
                       \ is the first key, with all permissions; created when absent."
                     type: "string"
+                  issuerAuthorities:
+                    description: "PEM of private authorities that sign the servers\
+                      \ of keysUrl."
+                    maxLength: 65536
+                    minLength: 1
+                    type: "string"
+                  issuers:
+                    description: "Issuers whose signed tokens the gateways accept.\
+                      \ A change replaces the gateways."
+                    items:
+                      properties:
+                        algorithms:
+                          description: "Allowed algorithms, such as RS256. Default:\
+                            \ all supported."
+                          items:
+                            maxLength: 16
+                            type: "string"
+                          maxItems: 16
+                          minItems: 1
+                          type: "array"
+                        audience:
+                          default: "vecraft"
+                          description: "What the claim aud must name."
+                          maxLength: 512
+                          minLength: 1
+                          type: "string"
+                        grantsClaim:
+                          description: "Claim with the grants of the caller. Default:\
+                            \ those of its subject and groups."
+                          maxLength: 256
+                          minLength: 1
+                          type: "string"
+                        groupsClaim:
+                          description: "Claim with the groups. Default: none."
+                          maxLength: 256
+                          minLength: 1
+                          type: "string"
+                        issuer:
+                          description: "The claim iss of its tokens."
+                          maxLength: 512
+                          minLength: 1
+                          type: "string"
+                        keysUrl:
+                          description: "HTTPS URL of its JSON Web Key Set."
+                          maxLength: 1024
+                          pattern: "^https://[A-Za-z0-9.-]+(:[0-9]{1,5})?(/[A-Za-z0-9._~:@+=,/?&%-]*)?$"
+                          type: "string"
+                        kind:
+                          default: "Jwt"
+                          description: "Kubernetes trusts the service accounts of\
+                            \ the Kubernetes that the cluster runs in."
+                          enum:
+                          - "Jwt"
+                          - "Kubernetes"
+                          type: "string"
+                        maxGrants:
+                          description: "What its tokens may do at most."
+                          items:
+                            maxLength: 512
+                            type: "string"
+                          maxItems: 32
+                          minItems: 1
+                          type: "array"
+                        maxLifetimeSeconds:
+                          description: "Tokens that are valid for longer are refused.\
+                            \ Default: a day."
+                          maximum: 3.16224E7
+                          minimum: 1.0
+                          type: "integer"
+                        name:
+                          description: "Begins the names of its subjects, NAME:SUBJECT,\
+                            \ and of its groups, NAME/GROUP."
+                          maxLength: 31
+                          pattern: "^[a-z][a-z0-9-]*$"
+                          type: "string"
+                        publicKeys:
+                          description: "Its public keys, as PEM or as a JSON Web Key\
+                            \ Set."
+                          maxLength: 32768
+                          minLength: 1
+                          type: "string"
+                        subjectClaim:
+                          description: "Claim with the subject. Default: sub."
+                          maxLength: 256
+                          minLength: 1
+                          type: "string"
+                        tenantClaim:
+                          description: "Claim with the only tenant of the caller.\
+                            \ Default: none."
+                          maxLength: 256
+                          minLength: 1
+                          type: "string"
+                      required:
+                      - "maxGrants"
+                      - "name"
+                      type: "object"
+                      x-kubernetes-validations:
+                      - message: "the name of an issuer is not u or cert"
+                        rule: "self.name != 'u' && self.name != 'cert'"
+                      - message: "an issuer of kind Jwt needs issuer, and either keysUrl\
+                          \ or publicKeys"
+                        rule: "self.kind != 'Jwt' || (has(self.issuer) && has(self.keysUrl)\
+                          \ != has(self.publicKeys))"
+                      - message: "an issuer of kind Kubernetes has no issuer, keys\
+                          \ or claims: the API server has them"
+                        rule: "self.kind != 'Kubernetes' || !(has(self.issuer) ||\
+                          \ has(self.keysUrl) || has(self.publicKeys) || has(self.subjectClaim)\
+                          \ || has(self.groupsClaim) || has(self.tenantClaim) || has(self.grantsClaim))"
+                      - message: "each of maxGrants is a role, alone or followed by\
+                          \ :COLLECTION, :PREFIX* or :COLLECTION/TENANT"
+                        rule: "self.maxGrants.all(g, g.matches('^[a-z][a-z0-9-]*(:([^:/*]+[*]?|[*])(/[A-Za-z0-9._:-]+)?)?$'))"
+                    maxItems: 16
+                    type: "array"
                 type: "object"
+                x-kubernetes-validations:
+                - message: "each of issuers has another name"
+                  rule: "!has(self.issuers) || self.issuers.all(a, self.issuers.exists_one(b,\
+                    \ b.name == a.name))"
+                - message: "each of issuers has another value of issuer"
+                  rule: "!has(self.issuers) || self.issuers.all(a, !has(a.issuer)\
+                    \ || self.issuers.exists_one(b, has(b.issuer) && b.issuer == a.issuer))"
+                - message: "at most one of issuers has the kind Kubernetes"
+                  rule: "!has(self.issuers) || self.issuers.filter(a, a.kind == 'Kubernetes').size()\
+                    \ <= 1"
               certificates:
                 default:
                   validDays: 90
