@@ -129,8 +129,7 @@ public final class ShardSearch {
     var matches = new CountedMatches(narrowing);
     long visitMax = SearchPlanner.visitMax(possible);
     boolean scanAmongRefused =
-        options.getEf() == 0
-            && SearchPlanner.scanAmongRefused(index, possible, share / 2, options.getK(), effort());
+        options.getEf() == 0 && scansAmongRefused(index, possible, share / 2);
     WalkLimit limit =
         compared -> compared > visitMax || scanAmongRefused && matches.isClearlyBelow(share);
     SearchResult result = throughGraph(index, matches, limit);
@@ -138,12 +137,17 @@ public final class ShardSearch {
     boolean scanAfterAll =
         options.getEf() == 0
             && SearchPlanner.isAmongRefused(share, matches.share())
-            && SearchPlanner.scanAmongRefused(
-                index, possible, matches.share(), options.getK(), effort());
+            && scansAmongRefused(index, possible, matches.share());
     if (scanAfterAll || result.size() < options.getK()) {
       return scanMatching(index, narrowing, end, visited);
     }
     return new Found(result, false, "graph_filtered", visited);
+  }
+
+  /** A tenant always does: a walk among its neighbours' vectors misses some of its own. */
+  private boolean scansAmongRefused(VectorIndex index, long possible, double met) {
+    return tenant.isPresent()
+        || SearchPlanner.scanAmongRefused(index, possible, met, options.getK(), effort());
   }
 
   private boolean accepts(Narrowing narrowing, int row) {

@@ -30,11 +30,14 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Shards with very many tenants, and with very large ones. */
 class TenantScaleTest {
@@ -183,45 +186,52 @@ class TenantScaleTest {
     }
   }
 
-  /** Each tenant has its own topics; half of the queries are about those of its neighbours. */
-  @Test
+  /** With topics of its own, half of a tenant's queries are about those of its neighbours. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
   @Tag("long")
-  void recallHoldsAtEverySize() {
+  void recallHoldsAtEverySize(boolean ownTopics) {
     List<Integer> sizes =
         List.of(
             20, 1_000, SearchPlanner.TENANT_SCAN_MAX, SearchPlanner.TENANT_SCAN_MAX + 1, 50_000);
     int each = topics.length / sizes.size();
+    IntUnaryOperator topicOf =
+        tenant -> ownTopics ? tenant * each + random.nextInt(each) : random.nextInt(topics.length);
     var order = new ArrayList<Integer>();
     IntStream.range(0, sizes.size())
         .forEach(t -> order.addAll(Collections.nCopies(sizes.get(t), t)));
     Collections.shuffle(order, random);
     try (ShardState shard = ShardState.create(ID, SHAPE)) {
       for (int tenant : order) {
-        apply(
-            shard,
-            upsert("t" + tenant + "/" + shard.size(), near(tenant * each + random.nextInt(each))));
+        apply(shard, upsert("t" + tenant + "/" + shard.size(), near(topicOf.applyAsInt(tenant))));
         shard.vectors().linkNext();
       }
-      var strategies = new TreeSet<String>();
       for (int tenant = 0; tenant < sizes.size(); tenant++) {
         int found = 0;
+        int walks = 0;
         int queries = 200;
         for (int i = 0; i < queries; i++) {
           float[] query =
-              near(
-                  i % 2 == 0
-                      ? tenant * each + random.nextInt(each)
-                      : random.nextInt(topics.length));
+              near(i % 2 == 0 ? topicOf.applyAsInt(tenant) : random.nextInt(topics.length));
           SearchHits hits = search(shard, "t" + tenant, query, false);
-          strategies.add(hits.strategy());
+          walks += hits.exact() ? 0 : 1;
           found +=
               Sets.intersection(ids(hits), ids(search(shard, "t" + tenant, query, true))).size();
         }
+        int size = sizes.get(tenant);
         double recall = (double) found / (queries * K);
-        System.out.printf(Locale.ROOT, "%d records: recall %.4f%n", sizes.get(tenant), recall);
-        assertThat(recall).as("of %d records", sizes.get(tenant)).isGreaterThanOrEqualTo(0.99);
+        System.out.printf(
+            Locale.ROOT,
+            "%d records: recall %.4f, %d of %d by the graph%n",
+            size,
+            recall,
+            walks,
+            queries);
+        assertThat(recall).as("of %d records", size).isGreaterThanOrEqualTo(0.99);
+        assertThat(walks > queries / 3)
+            .as("%d walks in %d records", walks, size)
+            .isEqualTo(size > SearchPlanner.TENANT_SCAN_MAX);
       }
-      assertThat(strategies).containsExactly("graph_filtered", "scan");
     }
   }
 
