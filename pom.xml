@@ -337,7 +337,28 @@
               </execution>
             </executions>
           </plugin>
-          <!-- NullAway guards the product; tests pass nulls on purpose. -->
+          <!-- The class path of the tests, for e2e/run, which runs them in parallel and without Maven. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>test-classpath</id>
+                <phase>package</phase>
+                <goals><goal>build-classpath</goal></goals>
+                <configuration><outputFile>${project.build.directory}/test.classpath</outputFile></configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- NullAway guards the product; tests pass nulls on purpose. -->
+    <profile>
+      <id>error-prone</id>
+      <activation><property><name>!maven.test.skip</name></property></activation>
+      <build>
+        <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
@@ -370,18 +391,27 @@
               </execution>
             </executions>
           </plugin>
-          <!-- The class path of the tests, for e2e/run, which runs them in parallel and without Maven. -->
+        </plugins>
+      </build>
+    </profile>
+    <!-- Each module loads Error Prone anew, and then runs it cold. So e2e/run checks all sources of a build in one compilation. -->
+    <profile>
+      <id>all-sources</id>
+      <build>
+        <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>test-classpath</id>
-                <phase>package</phase>
-                <goals><goal>build-classpath</goal></goals>
-                <configuration><outputFile>${project.build.directory}/test.classpath</outputFile></configuration>
-              </execution>
-            </executions>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compileSourceRoots><compileSourceRoot>${project.basedir}</compileSourceRoot></compileSourceRoots>
+              <includes>
+                <include>*/src/main/java/**/*.java</include>
+                <include>*/*/src/main/java/**/*.java</include>
+                <include>*/*/*/src/main/java/**/*.java</include>
+              </includes>
+              <outputDirectory>${project.build.directory}/all-sources</outputDirectory>
+              <compilerArgs combine.children="append"><arg>-classpath</arg><arg>${all.classpath}</arg></compilerArgs>
+            </configuration>
           </plugin>
         </plugins>
       </build>

@@ -54,7 +54,7 @@ LONGEST = ("kubernetes", "launcher", "ClusterFaultsTest")
 
 def suites(tier: Tier) -> list[Suite]:
     """Returns the suites of a tier: the quick ones first, within a tier the longest ones."""
-    listed = [*_modules(), *_interfaces(), *_end_to_end(tier)]
+    listed = [Suite("error-prone", Tier.QUICK), *_modules(), *_interfaces(), *_end_to_end(tier)]
     chosen = [suite for suite in listed if suite.tier <= tier]
     return sorted(chosen, key=lambda suite: (suite.tier, suite.target not in LONGEST))
 
