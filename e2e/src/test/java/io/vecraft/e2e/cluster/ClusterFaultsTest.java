@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class ClusterFaultsTest {
   private static final String ROUNDS = "vecraft.faults.rounds";
-  private static final boolean LONG = Integer.getInteger(ROUNDS) != null;
   private static final int ROUNDS_A_CLUSTER = 10;
   private static final int STEPS = 8;
   private static final int PACE_MS = 150;
@@ -49,11 +49,31 @@ class ClusterFaultsTest {
   /** Nobody is given up: who breaks comes back. */
   private static final int GRACE_S = 300;
 
+  /** The other faults are forms of these. */
+  private static final Set<Fault> BASIC_FAULTS =
+      Set.of(Fault.KILL, Fault.PAUSE, Fault.CUT, Fault.CLOCK, Fault.DISK_FULL);
+
   @TempDir Path directory;
 
+  private enum Plan {
+    BASIC,
+    EVERYTHING,
+    RANDOM
+  }
+
   @Test
+  void promisesHoldWhileOneProcessAtATimeBreaks() throws IOException {
+    run(Plan.BASIC, 1);
+  }
+
+  @Test
+  @Tag("long")
   void promisesHoldWhileProcessesBreak() throws IOException {
-    int rounds = Integer.getInteger(ROUNDS, 1);
+    Integer rounds = Integer.getInteger(ROUNDS);
+    run(rounds == null ? Plan.EVERYTHING : Plan.RANDOM, rounds == null ? 1 : rounds);
+  }
+
+  private void run(Plan plan, int rounds) throws IOException {
     long seed = Long.getLong("vecraft.seed", 1);
     System.out.printf(
         "Fault rounds: %d, -Dvecraft.seed=%d, election timeout %d to %d ms%n",
@@ -61,11 +81,12 @@ class ClusterFaultsTest {
     Set<Fault> possible = BreakableCluster.possible(directory);
     for (int first = 0; first < rounds; first += ROUNDS_A_CLUSTER) {
       int end = Math.min(rounds, first + ROUNDS_A_CLUSTER);
-      rounds(directory.resolve("from-" + first), possible, seed, first, end);
+      rounds(directory.resolve("from-" + first), possible, plan, seed, first, end);
     }
   }
 
-  private static void rounds(Path directory, Set<Fault> possible, long seed, int from, int to)
+  private static void rounds(
+      Path directory, Set<Fault> possible, Plan plan, long seed, int from, int to)
       throws IOException {
     var setup =
         new ClusterSetup()
@@ -80,7 +101,7 @@ class ClusterFaultsTest {
     try (var cluster = BreakableCluster.start(directory, setup, possible)) {
       try {
         for (int round = from; round < to; round++) {
-          round(cluster, round, new Random(seed + round));
+          round(cluster, plan, round, new Random(seed + round));
         }
       } catch (IOException | RuntimeException | Error e) {
         cluster.printLogs();
@@ -89,7 +110,7 @@ class ClusterFaultsTest {
     }
   }
 
-  private static void round(BreakableCluster cluster, int number, Random random)
+  private static void round(BreakableCluster cluster, Plan plan, int number, Random random)
       throws IOException {
     var workload =
         HistoryWorkload.endless(
@@ -98,13 +119,17 @@ class ClusterFaultsTest {
             cluster.apiKey(),
             new HistoryWorkload.Manner("round-%d-".formatted(number), PACE_MS, DEADLINE, PATIENCE));
     FaultRound faults =
-        LONG ? FaultRound.choose(cluster, STEPS, random) : FaultRound.everything(cluster, random);
+        switch (plan) {
+          case BASIC -> FaultRound.everything(cluster, random).only(BASIC_FAULTS);
+          case EVERYTHING -> FaultRound.everything(cluster, random);
+          case RANDOM -> FaultRound.choose(cluster, STEPS, random);
+        };
     workload.prepare(SHARDS);
     var breaking =
         new FutureTask<Void>(() -> {
           try {
             faults.run(cluster);
-            if (!LONG) {
+            if (plan == Plan.EVERYTHING) {
               clockOfALeader(cluster, random.nextBoolean() ? FAR_MS : -FAR_MS);
             }
           } finally {

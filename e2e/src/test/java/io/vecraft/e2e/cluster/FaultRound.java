@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -104,6 +105,14 @@ record FaultRound(List<Step> steps) {
             random));
     Collections.shuffle(steps, random);
     return new FaultRound(List.copyOf(steps));
+  }
+
+  /** Only the steps with one fault, and that of the given kinds. */
+  FaultRound only(Set<Fault> kinds) {
+    return new FaultRound(
+        steps.stream()
+            .filter(step -> step.faults.size() == 1 && kinds.contains(step.faults.getFirst().fault))
+            .toList());
   }
 
   private static Fault stop(BreakableCluster cluster, Random random) {

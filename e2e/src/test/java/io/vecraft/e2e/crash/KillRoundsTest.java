@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
  * long form, {@code -Dvecraft.seed=N} repeats the plans of a run (not its interleavings).
  */
 class KillRoundsTest {
+  private static final int FEW_ROUNDS = 4;
   private static final int ROUNDS = 10;
   private static final int DIRECTORIES = 2;
   private static final int DIRECTORIES_OF_LONG_FORM = 10;
@@ -22,9 +24,19 @@ class KillRoundsTest {
 
   @Test
   void nothingAcknowledgedIsLostAndNothingHappensTwice() throws IOException {
+    run(FEW_ROUNDS, 1);
+  }
+
+  @Test
+  @Tag("long")
+  void theSameHoldsInMoreRoundsAndDirectories() throws IOException {
     int rounds = Integer.getInteger("vecraft.crash.rounds", ROUNDS);
+    run(rounds, rounds > ROUNDS ? DIRECTORIES_OF_LONG_FORM : DIRECTORIES);
+  }
+
+  private void run(int rounds, int directories) throws IOException {
     long seed = Long.getLong("vecraft.seed", 1);
-    int perDirectory = rounds / (rounds > ROUNDS ? DIRECTORIES_OF_LONG_FORM : DIRECTORIES);
+    int perDirectory = rounds / directories;
     System.out.printf("Kill rounds: %d, -Dvecraft.seed=%d%n", rounds, seed);
     var random = new Random(seed);
     int done = 0;

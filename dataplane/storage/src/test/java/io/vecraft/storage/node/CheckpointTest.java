@@ -279,6 +279,7 @@ class CheckpointTest {
   }
 
   @Test
+  @Tag("long")
   void aFlippedBitOfAnyFileIsFoundAndTheShardRebuilt() throws IOException {
     write(80);
     StorageNode node = open("node");

@@ -439,6 +439,7 @@ class CompactionTest {
 
   /** Overwriting for ever takes no more than the window and a share of what is dead. */
   @Test
+  @Tag("long")
   void memoryAndDiskStayBoundedUnderEndlessOverwrites() throws IOException {
     long bytesAtFirst = 0;
     for (int round = 0; round < 8; round++) {

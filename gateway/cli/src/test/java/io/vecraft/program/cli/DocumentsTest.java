@@ -25,6 +25,8 @@ class DocumentsTest {
 
   private static final Pattern WORD = Pattern.compile("('[^']*'|\"[^\"]*\"|[^\\s'\"])+");
 
+  private static final Set<String> OF_THE_PROGRAM = Vecraft.commandLine().getSubcommands().keySet();
+
   /** What the launcher does itself, and the parts of its own that it tests. */
   private static final Set<String> OF_THE_LAUNCHER =
       Set.of(
@@ -62,7 +64,7 @@ class DocumentsTest {
   @ParameterizedTest
   @MethodSource("pages")
   void everyCommandExists(Path page) throws IOException {
-    Set<String> known = new TreeSet<>(Vecraft.commandLine().getSubcommands().keySet());
+    Set<String> known = new TreeSet<>(OF_THE_PROGRAM);
     known.addAll(OF_THE_LAUNCHER);
     Set<String> named = new TreeSet<>();
     COMMAND.matcher(Files.readString(page)).results().map(MatchResult::group).forEach(named::add);

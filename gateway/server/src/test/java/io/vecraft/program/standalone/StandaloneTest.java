@@ -127,7 +127,16 @@ class StandaloneTest {
 
   @Test
   void aDamagedJournalIsNamedAndServedOnlyWithItsLossAccepted() throws Exception {
-    int records = 300;
+    damageAndAcceptLoss(60);
+  }
+
+  @Test
+  @Tag("long")
+  void theSameHoldsForALongerJournal() throws Exception {
+    damageAndAcceptLoss(300);
+  }
+
+  private void damageAndAcceptLoss(int records) throws Exception {
     String token = fill(config().build(), records);
     Path damaged = largestFile(directory.resolve("journal"));
     byte[] bytes = Files.readAllBytes(damaged);

@@ -88,8 +88,18 @@ class ArchiveRetentionTest {
 
   @Test
   void everyMomentOfTheWindowAndEverySnapshotStaysAsItWas() {
+    compareJournals(1);
+  }
+
+  @Test
+  @Tag("long")
+  void theSameHoldsForMoreJournals() {
+    compareJournals(ROUNDS);
+  }
+
+  private void compareJournals(int rounds) {
     System.out.println("seed " + SEED + " (-Dvecraft.seed)");
-    for (int round = 0; round < ROUNDS; round++) {
+    for (int round = 0; round < rounds; round++) {
       long seed = SEED + round;
       whole.objects.clear();
       store.objects.clear();

@@ -32,10 +32,8 @@ import org.junit.jupiter.api.Test;
  * knew. At every moment each replica that counts is there, unless its node lost it; in the end the
  * partition is where it is wanted and nobody else has anything of it.
  */
-@Tag("slow")
 class MovedPartitionSimulationTest {
   private static final int PARTITION = 3;
-  private static final int SEEDS = 2_000;
   private static final int STEPS = 150;
   private static final int CALM_STEPS = 400;
   private static final List<String> SHARED = List.of("a", "b", "c");
@@ -278,8 +276,18 @@ class MovedPartitionSimulationTest {
 
   @Test
   void whatCountsIsNeverDeletedAndInTheEndItIsWhereItIsWanted() {
+    simulate(300);
+  }
+
+  @Test
+  @Tag("long")
+  void theSameHoldsForMoreSeeds() {
+    simulate(2_000);
+  }
+
+  private void simulate(int seeds) {
     long base = Long.getLong("vecraft.seed", 1);
-    for (int i = 0; i < SEEDS; i++) {
+    for (int i = 0; i < seeds; i++) {
       long seed = base + i;
       try {
         var run = new Run(seed);
@@ -291,6 +299,6 @@ class MovedPartitionSimulationTest {
         throw new AssertionError("-Dvecraft.seed=" + seed, e);
       }
     }
-    System.out.printf("Moves of a partition: %d SEEDS from %d%n", SEEDS, base);
+    System.out.printf("Moves of a partition: %d seeds from %d%n", seeds, base);
   }
 }

@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
 /**
@@ -194,6 +195,16 @@ class ReplicaPlanPropertyTest {
   }
 
   @Property(tries = 400)
+  @Tag("long")
+  void theSameHoldsInMoreTries(
+      @ForAll long seed,
+      @ForAll @IntRange(min = 1, max = 7) int nodes,
+      @ForAll @IntRange(min = 1, max = 3) int zones,
+      @ForAll @IntRange(min = 1, max = 3) int pools) {
+    noReplicaIsGivenUpTooEarlyAndAllEndsWhereItIsWanted(seed, nodes, zones, pools);
+  }
+
+  @Property(tries = 80)
   void noReplicaIsGivenUpTooEarlyAndAllEndsWhereItIsWanted(
       @ForAll long seed,
       @ForAll @IntRange(min = 1, max = 7) int nodes,
