@@ -36,7 +36,7 @@ class Suite:
     @property
     def waits(self) -> bool:
         """Whether it mostly waits for elections and leases, and so needs no core of its own."""
-        return self.target in ("journal/log", "journal/client", "journal/catalog")
+        return self.target in WAITING
 
     @property
     def name(self) -> str:
@@ -47,6 +47,14 @@ SIMULATION_SEEDS = {Tier.QUICK: 500, Tier.DEFAULT: 2_000, Tier.ALL: 10_000}
 
 # The modules that check the API description, the charts, the architecture and the documents.
 CHECKS_FIRST = ("gateway/edge", "operator/kubernetes", "gateway/cli", "gateway/program")
+
+WAITING = (
+    "operator/kubernetes",
+    "journal/common",
+    "journal/catalog",
+    "journal/log",
+    "journal/client",
+)
 
 # Begun late, one of these would run alone at the end.
 LONGEST = ("kubernetes", "launcher", "ClusterFaultsTest")
