@@ -85,12 +85,19 @@ class AuditCommandTest {
 
   @Test
   void aQuerySaysWhenItIsCutAndContinues() {
-    String first = ok("audit", "query", "--record", ID, "--limit=2");
+    String first = ok("audit", "query", "--kind=read", "--limit=2");
     assertThat(first).contains("-2-3", "second", "--cursor").doesNotContain("third");
     String cursor = first.substring(first.lastIndexOf(' ')).strip();
-    assertThat(ok("audit", "query", "--record", ID, "--cursor", cursor))
+    assertThat(ok("audit", "query", "--kind=read", "--cursor", cursor))
         .contains("third")
         .doesNotContain("second", "--cursor");
+  }
+
+  @Test
+  void anIdThatNoUrlCanCarryIsRefusedRatherThanNotFound() {
+    Result result = run("audit", "query", "--record", ID);
+    assertThat(result.exit()).isEqualTo(1);
+    assertThat(result.text()).contains("control characters").doesNotContain("No events");
   }
 
   @Test
