@@ -39,7 +39,7 @@ class Handler(BaseHTTPRequestHandler):
 
 
 class Services(Handler):
-    """A versioned bucket that checks the region, embeddings, STS and single sign-on."""
+    """A versioned bucket that checks the region, embeddings, keys, STS and single sign-on."""
 
     def serve(self) -> None:
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
@@ -49,6 +49,8 @@ class Services(Handler):
         elif url.path.endswith("/embeddings"):
             vectors = [{"embedding": [1, len(text)]} for text in json.loads(body)["input"]]
             self.answer(200, json.dumps({"data": vectors}))
+        elif url.path == "/keys":
+            self.answer(200, self.company.authority.read_bytes())
         elif url.path == "/federation/credentials":
             keys = {"accessKeyId": "of-sso", "secretAccessKey": "s", "sessionToken": "t"}
             self.answer(200, json.dumps({"roleCredentials": {**keys, "expiration": 2**42}}))

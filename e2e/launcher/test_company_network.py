@@ -1,4 +1,4 @@
-"""S3 and an embedding service with a private authority, behind a proxy."""
+"""S3, an embedding service and an issuer with a private authority, behind a proxy."""
 
 from __future__ import annotations
 
@@ -92,6 +92,21 @@ def test_a_server_archives_and_embeds_through_the_proxy(
     )
     assert "texts: 1 record" in checked.stdout
     assert not company.tunnels
+
+
+@pytest.mark.long
+def test_the_keys_of_an_issuer_come_through_the_proxy(
+    program: Program, company: Company, inside: Environment, tmp_path: Path
+) -> None:
+    issuer = {"name": "sso", "issuer": "sso", "audience": "vecraft", "max_grants": ["read"]}
+    settings = tmp_path / "issuers.json"
+    settings.write_text(json.dumps({"issuers": [issuer | {"keys_url": f"{company.url}/keys"}]}))
+    server = program.serve("--data", "data", "--issuers", settings, env=inside)
+    until(lambda: "its certificate is not trusted" in server.log(), "the refusal")
+
+    shutil.copy(company.authority, tmp_path / "ca.crt")
+    until(lambda: "has 1 keys for signed tokens" in server.log(), "the keys")
+    assert set(company.tunnels) == {f"{HOST}:{company.port}"}
 
 
 def test_an_embedding_call_uses_the_proxy_and_names_it(

@@ -28,6 +28,7 @@ final class KeyReader {
   private static final int BYTES_MAX = 1 << 20;
   private static final long TIMEOUT_S = 5;
 
+  private final Proxies proxies = new Proxies(System.getenv());
   private final Supplier<HttpClient> http;
 
   /**
@@ -40,7 +41,7 @@ final class KeyReader {
                 .version(HttpClient.Version.HTTP_1_1)
                 // Only the settings choose where a gateway connects to.
                 .followRedirects(HttpClient.Redirect.NEVER)
-                .proxy(new Proxies(System.getenv()))
+                .proxy(proxies)
                 .sslContext(TrustedAuthorities.context(directory))
                 .build());
   }
@@ -71,10 +72,23 @@ final class KeyReader {
   }
 
   private String fetch(URI uri) throws IOException {
+    HttpRequest.Builder request = HttpRequest.newBuilder(uri);
+    Optional<Proxies.Route> proxy = proxies.route(uri);
+    proxy
+        .flatMap(Proxies.Route::authorization)
+        .ifPresent(value -> request.header("Proxy-Authorization", value));
+    try {
+      return send(request.build());
+    } catch (IOException e) {
+      throw proxy.map(route -> new IOException(e.getMessage() + ", through " + route, e)).orElse(e);
+    }
+  }
+
+  private String send(HttpRequest request) throws IOException {
     CompletableFuture<HttpResponse<String>> exchange =
         http.get()
             .sendAsync(
-                HttpRequest.newBuilder(uri).build(),
+                request,
                 BodyHandlers.limiting(BodyHandlers.ofString(), BYTES_MAX));
     try {
       HttpResponse<String> response = exchange.get(TIMEOUT_S, TimeUnit.SECONDS);
