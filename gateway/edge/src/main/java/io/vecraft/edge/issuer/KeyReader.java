@@ -86,10 +86,7 @@ final class KeyReader {
 
   private String send(HttpRequest request) throws IOException {
     CompletableFuture<HttpResponse<String>> exchange =
-        http.get()
-            .sendAsync(
-                request,
-                BodyHandlers.limiting(BodyHandlers.ofString(), BYTES_MAX));
+        http.get().sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofString(), BYTES_MAX));
     try {
       HttpResponse<String> response = exchange.get(TIMEOUT_S, TimeUnit.SECONDS);
       if (response.statusCode() != 200) {
