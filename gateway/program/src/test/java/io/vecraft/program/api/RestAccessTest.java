@@ -168,9 +168,10 @@ class RestAccessTest {
     }
     if (answer.status() == 403) {
       check(answer, 403, "permission_denied", "");
-      return new AccessMatrix.Outcome(403, json(answer).at("/error/message").asText());
     }
-    return new AccessMatrix.Outcome(answer.status(), answer.text());
+    boolean refused = answer.status() == 401 || answer.status() == 403;
+    return new AccessMatrix.Outcome(
+        answer.status(), refused ? json(answer).at("/error/message").asText() : answer.text());
   }
 
   @Test
