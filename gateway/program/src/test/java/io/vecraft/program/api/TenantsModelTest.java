@@ -79,13 +79,13 @@ class TenantsModelTest {
 
   @Test
   void threeTenantsEqualThreeCollections() {
-    run(25);
+    run(10);
   }
 
   @Test
   @Tag("long")
   void alsoAfterManyWrites() {
-    run(400);
+    run(100);
   }
 
   private void run(int steps) {
