@@ -9,6 +9,7 @@ import java.awt.geom.Path2D;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -137,7 +137,7 @@ record FieldModel(boolean declared) {
           holds(operand, JsonNodeFactory.instance.numberNode(elements(field).count()), false);
       case "$prefix" -> texts(field).anyMatch(value -> value.startsWith(text));
       case "$contains" -> texts(field).anyMatch(value -> value.contains(text));
-      case "$like" -> texts(field).anyMatch(regex(text).asMatchPredicate());
+      case "$like" -> texts(field).anyMatch(value -> isLike(value, text));
       case "$text" -> !terms(text).isEmpty() && terms(field).containsAll(terms(text));
       case "$text_any" -> !Collections.disjoint(terms(field), terms(text));
       case "$phrase" ->
@@ -175,19 +175,27 @@ record FieldModel(boolean declared) {
         .isPresent();
   }
 
-  private static Pattern regex(String like) {
-    var regex = new StringBuilder();
-    int[] points = like.codePoints().toArray();
-    for (int i = 0; i < points.length; i++) {
-      regex.append(
-          switch (points[i]) {
-            case '%' -> ".*";
-            case '_' -> ".";
-            case '\\' -> Pattern.quote(Character.toString(points[++i]));
-            default -> Pattern.quote(Character.toString(points[i]));
-          });
+  /** A regular expression would backtrack for hours in the long values of some seeds. */
+  private static boolean isLike(String value, String pattern) {
+    int[] text = value.codePoints().toArray();
+    int[] points = pattern.codePoints().toArray();
+    // The lengths of the prefixes of the text that the pattern so far matches.
+    var matched = new BitSet();
+    matched.set(0);
+    for (int i = 0; i < points.length && !matched.isEmpty(); i++) {
+      var next = new BitSet();
+      if (points[i] == '%') {
+        next.set(matched.nextSetBit(0), text.length + 1);
+      } else {
+        boolean any = points[i] == '_';
+        int point = points[i] == '\\' ? points[++i] : points[i];
+        matched.stream()
+            .filter(at -> at < text.length && (any || text[at] == point))
+            .forEach(at -> next.set(at + 1));
+      }
+      matched = next;
     }
-    return Pattern.compile(regex.toString(), Pattern.DOTALL);
+    return matched.get(text.length);
   }
 
   private static List<String> terms(JsonNode field) {
