@@ -1,8 +1,8 @@
 """Writes the figures of the reports in this folder into docs/benchmarks.md and the README.
 
 The pages mark each place with `<!-- figures: NAME -->` and `<!-- end -->`. report.json and
-notebook.json are needed. The places of hybrid.json, text.json and relevance-*.json stay as they
-are while these are missing.
+notebook.json are needed. The places of hybrid.json, text-*.json and relevance-*.json stay as
+they are while these are missing.
 """
 
 from __future__ import annotations
@@ -188,14 +188,25 @@ def hybrid(report: Report) -> str:
     )
 
 
-def text(report: Report) -> str:
-    titles = {"text_queries": "A query", "text_writes": "A write", "text_memory": "Memory"}
-    tables = (
-        f"\n{title}:\n\n{part(name, *report[name][0])(report)}"
-        for name, title in titles.items()
-        if name in report
+def text(reports: list[Report]) -> str:
+    """The runs stand side by side, the smallest first."""
+    runs = sorted(reports, key=lambda report: report["documents"])
+
+    def beside(name: str, keys: list[str], values: list[str]) -> str:
+        header = [*keys, *(f"{run['documents']:,}: {value}" for run in runs for value in values)]
+        lines = (
+            [*(rows[0][key] for key in keys), *(row[value] for row in rows for value in values)]
+            for rows in zip(*(run[name] for run in runs), strict=True)
+        )
+        return table(header, lines)
+
+    times = ["vecraft ms", "vecraft : lucene"]
+    sizes = ["vecraft MB", "formula MB", "lucene MB"]
+    return (
+        f"A query:\n\n{beside('text_queries', ['documents', 'words', 'k'], times)}"
+        f"\nA write:\n\n{beside('text_writes', ['documents'], times)}"
+        f"\nMemory:\n\n{beside('text_memory', ['documents'], sizes)}"
     )
-    return f"{report['documents']:,} generated documents.\n{machine(report)}{''.join(tables)}"
 
 
 def set_name(report: Report) -> str:
@@ -261,7 +272,7 @@ FIGURES: dict[str, Callable[[Report], str]] = {
 # Places with their own reports: the pattern of those files, and what is made of them.
 SEPARATE: dict[str, tuple[str, Callable[[list[Report]], str]]] = {
     "hybrid": ("hybrid.json", lambda reports: hybrid(reports[0])),
-    "text": ("text.json", lambda reports: text(reports[0])),
+    "text": ("text-*.json", text),
     "relevance": ("relevance-*.json", relevance),
 }
 
