@@ -186,6 +186,8 @@ public final class AccessBench {
     if (!level.equals(one.audit())) {
       level = one.audit();
       calls.patch(COLLECTION, "{\"audit\":\"%s\"}".formatted(level));
+      // The server stores and applies a new definition after its answer, which no search causes.
+      LockSupport.parkNanos(SETTLE.toNanos());
     }
     try (var connection = new RestConnection(server.port(), 0, one.requests())) {
       search(connection, FIRST_SEARCHES);
