@@ -1,12 +1,12 @@
 package io.vecraft.edge.auth;
 
-import java.util.LinkedHashMap;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.Allowance;
 import io.vecraft.journal.api.Tenants;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -117,9 +117,8 @@ public final class Access {
   /** All rights in the order of their permissions, each with those that it holds for. */
   public Map<Right, List<Permission>> permissionsByRight() {
     var all = new LinkedHashMap<Right, List<Permission>>();
-    rights.forEach(
-        (permission, held) ->
-            held.all().forEach(r -> all.computeIfAbsent(r, _ -> new ArrayList<>()).add(permission)));
+    rights.forEach((permission, held) ->
+        held.all().forEach(r -> all.computeIfAbsent(r, _ -> new ArrayList<>()).add(permission)));
     return all;
   }
 

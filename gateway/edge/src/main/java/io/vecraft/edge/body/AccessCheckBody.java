@@ -33,7 +33,10 @@ public final class AccessCheckBody {
                 (p, v) -> p.collection = Optional.of(v),
                 "The collection of the call; without it the question is about the cluster")
             .field(
-                "tenant", Types.STRING, (p, v) -> p.tenant = Optional.of(v), "The tenant of the call");
+                "tenant",
+                Types.STRING,
+                (p, v) -> p.tenant = Optional.of(v),
+                "The tenant of the call");
 
     private String operation = "";
     private Optional<String> principal = Optional.empty();

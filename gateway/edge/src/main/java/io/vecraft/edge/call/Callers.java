@@ -69,13 +69,15 @@ public final class Callers {
       return whoami(call);
     }
     call.permit().checkCluster();
-    return services.access().authenticator().named(name.get())
-        .orElseThrow(
-            () ->
-                new VecraftException(
-                    ErrorCode.NOT_FOUND,
-                    "the principal is no key's id, user, group or subject",
-                    "principal"));
+    return services
+        .access()
+        .authenticator()
+        .named(name.get())
+        .orElseThrow(() ->
+            new VecraftException(
+                ErrorCode.NOT_FOUND,
+                "the principal is no key's id, user, group or subject",
+                "principal"));
   }
 
   private static String shown(String text) {

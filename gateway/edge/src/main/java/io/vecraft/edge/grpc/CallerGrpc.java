@@ -79,10 +79,9 @@ final class CallerGrpc extends CallerServiceGrpc.CallerServiceImplBase {
   private static Optional<Endpoint> method(String name) {
     String end = "/" + name.toLowerCase(Locale.ROOT);
     return Arrays.stream(Endpoint.values())
-        .filter(
-            row ->
-                row.grpcMethods().stream()
-                    .anyMatch(full -> ("/" + full).toLowerCase(Locale.ROOT).endsWith(end)))
+        .filter(row ->
+            row.grpcMethods().stream()
+                .anyMatch(full -> ("/" + full).toLowerCase(Locale.ROOT).endsWith(end)))
         .findFirst();
   }
 

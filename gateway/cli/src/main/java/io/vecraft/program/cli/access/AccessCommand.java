@@ -22,7 +22,8 @@ import picocli.CommandLine.Spec;
     description = "Keep roles, users and groups in one file; check what is allowed.",
     subcommands = {
       AccessCommand.Apply.class,
-      AccessCommand.Export.class, AccessCheckCommand.class,
+      AccessCommand.Export.class,
+      AccessCheckCommand.class,
       CommandLine.HelpCommand.class
     })
 public final class AccessCommand implements Runnable {
