@@ -599,11 +599,12 @@ class ApiKey:
     name: str
     grants: list[str]
     secret: str | None = field(default=None, repr=False)
-    owner: str | None = None
-    created: str | None = None
-    expires: str | None = None
-    rotated: str | None = None
-    previous_expires: str | None = None
+    # Programs compare a listed key with one that they have made from the fields above.
+    owner: str | None = field(default=None, compare=False)
+    created: str | None = field(default=None, compare=False)
+    expires: str | None = field(default=None, compare=False)
+    rotated: str | None = field(default=None, compare=False)
+    previous_expires: str | None = field(default=None, compare=False)
     last_used: str | None = field(default=None, compare=False)
 
     @classmethod
