@@ -220,7 +220,13 @@ class AuditLifeTest {
       db.create("docs", ",\"audit\":\"reads\"");
       for (int day = 0; day <= 8; day += 2) {
         ahead.set(Duration.ofDays(day).toMillis());
-        db.admin("POST", "/v1/collections/docs/search/batch", aSegment, "X-Request-Id: day-" + day);
+        // A weaker read may take its stamp from before the jump, which then leaves the window.
+        db.admin(
+            "POST",
+            "/v1/collections/docs/search/batch",
+            aSegment,
+            "X-Consistency-Level: strong",
+            "X-Request-Id: day-" + day);
         assertThat(db.events("limit=1000&kind=read&request_id=day-" + day)).hasSize(SEGMENT_EVENTS);
       }
 
