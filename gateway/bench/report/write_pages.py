@@ -1,8 +1,8 @@
 """Writes the figures of the reports in this folder into docs/benchmarks.md and the README.
 
 The pages mark each place with `<!-- figures: NAME -->` and `<!-- end -->`. report.json and
-notebook.json are needed. The places of hybrid.json, text-*.json and relevance-*.json stay as
-they are while these are missing.
+notebook.json are needed. The places of the other reports stay as they are while these are
+missing.
 """
 
 from __future__ import annotations
@@ -209,6 +209,10 @@ def text(reports: list[Report]) -> str:
     )
 
 
+def access(report: Report) -> str:
+    return part("access", "case", "cpu us", "compared with", "added %", "standard error %")(report)
+
+
 def set_name(report: Report) -> str:
     name = report["set"]["name"]
     if name not in LABELLED_BY:
@@ -274,6 +278,7 @@ SEPARATE: dict[str, tuple[str, Callable[[list[Report]], str]]] = {
     "hybrid": ("hybrid.json", lambda reports: hybrid(reports[0])),
     "text": ("text-*.json", text),
     "relevance": ("relevance-*.json", relevance),
+    "access": ("access.json", lambda reports: access(reports[0])),
 }
 
 
