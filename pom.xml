@@ -30,14 +30,19 @@
     <module>dataplane/coordinator</module>
     <module>gateway/clients/java</module>
     <module>gateway/edge</module>
+    <module>gateway/qdrant</module>
+    <module>gateway/mcp</module>
+    <module>gateway/console</module>
     <module>operator/control</module>
     <module>gateway/bench</module>
     <module>gateway/server</module>
     <module>gateway/importer</module>
     <module>gateway/cli</module>
     <module>gateway/program</module>
+    <module>gateway/clients/langchain4j</module>
     <module>crds</module>
     <module>e2e/history</module>
+    <module>e2e/frameworks</module>
     <module>operator/kubernetes</module>
     <module>e2e</module>
   </modules>
@@ -70,11 +75,13 @@
     <grpc.generator.version>1.83.1</grpc.generator.version>
     <jackson.version>2.22.4</jackson.version>
     <jetcd.version>0.8.7</jetcd.version>
+    <langchain4j.version>1.19.0</langchain4j.version>
     <lucene.version>10.6.0</lucene.version>
     <!-- Later versions send telemetry from Linux and macOS; RuntimeLibrariesTest checks that. -->
     <onnxruntime.version>1.28.0</onnxruntime.version>
     <!-- Version 0.40.0 has the same Hugging Face library, but needs glibc 2.34. -->
     <tokenizers.version>0.33.0</tokenizers.version>
+    <mcp.version>2.2.0</mcp.version>
     <jmh.version>1.37</jmh.version>
     <jqwik.version>1.9.3</jqwik.version>
     <junit.version>5.14.4</junit.version>
@@ -110,6 +117,9 @@
       <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-coordinator</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-edge</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-qdrant</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-mcp</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-control</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-bench</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-server</artifactId><version>${project.version}</version></dependency>
@@ -165,6 +175,15 @@
       <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId><version>4.4.0</version></dependency>
       <dependency><groupId>dev.hardwood</groupId><artifactId>hardwood-core</artifactId><version>1.0.1.Final</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>4.7.7</version></dependency>
+      <dependency><groupId>dev.langchain4j</groupId><artifactId>langchain4j-core</artifactId><version>${langchain4j.version}</version></dependency>
+      <dependency><groupId>io.modelcontextprotocol.sdk</groupId><artifactId>mcp-core</artifactId><version>${mcp.version}</version></dependency>
+      <dependency><groupId>io.modelcontextprotocol.sdk</groupId><artifactId>mcp-json-jackson2</artifactId><version>${mcp.version}</version></dependency>
+      <!-- The MCP SDK names a release candidate. -->
+      <dependency><groupId>io.projectreactor</groupId><artifactId>reactor-core</artifactId><version>3.9.1</version></dependency>
+      <!-- Its messages and service classes are used; its transport would be another Netty. -->
+      <dependency><groupId>io.qdrant</groupId><artifactId>client</artifactId><version>1.18.3</version><exclusions>
+        <exclusion><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></exclusion>
+      </exclusions></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>simpleclient_common</artifactId><version>0.16.0</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>simpleclient_hotspot</artifactId><version>0.16.0</version></dependency>
       <!-- The client's default transport brings a second Vert.x and Netty: the JDK's is enough. -->

@@ -13,6 +13,9 @@
   <name>Vecraft: the single node and the processes of a cluster</name>
   <dependencies>
     <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-edge</artifactId></dependency>
+    <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-qdrant</artifactId></dependency>
+    <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-mcp</artifactId></dependency>
+    <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-console</artifactId></dependency>
     <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-control</artifactId></dependency>
     <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-log</artifactId></dependency>
     <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-archive</artifactId></dependency>

@@ -50,6 +50,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -115,16 +116,17 @@ public final class GatewayServer implements AutoCloseable {
   }
 
   /** Starts it; returns once the port is open. */
-  public static GatewayServer start(GatewayConfig config, GatewayParts parts) {
-    return start(config, parts, true);
+  public static GatewayServer start(GatewayConfig config, GatewayParts parts, List<Face> faces) {
+    return start(config, parts, faces, true);
   }
 
   /** The same for requests that the process sends to itself, which are not logged. */
   public static GatewayServer startUnlogged(GatewayConfig config, GatewayParts parts) {
-    return start(config, parts, false);
+    return start(config, parts, List.of(), false);
   }
 
-  private static GatewayServer start(GatewayConfig config, GatewayParts parts, boolean logged) {
+  private static GatewayServer start(
+      GatewayConfig config, GatewayParts parts, List<Face> faces, boolean logged) {
     var closing = new AtomicBoolean();
     Authenticator keys = authenticator(config, parts);
     var writer =
@@ -186,6 +188,8 @@ public final class GatewayServer implements AutoCloseable {
         .defaultHostname("localhost")
         .service(GrpcInterface.build(services, blocking, closing::get), errors::grpcOnly)
         .serviceUnder("/", rest);
+    var shared = new Face.Context(config, services, blocking, closing::get);
+    faces.forEach(face -> face.addTo(builder, shared));
     if (!config.requireKeys()) {
       builder.decorator(guard);
     }

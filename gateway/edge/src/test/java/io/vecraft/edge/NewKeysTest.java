@@ -155,7 +155,8 @@ class NewKeysTest {
             new Metrics(),
             Tracing.none(),
             new AuditParts(null, AuditSettings.READ_ONLY),
-            Optional.empty()));
+            Optional.empty()),
+        List.of());
   }
 
   /** A part that these lists do not call. */

@@ -47,10 +47,13 @@ class ArchitectureTest {
     STORAGE("storage proto.storage", COMMON, CLOCK, CATALOG, CLIENT, INDEX),
     COORDINATOR("coordinator proto.query", COMMON, CLOCK, CATALOG, CLIENT, INDEX, STORAGE),
     EDGE("edge proto.api proto.edge", COMMON, CLOCK, CATALOG, CLIENT, INDEX, STORAGE, COORDINATOR),
+    QDRANT("qdrant", COMMON, CLOCK, CATALOG, CLIENT, INDEX, STORAGE, COORDINATOR, EDGE),
+    MCP("mcp", COMMON, CLOCK, CATALOG, CLIENT, INDEX, STORAGE, COORDINATOR, EDGE),
+    CONSOLE("console", COMMON, EDGE),
     CONTROL("control", COMMON, CLOCK, CATALOG, CLIENT, STORAGE),
     JAVA_CLIENT("client"),
     BENCH("bench", COMMON, CLOCK, CATALOG, LOG, CLIENT, INDEX, STORAGE, COORDINATOR, EDGE),
-    ASSEMBLY("program.assembly", engineAnd()),
+    ASSEMBLY("program.assembly", engineAnd(QDRANT, MCP, CONSOLE)),
     RECOVERY("program.recovery", engineAnd(ASSEMBLY)),
     STANDALONE("program.standalone", engineAnd(ASSEMBLY, RECOVERY)),
     ROLE("program.role", engineAnd(ASSEMBLY, RECOVERY, CONTROL)),
@@ -140,7 +143,11 @@ class ArchitectureTest {
     noClasses()
         .that()
         .resideInAnyPackage(
-            "io.vecraft.edge.rest..", "io.vecraft.edge.grpc..", "io.vecraft.edge.body..")
+            "io.vecraft.edge.rest..",
+            "io.vecraft.edge.grpc..",
+            "io.vecraft.edge.body..",
+            "io.vecraft.qdrant..",
+            "io.vecraft.mcp..")
         .should()
         .dependOnClassesThat(
             equivalentTo(QueryProcessor.class)
@@ -169,7 +176,11 @@ class ArchitectureTest {
                   .resolveMember()
                   .filter(member -> member.getModifiers().contains(JavaModifier.STATIC))
                   .isPresent();
-      if (makes && access.getOriginOwner().getPackageName().startsWith("io.vecraft.edge")) {
+      if (makes
+          && access
+              .getOriginOwner()
+              .getPackageName()
+              .matches("io\\.vecraft\\.(edge|qdrant|mcp|console).*")) {
         makers.add(access.getOriginOwner().getSimpleName());
       }
     }

@@ -11,6 +11,7 @@ import io.vecraft.coordinator.write.JournalWritePath;
 import io.vecraft.coordinator.write.NodeLevels;
 import io.vecraft.coordinator.write.RequestIdGuard;
 import io.vecraft.edge.AuditParts;
+import io.vecraft.edge.Face;
 import io.vecraft.edge.GatewayConfig;
 import io.vecraft.edge.GatewayParts;
 import io.vecraft.edge.GatewayServer;
@@ -27,6 +28,7 @@ import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.CatalogSource;
 import io.vecraft.journal.catalog.store.MetaStore;
 import io.vecraft.storage.read.StorageNodeView;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -74,7 +76,13 @@ public record GatewayAssembly(
             limits,
             metrics,
             tracing,
-            settings.audit()));
+            settings.audit()),
+        faces(settings));
+  }
+
+  private static List<Face> faces(GatewaySettings settings) {
+    var faces = new ArrayList<Face>();
+    return faces;
   }
 
   /** Starts to delete the records that expire. The caller closes it. */

@@ -1,0 +1,25 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.vecraft</groupId>
+    <artifactId>vecraft</artifactId>
+    <version>${revision}</version>
+    <relativePath>../../../pom.xml</relativePath>
+  </parent>
+  <artifactId>vecraft-langchain4j</artifactId>
+  <name>Vecraft: the embedding store for LangChain4j</name>
+  <properties>
+    <!-- Programs that use the store may be older than the server. -->
+    <maven.compiler.release>17</maven.compiler.release>
+    <compiler.modules>java.net.http</compiler.modules>
+  </properties>
+  <dependencies>
+    <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-client</artifactId></dependency>
+    <dependency><groupId>dev.langchain4j</groupId><artifactId>langchain4j-core</artifactId></dependency>
+    <dependency><groupId>dev.langchain4j</groupId><artifactId>langchain4j-core</artifactId><version>${langchain4j.version}</version><classifier>tests</classifier><scope>test</scope></dependency>
+    <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-program</artifactId><scope>test</scope></dependency>
+  </dependencies>
+</project>
