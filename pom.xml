@@ -181,7 +181,7 @@
       <!-- The MCP SDK names a release candidate. -->
       <dependency><groupId>io.projectreactor</groupId><artifactId>reactor-core</artifactId><version>3.9.1</version></dependency>
       <!-- Its messages and service classes are used; its transport would be another Netty. -->
-      <dependency><groupId>io.qdrant</groupId><artifactId>client</artifactId><version>1.18.3</version><exclusions>
+      <dependency><groupId>io.qdrant</groupId><artifactId>client</artifactId><version>1.19.0</version><exclusions>
         <exclusion><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></exclusion>
       </exclusions></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>simpleclient_common</artifactId><version>0.16.0</version></dependency>
