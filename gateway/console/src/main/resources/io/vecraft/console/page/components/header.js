@@ -1,0 +1,59 @@
+import { may, maySomewhere } from "../lib/caller.js";
+import { carried, href } from "../lib/router.js";
+import { token } from "../lib/session.js";
+import { dark, toggleTheme } from "../lib/theme.js";
+import { html } from "../lib/ui.js";
+import { Icon } from "./icon.js";
+import { Text } from "./text.js";
+
+/** @type {Record<string, {title: string, icon: string, ofCollection?: boolean}>} */
+export const VIEWS = {
+  start: { title: "Collections", icon: "collections" },
+  search: { title: "Search", icon: "search", ofCollection: true },
+  time: { title: "Time", icon: "clock", ofCollection: true },
+  records: { title: "Records", icon: "table", ofCollection: true },
+  map: { title: "Map", icon: "map", ofCollection: true },
+  system: { title: "System", icon: "system" },
+};
+
+const OF_THE_SYSTEM = ["cluster.read", "cluster.manage", "journal.read", "access.read", "access.manage", "audit.read"];
+
+/**
+ * @typedef {import("../lib/router.js").Route} Route
+ * @typedef {import("../lib/caller.js").Caller} Caller
+ */
+
+/** @param {{route: Route, caller: Caller, onSignOut: () => void}} props */
+export function Header({ route, caller, onSignOut }) {
+  const isDark = dark.use();
+  /** @param {string} view */
+  const allowed = (view) =>
+    VIEWS[view].ofCollection
+      ? maySomewhere(caller, "records.read")
+      : view === "start" || OF_THE_SYSTEM.some((permission) => may(caller, permission));
+  return html`<header class="top">
+    <a class="brand" href=${href("start")} aria-label="Vecraft">
+      <img src="console/icon.svg" alt="" width="24" height="24" /><span>Vecraft</span>
+    </a>
+    <nav aria-label="Views">
+      ${Object.keys(VIEWS)
+        .filter(allowed)
+        .map(
+          (view) =>
+            html`<a href=${href(view, carried(route.params))} aria-current=${view === route.view ? "page" : undefined}>
+              <${Icon} name=${VIEWS[view].icon} />${VIEWS[view].title}
+            </a>`,
+        )}
+    </nav>
+    <div class="account">
+      ${token() &&
+      html`<span class="muted small clip" title=${caller.grants.join(", ")}>
+          <${Text} value=${caller.user ?? caller.principal} />
+        </span>
+        <button type="button" class="quiet small" onClick=${onSignOut}>Sign out</button>`}
+      <button type="button" class="quiet square" aria-label="Dark theme" aria-pressed=${isDark} onClick=${toggleTheme}>
+        <${Icon} name=${isDark ? "sun" : "moon"} />
+      </button>
+    </div>
+  </header>`;
+}

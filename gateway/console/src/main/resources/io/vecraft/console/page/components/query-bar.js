@@ -1,0 +1,139 @@
+import { dateTime, stampMillis } from "../lib/format.js";
+import { hasWords, isFilterError, searchableVectors } from "../lib/query.js";
+import { hrefWith, update } from "../lib/router.js";
+import { html, useEffect, useLayoutEffect, useRef, useState } from "../lib/ui.js";
+import { FilterBox } from "./filter-box.js";
+import { Icon } from "./icon.js";
+import { Empty, Failed, Loaded, Notice } from "./states.js";
+import { Text } from "./text.js";
+
+/**
+ * What is typed, until the address changes.
+ * @param {string} submitted
+ */
+function useDraft(submitted) {
+  const draft = useState(submitted);
+  useLayoutEffect(() => draft[1](submitted), [submitted]);
+  return draft;
+}
+
+/**
+ * The words and the filter of the address.
+ * @param {object} props
+ * @param {import("./scope.js").Scope} props.scope
+ * @param {import("../lib/router.js").Params} props.params
+ * @param {import("../lib/load.js").Load<unknown>} props.state of the view's answer; submitting the same again repeats it
+ * @param {boolean} [props.filterOnly]
+ * @param {string} [props.purpose] the placeholder of the words
+ */
+export function QueryBar({ scope, params, state, filterOnly, purpose = "Search" }) {
+  const [words, setWords] = useDraft(params.q ?? "");
+  const [filter, setFilter] = useDraft(params.filter ?? "");
+  const box = useRef(/** @type {HTMLInputElement | null} */ (null));
+  const takesText = hasWords(scope.collection) || scope.collection.embedding;
+  const withWords = !filterOnly && (takesText || searchableVectors(scope.collection).length > 0);
+
+  useEffect(() => {
+    /** @param {KeyboardEvent} event */
+    const focusOnSlash = (event) => {
+      const typing = /** @type {Element} */ (event.target).closest("input, textarea, select, dialog");
+      if (event.key !== "/" || typing || event.ctrlKey || event.metaKey || !box.current) return;
+      event.preventDefault();
+      box.current.select();
+    };
+    addEventListener("keydown", focusOnSlash);
+    return () => removeEventListener("keydown", focusOnSlash);
+  }, []);
+
+  /** @param {string} nextFilter */
+  const submit = (nextFilter) => {
+    const before = location.hash;
+    const like = words.trim() ? null : params.like;
+    setFilter(nextFilter);
+    update({ q: words.trim(), filter: nextFilter, like, page: null, area: nextFilter === (params.filter ?? "") ? params.area : null });
+    if (location.hash === before) state.reload();
+  };
+  /** @param {Event} event */
+  const onSubmit = (event) => {
+    event.preventDefault();
+    submit(filter.trim());
+  };
+
+  return html`<form class="query-bar" role="search" onSubmit=${onSubmit}>
+      ${withWords &&
+      html`<div class="box words">
+        <${Icon} name="search" />
+        <input
+          ref=${box}
+          type="search"
+          dir="auto"
+          aria-label="Search"
+          autocomplete="off"
+          placeholder=${takesText ? purpose : "Paste a vector, such as [0.1, 0.9]"}
+          value=${words}
+          onInput=${() => setWords(box.current?.value ?? "")}
+        />
+      </div>`}
+      <${FilterBox}
+        scope=${scope}
+        value=${filter}
+        onInput=${setFilter}
+        onClear=${() => submit("")}
+        error=${isFilterError(state.error) && filter === params.filter ? state.error : undefined}
+      />
+      <button class="primary">${withWords ? "Search" : "Apply"}</button>
+    </form>
+    ${withWords &&
+    params.like &&
+    html`<div class="row">
+      <span class="badge accent"><${Icon} name="like" />More like <span class="clip"><${Text} value=${params.like} max=${60} /></span></span>
+      <a class="small" href=${hrefWith({ like: null, using: null, page: null })}>Clear</a>
+    </div>`}`;
+}
+
+/**
+ * As Loaded, below a QueryBar: that shows the error of a filter itself.
+ * @template T
+ * @param {{state: import("../lib/load.js").Load<T>, params: import("../lib/router.js").Params, label: string, children: (value: T) => unknown}} props
+ */
+export function Answer({ state, params, label, children }) {
+  if (isFilterError(state.error)) return html`<${Empty} title="Correct the filter to see records" icon="filter" />`;
+  if (state.error && params.at) {
+    return html`<${Failed} error=${state.error} retry=${state.reload} />
+      <p><a href=${hrefWith({ at: null })}>Leave this moment</a></p>`;
+  }
+  return html`<${Loaded} state=${state} label=${label}>${children}<//>`;
+}
+
+/** @param {{asOf: string}} props */
+export function PastNotice({ asOf }) {
+  return html`<${Notice} kind="warning" icon="clock">
+    This is the past: <strong>${dateTime(stampMillis(asOf))}</strong>.${" "}
+    <a href=${hrefWith({ at: null, page: null })}>Back to now</a>
+  <//>`;
+}
+
+/** @param {{problem: string}} props */
+export function CannotSearch({ problem }) {
+  return html`<${Empty} title="This collection cannot answer this search">
+    <p>${problem}</p>
+    <a class="button" href=${hrefWith({ q: null, like: null })}>Clear the search</a>
+  <//>`;
+}
+
+/** @param {{params: import("../lib/router.js").Params, searched?: boolean}} props */
+export function NoRecords({ params, searched }) {
+  if (params.page) {
+    return html`<${Empty} title="This page is empty"><a class="button" href=${hrefWith({ page: null })}>First page</a><//>`;
+  }
+  if (params.filter) {
+    return html`<${Empty} title="No record matches" icon="filter">
+      <p>A value matches only its own type: the number 7 is not the text '7'.</p>
+      <a class="button" href=${hrefWith({ filter: null })}>Remove the filter</a>
+    <//>`;
+  }
+  if (searched) return html`<${Empty} title="No record matches"><p>Try other words, or fewer.</p><//>`;
+  return html`<${Empty} title=${params.at ? "No records at this moment" : "No records yet"} icon="collections">
+    ${!params.at && html`<a class="button" href="#/start">Import a file</a>`}
+  <//>`;
+}

@@ -1,0 +1,42 @@
+// The answers of the API, as far as the views read them. openapi.json has all of their fields.
+
+/**
+ * @typedef {Record<string, unknown>} Metadata
+ * @typedef {number[] | number[][] | {indices: number[], values: number[]}} Vector
+ * @typedef {{text: string, ranges: number[][], start: number}} Passage
+ * @typedef {{values: {value: unknown, count: number}[], scope: string, exact: boolean}} Facet
+ *
+ * @typedef {object} Hit a record in an answer
+ * @property {string} id
+ * @property {string} version
+ * @property {Metadata} [metadata]
+ * @property {number} [score]
+ * @property {Record<string, Passage[]>} [highlights]
+ * @property {number[]} [vector]
+ * @property {Record<string, Vector>} [vectors]
+ *
+ * @typedef {object} Version
+ * @property {string} kind
+ * @property {string} version
+ * @property {string} time
+ * @property {string} principal
+ * @property {string} request_id
+ * @property {Metadata} [metadata] absent for a delete
+ *
+ * @typedef {object} Collection
+ * @property {string} name
+ * @property {number} dimension
+ * @property {string} metric
+ * @property {number} records
+ * @property {string} created
+ * @property {number} time_travel_window_s
+ * @property {Record<string, string>} schema
+ * @property {Record<string, {weight?: number, language?: string}>} [text_fields]
+ * @property {Record<string, {kind?: string, dimension?: number, metric?: string}>} [vectors]
+ * @property {object} [embedding]
+ * @property {{field: string}} [ttl]
+ * @property {boolean} [tenancy]
+ * @property {{code: string, message: string}[]} [warnings]
+ */
+
+export {};
