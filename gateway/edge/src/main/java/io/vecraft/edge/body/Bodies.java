@@ -31,9 +31,14 @@ public final class Bodies {
     return checks;
   }
 
+  /** A reader that stands on the first token of a body. */
+  public JsonIn open(byte[] body) {
+    return json.read(body);
+  }
+
   /** Reads a whole body; returns {@code params}. */
   <P> P read(byte[] body, Table<P> table, P params) {
-    try (JsonIn in = json.read(body)) {
+    try (JsonIn in = open(body)) {
       table.read(in, this, params);
       in.end();
       return params;
@@ -45,7 +50,7 @@ public final class Bodies {
    *
    * @param read how many elements were read, the one that the reader stands on included
    */
-  void bounded(JsonIn in, Limit limit, int read, String field) {
+  public void bounded(JsonIn in, Limit limit, int read, String field) {
     if (read > checks.limits().get(limit)) {
       checks.limits().check(limit, (long) read + in.rest(), field);
     }

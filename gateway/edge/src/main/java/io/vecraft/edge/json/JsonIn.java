@@ -222,6 +222,16 @@ public final class JsonIn implements AutoCloseable {
     return parser.currentToken() == JsonToken.START_OBJECT;
   }
 
+  public boolean isBool() {
+    JsonToken token = parser.currentToken();
+    return token != null && token.isBoolean();
+  }
+
+  /** How many bytes of the body are read. */
+  public int offset() {
+    return (int) parser.currentLocation().getByteOffset();
+  }
+
   public boolean isNull() {
     return parser.currentToken() == JsonToken.VALUE_NULL;
   }
@@ -268,6 +278,22 @@ public final class JsonIn implements AutoCloseable {
   private VecraftException outOfRange(long min, long max) {
     return error(
         ErrorCode.INVALID_ARGUMENT, "%s is not in %d..%d".formatted(shownText(), min, max));
+  }
+
+  /** A whole number of any size as an Integer, Long or BigInteger; any other as a finite Double. */
+  public Number anyNumber() {
+    if (!isNumber()) {
+      throw wrongType("a number");
+    }
+    try {
+      Number value = parser.getNumberValue();
+      if (!Double.isFinite(value.doubleValue())) {
+        throw error(ErrorCode.INVALID_ARGUMENT, shownText() + " does not fit a 64-bit float");
+      }
+      return value;
+    } catch (IOException e) {
+      throw malformed(e);
+    }
   }
 
   /** A number that a float32 can hold, rounded to the nearest. */
@@ -451,7 +477,8 @@ public final class JsonIn implements AutoCloseable {
     }
   }
 
-  private VecraftException wrongType(String wanted) {
+  /** The error that the value is not of the kind that is wanted. */
+  public VecraftException wrongType(String wanted) {
     JsonToken token = parser.currentToken();
     String found =
         switch (token) {
@@ -476,7 +503,7 @@ public final class JsonIn implements AutoCloseable {
   }
 
   /** Text from outside, short enough for a message. */
-  static String shown(String text) {
+  public static String shown(String text) {
     return text.length() <= SHOWN_CHARS ? text : text.substring(0, SHOWN_CHARS) + "...";
   }
 

@@ -110,6 +110,11 @@ public final class JsonOut {
     return write(g -> g.writeNumber(value));
   }
 
+  /** A number as its digits, which the caller has checked. */
+  public JsonOut digits(String number) {
+    return write(g -> g.writeNumber(number));
+  }
+
   public JsonOut nothing() {
     return write(JsonGenerator::writeNull);
   }

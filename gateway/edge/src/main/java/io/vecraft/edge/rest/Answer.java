@@ -2,6 +2,7 @@ package io.vecraft.edge.rest;
 
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpData;
+import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
@@ -17,7 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** What a handler answers, before the headers that all answers have. For one thread. */
-final class Answer {
+public final class Answer {
+  private static final String RETRY_AFTER_SECONDS = "1";
   private static final int HEAD_CHARS = 384;
 
   private final int status;
@@ -33,11 +35,21 @@ final class Answer {
     this.body = body;
   }
 
-  static Answer json(int status, JsonOut out) {
+  public static Answer json(int status, JsonOut out) {
     return new Answer(status, MediaType.JSON, out.data());
   }
 
-  static Answer of(int status, MediaType type, HttpData body) {
+  /** An error, with the headers that its status needs. */
+  public static Answer error(int status, JsonOut out) {
+    Answer answer = json(status, out);
+    return switch (status) {
+      case 429, 503 -> answer.header(HttpHeaderNames.RETRY_AFTER, RETRY_AFTER_SECONDS);
+      case 401 -> answer.header(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer");
+      default -> answer;
+    };
+  }
+
+  public static Answer of(int status, MediaType type, HttpData body) {
     return new Answer(status, type, body);
   }
 
@@ -46,7 +58,7 @@ final class Answer {
    *
    * @param value printable ASCII; never unchecked text of a client
    */
-  Answer header(AsciiString name, String value) {
+  public Answer header(AsciiString name, String value) {
     assert !has(name) : name + " is set twice";
     headers.add(new Header(name, value));
     return this;

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param parameters the variable segments of the path
  * @param query parameters, each known to the route and there once
  */
-record Exchange(Call call, RequestHeaders headers, List<String> parameters, QueryParams query) {
+public record Exchange(
+    Call call, RequestHeaders headers, List<String> parameters, QueryParams query) {
 
   /** The query of a request, refused when it has what the route does not know. */
   static QueryParams query(Route route, @Nullable String text) {
@@ -53,16 +54,16 @@ record Exchange(Call call, RequestHeaders headers, List<String> parameters, Quer
             () -> body.length == 0 ? headers.path() : new String(body, StandardCharsets.UTF_8));
   }
 
-  String parameter(int position) {
+  public String parameter(int position) {
     return parameters.get(position);
   }
 
-  Optional<String> queryText(String name) {
+  public Optional<String> queryText(String name) {
     return Optional.ofNullable(query.get(name));
   }
 
   /** A whole number in the query, 0 or more. */
-  Optional<Long> queryNumber(String name) {
+  public Optional<Long> queryNumber(String name) {
     return queryText(name).map(text -> number(text, name));
   }
 

@@ -88,7 +88,7 @@ final class RestCall {
     routeName = match.name();
     write = route.writes();
     login = route.endpoint() == Endpoint.LOGIN;
-    timeoutMs = tools.calls().timeoutMs(headers);
+    timeoutMs = tools.dialect().timeoutMs(query, tools.calls().timeoutMs(headers));
     Deadline deadline = Deadline.afterMillis(timeoutMs);
     Call call = tools.calls().call(route.endpoint(), headers, requestId, deadline, client);
     principal = call.principal().name();
@@ -229,13 +229,17 @@ final class RestCall {
     }
     VecraftException e = told(thrown);
     Optional.ofNullable(admitted).ifPresent(call -> call.audit().failed(e));
-    Answer answer = ErrorBody.answer(e, requestId);
+    Answer answer = error(e);
     if (e.sessionStamp() > 0) {
       answer.header(HeaderNames.SESSION_TOKEN, tools.calls().sessionToken(e.sessionStamp()));
     }
     tools.traffic().error(e.code().code());
     end(answer.status());
     return answer.header(HeaderNames.REQUEST_ID, requestId);
+  }
+
+  private Answer error(VecraftException e) {
+    return tools.dialect().error(e, requestId, System.nanoTime() - start);
   }
 
   private VecraftException told(Throwable thrown) {
@@ -260,13 +264,12 @@ final class RestCall {
         write && handlerBegan ? ErrorCode.OUTCOME_UNKNOWN : ErrorCode.DEADLINE_EXCEEDED;
     tools.traffic().error(code.code());
     answered(code.httpStatus());
-    return ErrorBody.answer(
+    return error(
             new VecraftException(
                 code,
                 code == ErrorCode.OUTCOME_UNKNOWN
                     ? "no answer in time; retry with the same request id to learn the outcome"
-                    : "no answer in time"),
-            requestId)
+                    : "no answer in time"))
         .header(HeaderNames.REQUEST_ID, requestId);
   }
 

@@ -106,8 +106,8 @@ public final class RestErrors implements ServerErrorHandler {
         : request.requestId().orElseGet(calls::newRequestId);
   }
 
-  private static Answer answer(VecraftException e, String id) {
-    return ErrorBody.answer(e, id).header(HeaderNames.REQUEST_ID, id);
+  private Answer answer(VecraftException e, String id) {
+    return service.tools().dialect().error(e, id, 0).header(HeaderNames.REQUEST_ID, id);
   }
 
   @Override
@@ -168,9 +168,7 @@ public final class RestErrors implements ServerErrorHandler {
 
   private VecraftException of(HttpStatus status) {
     return switch (status.code()) {
-      case 404 ->
-          new VecraftException(
-              ErrorCode.NOT_FOUND, "not found: no such path; GET /openapi.json lists all");
+      case 404 -> service.tools().dialect().noSuchPath();
       case 405 ->
           new VecraftException(ErrorCode.METHOD_NOT_ALLOWED, "the method is not known here");
       case 413 -> service.bodyTooLarge();

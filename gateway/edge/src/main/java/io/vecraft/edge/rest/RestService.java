@@ -16,6 +16,7 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.call.CallFactory;
 import io.vecraft.edge.call.HeaderNames;
+import io.vecraft.edge.call.Services;
 import io.vecraft.edge.call.Traffic;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.limits.Limits;
@@ -38,7 +39,8 @@ public final class RestService implements HttpService {
   private final Tools tools;
 
   /** What every request needs. */
-  record Tools(CallFactory calls, Traffic traffic, Limits limits, Executor blocking) {
+  record Tools(
+      CallFactory calls, Traffic traffic, Limits limits, Executor blocking, Dialect dialect) {
     VecraftException bodyTooLarge() {
       return new VecraftException(
           ErrorCode.BODY_TOO_LARGE,
@@ -49,8 +51,20 @@ public final class RestService implements HttpService {
 
   RestService(
       List<Route> routes, CallFactory calls, Traffic traffic, Limits limits, Executor blocking) {
-    this.router = new Router(routes);
-    this.tools = new Tools(calls, traffic, limits, blocking);
+    this(routes, new Tools(calls, traffic, limits, blocking, new ErrorBody()));
+  }
+
+  /** The routes of another API, under the same rules as Vecraft's own. */
+  public RestService(List<Route> routes, Dialect dialect, Services services, Executor blocking) {
+    this(
+        routes,
+        new Tools(
+            services.calls(), services.traffic(), services.checks().limits(), blocking, dialect));
+  }
+
+  private RestService(List<Route> routes, Tools tools) {
+    this.router = new Router(routes, tools.dialect());
+    this.tools = tools;
   }
 
   @Override

@@ -14,11 +14,11 @@ import java.util.List;
  * @param query names of the query parameters that it knows
  * @param handler what answers
  */
-record Route(
+public record Route(
     HttpMethod method, String template, Endpoint endpoint, List<String> query, Handler handler) {
 
   /** A route whose handler may block. */
-  static Route of(
+  public static Route of(
       HttpMethod method,
       String template,
       Endpoint endpoint,
@@ -28,7 +28,7 @@ record Route(
   }
 
   /** Answers a call. */
-  sealed interface Handler {
+  public sealed interface Handler {
     /** Runs on a thread of its own and may block. */
     @FunctionalInterface
     non-sealed interface Blocking extends Handler {
@@ -52,7 +52,7 @@ record Route(
   }
 
   /** A prepared call. */
-  interface Prepared {
+  public interface Prepared {
     boolean atOnce();
 
     Answer run();

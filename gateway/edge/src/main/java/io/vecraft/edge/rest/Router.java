@@ -26,6 +26,7 @@ final class Router {
 
   private final Node root = new Node();
   private final List<Route> routes;
+  private final Dialect dialect;
 
   /** What stands at one segment. */
   private static final class Node {
@@ -47,7 +48,8 @@ final class Router {
     }
   }
 
-  Router(List<Route> routes) {
+  Router(List<Route> routes, Dialect dialect) {
+    this.dialect = dialect;
     this.routes = List.copyOf(routes);
     for (Route route : routes) {
       Node node = root;
@@ -87,8 +89,7 @@ final class Router {
       return match;
     }
     if (search.methods.isEmpty()) {
-      throw new VecraftException(
-          ErrorCode.NOT_FOUND, "not found: no such path; GET /openapi.json lists all");
+      throw dialect.noSuchPath();
     }
     throw new VecraftException(
         ErrorCode.METHOD_NOT_ALLOWED, "the method here is " + search.methods());

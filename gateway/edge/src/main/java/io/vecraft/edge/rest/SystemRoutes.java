@@ -77,7 +77,7 @@ final class SystemRoutes {
         Route.of(DELETE, DRAIN, Endpoint.KEEP_NODE, this::stay),
         Route.of(GET, "/healthz", Endpoint.HEALTH, this::healthy),
         Route.of(GET, "/readyz", Endpoint.HEALTH, this::ready),
-        Route.of(GET, "/metrics", Endpoint.METRICS, this::metrics),
+        Route.of(GET, "/metrics", Endpoint.METRICS, (x, _) -> Writers.metrics(x, metrics)),
         Route.of(GET, "/openapi.json", Endpoint.API_DESCRIPTION, this::description));
   }
 
@@ -206,12 +206,6 @@ final class SystemRoutes {
 
   private static List<String> names(List<Health.Failure> failures) {
     return failures.stream().map(Health.Failure::name).toList();
-  }
-
-  private Answer metrics(Exchange x, byte[] body) {
-    String accept = x.headers().get(HttpHeaderNames.ACCEPT, "");
-    String type = Metrics.contentType(accept);
-    return Answer.of(200, MediaType.parse(type), HttpData.ofUtf8(metrics.text(type)));
   }
 
   private Answer description(Exchange x, byte[] body) {

@@ -1,6 +1,9 @@
 package io.vecraft.edge.rest;
 
 import com.google.common.primitives.Floats;
+import com.linecorp.armeria.common.HttpData;
+import com.linecorp.armeria.common.HttpHeaderNames;
+import com.linecorp.armeria.common.MediaType;
 import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.read.ConsistencyInfo;
 import io.vecraft.coordinator.write.FilterAnswer;
@@ -10,6 +13,7 @@ import io.vecraft.edge.call.HeaderNames;
 import io.vecraft.edge.call.ReadParams;
 import io.vecraft.edge.call.SessionTokens;
 import io.vecraft.edge.json.JsonOut;
+import io.vecraft.edge.metrics.Metrics;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.storage.read.Include;
@@ -18,18 +22,18 @@ import io.vecraft.storage.rpc.WireBytes;
 import java.util.List;
 
 /** The parts that the bodies of several answers have. Safe for concurrent use. */
-final class Writers {
+public final class Writers {
   /** The largest number that every reader of JSON takes exactly; stands for "no bound". */
   private static final long LARGEST_EXACT = (1L << 53) - 1;
 
   private final SessionTokens tokens;
 
-  Writers(SessionTokens tokens) {
+  public Writers(SessionTokens tokens) {
     this.tokens = tokens;
   }
 
   /** The answer to a read: status 200 and the headers that tell how fresh it is. */
-  Answer read(JsonOut out, ConsistencyInfo info) {
+  public Answer read(JsonOut out, ConsistencyInfo info) {
     return Answer.json(200, out)
         .header(HeaderNames.SESSION_TOKEN, tokens.encode(info.sessionStamp()))
         .header(HeaderNames.ACTUAL_STALENESS_MS, Long.toString(staleness(info.stalenessMs())))
@@ -65,6 +69,12 @@ final class Writers {
     return written(200, out, call, answer.stamp(), answer.sessionStamp());
   }
 
+  /** The metrics, in the format that the request accepts. */
+  public static Answer metrics(Exchange x, Metrics metrics) {
+    String type = Metrics.contentType(x.headers().get(HttpHeaderNames.ACCEPT, ""));
+    return Answer.of(200, MediaType.parse(type), HttpData.ofUtf8(metrics.text(type)));
+  }
+
   /** Milliseconds of staleness as they are told. */
   static long staleness(long ms) {
     return Math.min(ms, LARGEST_EXACT);
@@ -86,7 +96,7 @@ final class Writers {
   }
 
   /** The field {@code warnings}, where there are any. */
-  static void warnings(JsonOut out, List<Warning> warnings) {
+  public static void warnings(JsonOut out, List<Warning> warnings) {
     if (warnings.isEmpty()) {
       return;
     }

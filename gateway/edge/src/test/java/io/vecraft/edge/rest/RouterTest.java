@@ -23,7 +23,8 @@ class RouterTest {
               route(HttpMethod.GET, "/a/fixed"),
               route(HttpMethod.GET, "/a/{x}/b/{y}"),
               route(HttpMethod.GET, "/n/fixed"),
-              route(HttpMethod.PUT, "/n/{partition}")));
+              route(HttpMethod.PUT, "/n/{partition}")),
+          new ErrorBody());
 
   private static Route route(HttpMethod method, String template) {
     return Route.of(method, template, Endpoint.HEALTH, (x, body) -> null);
