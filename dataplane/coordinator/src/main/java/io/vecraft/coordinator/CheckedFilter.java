@@ -1,5 +1,7 @@
 package io.vecraft.coordinator;
 
+import static io.vecraft.index.filter.FilterLimits.TERMS_MAX;
+
 import com.google.common.base.Ascii;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
@@ -31,9 +33,6 @@ import java.util.stream.Stream;
 public record CheckedFilter(Optional<Filter> filter, List<Warning> warnings) {
   /** The field of requests that has the filter. */
   public static final String FIELD = "filters";
-
-  /** The most terms of one condition on words. */
-  private static final int TERMS_MAX = 1_024;
 
   private static final CheckedFilter NONE = new CheckedFilter(Optional.empty(), List.of());
 

@@ -1,6 +1,7 @@
 package io.vecraft.coordinator.query;
 
 import io.vecraft.proto.query.SourceScore;
+import io.vecraft.proto.storage.FilterValue;
 import io.vecraft.proto.storage.RankedIds;
 import io.vecraft.proto.storage.TaskResult;
 import io.vecraft.storage.read.ValueOrder;
@@ -14,12 +15,17 @@ import java.util.List;
  * @param id of the record
  * @param score larger is better; NaN in a list that is ordered by fields alone
  * @param scores of the sources that found it
+ * @param orderValue at which an order by each value has it; else without a value
  */
-record Candidate(String id, float score, List<SourceScore> scores) {
+record Candidate(String id, float score, List<SourceScore> scores, FilterValue orderValue) {
   /** Equal scores are ordered by id. */
   static final Comparator<Candidate> BEST_FIRST =
       (a, b) ->
           a.score == b.score ? ValueOrder.IDS.compare(a.id, b.id) : Float.compare(b.score, a.score);
+
+  Candidate(String id, float score, List<SourceScore> scores) {
+    this(id, score, scores, FilterValue.getDefaultInstance());
+  }
 
   static Candidate unscored(String id) {
     return new Candidate(id, Float.NaN, List.of());
@@ -43,13 +49,22 @@ record Candidate(String id, float score, List<SourceScore> scores) {
   }
 
   Candidate withScore(float other) {
-    return new Candidate(id, other, scores);
+    return new Candidate(id, other, scores, orderValue);
+  }
+
+  Candidate at(FilterValue value) {
+    return new Candidate(id, score, scores, value);
+  }
+
+  /** In the list of a node that {@linkplain Node#hasDistances has distances}. */
+  float distance() {
+    return scores.getLast().getDistance();
   }
 
   /** The same with the scores of further sources. */
   Candidate and(List<SourceScore> more) {
     var all = new ArrayList<>(scores);
     all.addAll(more);
-    return new Candidate(id, score, all);
+    return new Candidate(id, score, all, orderValue);
   }
 }

@@ -3,6 +3,7 @@ package io.vecraft.coordinator.query;
 import io.vecraft.common.Deadline;
 import io.vecraft.index.vector.Metric;
 import io.vecraft.storage.read.CollectionMetric;
+import io.vecraft.storage.read.Similarity;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -17,8 +18,14 @@ import java.util.Optional;
  * @param metric whose scores the list has: then these are the relevance, and similarity is measured
  *     alike. Without it the scores are scaled to 0..1, and similarity is the cosine
  * @param needed how many records are put in order; the rest follows as it stood
+ * @param raw whether the list has distances in the metric, both parts are their {@link Similarity},
+ *     and the hits keep their scores
  */
-record Diversity(float weight, Optional<Metric> metric, int needed) {
+record Diversity(float weight, Optional<Metric> metric, int needed, boolean raw) {
+  Diversity(float weight, Optional<Metric> metric, int needed) {
+    this(weight, metric, needed, false);
+  }
+
   /**
    * Orders a list.
    *
@@ -27,7 +34,7 @@ record Diversity(float weight, Optional<Metric> metric, int needed) {
   List<Candidate> order(List<Candidate> hits, List<float[]> vectors, Deadline deadline) {
     double[] relevance =
         metric.isPresent()
-            ? hits.stream().mapToDouble(Candidate::score).toArray()
+            ? hits.stream().mapToDouble(this::relevance).toArray()
             : Fusion.scaled(hits);
     double[] norms = vectors.stream().mapToDouble(v -> Math.sqrt(dot(v, v))).toArray();
     double[] nearest = new double[hits.size()];
@@ -39,7 +46,7 @@ record Diversity(float weight, Optional<Metric> metric, int needed) {
       deadline.check("ordering candidates by diversity");
       int last = next;
       score = Math.min(score, (float) value(relevance[last], nearest[last]));
-      ordered.add(hits.get(last).withScore(score));
+      ordered.add(scored(hits.get(last), score));
       taken.set(last);
       next = taken.nextClearBit(0);
       for (int i = next; i < hits.size(); i = taken.nextClearBit(i + 1)) {
@@ -51,9 +58,22 @@ record Diversity(float weight, Optional<Metric> metric, int needed) {
       }
     }
     for (int i = taken.nextClearBit(0); i < hits.size(); i = taken.nextClearBit(i + 1)) {
-      ordered.add(hits.get(i).withScore(score));
+      ordered.add(scored(hits.get(i), score));
     }
     return ordered;
+  }
+
+  private double relevance(Candidate hit) {
+    return raw ? Similarity.of(metric.orElseThrow(), hit.distance()) : hit.score();
+  }
+
+  private Candidate scored(Candidate hit, float score) {
+    return raw ? hit : hit.withScore(score);
+  }
+
+  private double ofDistance(double distance) {
+    Metric own = metric.orElseThrow();
+    return raw ? Similarity.of(own, distance) : CollectionMetric.score(own, (float) distance);
   }
 
   private double value(double relevance, double similarity) {
@@ -67,7 +87,7 @@ record Diversity(float weight, Optional<Metric> metric, int needed) {
     return switch (metric.orElse(Metric.COSINE)) {
       case COSINE -> norms == 0 ? 0 : dot(a, b) / norms;
       case DOT -> dot(a, b);
-      case L2 -> CollectionMetric.score(Metric.L2, (float) Math.sqrt(squaredDistance(a, b)));
+      case L2 -> ofDistance(Math.sqrt(squaredDistance(a, b)));
     };
   }
 

@@ -2,6 +2,7 @@ package io.vecraft.coordinator.query;
 
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.index.filter.Values;
 import io.vecraft.proto.query.FacetRequest;
 import io.vecraft.proto.query.FacetResult;
 import io.vecraft.proto.query.QueryPage;
@@ -12,6 +13,7 @@ import io.vecraft.proto.storage.ShardTask;
 import io.vecraft.proto.storage.TaskResult;
 import io.vecraft.proto.storage.TextQuery;
 import io.vecraft.storage.read.Facets;
+import io.vecraft.storage.read.WireFilters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,12 +24,18 @@ final class FacetCounter {
       FacetRequest request, FieldPath field, int limit, FacetResult.Builder result) {
     ShardTask.Builder task(Matches matches) {
       return ShardTask.newBuilder()
-          .setFacet(FacetTask.newBuilder().setMatches(matches).addAllField(field.keys()));
+          .setFacet(
+              FacetTask.newBuilder()
+                  .setMatches(matches)
+                  .addAllField(field.keys())
+                  .addAllSteps(WireFilters.steps(field)));
     }
 
     void merge(List<TaskResult> shards, FacetResult.Scope scope) {
       List<FacetCounts> counts = shards.stream().map(TaskResult::getFacet).toList();
-      result.setField(request.getField()).setScope(scope).setCounts(Facets.merge(counts, limit));
+      FacetCounts merged =
+          Facets.merge(counts, limit, value -> !request.getDiscrete() || !Values.isFraction(value));
+      result.setField(request.getField()).setScope(scope).setCounts(merged);
     }
   }
 
@@ -46,7 +54,7 @@ final class FacetCounter {
       facets.add(
           new Facet(
               request,
-              own.field(request.getField()),
+              own.fieldWithSteps(request.getField()),
               limit == 0 ? QueryLimits.FACET_VALUES_DEFAULT : limit,
               FacetResult.newBuilder()));
     }

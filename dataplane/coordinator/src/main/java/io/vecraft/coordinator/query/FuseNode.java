@@ -1,5 +1,6 @@
 package io.vecraft.coordinator.query;
 
+import io.vecraft.proto.query.Fuse;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
@@ -21,7 +22,7 @@ record FuseNode(Options options, List<Node> nodes, Fusion fusion) implements Nod
       nodes
           .get(i)
           .rank(list -> {
-            lists.put(position, list);
+            lists.put(position, asFused(nodes.get(position), list));
             if (lists.size() == nodes.size()) {
               then.accept(fused(lists.values()));
             }
@@ -29,8 +30,19 @@ record FuseNode(Options options, List<Node> nodes, Fusion fusion) implements Nod
     }
   }
 
+  /** The score of a distance is not linear in it, so it has another distribution. */
+  private Ranking asFused(Node node, Ranking list) {
+    return fusion.method() == Fuse.Method.DBSF_SUM && node.hasDistances()
+        ? new Ranking(
+            list.hits().stream().map(hit -> hit.withScore(-hit.distance())).toList(), list.cut())
+        : list;
+  }
+
   private Ranking fused(Collection<Ranking> lists) {
-    List<Candidate> hits = fusion.fuse(lists.stream().map(Ranking::hits).toList());
+    List<Candidate> hits =
+        fusion.fuse(lists.stream().map(Ranking::hits).toList()).stream()
+            .filter(options::admits)
+            .toList();
     return new Ranking(hits, lists.stream().anyMatch(Ranking::cut))
         .first(options.candidates())
         .reportedAs(options.name());
@@ -39,7 +51,8 @@ record FuseNode(Options options, List<Node> nodes, Fusion fusion) implements Nod
   @Override
   public List<Source> openSources() {
     List<List<Source>> sources = nodes.stream().map(Node::openSources).toList();
-    return options.bounded() || sources.stream().anyMatch(List::isEmpty)
+    boolean hasThreshold = options.minScore() != Float.NEGATIVE_INFINITY;
+    return options.bounded() || hasThreshold || sources.stream().anyMatch(List::isEmpty)
         ? List.of()
         : sources.stream().flatMap(List::stream).toList();
   }

@@ -3,6 +3,7 @@ package io.vecraft.coordinator.query;
 import io.vecraft.proto.query.Fuse;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.DoubleSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -15,11 +16,13 @@ import java.util.stream.IntStream;
  *   <li>{@code dbsf}: the weighted mean of 0.5 + (s - mean) / (6 deviations), at least 0; equal
  *       scores count 0.5.
  *   <li>{@code rrf}: the sum of weight / (k + rank), with ranks from 1.
+ *   <li>{@code rrf_scaled}: the sum of 1 / (k + rank / weight).
+ *   <li>{@code dbsf_sum}: as {@code dbsf}, but the weighted sum, and a part may be negative.
  * </ul>
  *
  * @param method one of these
  * @param weights one for each list; not negative, and not all 0
- * @param rrfK the k of {@code rrf}
+ * @param rrfK the k of {@code rrf} and {@code rrf_scaled}
  */
 record Fusion(Fuse.Method method, List<Float> weights, long rrfK) {
   private static final class Sum {
@@ -33,12 +36,12 @@ record Fusion(Fuse.Method method, List<Float> weights, long rrfK) {
 
   /** Best first. Equal scores keep the order of the earliest list that has one of the records. */
   List<Candidate> fuse(List<List<Candidate>> lists) {
-    double total =
-        method == Fuse.Method.RRF ? 1 : weights.stream().mapToDouble(Float::doubleValue).sum();
+    boolean isMean = method == Fuse.Method.SCORE || method == Fuse.Method.DBSF;
+    double total = isMean ? weights.stream().mapToDouble(Float::doubleValue).sum() : 1;
     var sums = new LinkedHashMap<String, Sum>();
     for (int list = 0; list < lists.size(); list++) {
       List<Candidate> hits = lists.get(list);
-      double[] parts = parts(hits);
+      double[] parts = parts(hits, weights.get(list));
       for (int rank = 0; rank < parts.length; rank++) {
         Candidate hit = hits.get(rank);
         Sum sum = sums.get(hit.id());
@@ -58,38 +61,40 @@ record Fusion(Fuse.Method method, List<Float> weights, long rrfK) {
     return fused;
   }
 
-  private double[] parts(List<Candidate> hits) {
+  /** What each hit counts before it is multiplied by the weight. */
+  private double[] parts(List<Candidate> hits, double weight) {
     return switch (method) {
       case SCORE -> scaled(hits);
-      case DBSF -> standardised(hits);
+      case DBSF -> Arrays.stream(standardised(hits)).map(part -> Math.max(0, part)).toArray();
+      case DBSF_SUM -> standardised(hits);
+      case RRF_SCALED ->
+          IntStream.rangeClosed(1, hits.size())
+              .mapToDouble(r -> 1.0 / (rrfK * weight + r))
+              .toArray();
       case RRF ->
           IntStream.rangeClosed(1, hits.size()).mapToDouble(r -> 1.0 / (rrfK + r)).toArray();
       case UNRECOGNIZED -> throw new IllegalStateException("the method was not checked");
     };
   }
 
-  /** The scores of a list, best first, from 1 down to 0; all 1 if they are equal. */
+  /** The scores of a list, from 1 for the best down to 0; all 1 if they are equal. */
   static double[] scaled(List<Candidate> hits) {
-    double[] parts = new double[hits.size()];
-    for (int i = 0; i < parts.length; i++) {
-      double min = hits.getLast().score();
-      double range = hits.getFirst().score() - min;
-      parts[i] = range > 0 ? (hits.get(i).score() - min) / range : 1;
-    }
-    return parts;
+    DoubleSummaryStatistics all = hits.stream().mapToDouble(Candidate::score).summaryStatistics();
+    double range = all.getMax() - all.getMin();
+    return hits.stream()
+        .mapToDouble(hit -> range > 0 ? (hit.score() - all.getMin()) / range : 1)
+        .toArray();
   }
 
   private static double[] standardised(List<Candidate> hits) {
     double[] scores = hits.stream().mapToDouble(Candidate::score).toArray();
-    if (scores.length == 0 || scores[0] == scores[scores.length - 1]) {
+    if (Arrays.stream(scores).allMatch(score -> score == scores[0])) {
       Arrays.fill(scores, 0.5);
       return scores;
     }
     double mean = Arrays.stream(scores).sum() / scores.length;
     double squares = Arrays.stream(scores).map(s -> (s - mean) * (s - mean)).sum();
     double deviation = Math.sqrt(squares / (scores.length - 1));
-    return Arrays.stream(scores)
-        .map(s -> Math.max(0, 0.5 + (s - mean) / (6 * deviation)))
-        .toArray();
+    return Arrays.stream(scores).map(s -> 0.5 + (s - mean) / (6 * deviation)).toArray();
   }
 }

@@ -2,6 +2,7 @@ package io.vecraft.coordinator.query;
 
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.index.filter.Values;
 import io.vecraft.proto.query.GroupBy;
 import io.vecraft.proto.query.QueryTree;
 import io.vecraft.proto.storage.FilterValue;
@@ -19,7 +20,7 @@ import java.util.function.Consumer;
 
 /**
  * Finds one page of groups. A group stands where its first record does. A record is in the group of
- * each of its values; those without a value form one group.
+ * each of its values; those without a value form one group, unless the groups are discrete.
  *
  * <ol>
  *   <li>The list is read ever deeper until it has all groups up to the end of the page.
@@ -42,6 +43,7 @@ final class Groups {
   record Page(Map<FilterValue, List<Candidate>> groups, boolean cut) {}
 
   private final FieldPath field;
+  private final boolean discrete;
   private final int size;
   private final int offset;
   private final int count;
@@ -52,7 +54,8 @@ final class Groups {
   /** Checks the {@code group_by} of a tree whose {@code offset} and {@code k} are checked. */
   Groups(QueryTree tree, Place place, Rounds rounds) {
     GroupBy by = tree.getGroupBy();
-    this.field = place.at("field").field(by.getField());
+    this.field = place.at("field").fieldWithSteps(by.getField());
+    this.discrete = by.getDiscrete();
     this.size =
         Math.max(1, place.at("size").atMost(by.getSize(), QueryLimits.GROUP_SIZE_MAX, "size"));
     this.offset = tree.getOffset();
@@ -92,7 +95,9 @@ final class Groups {
           boolean lacksGroups = list.cut() && groups.size() < offset + count;
           if (lacksGroups && listing.isPresent() && depth < QueryLimits.CANDIDATES_MAX) {
             int next = deeper(depth);
-            listing.get().read(next, Optional.empty(), longer -> find(longer, next, listing, then));
+            Optional<Filter> only =
+                discrete ? Optional.of(new Filter.Exists(field)) : Optional.empty();
+            listing.get().read(next, only, longer -> find(longer, next, listing, then));
             return;
           }
           groups.keySet().stream().limit(offset).toList().forEach(groups::remove);
@@ -145,7 +150,7 @@ final class Groups {
   /** Puts a record into those of its groups that have room; it opens groups up to that number. */
   private void join(Candidate hit, int groupsMax) {
     List<FilterValue> own = values.getOrDefault(hit.id(), List.of());
-    for (FilterValue value : own.isEmpty() ? List.of(NO_VALUE) : own) {
+    for (FilterValue value : own.isEmpty() && !discrete ? List.of(NO_VALUE) : own) {
       List<Candidate> group =
           groups.size() < groupsMax
               ? groups.computeIfAbsent(value, _ -> new ArrayList<>())
@@ -158,20 +163,32 @@ final class Groups {
     }
   }
 
+  private List<FilterValue> keys(List<FilterValue> all) {
+    return discrete
+        ? all.stream()
+            .filter(value -> !value.hasBool() && !Values.isFraction(WireFilters.fromWire(value)))
+            .toList()
+        : all;
+  }
+
   private void readValues(Ranking list, Runnable then) {
     List<String> unknown = list.ids().stream().filter(id -> !values.containsKey(id)).toList();
     rounds.askOwners(
         unknown,
         ids ->
             ShardTask.newBuilder()
-                .setValues(ValuesTask.newBuilder().addAllIds(ids).addAllField(field.keys())),
+                .setValues(
+                    ValuesTask.newBuilder()
+                        .addAllIds(ids)
+                        .addAllField(field.keys())
+                        .addAllSteps(WireFilters.steps(field))),
         results -> {
           unknown.forEach(id -> values.put(id, List.of()));
           for (TaskResult result : results) {
             result
                 .getValues()
                 .getEntriesList()
-                .forEach(e -> values.put(e.getId(), e.getValuesList()));
+                .forEach(e -> values.put(e.getId(), keys(e.getValuesList())));
           }
           then.run();
         });

@@ -29,6 +29,11 @@ record MmrNode(Options options, Node from, String using, Diversity diversity, Ro
             records -> then.accept(ordered(list, records))));
   }
 
+  @Override
+  public boolean hasDistances() {
+    return diversity.raw() && options.name().isEmpty();
+  }
+
   private Ranking ordered(Ranking list, Map<String, StoredRecord> records) {
     List<float[]> vectors =
         list.hits().stream()

@@ -14,16 +14,28 @@ interface Node {
    * @param candidates the length of its list
    * @param bounded whether the request has set {@code candidates}, here or above
    * @param minScore hits below it are dropped
+   * @param maxDistance hits beyond it are dropped
    * @param filter its own and those above it
    */
   record Options(
-      String name, int candidates, boolean bounded, float minScore, Optional<Filter> filter) {
+      String name,
+      int candidates,
+      boolean bounded,
+      float minScore,
+      float maxDistance,
+      Optional<Filter> filter) {
     Options named(String other) {
-      return new Options(other, candidates, bounded, minScore, filter);
+      return new Options(other, candidates, bounded, minScore, maxDistance, filter);
     }
 
     Options giving(int other) {
-      return new Options(name, other, bounded, minScore, filter);
+      return new Options(name, other, bounded, minScore, maxDistance, filter);
+    }
+
+    /** Whether a hit of the node is within its thresholds. */
+    boolean admits(Candidate hit) {
+      return hit.score() >= minScore
+          && (maxDistance == Float.POSITIVE_INFINITY || hit.distance() <= maxDistance);
     }
   }
 
@@ -38,6 +50,11 @@ interface Node {
    */
   default List<Source> openSources() {
     return List.of();
+  }
+
+  /** Whether its scores stand for distances to one dense vector, which its hits report last. */
+  default boolean hasDistances() {
+    return false;
   }
 
   /** Whether its scores are those of comparing the vector of that name. */

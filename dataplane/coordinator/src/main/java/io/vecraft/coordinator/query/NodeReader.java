@@ -12,8 +12,10 @@ import io.vecraft.proto.query.Mmr;
 import io.vecraft.proto.query.NearestSource;
 import io.vecraft.proto.query.QueryNode;
 import io.vecraft.proto.query.QueryTree;
+import io.vecraft.proto.query.Recommend;
 import io.vecraft.proto.query.Rescore;
 import io.vecraft.proto.storage.FilterNode;
+import io.vecraft.proto.storage.SortKey;
 import io.vecraft.storage.read.CollectionMetric;
 import io.vecraft.storage.read.VectorKind;
 import io.vecraft.storage.read.WireFilters;
@@ -33,6 +35,7 @@ final class NodeReader {
   private final TreeState tree;
   private final SourceNames names = new SourceNames();
   private final List<Source> sources = new ArrayList<>();
+  private final List<Node> leaves = new ArrayList<>();
   private int nodes;
 
   NodeReader(QueryTree request, CollectionState collection, TreeState tree) {
@@ -42,9 +45,14 @@ final class NodeReader {
     this.tree = tree;
   }
 
-  /** The leaves that have been read, in the order of the tree. */
+  /** The sources that have been read, in the order of the tree. */
   List<Source> sources() {
     return sources;
+  }
+
+  /** The sources, and the other nodes that find records. */
+  List<Node> leaves() {
+    return leaves;
   }
 
   /** Reads the filter of the tree or of the node at that place. */
@@ -71,7 +79,9 @@ final class NodeReader {
    */
   Node root(Place place, int candidates, Optional<Filter> filter) {
     checkShape(request.getQuery(), place, 1);
-    var above = new Node.Options("", candidates, false, Float.NEGATIVE_INFINITY, filter);
+    var above =
+        new Node.Options(
+            "", candidates, false, Float.NEGATIVE_INFINITY, Float.POSITIVE_INFINITY, filter);
     return read(request.getQuery(), place, above, true);
   }
 
@@ -90,27 +100,36 @@ final class NodeReader {
     if (node.hasMmr()) {
       checkShape(node.getMmr().getFrom(), place.at("mmr").at("from"), level + 1);
     }
+    if (node.getSorted().hasFrom()) {
+      checkShape(node.getSorted().getFrom(), place.at("sorted").at("from"), level + 1);
+    }
   }
 
   private Node read(QueryNode node, Place place, Node.Options above, boolean root) {
-    Node.Options options = options(node, place, above);
+    Node read = ofKind(node, place, options(node, place, above), root);
+    if (node.hasMaxDistance() && (node.hasMmr() || !read.hasDistances())) {
+      throw place
+          .at("max_distance")
+          .invalid("max_distance belongs to a source or a rescore with one dense vector");
+    }
+    return read;
+  }
+
+  private Node ofKind(QueryNode node, Place place, Node.Options options, boolean root) {
     return switch (node.getKindCase()) {
       case TEXT ->
           source(
               options.named(names.of(node, "text")),
               new TextSearch(node.getText(), definition, place, tree.rounds()));
       case NEAREST -> nearest(node, place.at("nearest"), options);
-      case RECOMMEND -> {
-        var vector = QueryVector.of(node.getRecommend(), definition, place.at("recommend"), tree);
-        yield source(
-            options.named(names.of(node, vector)), new VectorSearch(vector, 0, false, tree));
-      }
+      case RECOMMEND -> recommend(node, place.at("recommend"), options);
+      case SORTED -> sorted(node, place.at("sorted"), options);
       case FUSE -> fuse(node, place, options, root);
       case RESCORE -> rescore(node, place.at("rescore"), options);
       case MMR -> mmr(node, place.at("mmr"), options, root);
       case KIND_NOT_SET ->
           throw place.invalid(
-              "a node needs one of text, nearest, fuse, rescore, mmr and recommend");
+              "a node needs one of text, nearest, fuse, rescore, mmr, recommend and sorted");
     };
   }
 
@@ -119,7 +138,12 @@ final class NodeReader {
         place
             .at("candidates")
             .atMost(node.getCandidates(), QueryLimits.CANDIDATES_MAX, "candidates");
-    if (node.hasMinScore() && (node.hasFuse() || node.hasMmr())) {
+    Fuse.Method method = node.getFuse().getMethod();
+    boolean takesThreshold = method == Fuse.Method.RRF_SCALED || method == Fuse.Method.DBSF_SUM;
+    if (node.hasMinScore() && node.hasSorted()) {
+      throw place.at("min_score").invalid("all scores of a sorted node are 1; leave min_score out");
+    }
+    if (node.hasMinScore() && ((node.hasFuse() && !takesThreshold) || node.hasMmr())) {
       throw place
           .at("min_score")
           .invalid(
@@ -129,31 +153,65 @@ final class NodeReader {
     if (Float.isNaN(node.getMinScore())) {
       throw place.at("min_score").invalid("min_score is not a number");
     }
+    if (Float.isNaN(node.getMaxDistance())) {
+      throw place.at("max_distance").invalid("max_distance is not a number");
+    }
     return new Node.Options(
         node.getName(),
         candidates == 0 ? above.candidates() : candidates,
         candidates != 0 || above.bounded(),
         node.hasMinScore() ? node.getMinScore() : Float.NEGATIVE_INFINITY,
+        node.hasMaxDistance() ? node.getMaxDistance() : Float.POSITIVE_INFINITY,
         Source.both(above.filter(), filter(node.hasFilter(), node.getFilter(), place)));
   }
 
   private Source source(Node.Options options, Source.Search search) {
     sources.add(new Source(options, search, tree));
+    leaves.add(sources.getLast());
     return sources.getLast();
   }
 
   private Source nearest(QueryNode node, Place place, Node.Options options) {
     NearestSource nearest = node.getNearest();
     QueryVector vector = QueryVector.searched(nearest, definition, place, tree);
-    int ef = place.at("ef").atMost(nearest.getEf(), QueryLimits.EF_MAX, "ef");
+    return search(
+        node, place, options, new VectorSearch(vector, nearest.getEf(), nearest.getExact(), tree));
+  }
+
+  private Source recommend(QueryNode node, Place place, Node.Options options) {
+    Recommend recommend = node.getRecommend();
+    QueryVector vector = QueryVector.of(recommend, definition, place, tree);
+    vector.requireSearchable(recommend.getExact());
+    return search(
+        node,
+        place,
+        options,
+        new VectorSearch(vector, recommend.getEf(), recommend.getExact(), tree));
+  }
+
+  private Source search(QueryNode node, Place place, Node.Options options, VectorSearch search) {
+    QueryVector vector = search.vector();
+    int ef = place.at("ef").atMost(search.ef(), QueryLimits.EF_MAX, "ef");
     if (ef != 0 && vector.kind() == VectorKind.SPARSE) {
       throw place
           .at("ef")
           .invalid("a sparse vector has no graph and is searched exactly; leave ef out");
     }
-    return source(
-        options.named(names.of(node, vector)),
-        new VectorSearch(vector, ef, nearest.getExact(), tree));
+    if (ef != 0 && !vector.hasDistances()) {
+      throw place.at("ef").invalid("this search compares every record; leave ef out");
+    }
+    return source(options.named(names.of(node, vector)), search);
+  }
+
+  private Node sorted(QueryNode node, Place place, Node.Options options) {
+    List<SortKey> keys = node.getSorted().getOrderByList();
+    var order = new Order(keys, keys.isEmpty(), Optional.empty(), place.at("order_by"), tree);
+    if (!node.getSorted().hasFrom()) {
+      leaves.add(new SortedNode(options, Optional.empty(), order, tree));
+      return leaves.getLast();
+    }
+    Node from = read(node.getSorted().getFrom(), place.at("from"), options, false);
+    return new SortedNode(over(node, options, List.of(from)), Optional.of(from), order, tree);
   }
 
   private Node fuse(QueryNode node, Place place, Node.Options options, boolean root) {
@@ -185,12 +243,16 @@ final class NodeReader {
 
   private static Fusion fusion(Fuse fuse, Place place) {
     if (fuse.getMethod() == Fuse.Method.UNRECOGNIZED) {
-      throw place.at("method").invalid("the method is not one of score, rrf and dbsf");
+      throw place
+          .at("method")
+          .invalid("the method is not one of score, rrf, dbsf, rrf_scaled and dbsf_sum");
     }
-    if (fuse.hasRrfK() && fuse.getMethod() != Fuse.Method.RRF) {
+    if (fuse.hasRrfK()
+        && fuse.getMethod() != Fuse.Method.RRF
+        && fuse.getMethod() != Fuse.Method.RRF_SCALED) {
       throw place
           .at("rrf_k")
-          .invalid("rrf_k belongs to the method rrf; set method, or leave it out");
+          .invalid("rrf_k belongs to the method rrf or rrf_scaled; set method, or leave it out");
     }
     List<Float> weights =
         fuse.getWeightsCount() == 0
@@ -222,10 +284,13 @@ final class NodeReader {
   private Node rescore(QueryNode node, Place place, Node.Options options) {
     Rescore rescore = node.getRescore();
     Node from = read(rescore.getFrom(), place.at("from"), options, false);
-    Place nearest = place.at("nearest");
-    QueryVector by = QueryVector.of(rescore.getBy(), definition, nearest, tree);
-    if (rescore.getBy().getEf() != 0) {
-      throw nearest.at("ef").invalid("rescore compares every candidate exactly; leave ef out");
+    Place own = place.at(rescore.hasRecommend() ? "recommend" : "nearest");
+    QueryVector by =
+        rescore.hasRecommend()
+            ? QueryVector.of(rescore.getRecommend(), definition, own, tree)
+            : QueryVector.of(rescore.getBy(), definition, own, tree);
+    if (rescore.getBy().getEf() != 0 || rescore.getRecommend().getEf() != 0) {
+      throw own.at("ef").invalid("rescore compares every candidate exactly; leave ef out");
     }
     return new RescoreNode(over(node, options, List.of(from)).named(names.of(node, by)), from, by);
   }
@@ -246,6 +311,11 @@ final class NodeReader {
               "mmr needs a dense vector, and %s is %s"
                   .formatted(using, VectorKind.of(vector).text()));
     }
+    if (mmr.getRaw() && !from.scoresBy(using)) {
+      throw place
+          .at("raw")
+          .invalid("raw needs a node in from that ranks by the distance of the vector in using");
+    }
     Node.Options own = over(node, options, List.of(from));
     // The work grows with the square of the records, and a page shows only the first of them.
     boolean isPage = root && request.getOrderByCount() == 0 && !request.hasGroupBy();
@@ -253,7 +323,8 @@ final class NodeReader {
         new Diversity(
             weight,
             from.scoresBy(using) ? Optional.of(CollectionMetric.of(vector)) : Optional.empty(),
-            isPage ? request.getOffset() + request.getK() : own.candidates());
+            isPage ? request.getOffset() + request.getK() : own.candidates(),
+            mmr.getRaw());
     return new MmrNode(own, from, using, diversity, tree.rounds());
   }
 }

@@ -175,6 +175,9 @@ final class PageHits {
     if (row.group().getValueCase() != FilterValue.ValueCase.VALUE_NOT_SET) {
       hit.setGroup(row.group());
     }
+    if (row.hit().orderValue().hasNumber()) {
+      hit.setOrderValue(row.hit().orderValue());
+    }
     Optional.ofNullable(distances.get(id)).ifPresent(hit::setDistance);
     if (highlights.isPresent()) {
       rounds.deadline().check("highlighting the hits");

@@ -3,6 +3,7 @@ package io.vecraft.coordinator.query;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.FieldPath;
+import java.util.function.Function;
 
 /**
  * A place in the REST form of a request, and the errors about it.
@@ -45,11 +46,20 @@ record Place(String path) {
 
   /** The field of the metadata that a text at this place names. */
   FieldPath field(String text) {
+    return path(text, FieldPath::inFilter);
+  }
+
+  /** The same where the path may lead through arrays. */
+  FieldPath fieldWithSteps(String text) {
+    return path(text, FieldPath::withSteps);
+  }
+
+  private FieldPath path(String text, Function<String, FieldPath> parser) {
     if (text.isEmpty()) {
       throw invalid("the name of a field is empty");
     }
     try {
-      return FieldPath.inFilter(text);
+      return parser.apply(text);
     } catch (IllegalArgumentException e) {
       throw invalid(String.valueOf(e.getMessage()));
     }

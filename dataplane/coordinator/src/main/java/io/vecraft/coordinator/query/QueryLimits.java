@@ -9,7 +9,7 @@ public final class QueryLimits {
   public static final int QUERIES_MAX = 100;
 
   public static final int NODES_MAX = 16;
-  public static final int LEVELS_MAX = 4;
+  public static final int LEVELS_MAX = 8;
 
   /** UTF-16 units of the words of a text node. */
   public static final int WORDS_LENGTH_MAX = 65_536;
@@ -31,6 +31,9 @@ public final class QueryLimits {
 
   /** Positive and negative examples of a recommendation together. */
   public static final int EXAMPLES_MAX = 100;
+
+  /** Records of other collections whose vectors one call uses. */
+  public static final int LOOKUPS_MAX = 1_000;
 
   public static final int RRF_K_DEFAULT = 60;
   public static final float DIVERSITY_DEFAULT = 0.5f;

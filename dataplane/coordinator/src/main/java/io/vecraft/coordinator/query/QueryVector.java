@@ -9,6 +9,7 @@ import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.VectorDefinition;
 import io.vecraft.proto.query.NearestSource;
 import io.vecraft.proto.query.Recommend;
+import io.vecraft.proto.storage.Examples;
 import io.vecraft.proto.storage.FetchTask;
 import io.vecraft.proto.storage.ScoreTask;
 import io.vecraft.proto.storage.ShardTask;
@@ -41,6 +42,7 @@ final class QueryVector {
   private final TreeState tree;
   private final List<Example> positive = new ArrayList<>();
   private final List<Example> negative = new ArrayList<>();
+  private Recommend.Strategy strategy = Recommend.Strategy.AVERAGE;
   private Optional<VectorQuery> resolved = Optional.empty();
 
   private QueryVector(String name, CollectionDefinition collection, Place place, TreeState tree) {
@@ -61,7 +63,7 @@ final class QueryVector {
   static QueryVector searched(
       NearestSource nearest, CollectionDefinition collection, Place place, TreeState tree) {
     var vector = new QueryVector(nearest.getUsing(), collection, place, tree);
-    vector.requireSearchable();
+    vector.requireSearchable(nearest.getExact());
     return vector.near(nearest);
   }
 
@@ -79,11 +81,20 @@ final class QueryVector {
   static QueryVector of(
       Recommend recommend, CollectionDefinition collection, Place place, TreeState tree) {
     var vector = new QueryVector(recommend.getUsing(), collection, place, tree);
-    vector.requireSearchable();
-    if (recommend.getPositiveCount() == 0) {
-      throw place.at("positive").invalid("a recommendation needs at least one positive example");
+    vector.strategy = recommend.getStrategy();
+    if (vector.strategy == Recommend.Strategy.UNRECOGNIZED) {
+      throw place
+          .at("strategy")
+          .invalid("the strategy is not one of average, best_score and sum_scores");
     }
     int examples = recommend.getPositiveCount() + recommend.getNegativeCount();
+    if (examples == 0 || (vector.isOneVector() && recommend.getPositiveCount() == 0)) {
+      throw place
+          .at("positive")
+          .invalid(
+              "a recommendation needs at least one positive example; with best_score and"
+                  + " sum_scores a negative one is enough");
+    }
     place.atMost(examples, QueryLimits.EXAMPLES_MAX, "the number of examples");
     vector.positive.addAll(vector.examples(recommend.getPositiveList(), place.at("positive")));
     vector.negative.addAll(vector.examples(recommend.getNegativeList(), place.at("negative")));
@@ -122,28 +133,41 @@ final class QueryVector {
     return VectorKind.of(definition);
   }
 
-  /** Refuses a multivector, which has no index. */
-  private void requireSearchable() {
-    if (kind() == VectorKind.MULTI) {
+  /** Whether records are compared with one vector, and not with each example. */
+  boolean isOneVector() {
+    return strategy == Recommend.Strategy.AVERAGE;
+  }
+
+  boolean hasDistances() {
+    return isOneVector() && kind() == VectorKind.DENSE;
+  }
+
+  /** Whether the scores are those of the metric of the vector of that name. */
+  boolean scoresBy(String vector) {
+    return isOneVector() && name.equals(vector);
+  }
+
+  /** Refuses a multivector, which has no index, unless the request asks for a scan. */
+  void requireSearchable(boolean exact) {
+    if (kind() == VectorKind.MULTI && !exact && isOneVector()) {
       throw place
           .at("using")
           .invalid(
-              "%s is a multivector, which has no index; find candidates with another node, and rank them with rescore"
+              "%s is a multivector, which has no index; find candidates with another node, and rank them with rescore, or set exact to compare every record"
                   .formatted(name));
     }
   }
 
   /** Whether both are the same value of the request. */
   boolean isSameValue(QueryVector other) {
-    Optional<NamedVector> value = positive.getFirst().value();
-    return value.isPresent()
-        && isOneExample()
+    return isOneExample()
         && other.isOneExample()
-        && value.equals(other.positive.getFirst().value());
+        && positive.getFirst().value().isPresent()
+        && positive.getFirst().value().equals(other.positive.getFirst().value());
   }
 
   private boolean isOneExample() {
-    return positive.size() == 1 && negative.isEmpty();
+    return isOneVector() && positive.size() == 1 && negative.isEmpty();
   }
 
   /** The task that reads the vector of that name, and nothing else. */
@@ -172,7 +196,38 @@ final class QueryVector {
           resolved = Optional.of(query);
           then.accept(query);
         };
-    tree.rounds().fetch(ids(), fetching(name), records -> weigh(combined(records), remembered));
+    tree.rounds()
+        .fetch(
+            ids(),
+            fetching(name),
+            records -> {
+              if (isOneVector()) {
+                weigh(combined(records), remembered);
+              } else {
+                weighEach(records, remembered);
+              }
+            });
+  }
+
+  private void weighEach(Map<String, StoredRecord> records, Consumer<VectorQuery> then) {
+    var all = Examples.newBuilder().setSummed(strategy == Recommend.Strategy.SUM_SCORES);
+    var named = VectorQuery.newBuilder().setVector(NamedVector.newBuilder().setName(name));
+    // The answers come in the order in which they were asked for.
+    Consumer<VectorQuery> add =
+        query -> {
+          if (all.getPositiveCount() < positive.size()) {
+            all.addPositive(query);
+          } else {
+            all.addNegative(query);
+          }
+          if (all.getPositiveCount() + all.getNegativeCount()
+              == positive.size() + negative.size()) {
+            then.accept(named.setExamples(all).build());
+          }
+        };
+    for (Example example : Iterables.concat(positive, negative)) {
+      weigh(valueOf(example, records), add);
+    }
   }
 
   private Set<String> ids() {

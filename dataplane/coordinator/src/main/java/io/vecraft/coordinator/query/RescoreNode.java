@@ -23,7 +23,7 @@ record RescoreNode(Options options, Node from, QueryVector by) implements Node {
     Map<String, Candidate> before = list.byId();
     List<Candidate> hits =
         scored.stream()
-            .filter(hit -> hit.score() >= options.minScore())
+            .filter(options::admits)
             .map(hit ->
                 Objects.requireNonNull(before.get(hit.id()))
                     .and(hit.scores())
@@ -33,7 +33,12 @@ record RescoreNode(Options options, Node from, QueryVector by) implements Node {
   }
 
   @Override
+  public boolean hasDistances() {
+    return by.hasDistances();
+  }
+
+  @Override
   public boolean scoresBy(String vector) {
-    return by.name().equals(vector);
+    return by.scoresBy(vector);
   }
 }

@@ -2,9 +2,6 @@ package io.vecraft.coordinator.query;
 
 import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.storage.Matches;
-import io.vecraft.proto.storage.OrderTask;
-import io.vecraft.proto.storage.ShardTask;
-import io.vecraft.proto.storage.SortKey;
 import io.vecraft.proto.storage.SortedIds;
 import io.vecraft.proto.storage.TextQuery;
 import io.vecraft.storage.read.WireFilters;
@@ -40,13 +37,14 @@ record SortedListing(Optional<Filter> filter, Optional<TextQuery> text, Order or
   @Override
   public void read(int depth, Optional<Filter> only, Consumer<Ranking> then) {
     rounds.askAll(
-        task(matches(Source.both(filter, only), text), order.keys(), depth),
+        order.task(matches(Source.both(filter, only), text), depth),
         results -> {
           List<SortedIds.Entry> entries = order.merged(results);
           if (only.isEmpty()) {
             order.warnOfMissing(entries, entries.size() < depth);
           }
-          List<Candidate> hits = entries.stream().map(e -> Candidate.unscored(e.getId())).toList();
+          List<Candidate> hits =
+              entries.stream().map(e -> order.placed(Candidate.unscored(e.getId()), e)).toList();
           then.accept(new Ranking(hits, hits.size() >= depth).first(depth));
         });
   }
@@ -56,18 +54,15 @@ record SortedListing(Optional<Filter> filter, Optional<TextQuery> text, Order or
     Map<String, Candidate> byId = list.byId();
     rounds.askOwners(
         list.ids(),
-        ids -> task(matches(ids), order.keys(), ids.size()),
+        ids -> order.task(matches(ids), order.repeats() ? QueryLimits.CANDIDATES_MAX : ids.size()),
         results -> {
           List<SortedIds.Entry> entries = order.merged(results);
           order.warnOfMissing(entries, true);
           List<Candidate> hits =
-              entries.stream().map(e -> Objects.requireNonNull(byId.get(e.getId()))).toList();
-          then.accept(new Ranking(hits, list.cut()));
+              entries.stream()
+                  .map(e -> order.placed(Objects.requireNonNull(byId.get(e.getId())), e))
+                  .toList();
+          then.accept(new Ranking(hits, list.cut()).first(QueryLimits.CANDIDATES_MAX));
         });
-  }
-
-  private static ShardTask.Builder task(Matches matches, List<SortKey> keys, int limit) {
-    return ShardTask.newBuilder()
-        .setOrder(OrderTask.newBuilder().setMatches(matches).addAllKeys(keys).setLimit(limit));
   }
 }

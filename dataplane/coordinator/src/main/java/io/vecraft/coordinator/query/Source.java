@@ -56,7 +56,7 @@ final class Source implements Node, Listing {
         both(options.filter(), only).map(WireFilters::toWire),
         results -> {
           List<Candidate> hits = Candidate.merged(results, options.name());
-          hits.removeIf(hit -> hit.score() < options.minScore());
+          hits.removeIf(hit -> !options.admits(hit));
           boolean cut = hits.size() >= limit;
           hits.removeIf(hit -> tree.examples().contains(hit.id()));
           then.accept(new Ranking(hits, cut).first(depth));
@@ -69,7 +69,12 @@ final class Source implements Node, Listing {
   }
 
   @Override
+  public boolean hasDistances() {
+    return search instanceof VectorSearch nearest && nearest.vector().hasDistances();
+  }
+
+  @Override
   public boolean scoresBy(String vector) {
-    return search instanceof VectorSearch nearest && nearest.vector().name().equals(vector);
+    return search instanceof VectorSearch nearest && nearest.vector().scoresBy(vector);
   }
 }

@@ -23,7 +23,9 @@ final class TreeRun {
   private final Optional<Groups> groups;
   private final Optional<Node> root;
   private final List<Source> sources;
+  private final List<Node> leaves;
   private final PageHits hits;
+  private Optional<String> nextId = Optional.empty();
 
   /** Checks the tree at that place; no shard is asked. */
   TreeRun(QueryTree request, CollectionState collection, Place place, Rounds rounds) {
@@ -31,7 +33,7 @@ final class TreeRun {
     this.place = place;
     this.tree = new TreeState(rounds);
     this.end = checkedEnd(request, place);
-    this.order = new Order(request.getOrderByList(), place.at("order_by"), tree);
+    this.order = order(request, place, tree);
     this.facets = new FacetCounter(request.getFacetsList(), place.at("facets"), rounds);
     this.groups =
         request.hasGroupBy()
@@ -44,7 +46,27 @@ final class TreeRun {
             ? Optional.of(nodes.root(place.at("query"), defaultCandidates(), filter))
             : Optional.empty();
     this.sources = nodes.sources();
+    this.leaves = nodes.leaves();
     this.hits = new PageHits(request, sources, collection.getDefinition(), place, tree);
+  }
+
+  private static Order order(QueryTree request, Place place, TreeState tree) {
+    if (!isById(request) && (request.getNumericIds() || request.hasFromId())) {
+      String option = request.hasFromId() ? "from_id" : "numeric_ids";
+      throw place
+          .at(option)
+          .invalid(option + " belongs to records by id; leave out query and order_by");
+    }
+    return new Order(
+        request.getOrderByList(),
+        request.getNumericIds(),
+        request.hasFromId() ? Optional.of(request.getFromId()) : Optional.empty(),
+        place.at("order_by"),
+        tree);
+  }
+
+  private static boolean isById(QueryTree request) {
+    return !request.hasQuery() && request.getOrderByCount() == 0;
   }
 
   private static int checkedEnd(QueryTree request, Place place) {
@@ -82,10 +104,10 @@ final class TreeRun {
 
   /** About how many records the tree asks its sources for. */
   int candidates() {
-    if (sources.isEmpty() || allMatches().isPresent()) {
+    if (leaves.isEmpty() || allMatches().isPresent()) {
       return end;
     }
-    return Math.max(end, sources.stream().mapToInt(s -> s.options().candidates()).sum());
+    return Math.max(end, leaves.stream().mapToInt(s -> s.options().candidates()).sum());
   }
 
   /** The records of the query, if a shard can tell for each one alone whether it is among them. */
@@ -108,7 +130,8 @@ final class TreeRun {
   void start() {
     facets.countFilter(filter);
     Optional<SortedListing> matches = allMatches();
-    int depth = groups.map(Groups::firstDepth).orElse(end);
+    // One more record names the next page.
+    int depth = groups.map(Groups::firstDepth).orElse(isById(request) ? end + 1 : end);
     if (matches.isPresent()) {
       facets.countMatches(matches.get().filter(), matches.get().text());
       Listing listing = root.isEmpty() || isSorted() ? matches.get() : sources.getFirst();
@@ -157,7 +180,7 @@ final class TreeRun {
 
   private void arrange(Ranking candidates) {
     countCandidates(candidates);
-    int depth = sources.stream().mapToInt(s -> s.options().candidates()).max().orElseThrow();
+    int depth = leaves.stream().mapToInt(s -> s.options().candidates()).max().orElseThrow();
     if (groups.isEmpty()) {
       warnOfEnd(candidates, depth);
     }
@@ -196,6 +219,9 @@ final class TreeRun {
       return;
     }
     if (groups.isEmpty()) {
+      if (isById(request) && list.hits().size() > end) {
+        nextId = Optional.of(list.hits().get(end).id());
+      }
       List<Candidate> first = list.first(end).hits();
       int from = Math.min(request.getOffset(), first.size());
       hits.read(Map.of(Groups.NO_VALUE, first.subList(from, first.size())));
@@ -210,7 +236,8 @@ final class TreeRun {
             tree.warn(
                 Warning.FIELD_MISSING,
                 place.at("group_by"),
-                "none of the best records has a value in the field of group_by, so they form one group");
+                "none of the best records has a value in the field of group_by, so they "
+                    + (request.getGroupBy().getDiscrete() ? "are left out" : "form one group"));
           }
           hits.read(page.groups());
         };
@@ -243,6 +270,7 @@ final class TreeRun {
     QueryPage.Builder builder = tree.newPage();
     hits.addTo(builder, bytesBefore);
     facets.addTo(builder);
+    nextId.ifPresent(builder::setNextId);
     return builder.build();
   }
 }

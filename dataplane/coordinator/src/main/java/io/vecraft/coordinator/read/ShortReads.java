@@ -83,7 +83,7 @@ final class ShortReads {
         }
         yield true;
       }
-      case RESCORE, MMR, RECOMMEND, KIND_NOT_SET -> false;
+      case RESCORE, MMR, RECOMMEND, SORTED, KIND_NOT_SET -> false;
     };
   }
 

@@ -93,9 +93,9 @@ class QueryChecksTest {
         arguments(tree(QueryNode.newBuilder()), "query", "needs one of text"),
         arguments(tree(fuse(seventeen)), "query.fuse[15]", "is 17, the limit is 16"),
         arguments(
-            tree(fuse(fuse(fuse(mmr(text("a"), 0))))),
-            "query.fuse[0].fuse[0].fuse[0].mmr.from",
-            "limit is 4"),
+            tree(fuse(fuse(fuse(fuse(fuse(fuse(fuse(mmr(text("a"), 0))))))))),
+            "query" + ".fuse[0]".repeat(7) + ".mmr.from",
+            "limit is 8"),
         arguments(tree(text("shoe ".repeat(1_025))), "query.text", "is 1025, the limit is 1024"),
         arguments(tree(text(" ".repeat(655_360))), "query.text", "limit is 65536"),
         arguments(tree(text("a").setCandidates(-1)), "query.candidates", "is 4294967295"),

@@ -5,17 +5,15 @@ import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The elements of one field of a record as they are written, for the conditions that need more than
- * its plain values. A value that is no array is one element; null and a missing field have none.
+ * its plain values. A value that is no array is one element; null and a missing field have none. A
+ * path through arrays has the elements of all its values.
  *
  * @param hasNull whether the field or one of its elements is null
  */
 record Elements(List<Element> list, boolean hasNull) {
-  private static final Elements MISSING = new Elements(List.of(), false);
-
   /** The bytes of an element in the metadata. */
   record Element(int from, int to, boolean isObject) {}
 
@@ -25,42 +23,27 @@ record Elements(List<Element> list, boolean hasNull) {
    * @throws IllegalArgumentException when the metadata is not JSON
    */
   static Elements of(byte[] metadataJson, FieldPath field) {
-    try (JsonParser parser = FieldWalker.JSON.createParser(metadataJson)) {
-      JsonToken token = parser.nextToken();
-      for (String key : field.keys()) {
-        token = token == JsonToken.START_OBJECT ? enter(parser, key) : null;
-      }
-      return switch (token) {
-        case null -> MISSING;
-        case VALUE_NULL -> new Elements(List.of(), true);
-        case START_ARRAY -> array(parser);
-        default -> new Elements(List.of(element(parser)), false);
-      };
-    } catch (IOException e) {
-      throw new IllegalArgumentException("metadata is not JSON", e);
-    }
-  }
-
-  /** Moves to the value of a key; null if the object has none. */
-  private static @Nullable JsonToken enter(JsonParser parser, String wanted) throws IOException {
-    for (String key = parser.nextFieldName(); key != null; key = parser.nextFieldName()) {
-      JsonToken token = parser.nextToken();
-      if (key.equals(wanted)) {
-        return token;
-      }
-      parser.skipChildren();
-    }
-    return null;
-  }
-
-  private static Elements array(JsonParser parser) throws IOException {
     List<Element> list = new ArrayList<>();
+    boolean[] hasNull = {false};
+    new PathWalk(field, parser -> hasNull[0] |= add(parser, list)).walk(metadataJson);
+    return new Elements(list, hasNull[0]);
+  }
+
+  /** Adds the elements of one value, and returns whether it is or has a null. */
+  private static boolean add(JsonParser parser, List<Element> list) throws IOException {
+    if (parser.hasToken(JsonToken.VALUE_NULL)) {
+      return true;
+    }
+    if (!parser.hasToken(JsonToken.START_ARRAY)) {
+      list.add(element(parser));
+      return false;
+    }
     boolean hasNull = false;
     while (parser.nextToken() != JsonToken.END_ARRAY) {
       hasNull |= parser.hasToken(JsonToken.VALUE_NULL);
       list.add(element(parser));
     }
-    return new Elements(list, hasNull);
+    return hasNull;
   }
 
   private static Element element(JsonParser parser) throws IOException {

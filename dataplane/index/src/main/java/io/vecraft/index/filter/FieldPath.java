@@ -2,7 +2,9 @@ package io.vecraft.index.filter;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Keys from the outside in; {@code a.b} walks objects. In text a dot separates keys, {@code \.} is
@@ -10,17 +12,74 @@ import java.util.stream.Collectors;
  * #inFilter}.
  *
  * @param keys 1 to {@value #KEYS_MAX} keys
+ * @param steps into arrays, in their order. Only conditions, facets, order and groups take them; no
+ *     declared field has any
  */
-public record FieldPath(List<String> keys) {
+public record FieldPath(List<String> keys, List<Step> steps) {
   /** The longest path; metadata nests no deeper. */
   public static final int KEYS_MAX = 32;
 
+  private static final Pattern STEP = Pattern.compile("\\[([0-9]{0,9})]");
+
+  /**
+   * A step into an array; any other value ends the path.
+   *
+   * @param after so many keys precede it
+   * @param index of the element, or {@link #EACH}
+   */
+  public record Step(int after, int index) {
+    public static final int EACH = -1;
+
+    /** Reads {@code []} or {@code [0]}. */
+    static Step parse(int after, String text) {
+      Matcher step = STEP.matcher(text);
+      if (!step.matches()) {
+        throw new IllegalArgumentException(
+            "a step into an array has nothing or up to 9 digits between its brackets");
+      }
+      return new Step(after, step.group(1).isEmpty() ? EACH : Integer.parseInt(step.group(1)));
+    }
+  }
+
+  /** A path through objects only. */
+  public FieldPath(List<String> keys) {
+    this(keys, List.of());
+  }
+
   public FieldPath {
     keys = List.copyOf(keys);
+    steps = List.copyOf(steps);
     if (keys.isEmpty() || keys.size() > KEYS_MAX) {
       throw new IllegalArgumentException(
           "a field path has 1 to " + KEYS_MAX + " keys, not " + keys.size());
     }
+    if (steps.size() > KEYS_MAX) {
+      throw new IllegalArgumentException(
+          "a field path has at most " + KEYS_MAX + " steps into arrays, not " + steps.size());
+    }
+    int after = 1;
+    for (Step step : steps) {
+      if (step.after < after || step.after > keys.size() || step.index < Step.EACH) {
+        throw new IllegalArgumentException("a step into an array does not fit its path");
+      }
+      after = step.after;
+    }
+  }
+
+  /** This path, continued by a key. */
+  public FieldPath key(String key) {
+    return new FieldPath(Stream.concat(keys.stream(), Stream.of(key)).toList(), steps);
+  }
+
+  /** This path, continued to each element of an array. */
+  public FieldPath each() {
+    return element(Step.EACH);
+  }
+
+  /** This path, continued to one element of an array. */
+  public FieldPath element(int index) {
+    var step = new Step(keys.size(), index);
+    return new FieldPath(keys, Stream.concat(steps.stream(), Stream.of(step)).toList());
   }
 
   /**
@@ -44,8 +103,19 @@ public record FieldPath(List<String> keys) {
     return text.isEmpty() ? new FieldPath(List.of("")) : parse(text, "$e");
   }
 
+  /**
+   * As {@link #inFilter}, with steps into arrays after a key: {@code \[]} for each element, and
+   * {@code \[0]} for the first. Brackets without the backslash are part of a key.
+   *
+   * @throws IllegalArgumentException as {@link #parse}
+   */
+  public static FieldPath withSteps(String text) {
+    return text.isEmpty() ? inFilter(text) : parse(text, "$e[");
+  }
+
   private static FieldPath parse(String text, String escapes) {
     List<String> keys = new ArrayList<>();
+    List<Step> steps = new ArrayList<>();
     StringBuilder key = new StringBuilder();
     boolean empty = false;
     for (int i = 0; i < text.length(); i++) {
@@ -59,6 +129,13 @@ public record FieldPath(List<String> keys) {
         }
         if (escaped == 'e') {
           empty = true;
+        } else if (escaped == '[') {
+          int end = Math.max(i, text.indexOf(']', i)) + 1;
+          steps.add(Step.parse(keys.size() + 1, text.substring(i, end)));
+          if (end < text.length() && text.charAt(end) != '.' && !text.startsWith("\\[", end)) {
+            throw new IllegalArgumentException("a key after a step into an array needs a dot");
+          }
+          i = end - 1;
         } else {
           key.append(escaped);
         }
@@ -71,7 +148,7 @@ public record FieldPath(List<String> keys) {
       }
     }
     keys.add(key(key, empty));
-    return new FieldPath(keys);
+    return new FieldPath(keys, steps);
   }
 
   private static String key(StringBuilder key, boolean empty) {
@@ -85,8 +162,17 @@ public record FieldPath(List<String> keys) {
   /** The text form, with dots and backslashes in keys escaped; different paths differ in it. */
   @Override
   public String toString() {
-    return keys.stream()
-        .map(key -> key.isEmpty() ? "\\e" : key.replace("\\", "\\\\").replace(".", "\\."))
-        .collect(Collectors.joining("."));
+    var text = new StringBuilder();
+    for (int i = 0; i < keys.size(); i++) {
+      String key = keys.get(i);
+      text.append(i == 0 ? "" : ".");
+      text.append(key.isEmpty() ? "\\e" : key.replace("\\", "\\\\").replace(".", "\\."));
+      for (Step step : steps) {
+        if (step.after == i + 1) {
+          text.append(step.index == Step.EACH ? "\\[]" : "\\[" + step.index + "]");
+        }
+      }
+    }
+    return text.toString();
   }
 }

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Reads chosen fields of metadata in one pass over its bytes, without building a tree. What lies
  * elsewhere is skipped, and reading ends when every field has been seen.
  *
- * <p>A path walks objects only: {@code a.b} does not look into an array at {@code a}. Immutable and
- * safe for many threads.
+ * <p>{@code a.b} does not look into an array at {@code a}. A path with steps into arrays does, in a
+ * separate pass. Immutable and safe for many threads.
  */
 public final class FieldWalker {
   /** Reads stored metadata, whose sizes were checked when it was written. */
@@ -34,21 +34,32 @@ public final class FieldWalker {
           .build();
 
   private final Node root = new Node();
+  private final Map<FieldPath, Node> withSteps = new HashMap<>();
+
+  /** How many fields lie below the root. */
   private final int slots;
 
   /** A walker over fields; a field's slot is its place in the list. Fields are distinct. */
   public FieldWalker(List<FieldPath> fields) {
-    slots = fields.size();
-    for (int slot = 0; slot < slots; slot++) {
-      Node node = root;
-      for (String key : fields.get(slot).keys()) {
-        node = node.children.computeIfAbsent(key, k -> new Node());
-      }
+    for (int slot = 0; slot < fields.size(); slot++) {
+      Node node = node(fields.get(slot));
       if (node.slot >= 0) {
         throw new IllegalArgumentException("field " + fields.get(slot) + " appears more than once");
       }
       node.slot = slot;
     }
+    slots = fields.size() - withSteps.size();
+  }
+
+  private Node node(FieldPath field) {
+    if (!field.steps().isEmpty()) {
+      return withSteps.computeIfAbsent(field, _ -> new Node());
+    }
+    Node node = root;
+    for (String key : field.keys()) {
+      node = node.children.computeIfAbsent(key, _ -> new Node());
+    }
+    return node;
   }
 
   /**
@@ -58,6 +69,11 @@ public final class FieldWalker {
    * @throws IllegalArgumentException when it is not JSON
    */
   public void walk(byte[] metadataJson, Sink sink) {
+    if (!withSteps.isEmpty()) {
+      withSteps.forEach((field, node) ->
+          new PathWalk(field, parser -> value(parser, parser.currentToken(), node, sink, 1))
+              .walk(metadataJson));
+    }
     if (metadataJson.length == 0 || slots == 0) {
       return;
     }

@@ -83,6 +83,13 @@ public sealed interface Filter {
     }
   }
 
+  /**
+   * The texts of the field have words, as a tokenizer of the condition finds them. No index knows
+   * these.
+   */
+  record Tokens(FieldPath field, Words.Match match, String words, Tokenizer tokenizer)
+      implements Filter {}
+
   /** The field is present and null, or an array that has a null. */
   record Null(FieldPath field) implements Filter {}
 

@@ -76,6 +76,20 @@ final class FilterBudget {
     return new Filter.Words(field, match, text(words, position).text());
   }
 
+  Filter tokens(Filter.Tokens tokens, String position) {
+    words(tokens.field(), tokens.match(), tokens.words(), position);
+    values(tokens.tokenizer().stopWords().size(), position);
+    tokens.tokenizer().stopWords().forEach(word -> text(word, position));
+    int terms = new TokenMatcher(tokens).size();
+    if (terms > FilterLimits.TERMS_MAX) {
+      throw new FilterException(
+          "the words have %d terms, at most %d are allowed"
+              .formatted(terms, FilterLimits.TERMS_MAX),
+          position);
+    }
+    return tokens;
+  }
+
   Filter like(FieldPath field, String pattern, int escape, String position) {
     try {
       return new Filter.Like(field, LikePattern.canonical(text(pattern, position).text(), escape));
@@ -85,11 +99,11 @@ final class FilterBudget {
   }
 
   Filter prefix(FieldPath field, String text, String position) {
-    return like(field, LikePattern.literal(text) + "%", '\\', position);
+    return like(field, LikePattern.quote(text) + "%", '\\', position);
   }
 
   Filter contains(FieldPath field, String text, String position) {
-    return like(field, "%" + LikePattern.literal(text) + "%", '\\', position);
+    return like(field, "%" + LikePattern.quote(text) + "%", '\\', position);
   }
 
   /** An id is a text, or a whole number that stands for its digits. */
@@ -143,7 +157,7 @@ final class FilterBudget {
 
   static FieldPath field(String name, String position) {
     try {
-      return FieldPath.inFilter(name);
+      return FieldPath.withSteps(name);
     } catch (IllegalArgumentException e) {
       throw new FilterException(e.getMessage() + ": " + shortened(name), position);
     }

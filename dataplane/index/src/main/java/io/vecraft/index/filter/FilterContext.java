@@ -29,4 +29,7 @@ public interface FilterContext {
 
   /** The test of the texts that a record has in the condition's field. */
   Predicate<List<String>> byTexts(Filter.Words condition);
+
+  /** Is called during long work on one record, and throws to end it. */
+  default void checkTime() {}
 }

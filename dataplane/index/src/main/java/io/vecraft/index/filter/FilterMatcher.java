@@ -47,7 +47,10 @@ public final class FilterMatcher {
 
   /** Compiles a filter that may have conditions on ids, vectors and words. */
   public static FilterMatcher of(Filter filter, MetadataSchema schema, FilterContext context) {
-    var compiler = new MatcherCompiler(schema, context);
+    return of(filter, new MatcherCompiler(schema, context, false));
+  }
+
+  static FilterMatcher of(Filter filter, MatcherCompiler compiler) {
     Node root = compiler.node(filter);
     return new FilterMatcher(
         new FieldWalker(List.copyOf(compiler.fields().keySet())),

@@ -169,9 +169,9 @@ final class JsonFilterReader {
       case "$empty" -> ifTrue(new Filter.Size(field, Operator.EQ, 0), json, at);
       case "$null" -> ifTrue(new Filter.Null(field), json, at);
       case "$size" -> size(field, json, at);
-      case "$text" -> budget.words(field, Match.ALL, text(json, at), at);
-      case "$text_any" -> budget.words(field, Match.ANY, text(json, at), at);
-      case "$phrase" -> budget.words(field, Match.PHRASE, text(json, at), at);
+      case "$text" -> words(field, Match.ALL, json, at);
+      case "$text_any" -> words(field, Match.ANY, json, at);
+      case "$phrase" -> words(field, Match.PHRASE, json, at);
       case "$prefix" -> budget.prefix(field, text(json, at), at);
       case "$contains" -> budget.contains(field, text(json, at), at);
       case "$like" -> budget.like(field, text(json, at), '\\', at);
@@ -185,6 +185,15 @@ final class JsonFilterReader {
         throw new FilterException("a field inside an object is named with a dot, as in a.b", at);
       }
     };
+  }
+
+  private Filter words(FieldPath field, Match match, JsonNode json, String at) {
+    if (!json.isObject()) {
+      return budget.words(field, match, text(json, at), at);
+    }
+    Tokenizer tokenizer = new TokenizerReader(json, at).read();
+    String words = text(json.path("words"), at + ".words");
+    return budget.tokens(new Filter.Tokens(field, match, words, tokenizer), at);
   }
 
   private static Filter ifTrue(Filter condition, JsonNode json, String at) {

@@ -43,7 +43,7 @@ public final class LikePattern {
   }
 
   /** The pattern that matches this text only. */
-  static String literal(String text) {
+  public static String quote(String text) {
     return text.replace("\\", "\\\\").replace("%", "\\%").replace("_", "\\_");
   }
 

@@ -84,10 +84,18 @@ final class MatcherCompiler {
 
   private final MetadataSchema schema;
   private final FilterContext context;
+  private final boolean ofElement;
   private final Map<FieldPath, List<Leaf>> fields = new LinkedHashMap<>();
   private int leaves;
 
-  MatcherCompiler(MetadataSchema schema, FilterContext context) {
+  /**
+   * A compiler for records, or for one element of a field.
+   *
+   * @param ofElement whether the record is made by {@link ElementTests#asValue}, and so has the
+   *     element under the keys of the field, without any array
+   */
+  MatcherCompiler(MetadataSchema schema, FilterContext context, boolean ofElement) {
+    this.ofElement = ofElement;
     this.schema = schema;
     this.context = context;
   }
@@ -118,15 +126,21 @@ final class MatcherCompiler {
       case Filter.Like(FieldPath field, String pattern) ->
           leaf(field, new FieldPredicate.LikeTest(new LikePattern(pattern)));
       case Filter.Exists(FieldPath field) -> leaf(field, Optional.empty());
-      case Filter.Null(FieldPath field) -> new ReadingNode(run -> run.elements(field).hasNull());
+      case Filter.Null(FieldPath field) -> ofElements(field, Elements::hasNull);
       case Filter.Size(FieldPath field, Filter.Operator operator, int size) ->
-          new ReadingNode(
-              run -> operator.accepts(Integer.compare(run.elements(field).list().size(), size)));
+          ofElements(field, all -> operator.accepts(Integer.compare(all.list().size(), size)));
       case Filter.ElemMatch match -> anyElement(match.field(), elementTest(match));
       case Filter.Geo(FieldPath field, GeoArea area) ->
           anyElement(field, ElementTests.within(area));
       case Filter.Words words ->
-          context.byRow(words).<Node>map(RowNode::new).orElseGet(() -> texts(words));
+          context
+              .byRow(words)
+              .<Node>map(RowNode::new)
+              .orElseGet(() -> texts(words.field(), context.byTexts(words)));
+      case Filter.Tokens tokens -> {
+        var matcher = new TokenMatcher(tokens);
+        yield texts(tokens.field(), texts -> matcher.foundIn(texts, context::checkTime));
+      }
       case Filter.Ids ids -> byRow(ids);
       case Filter.HasVector vector -> byRow(vector);
     };
@@ -144,7 +158,7 @@ final class MatcherCompiler {
 
   private Node leaf(FieldPath field, Optional<FieldPredicate> test) {
     int index = leaves++;
-    fields.computeIfAbsent(field, f -> new ArrayList<>()).add(new Leaf(index, test));
+    fields.computeIfAbsent(place(field), f -> new ArrayList<>()).add(new Leaf(index, test));
     return new LeafNode(index);
   }
 
@@ -156,9 +170,17 @@ final class MatcherCompiler {
                 new IllegalArgumentException("a condition on ids or vectors needs a record")));
   }
 
-  private Node texts(Filter.Words words) {
-    Predicate<List<String>> test = context.byTexts(words);
-    var reader = new Values(List.of(words.field()), MetadataSchema.EMPTY);
+  private FieldPath place(FieldPath field) {
+    return ofElement ? new FieldPath(field.keys()) : field;
+  }
+
+  private Node ofElements(FieldPath field, Predicate<Elements> test) {
+    FieldPath place = place(field);
+    return new ReadingNode(run -> test.test(run.elements(place)));
+  }
+
+  private Node texts(FieldPath field, Predicate<List<String>> test) {
+    var reader = new Values(List.of(place(field)), MetadataSchema.EMPTY);
     return new ReadingNode(run -> {
       List<String> texts = new ArrayList<>();
       for (Value value : reader.read(run.metadata()).getFirst()) {
@@ -170,9 +192,10 @@ final class MatcherCompiler {
     });
   }
 
-  private static Node anyElement(FieldPath field, BiPredicate<byte[], Element> test) {
+  private Node anyElement(FieldPath field, BiPredicate<byte[], Element> test) {
+    FieldPath place = place(field);
     return new ReadingNode(run ->
-        run.elements(field).list().stream()
+        run.elements(place).list().stream()
             .anyMatch(element -> test.test(run.metadata(), element)));
   }
 
@@ -189,9 +212,16 @@ final class MatcherCompiler {
           public Predicate<List<String>> byTexts(Filter.Words condition) {
             return context.byTexts(condition);
           }
+
+          @Override
+          public void checkTime() {
+            context.checkTime();
+          }
         };
     return match.ofValues()
-        ? ElementTests.asValue(FilterMatcher.of(match.part(), schema, withoutRows), match.field())
+        ? ElementTests.asValue(
+            FilterMatcher.of(match.part(), new MatcherCompiler(schema, withoutRows, true)),
+            match.field())
         : ElementTests.asRecord(FilterMatcher.of(match.part(), MetadataSchema.EMPTY, withoutRows));
   }
 

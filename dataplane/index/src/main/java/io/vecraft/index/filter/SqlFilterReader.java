@@ -21,6 +21,7 @@ import org.antlr.v4.runtime.CharStreams;
 import org.antlr.v4.runtime.CommonTokenStream;
 import org.antlr.v4.runtime.ParserRuleContext;
 import org.antlr.v4.runtime.Token;
+import org.antlr.v4.runtime.tree.ParseTree;
 
 /** Reads one filter from SQL-like text. */
 final class SqlFilterReader extends FilterGrammarBaseVisitor<Filter> {
@@ -258,20 +259,30 @@ final class SqlFilterReader extends FilterGrammarBaseVisitor<Filter> {
 
   private static FieldPath field(FilterGrammarParser.FieldContext context) {
     List<String> keys = new ArrayList<>();
-    for (FilterGrammarParser.KeyContext key : context.key()) {
-      String text = key.getText();
-      if (key.QUOTED() != null) {
-        keys.add(text.substring(1, text.length() - 1).replace("\"\"", "\""));
-      } else {
-        keys.addAll(FilterBudget.field(text, position(key.getStart())).keys());
+    List<FieldPath.Step> steps = new ArrayList<>();
+    String at = position(context.getStart());
+    try {
+      for (ParseTree part : context.children) {
+        if (part instanceof FilterGrammarParser.KeyContext key) {
+          keys.addAll(keys(key));
+        } else if (part.getText().startsWith("[")) {
+          steps.add(FieldPath.Step.parse(keys.size(), part.getText()));
+        }
       }
+      if (keys.size() > FieldPath.KEYS_MAX) {
+        throw new FilterException("a field path has more than " + FieldPath.KEYS_MAX + " keys", at);
+      }
+      return new FieldPath(keys, steps);
+    } catch (IllegalArgumentException e) {
+      throw new FilterException(String.valueOf(e.getMessage()), at);
     }
-    if (keys.size() > FieldPath.KEYS_MAX) {
-      throw new FilterException(
-          "a field path has more than " + FieldPath.KEYS_MAX + " keys",
-          position(context.getStart()));
-    }
-    return new FieldPath(keys);
+  }
+
+  private static List<String> keys(FilterGrammarParser.KeyContext key) {
+    String text = key.getText();
+    return key.QUOTED() != null
+        ? List.of(text.substring(1, text.length() - 1).replace("\"\"", "\""))
+        : FilterBudget.field(text, position(key.getStart())).keys();
   }
 
   private Value value(FilterGrammarParser.LiteralContext literal) {

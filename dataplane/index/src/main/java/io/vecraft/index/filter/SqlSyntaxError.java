@@ -106,6 +106,7 @@ final class SqlSyntaxError extends BaseErrorListener {
           FilterGrammarLexer.GE,
           FilterGrammarLexer.COMMA ->
           Expected.OPERAND;
+      case FilterGrammarLexer.STEP -> Expected.OPERATOR;
       case FilterGrammarLexer.IN -> Expected.LIST;
       case FilterGrammarLexer.IS -> Expected.NULL;
       default ->
@@ -133,7 +134,10 @@ final class SqlSyntaxError extends BaseErrorListener {
       before--;
     }
     int type = before < 0 ? Token.EOF : tokens.get(before).getType();
-    return isName(type) || type == FilterGrammarLexer.IS || type == FilterGrammarLexer.TEXT;
+    return isName(type)
+        || type == FilterGrammarLexer.STEP
+        || type == FilterGrammarLexer.IS
+        || type == FilterGrammarLexer.TEXT;
   }
 
   /** The type of the token before the innermost open parenthesis; EOF if there is none. */

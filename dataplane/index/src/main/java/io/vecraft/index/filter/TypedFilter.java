@@ -80,6 +80,10 @@ public record TypedFilter(Filter filter, List<String> remarks) {
           expectTexts(words.field(), "words");
           yield declarations.analysed(words, ofRecord);
         }
+        case Filter.Tokens tokens -> {
+          expectTexts(tokens.field(), "words");
+          yield tokens;
+        }
         case Filter.Geo geo -> {
           type(geo.field()).ifPresent(type -> remark(geo.field(), type, "an area"));
           yield geo;

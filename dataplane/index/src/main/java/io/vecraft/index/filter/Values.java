@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The values of fields as facets, sort keys and groups see them: booleans, numbers and texts, each
@@ -59,6 +60,26 @@ public final class Values {
             && text.codePointCount(0, text.length()) > SORTED_CHARS_MAX
         ? new Value.Text(text.substring(0, text.offsetByCodePoints(0, SORTED_CHARS_MAX)))
         : key;
+  }
+
+  /** Whether a value is a number that is not whole. */
+  public static boolean isFraction(Value value) {
+    return value instanceof Value.Num(BigDecimal number) && number.scale() > 0;
+  }
+
+  /** A number, or a time as its whole microseconds since 1970; empty for other values. */
+  public static Optional<BigDecimal> asNumber(Value value) {
+    return switch (value) {
+      case Value.Num(BigDecimal number) -> Optional.of(number);
+      case Value.Moment _, Value.Time _ -> Optional.of(micros(instant(value)));
+      case Value.Text(String text) -> StoredTime.parse(text).map(Values::micros);
+      case Value.Bool _ -> Optional.empty();
+    };
+  }
+
+  private static BigDecimal micros(Instant time) {
+    return BigDecimal.valueOf(time.getEpochSecond(), -6)
+        .add(BigDecimal.valueOf(time.getNano() / 1_000));
   }
 
   private static int compare(Value a, Value b) {

@@ -36,9 +36,10 @@ record FilterPlanner(MetadataSchema schema, Function<Filter, Optional<RoaringBit
       case Filter.Except except -> declared(except.field(), type -> except(except, type));
       case Filter.Like like -> declared(like.field(), type -> like(like, type));
       case Filter.Size size -> declared(size.field(), type -> size(size, type));
-      case Filter.ElemMatch match -> amongPresent(match.field());
+      case Filter.ElemMatch match -> elemMatch(match);
       case Filter.Geo geo -> amongPresent(geo.field());
       case Filter.Words words -> rows(words).orElseGet(() -> amongPresent(words.field()));
+      case Filter.Tokens tokens -> amongPresent(tokens.field());
       case Filter.Ids ids -> rows(ids).orElse(UNKNOWN);
       case Filter.HasVector vector -> UNKNOWN;
       case Filter.Null isNull -> UNKNOWN;
@@ -59,6 +60,19 @@ record FilterPlanner(MetadataSchema schema, Function<Filter, Optional<RoaringBit
 
   private FilterPlan amongPresent(FieldPath field) {
     return declared(field, type -> and(exists(field, type), UNKNOWN));
+  }
+
+  /** If one element meets some comparisons, then the record meets each of them. */
+  private FilterPlan elemMatch(Filter.ElemMatch match) {
+    List<Filter> parts =
+        match.part() instanceof Filter.And and ? and.parts() : List.of(match.part());
+    FilterPlan plan = amongPresent(match.field());
+    for (Filter part : match.ofValues() ? parts : List.<Filter>of()) {
+      if (part instanceof Filter.Compare || part instanceof Filter.In) {
+        plan = and(plan, plan(part));
+      }
+    }
+    return plan;
   }
 
   private static FilterPlan except(Filter.Except except, FieldType type) {

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** The counts of a facet: their order, and their sum over shards. */
 public final class Facets {
@@ -23,12 +24,18 @@ public final class Facets {
 
   /** The {@code limit} most frequent values of all shards; exact if each shard's counts are. */
   public static FacetCounts merge(List<FacetCounts> shards, int limit) {
+    return merge(shards, limit, _ -> true);
+  }
+
+  /** The same among the wanted values. */
+  public static FacetCounts merge(List<FacetCounts> shards, int limit, Predicate<Value> wanted) {
     Map<Value, Long> sums = new HashMap<>();
     for (FacetCounts shard : shards) {
       for (int i = 0; i < shard.getValuesCount(); i++) {
         sums.merge(WireFilters.fromWire(shard.getValues(i)), shard.getCounts(i), Long::sum);
       }
     }
+    sums.keySet().removeIf(wanted.negate());
     return of(
         sums.entrySet().stream().sorted(ORDER).limit(limit).toList(),
         shards.stream().allMatch(FacetCounts::getExact));

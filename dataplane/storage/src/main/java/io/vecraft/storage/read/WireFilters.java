@@ -9,14 +9,17 @@ import io.vecraft.index.filter.Filter.Words.Match;
 import io.vecraft.index.filter.GeoArea;
 import io.vecraft.index.filter.JsonNumbers;
 import io.vecraft.index.filter.LikePattern;
+import io.vecraft.proto.storage.ArrayStep;
 import io.vecraft.proto.storage.Decimal;
 import io.vecraft.proto.storage.FilterNode;
 import io.vecraft.proto.storage.FilterValue;
 import io.vecraft.proto.storage.Moment;
+import io.vecraft.proto.storage.SortKey;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Filters as messages: a tree comes back equal to the one that was sent. */
@@ -42,51 +45,71 @@ public final class WireFilters {
       }
       case Filter.Not(Filter part) -> node.setKind(FilterNode.Kind.NOT).addParts(toWire(part));
       case Filter.Compare(FieldPath field, Filter.Operator operator, Filter.Value value) ->
-          node.setKind(FilterNode.Kind.COMPARE)
-              .addAllField(field.keys())
+          on(field, node)
+              .setKind(FilterNode.Kind.COMPARE)
               .setOperator(operator(operator))
               .addValues(toWire(value));
       case Filter.In(FieldPath field, List<Filter.Value> values) -> {
-        node.setKind(FilterNode.Kind.IN).addAllField(field.keys());
+        on(field, node).setKind(FilterNode.Kind.IN);
         values.forEach(value -> node.addValues(toWire(value)));
       }
-      case Filter.Exists(FieldPath field) ->
-          node.setKind(FilterNode.Kind.EXISTS).addAllField(field.keys());
+      case Filter.Exists(FieldPath field) -> on(field, node).setKind(FilterNode.Kind.EXISTS);
       case Filter.AtLeast(int count, List<Filter> parts) -> {
         node.setKind(FilterNode.Kind.AT_LEAST).setCount(count);
         parts.forEach(part -> node.addParts(toWire(part)));
       }
       case Filter.Except(FieldPath field, List<Filter.Value> values) -> {
-        node.setKind(FilterNode.Kind.EXCEPT).addAllField(field.keys());
+        on(field, node).setKind(FilterNode.Kind.EXCEPT);
         values.forEach(value -> node.addValues(toWire(value)));
       }
       case Filter.Like(FieldPath field, String pattern) ->
-          node.setKind(FilterNode.Kind.LIKE).addAllField(field.keys()).setText(pattern);
+          on(field, node).setKind(FilterNode.Kind.LIKE).setText(pattern);
       case Filter.Words words ->
-          node.setKind(kind(words.match()))
-              .addAllField(words.field().keys())
+          on(words.field(), node)
+              .setKind(kind(words.match()))
               .setText(words.words())
               .setLanguage(words.language())
               .setRevision(words.revision());
-      case Filter.Null(FieldPath field) ->
-          node.setKind(FilterNode.Kind.IS_NULL).addAllField(field.keys());
+      case Filter.Tokens tokens ->
+          on(tokens.field(), node)
+              .setKind(FilterNode.Kind.TOKENS)
+              .setText(tokens.words())
+              .setTokenizer(WireTokens.toWire(tokens));
+      case Filter.Null(FieldPath field) -> on(field, node).setKind(FilterNode.Kind.IS_NULL);
       case Filter.Size(FieldPath field, Filter.Operator operator, int size) ->
-          node.setKind(FilterNode.Kind.SIZE)
-              .addAllField(field.keys())
+          on(field, node)
+              .setKind(FilterNode.Kind.SIZE)
               .setOperator(operator(operator))
               .setCount(size);
       case Filter.ElemMatch(FieldPath field, Filter part, boolean ofValues) ->
-          node.setKind(ofValues ? FilterNode.Kind.ELEMENT_VALUE : FilterNode.Kind.ELEMENT_OBJECT)
-              .addAllField(field.keys())
+          on(field, node)
+              .setKind(ofValues ? FilterNode.Kind.ELEMENT_VALUE : FilterNode.Kind.ELEMENT_OBJECT)
               .addParts(toWire(part));
       case Filter.Geo(FieldPath field, GeoArea area) ->
-          node.setKind(FilterNode.Kind.GEO)
-              .addAllField(field.keys())
-              .setArea(WireAreas.toWire(area));
+          on(field, node).setKind(FilterNode.Kind.GEO).setArea(WireAreas.toWire(area));
       case Filter.Ids(List<String> ids) -> node.setKind(FilterNode.Kind.IDS).addAllIds(ids);
       case Filter.HasVector(String name) -> node.setKind(FilterNode.Kind.HAS_VECTOR).setText(name);
     }
     return node.build();
+  }
+
+  private static FilterNode.Builder on(FieldPath field, FilterNode.Builder node) {
+    return node.addAllField(field.keys()).addAllSteps(steps(field));
+  }
+
+  /** The steps of a path into arrays, which accompany its keys in every message. */
+  public static List<ArrayStep> steps(FieldPath field) {
+    var steps = new ArrayList<ArrayStep>(field.steps().size());
+    for (FieldPath.Step step : field.steps()) {
+      var wire = ArrayStep.newBuilder().setAfter(step.after());
+      steps.add((step.index() == FieldPath.Step.EACH ? wire : wire.setIndex(step.index())).build());
+    }
+    return steps;
+  }
+
+  /** The ascending order by a field. */
+  public static SortKey.Builder sortKey(FieldPath field) {
+    return SortKey.newBuilder().addAllField(field.keys()).addAllSteps(steps(field));
   }
 
   private static FilterNode.Kind kind(Match match) {
@@ -166,6 +189,7 @@ public final class WireFilters {
       case ALL_WORDS -> words(node, Match.ALL);
       case ANY_WORD -> words(node, Match.ANY);
       case PHRASE -> words(node, Match.PHRASE);
+      case TOKENS -> tokens(node);
       case IS_NULL -> new Filter.Null(field(node));
       case SIZE -> new Filter.Size(field(node), operator(node), count(node));
       case ELEMENT_OBJECT, ELEMENT_VALUE -> {
@@ -202,6 +226,14 @@ public final class WireFilters {
         field(node), match, node.getText(), node.getLanguage(), node.getRevision());
   }
 
+  private static Filter tokens(FilterNode node) {
+    try {
+      return WireTokens.fromWire(field(node), node.getText(), node.getTokenizer());
+    } catch (IllegalArgumentException e) {
+      throw invalid("has a tokenizer that is none: " + e.getMessage());
+    }
+  }
+
   private static Filter like(FilterNode node) {
     try {
       var unused = new LikePattern(node.getText());
@@ -220,17 +252,24 @@ public final class WireFilters {
   }
 
   private static FieldPath field(FilterNode node) {
-    return field(node.getFieldList());
+    return field(node.getFieldList(), node.getStepsList());
   }
 
   /**
-   * The path of keys from the outside in.
+   * The path of keys from the outside in, with its steps into arrays.
    *
    * @throws VecraftException {@code invalid_argument} when there are none or too many
    */
-  public static FieldPath field(List<String> keys) {
+  public static FieldPath field(List<String> keys, List<ArrayStep> steps) {
+    var own = new ArrayList<FieldPath.Step>(steps.size());
+    for (ArrayStep step : steps) {
+      OlderProcess.refuseUnknownFields(OlderProcess.EITHER, step);
+      require(step.getIndex() >= 0, "has an index out of range");
+      int index = step.hasIndex() ? step.getIndex() : FieldPath.Step.EACH;
+      own.add(new FieldPath.Step(step.getAfter(), index));
+    }
     try {
-      return new FieldPath(keys);
+      return new FieldPath(keys, own);
     } catch (IllegalArgumentException e) {
       throw invalid("has a field that is none: " + e.getMessage());
     }

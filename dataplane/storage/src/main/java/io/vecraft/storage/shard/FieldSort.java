@@ -54,7 +54,9 @@ final class FieldSort {
     this.limit = limit;
     this.schema = state.schema();
     List<FieldPath> named =
-        keys.stream().map(key -> WireFilters.field(key.getFieldList())).toList();
+        keys.stream()
+            .map(key -> WireFilters.field(key.getFieldList(), key.getStepsList()))
+            .toList();
     this.fields = named.stream().distinct().toList();
     this.reader = new Values(fields, schema);
     this.slots = named.stream().mapToInt(fields::indexOf).toArray();

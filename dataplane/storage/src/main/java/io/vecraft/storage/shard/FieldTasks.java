@@ -49,7 +49,7 @@ final class FieldTasks {
   }
 
   FacetCounts facet(FacetTask task) {
-    FieldPath field = WireFilters.field(task.getFieldList());
+    FieldPath field = WireFilters.field(task.getFieldList(), task.getStepsList());
     MatchingRows matches = matches(task.getMatches());
     return FacetTable.count(counter -> report(field, matches, counter));
   }
@@ -75,11 +75,14 @@ final class FieldTasks {
 
   SortedIds order(OrderTask task) {
     MatchingRows matches = matches(task.getMatches());
+    if (task.getKeysCount() == 1 && task.getKeys(0).getEachValue()) {
+      return new ValueSort(state, matches, task.getKeys(0), task.getLimit()).run();
+    }
     if (task.getKeysCount() > 0) {
       return new FieldSort(state, matches, task.getKeysList(), task.getLimit()).run();
     }
     var sorted = SortedIds.newBuilder();
-    Iterator<Integer> rows = state.reads().byId(matches, Optional.empty(), task.getLimit(), asOf);
+    Iterator<Integer> rows = state.reads().byId(matches, task, asOf);
     while (rows.hasNext()) {
       byte[] id = state.payloads().id(state.rows().payload(rows.next()));
       sorted.addEntriesBuilder().setId(new String(id, StandardCharsets.UTF_8));
@@ -88,7 +91,7 @@ final class FieldTasks {
   }
 
   FieldValues values(ValuesTask task) {
-    FieldPath field = WireFilters.field(task.getFieldList());
+    FieldPath field = WireFilters.field(task.getFieldList(), task.getStepsList());
     var reader = new Values(List.of(field), state.schema());
     String work = "reading the values of field " + field;
     var values = FieldValues.newBuilder();

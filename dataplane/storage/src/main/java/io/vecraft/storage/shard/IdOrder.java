@@ -1,10 +1,11 @@
 package io.vecraft.storage.shard;
 
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.function.Predicate;
 
 /**
  * The ids of a shard in order, for scrolling: sorted runs of rows, each row being the first that
@@ -18,20 +19,35 @@ final class IdOrder {
 
   private final VersionTable rows;
   private final PayloadLog payloads;
+  private final Comparator<byte[]> order;
   private List<int[]> runs = List.of();
   private int covered;
 
-  IdOrder(VersionTable rows, PayloadLog payloads) {
+  IdOrder(VersionTable rows, PayloadLog payloads, Comparator<byte[]> order) {
     this.rows = rows;
     this.payloads = payloads;
+    this.order = order;
+  }
+
+  Comparator<byte[]> order() {
+    return order;
   }
 
   /** One id on its way out. */
   record Entry(byte[] id, int firstRow) {}
 
-  /** The ids above {@code after} in ascending order of their bytes, up to the row {@code end}. */
-  Cursor above(Optional<byte[]> after, int end) {
-    return new Cursor(upTo(end), after);
+  /** Holds for the ids that follow this one; for all without one. */
+  Predicate<byte[]> above(Optional<byte[]> after) {
+    return id -> after.isEmpty() || order.compare(id, after.get()) > 0;
+  }
+
+  /**
+   * The ids in ascending order, up to the row {@code end}.
+   *
+   * @param reached holds for the first id that is wanted, and for all that follow it
+   */
+  Cursor from(Predicate<byte[]> reached, int end) {
+    return new Cursor(upTo(end), reached);
   }
 
   private synchronized List<int[]> upTo(int end) {
@@ -65,7 +81,7 @@ final class IdOrder {
         entries.add(entry(row));
       }
     }
-    entries.sort((a, b) -> Arrays.compareUnsigned(a.id(), b.id()));
+    entries.sort((a, b) -> order.compare(a.id(), b.id()));
     return entries.stream().mapToInt(Entry::firstRow).toArray();
   }
 
@@ -76,8 +92,7 @@ final class IdOrder {
     byte[] leftId = payloads.id(rows.payload(left[0]));
     byte[] rightId = payloads.id(rows.payload(right[0]));
     for (int i = 0; i < merged.length; i++) {
-      boolean takeLeft =
-          r == right.length || l < left.length && Arrays.compareUnsigned(leftId, rightId) < 0;
+      boolean takeLeft = r == right.length || l < left.length && order.compare(leftId, rightId) < 0;
       if (takeLeft) {
         merged[i] = left[l++];
         leftId = l < left.length ? payloads.id(rows.payload(left[l])) : leftId;
@@ -96,23 +111,23 @@ final class IdOrder {
   /** Walks all runs at once. Not thread-safe. */
   final class Cursor {
     private final PriorityQueue<Head> heads =
-        new PriorityQueue<>((a, b) -> Arrays.compareUnsigned(a.entry.id(), b.entry.id()));
+        new PriorityQueue<>((a, b) -> order.compare(a.entry.id(), b.entry.id()));
 
-    private Cursor(List<int[]> over, Optional<byte[]> after) {
+    private Cursor(List<int[]> over, Predicate<byte[]> reached) {
       for (int[] run : over) {
-        int at = after.map(id -> firstAbove(run, id)).orElse(0);
+        int at = first(run, reached);
         if (at < run.length) {
           heads.add(new Head(run, at));
         }
       }
     }
 
-    private int firstAbove(int[] run, byte[] id) {
+    private int first(int[] run, Predicate<byte[]> reached) {
       int low = 0;
       int high = run.length;
       while (low < high) {
         int middle = (low + high) >>> 1;
-        if (Arrays.compareUnsigned(payloads.id(rows.payload(run[middle])), id) > 0) {
+        if (reached.test(payloads.id(rows.payload(run[middle])))) {
           high = middle;
         } else {
           low = middle + 1;

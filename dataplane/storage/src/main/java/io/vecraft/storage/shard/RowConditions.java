@@ -62,6 +62,11 @@ final class RowConditions implements FilterContext {
     };
   }
 
+  @Override
+  public void checkTime() {
+    deadline.check(work);
+  }
+
   /** The rows that {@link #byRow} has found for a condition. */
   Optional<RoaringBitmap> rows(Filter condition) {
     return Optional.ofNullable(lookedUp.get(condition));

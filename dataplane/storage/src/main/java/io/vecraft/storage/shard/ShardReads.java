@@ -8,10 +8,13 @@ import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.journal.api.Tenants;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.proto.storage.OrderTask;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.LargeRecords;
+import io.vecraft.storage.read.NumericIds;
 import io.vecraft.storage.read.OperationOutcome;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.VersionPage;
@@ -24,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,13 +50,17 @@ public final class ShardReads {
   private final PayloadLog payloads;
   private final ShardVectors vectors;
   private final IdOrder order;
+  private final IdOrder numeric;
+  private final IdOrder numericOfTenants;
 
   ShardReads(ShardState state) {
     this.state = state;
     this.rows = state.rows();
     this.payloads = state.payloads();
     this.vectors = state.vectors();
-    this.order = new IdOrder(rows, payloads);
+    this.order = new IdOrder(rows, payloads, Arrays::compareUnsigned);
+    this.numeric = new IdOrder(rows, payloads, NumericIds.BYTES);
+    this.numericOfTenants = new IdOrder(rows, payloads, NumericIds.OF_TENANTS);
   }
 
   /** The version of a record at {@code stamp}; empty when there is no record. */
@@ -98,8 +106,8 @@ public final class ShardReads {
 
   List<RecordView> scroll(
       MatchingRows matching, Optional<String> afterId, int limit, long stamp, Include include) {
-    Iterator<Integer> matches =
-        byId(matching, afterId.map(id -> id.getBytes(StandardCharsets.UTF_8)), limit, stamp);
+    Optional<byte[]> after = afterId.map(id -> id.getBytes(StandardCharsets.UTF_8));
+    Iterator<Integer> matches = byId(matching, order, order.above(after), limit, stamp);
     List<RecordView> found = new ArrayList<>();
     var large = new LargeRecords();
     while (!large.fillPage() && matches.hasNext()) {
@@ -109,17 +117,27 @@ public final class ShardReads {
     return found;
   }
 
-  /** The rows of the first {@code limit} matching records by id above {@code after}. */
-  Iterator<Integer> byId(MatchingRows matches, Optional<byte[]> after, int limit, long stamp) {
-    return matches.areFew(limit)
-        ? sorted(matches, after, limit, stamp)
-        : Iterators.limit(walk(matches, after, stamp), limit);
+  /** The rows of the first matching records of a task without sort keys. */
+  Iterator<Integer> byId(MatchingRows matches, OrderTask task, long stamp) {
+    Optional<String> tenant = matches.tenant().map(TenantRows::name);
+    IdOrder ids = !task.getNumericIds() ? order : tenant.isPresent() ? numericOfTenants : numeric;
+    // The empty id, of a task without one, precedes all others.
+    byte[] from = Tenants.storedId(tenant, task.getFromId()).getBytes(StandardCharsets.UTF_8);
+    return byId(matches, ids, id -> ids.order().compare(id, from) >= 0, task.getLimit(), stamp);
   }
 
-  private Iterator<Integer> walk(MatchingRows matches, Optional<byte[]> after, long stamp) {
+  private Iterator<Integer> byId(
+      MatchingRows matches, IdOrder ids, Predicate<byte[]> reached, int limit, long stamp) {
+    return matches.areFew(limit)
+        ? sorted(matches, ids, reached, limit, stamp)
+        : Iterators.limit(walk(matches, ids, reached, stamp), limit);
+  }
+
+  private Iterator<Integer> walk(
+      MatchingRows matches, IdOrder ids, Predicate<byte[]> reached, long stamp) {
     Optional<TenantRows> tenant = matches.tenant();
     IdOrder.Cursor cursor =
-        order.above(after.or(() -> tenant.map(TenantRows::prefix)), rows.firstAbove(stamp));
+        ids.from(reached.and(ids.above(tenant.map(TenantRows::prefix))), rows.firstAbove(stamp));
     return new AbstractIterator<>() {
       @Override
       protected @Nullable Integer computeNext() {
@@ -140,19 +158,17 @@ public final class ShardReads {
 
   /** The first id above {@code after} that a row has, at least among those below {@code end}. */
   Optional<byte[]> idAbove(Optional<byte[]> after, int end) {
-    return order.above(after, end).next().map(IdOrder.Entry::id);
+    return order.from(order.above(after), end).next().map(IdOrder.Entry::id);
   }
 
   private Iterator<Integer> sorted(
-      MatchingRows matches, Optional<byte[]> after, int limit, long stamp) {
+      MatchingRows matches, IdOrder ids, Predicate<byte[]> reached, int limit, long stamp) {
     var first =
-        new Smallest<Map.Entry<byte[], Integer>>(
-            limit, Map.Entry.comparingByKey(Arrays::compareUnsigned));
+        new Smallest<Map.Entry<byte[], Integer>>(limit, Map.Entry.comparingByKey(ids.order()));
     for (int row : matches.possible()) {
       if (rows.visible(row, stamp)) {
         byte[] id = payloads.id(rows.payload(row));
-        if ((after.isEmpty() || Arrays.compareUnsigned(id, after.get()) > 0)
-            && matches.accepts(row)) {
+        if (reached.test(id) && matches.accepts(row)) {
           first.offer(Map.entry(id, row));
         }
       }

@@ -13,6 +13,7 @@ import io.vecraft.index.vector.OrdinalFilter;
 import io.vecraft.index.vector.SearchResult;
 import io.vecraft.index.vector.VectorIndex;
 import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.proto.storage.Examples;
 import io.vecraft.proto.storage.NearestTask;
 import io.vecraft.proto.storage.RankedIds;
 import io.vecraft.proto.storage.ScoreTask;
@@ -22,6 +23,7 @@ import io.vecraft.proto.storage.VectorQuery;
 import io.vecraft.storage.read.CollectionMetric;
 import io.vecraft.storage.read.NamedVectors;
 import io.vecraft.storage.read.SearchSpec;
+import io.vecraft.storage.read.Similarity;
 import io.vecraft.storage.read.WireFilters;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -29,6 +31,8 @@ import java.util.Collections;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.function.IntToDoubleFunction;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleBiFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -100,6 +104,9 @@ final class VectorTasks {
     String name = task.getQuery().getVector().getName();
     Optional<Filter> filter =
         task.hasFilter() ? Optional.of(WireFilters.fromWire(task.getFilter())) : Optional.empty();
+    if (task.getQuery().hasExamples()) {
+      return scan(task, filter, () -> examples(task.getQuery()));
+    }
     if (name.equals(NamedVectors.DEFAULT)) {
       return nearestDense(state.vectors(), task, filter);
     }
@@ -112,6 +119,11 @@ final class VectorTasks {
       case SparseValues sparse ->
           nearestSparse(
               column.get(), sparse, query(column.get(), task.getQuery()), task.getLimit(), filter);
+      case MultiValues multi when task.getExact() ->
+          scan(
+              task,
+              filter,
+              () -> each(maxSim(column.get(), multi, task.getQuery(), VectorTasks::score)));
       case MultiValues _ ->
           throw new VecraftException(
               ErrorCode.INVALID_ARGUMENT,
@@ -138,6 +150,9 @@ final class VectorTasks {
     if (rows.length == 0) {
       return NOTHING;
     }
+    if (query.hasExamples()) {
+      return scored(rows, examples(query), rows.length);
+    }
     if (name.equals(NamedVectors.DEFAULT)) {
       return compareAll(state.vectors(), query, Arrays.stream(rows), rows.length);
     }
@@ -145,17 +160,69 @@ final class VectorTasks {
     return switch (column.values()) {
       case DenseValues dense ->
           compareAll(dense.vectors(), query, Arrays.stream(rows), rows.length);
-      case SparseValues sparse -> {
-        SparseQuery weighted = query(column, query);
-        yield scored(
-            rows,
-            row ->
-                sparse
-                    .entries(column.slots().slot(row))
-                    .dot(weighted.indices(), weighted.weights()));
-      }
-      case MultiValues multi -> scored(rows, maxSim(column, multi, query));
+      case SparseValues sparse -> scored(rows, each(dot(column, sparse, query)), rows.length);
+      case MultiValues multi ->
+          scored(rows, each(maxSim(column, multi, query, VectorTasks::score)), rows.length);
     };
+  }
+
+  /** Compares every record that passes the filter and has the vector. */
+  private RankedIds scan(NearestTask task, Optional<Filter> filter, Supplier<RowScores> scores) {
+    work.requireNone();
+    int[] rows =
+        new MatchingRows(state, tenant, filter, asOf, deadline)
+            .all().stream()
+                .filter(state.hasVector(task.getQuery().getVector().getName()))
+                .toArray();
+    return rows.length == 0 ? NOTHING : scored(rows, scores.get(), task.getLimit());
+  }
+
+  /** Some record has the vector. */
+  private RowScores examples(VectorQuery query) {
+    Examples examples = query.getExamples();
+    return new ExampleScores(
+        examples.getPositiveList().stream().map(this::similarities).toList(),
+        examples.getNegativeList().stream().map(this::similarities).toList(),
+        examples.getSummed());
+  }
+
+  private RowScores similarities(VectorQuery query) {
+    String name = query.getVector().getName();
+    if (name.equals(NamedVectors.DEFAULT)) {
+      return similarities(state.vectors(), query);
+    }
+    VectorColumn column = state.named().find(name).orElseThrow(() -> unfit(query));
+    return switch (column.values()) {
+      case DenseValues dense -> similarities(dense.vectors(), query);
+      case SparseValues sparse -> each(dot(column, sparse, query));
+      case MultiValues multi -> each(maxSim(column, multi, query, Similarity::of));
+    };
+  }
+
+  private RowScores similarities(ShardVectors vectors, VectorQuery task) {
+    float[] query = dense(vectors, task);
+    Metric metric = vectors.config().metric();
+    VectorIndex index = vectors.index().orElseThrow();
+    return rows -> {
+      checkTime();
+      int[] ordinals = Arrays.stream(rows).map(vectors::ordinal).sorted().toArray();
+      SearchResult hits =
+          index.scan(query, rows.length, IntIterator.of(ordinals), OrdinalFilter.ALL);
+      float[] distances = new float[rows.length];
+      for (int i = 0; i < hits.size(); i++) {
+        distances[Arrays.binarySearch(ordinals, hits.ordinals()[i])] = hits.distances()[i];
+      }
+      return Arrays.stream(rows)
+          .mapToDouble(row -> distances[Arrays.binarySearch(ordinals, vectors.ordinal(row))])
+          .map(distance -> Similarity.of(metric, distance))
+          .toArray();
+    };
+  }
+
+  private IntToDoubleFunction dot(VectorColumn column, SparseValues values, VectorQuery task) {
+    SparseQuery weighted = query(column, task);
+    return row ->
+        values.entries(column.slots().slot(row)).dot(weighted.indices(), weighted.weights());
   }
 
   /**
@@ -257,7 +324,11 @@ final class VectorTasks {
   }
 
   /** The sum, over the rows of the query, of the score of the nearest row of a record. */
-  private IntToDoubleFunction maxSim(VectorColumn column, MultiValues values, VectorQuery task) {
+  private IntToDoubleFunction maxSim(
+      VectorColumn column,
+      MultiValues values,
+      VectorQuery task,
+      ToDoubleBiFunction<Metric, Float> score) {
     if (!values.fits(task.getVector())) {
       throw unfit(task);
     }
@@ -267,7 +338,7 @@ final class VectorTasks {
       double sum = 0;
       float[][] stored = floats(column.read(row).orElseThrow());
       for (float distance : query.distances(stored, this::checkTime)) {
-        sum += score(metric, distance);
+        sum += score.applyAsDouble(metric, distance);
       }
       return sum;
     };
@@ -277,11 +348,25 @@ final class VectorTasks {
     return multi.getMultiList().stream().map(Floats::of).toArray(float[][]::new);
   }
 
-  private RankedIds scored(int[] rows, IntToDoubleFunction score) {
-    var best = new BestRows(state, rows.length);
-    for (int row : rows) {
-      checkTime();
-      best.add(row, finite(score.applyAsDouble(row)), Float.NaN);
+  private RowScores each(IntToDoubleFunction score) {
+    return rows -> {
+      double[] scores = new double[rows.length];
+      for (int i = 0; i < rows.length; i++) {
+        checkTime();
+        scores[i] = score.applyAsDouble(rows[i]);
+      }
+      return scores;
+    };
+  }
+
+  private RankedIds scored(int[] rows, RowScores score, int limit) {
+    var best = new BestRows(state, limit);
+    for (int from = 0; from < rows.length; from += BATCH) {
+      int[] batch = Arrays.copyOfRange(rows, from, Math.min(rows.length, from + BATCH));
+      double[] scores = score.of(batch);
+      for (int i = 0; i < batch.length; i++) {
+        best.add(batch[i], finite(scores[i]), Float.NaN);
+      }
     }
     return best.ranked(true, rows.length);
   }

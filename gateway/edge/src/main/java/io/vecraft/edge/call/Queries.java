@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
 public final class Queries {
   private static final String STRATEGY = "query";
   private static final Pattern OF_A_TREE =
-      Pattern.compile("(query|filters|k|offset|fields|facets|order_by|group_by|highlight)\\b.*");
+      Pattern.compile(
+          "(query|filters|k|offset|fields|facets|order_by|group_by|highlight|from_id|numeric_ids)\\b.*");
 
   private final ReadPath reads;
   private final TextEmbedder texts;
@@ -31,6 +32,7 @@ public final class Queries {
   public Pages run(Call call, String collection, QueryParams params, ReadParams read) {
     admit(call, collection, params);
     embed(call, collection, params.unembedded);
+    Lookups.resolve(new Reads(reads), call, params.lookups, read);
     QuerySpec spec = spec(call, collection, params, read);
     return TreeRuns.run(reads.of(call), spec, STRATEGY, place -> field(place, params));
   }
@@ -40,7 +42,7 @@ public final class Queries {
    * also after an error, and then has counted nothing.
    */
   public Optional<Pages> atOnce(Call call, String collection, QueryParams params, ReadParams read) {
-    if (params.trees.size() > 1 || !params.unembedded.isEmpty()) {
+    if (params.trees.size() > 1 || !params.unembedded.isEmpty() || !params.lookups.isEmpty()) {
       return Optional.empty();
     }
     try {
@@ -95,6 +97,7 @@ public final class Queries {
         return text.path() + ".text";
       }
     }
-    return field;
+    String asId = field.replaceFirst("\\.vector$", ".id");
+    return params.lookups.stream().anyMatch(lookup -> lookup.path().equals(asId)) ? asId : field;
   }
 }

@@ -69,7 +69,7 @@ class TreeBodyTest {
     assertThat(error("{'query': {'fuse': [" + "{'text': 'a'},".repeat(160)))
         .isEqualTo("limit_exceeded query.fuse[15]: there are more than 16 nodes in the query");
     assertThat(error("{'query': " + "{'mmr': {'from': ".repeat(40)))
-        .startsWith("limit_exceeded query" + ".mmr.from".repeat(4) + ": there are more than 4");
+        .startsWith("limit_exceeded query" + ".mmr.from".repeat(8) + ": there are more than 8");
     assertThat(error("{'queries': [" + "{},".repeat(1_000)))
         .isEqualTo("limit_exceeded queries: there are more than 100 queries");
     String facets =

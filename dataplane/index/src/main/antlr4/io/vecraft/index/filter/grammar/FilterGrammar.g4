@@ -38,7 +38,7 @@ literal
     | NULL            # nullLiteral
     ;
 
-field : key ( DOT key )* ;
+field : key STEP* ( DOT key STEP* )* ;
 
 // These keywords have their meaning only where no field can stand, so they may name one.
 key : NAME | QUOTED | DATETIME | LIKE | ESCAPE | EMPTY ;
@@ -66,6 +66,7 @@ LEFT : '(' ;
 RIGHT : ')' ;
 COMMA : ',' ;
 DOT : '.' ;
+STEP : '[' [0-9]* ']' ;
 
 NUMBER : [+-]? ( [0-9]+ ( '.' [0-9]* )? | '.' [0-9]+ ) ( 'E' [+-]? [0-9]+ )? ;
 TEXT : '\'' ( ~'\'' | '\'\'' )* '\'' ;
