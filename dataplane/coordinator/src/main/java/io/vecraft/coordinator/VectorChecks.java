@@ -37,7 +37,8 @@ public final class VectorChecks {
 
   /**
    * Checks a vector against the default vector of a collection: dimension, finite numbers, a norm
-   * that does not overflow, and with cosine one that is not zero.
+   * that does not overflow, and with cosine one that is not zero, unless the collection allows
+   * that.
    *
    * @param field path of the vector in the request
    */
@@ -52,7 +53,7 @@ public final class VectorChecks {
               .formatted(vector.length, collection.getName(), collection.getDimension()),
           field);
     }
-    checkNorm(vector, CollectionMetric.of(collection), field);
+    checkNorm(vector, CollectionMetric.of(collection), collection.getAllowZeroVectors(), field);
   }
 
   /**
@@ -107,9 +108,10 @@ public final class VectorChecks {
           "%s is %s: its value must be %s".formatted(subject(vector), kind.text(), form(kind)),
           field);
     }
+    boolean allowZero = collection.getAllowZeroVectors();
     switch (kind) {
-      case DENSE -> checkRow(vector.getDense(), vector, definition, field);
-      case MULTI -> checkRows(vector, definition, field);
+      case DENSE -> checkRow(vector.getDense(), vector, definition, allowZero, field);
+      case MULTI -> checkRows(vector, definition, allowZero, field);
       case SPARSE -> {
         return vector.toBuilder().setSparse(sorted(vector.getSparse(), field)).build();
       }
@@ -130,7 +132,11 @@ public final class VectorChecks {
   }
 
   private static void checkRow(
-      ByteString row, NamedVector vector, VectorDefinition definition, String field) {
+      ByteString row,
+      NamedVector vector,
+      VectorDefinition definition,
+      boolean allowZero,
+      String field) {
     if (row.size() % Float.BYTES != 0) {
       throw new VecraftException(
           ErrorCode.INVALID_VECTOR,
@@ -144,10 +150,11 @@ public final class VectorChecks {
               .formatted(row.size() / Float.BYTES, subject(vector), definition.getDimension()),
           field);
     }
-    checkNorm(WireBytes.floats(row), CollectionMetric.of(definition), field);
+    checkNorm(WireBytes.floats(row), CollectionMetric.of(definition), allowZero, field);
   }
 
-  private static void checkRows(NamedVector vector, VectorDefinition definition, String field) {
+  private static void checkRows(
+      NamedVector vector, VectorDefinition definition, boolean allowZero, String field) {
     List<ByteString> rows = vector.getMultiList();
     int rowsMax = Math.min(MULTI_ROWS_MAX, MULTI_NUMBERS_MAX / definition.getDimension());
     if (rows.size() > rowsMax) {
@@ -158,7 +165,7 @@ public final class VectorChecks {
           field);
     }
     for (int i = 0; i < rows.size(); i++) {
-      checkRow(rows.get(i), vector, definition, field + "[" + i + "]");
+      checkRow(rows.get(i), vector, definition, allowZero, field + "[" + i + "]");
     }
   }
 
@@ -184,7 +191,7 @@ public final class VectorChecks {
       values[i] = sparse.getValues(i);
       order[i] = Integer.toUnsignedLong(sparse.getIndices(i)) * SPARSE_ENTRIES_MAX + i;
     }
-    checkNorm(values, Metric.DOT, field + ".values");
+    checkNorm(values, Metric.DOT, true, field + ".values");
     Arrays.sort(order);
     var sorted = SparseVector.newBuilder();
     for (int i = 0; i < size; i++) {
@@ -201,7 +208,7 @@ public final class VectorChecks {
     return sorted.build();
   }
 
-  private static void checkNorm(float[] vector, Metric metric, String field) {
+  private static void checkNorm(float[] vector, Metric metric, boolean allowZero, String field) {
     double squared = 0;
     for (float x : vector) {
       squared += (double) x * x;
@@ -214,11 +221,13 @@ public final class VectorChecks {
               : "the vector holds a number that is not finite",
           field);
     }
-    if (metric == Metric.COSINE && squared < COSINE_SQUARED_NORM_MIN) {
+    if (metric == Metric.COSINE
+        && squared < COSINE_SQUARED_NORM_MIN
+        && !(allowZero && squared == 0)) {
       throw new VecraftException(
           ErrorCode.INVALID_VECTOR,
           squared == 0
-              ? "a zero vector has no direction: cosine is not defined"
+              ? "a zero vector has no direction: cosine is not defined; a collection with allow_zero_vectors takes it"
               : "the norm of the vector is too small for cosine",
           field);
     }

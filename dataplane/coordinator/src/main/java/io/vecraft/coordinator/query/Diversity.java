@@ -88,6 +88,7 @@ record Diversity(float weight, Optional<Metric> metric, int needed, boolean raw)
       case COSINE -> norms == 0 ? 0 : dot(a, b) / norms;
       case DOT -> dot(a, b);
       case L2 -> ofDistance(Math.sqrt(squaredDistance(a, b)));
+      case L1 -> ofDistance(absoluteDistance(a, b));
     };
   }
 
@@ -104,6 +105,14 @@ record Diversity(float weight, Optional<Metric> metric, int needed, boolean raw)
     for (int i = 0; i < a.length; i++) {
       double difference = (double) a[i] - b[i];
       sum += difference * difference;
+    }
+    return sum;
+  }
+
+  private static double absoluteDistance(float[] a, float[] b) {
+    double sum = 0;
+    for (int i = 0; i < a.length; i++) {
+      sum += Math.abs((double) a[i] - b[i]);
     }
     return sum;
   }

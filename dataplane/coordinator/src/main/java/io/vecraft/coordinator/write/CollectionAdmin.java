@@ -6,6 +6,7 @@ import io.vecraft.proto.journal.AliasAction;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Operation;
+import io.vecraft.proto.journal.VectorDefinition;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -24,6 +25,15 @@ public interface CollectionAdmin {
 
   /** The named vectors of a collection. */
   int VECTORS_MAX = 32;
+
+  /** The annotations of a collection. */
+  int ANNOTATIONS_MAX = 1_000;
+
+  /** The keys and values of all annotations of a collection, in UTF-8. */
+  int ANNOTATION_BYTES_MAX = 256 << 10;
+
+  /** Among the vectors of an {@link Alteration}, this drops the one of its name. */
+  VectorDefinition DROPPED = VectorDefinition.newBuilder().setKind("dropped").build();
 
   /** The weight of a text field. */
   int WEIGHT_MAX = 1_000_000;
@@ -151,7 +161,8 @@ public interface CollectionAdmin {
   /**
    * A change of a collection.
    *
-   * @param values the new values; the schema, text fields and vectors hold additions
+   * @param values the new values; maps hold the entries that change, and an empty index or
+   *     annotation is removed
    * @param fields those that change; one that has no value goes back to its default
    */
   record Alteration(CollectionDefinition values, Set<FieldDescriptor> fields) {

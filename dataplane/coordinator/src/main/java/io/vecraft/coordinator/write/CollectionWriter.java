@@ -141,7 +141,11 @@ final class CollectionWriter {
     for (int attempt = 1; attempt <= ALTER_ATTEMPTS; attempt++) {
       CollectionState state = cluster.catalogs().refresh().requireCollection(name);
       requireOwner(state.getDefinition(), owner);
-      CollectionDefinition changed = DefinitionRules.altered(state.getDefinition(), alteration);
+      CollectionDefinition changed =
+          SearchRules.stamped(
+              state,
+              DefinitionRules.altered(state.getDefinition(), alteration),
+              () -> open(context, state));
       if (changed.equals(state.getDefinition())) {
         return opened(context, state, state.getSchemaStamp());
       }

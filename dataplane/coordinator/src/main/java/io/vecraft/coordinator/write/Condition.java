@@ -10,6 +10,9 @@ public sealed interface Condition {
   /** The record does not exist. */
   Condition IF_ABSENT = new IfAbsent();
 
+  /** The record exists. */
+  Condition IF_PRESENT = new IfPresent();
+
   /** The record's current version is exactly this. */
   static Condition ifVersion(long version) {
     return new IfVersion(version);
@@ -20,6 +23,9 @@ public sealed interface Condition {
 
   /** See {@link #IF_ABSENT}. */
   record IfAbsent() implements Condition {}
+
+  /** See {@link #IF_PRESENT}. */
+  record IfPresent() implements Condition {}
 
   /**
    * See {@link #ifVersion}.
@@ -43,6 +49,7 @@ public sealed interface Condition {
     return switch (this) {
       case None() -> Precondition.getDefaultInstance();
       case IfAbsent() -> Precondition.newBuilder().setIfAbsent(true).build();
+      case IfPresent() -> Precondition.newBuilder().setIfPresent(true).build();
       case IfVersion(long version) -> Precondition.newBuilder().setIfVersion(version).build();
     };
   }

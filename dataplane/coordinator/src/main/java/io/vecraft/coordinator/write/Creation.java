@@ -60,6 +60,10 @@ record Creation(
           present.getSchemaMap().entrySet().containsAll(given.getSchemaMap().entrySet());
       case TEXT_FIELDS_FIELD_NUMBER -> SearchRules.textFieldsMatch(given, present);
       case VECTORS_FIELD_NUMBER -> SearchRules.vectorsMatch(given, present);
+      case CollectionDefinition.INDEXES_FIELD_NUMBER ->
+          ClientRules.match(given.getIndexesMap(), present.getIndexesMap());
+      case CollectionDefinition.ANNOTATIONS_FIELD_NUMBER ->
+          ClientRules.match(given.getAnnotationsMap(), present.getAnnotationsMap());
       case TTL_FIELD_NUMBER -> SearchRules.ttlMatches(given, present);
       // To released programs compact, which is stored as no value, is the default written out.
       case LAYOUT_FIELD_NUMBER ->

@@ -6,6 +6,7 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.MetadataSchema;
 import io.vecraft.journal.api.AutoLayout;
 import io.vecraft.journal.api.CollectionNames;
+import io.vecraft.journal.api.Manhattan;
 import io.vecraft.journal.catalog.ReplicaMap;
 import io.vecraft.proto.journal.CollectionDefinition;
 import java.util.Map;
@@ -26,7 +27,7 @@ final class DefinitionRules {
   /** The layout that is stored as no value. */
   static final String COMPACT = "compact";
 
-  static final Set<String> METRICS = Set.of("cosine", "dot", "l2");
+  static final Set<String> METRICS = Set.of("cosine", "dot", "l2", Manhattan.NAME);
   private static final Set<String> QUANTIZATIONS = Set.of("none", "lvq8");
   private static final Set<String> LAYOUTS = Set.of("", COMPACT, "fast", AutoLayout.NAME);
 
@@ -67,8 +68,13 @@ final class DefinitionRules {
       // Definitions with and without it are the same.
       d.clearLayout();
     }
+    if (d.getMetric().equals(Manhattan.NAME)
+        && (!d.getQuantization().equals("none") || d.getLayout().equals("fast"))) {
+      throw invalid("index", "the metric l1 has neither a quantization nor the layout fast");
+    }
     SearchRules.complete(d);
     checkSchema(d.getSchemaMap());
+    ClientRules.complete(d);
     return d.build();
   }
 
@@ -94,6 +100,14 @@ final class DefinitionRules {
           }
         });
     d.mergeFrom(SearchRules.changes(old, alteration.values()));
+    alteration
+        .values()
+        .getVectorsMap()
+        .forEach((name, vector) -> {
+          if (vector.equals(CollectionAdmin.DROPPED)) {
+            d.removeVectors(name);
+          }
+        });
     return complete(d.build());
   }
 

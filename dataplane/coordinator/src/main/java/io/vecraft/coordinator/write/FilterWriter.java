@@ -8,35 +8,35 @@ import io.vecraft.coordinator.CheckedFilter;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.write.Appender.Outcome;
 import io.vecraft.index.filter.Filter;
-import io.vecraft.journal.api.RequestParts;
-import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.index.metadata.MetadataEdit;
 import io.vecraft.journal.catalog.ShardHash;
 import io.vecraft.proto.journal.Append;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.NamedVector;
-import io.vecraft.proto.journal.OpenShard;
 import io.vecraft.proto.journal.Operation;
+import io.vecraft.proto.journal.Patch;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.OperationOutcome.Kind;
 import io.vecraft.storage.read.RecordReader;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
+import io.vecraft.storage.read.VectorKind;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
  * Deletes and patches by filter.
  *
  * <ol>
- *   <li>A record without effect in TRANSACTION, under the request's id, takes the stamp S. A retry
- *       is answered with the first one: S is the same, so is what matches at it, and so are the
- *       chunks below. Everything acknowledged before the request began is below S.
+ *   <li>{@link Marks} takes the stamp S. For a retry S is the same, so is what matches at it, and
+ *       so are the chunks below.
  *   <li>What matches at S is read shard by shard, and journaled in chunks: each id with the version
  *       seen, so that a record that has changed since is skipped.
  *   <li>The replicas' outcomes are counted.
@@ -49,10 +49,10 @@ final class FilterWriter {
   static final int CHUNK = 5_000;
 
   /** Of the patches in one record; a local cluster takes records of 8 MiB. */
-  private static final int CHUNK_BYTES = 4 << 20;
+  static final int CHUNK_BYTES = 4 << 20;
 
   /** Patches of a text in one record: their records are read whole. */
-  private static final int TEXT_CHUNK = 50;
+  static final int TEXT_CHUNK = 50;
 
   private final ClusterAccess cluster;
   private final Appender appender;
@@ -87,23 +87,34 @@ final class FilterWriter {
     ByteString digest() {
       return context.digest(
           patch
-              .map(p -> new String(p.metadata(), StandardCharsets.UTF_8))
-              .map(json -> RequestDigest.ofTexts("patch_by_filter", name, filter.toString(), json))
+              .map(p -> digest(p.change()))
               .orElseGet(() -> RequestDigest.ofTexts("delete_by_filter", name, filter.toString())));
+    }
+
+    /** A plain merge keeps the digest that earlier releases have stored. */
+    private ByteString digest(WriteItem.Patch change) {
+      String json = new String(change.metadata(), StandardCharsets.UTF_8);
+      return change.edit().equals(MetadataEdit.MERGE) && change.vectors().isEmpty()
+          ? RequestDigest.ofTexts("patch_by_filter", name, filter.toString(), json)
+          : RequestDigest.ofItems("patch_by_filter " + filter, name, List.of(change));
     }
   }
 
   /** Operations of one shard that are in the log. */
   private record Written(ShardId shard, List<Operation> operations, long stamp) {}
 
-  FilterAnswer write(Request request) {
+  /** An answer, with the ids of the records that it counts as skipped. */
+  record Done(FilterAnswer answer, List<String> skipped) {}
+
+  /** Writes as the present step of {@code parts}. */
+  Done write(Request request, Parts parts) {
     boolean wrote = false;
     for (int attempt = 1; ; attempt++) {
       var written = new ArrayList<Written>();
       try {
         // Without a match no partition would notice that the name has moved.
         CollectionState collection = router.newest(request.context(), request.name());
-        Optional<FilterAnswer> answer = new Run(request, collection, written).run();
+        Optional<Done> answer = new Run(request, parts, collection, written).run();
         if (answer.isPresent()) {
           return answer.get();
         }
@@ -128,25 +139,24 @@ final class FilterWriter {
   private final class Run {
     private final Request request;
     private final WriteContext context;
-    private final ByteString digest;
+    private final Parts parts;
     private final List<Written> written;
     private CollectionState collection;
 
-    Run(Request request, CollectionState collection, List<Written> written) {
+    Run(Request request, Parts parts, CollectionState collection, List<Written> written) {
       this.request = request;
       this.context = request.context();
-      this.digest = request.digest();
+      this.parts = parts;
       this.collection = collection;
       this.written = written;
     }
 
     /** Empty if the name has moved to another collection. */
-    Optional<FilterAnswer> run() {
+    Optional<Done> run() {
       CheckedFilter checked = CheckedFilter.of(Optional.of(request.filter()), collection);
       int chunk = request.patch().map(this::checkedChunk).orElse(CHUNK);
-      long asOf = mark();
-      long barrier = cluster.barriers().sync(partitions(), context.deadline()).stamp();
-      cluster.replicas().awaitCatalog(barrier, context.deadline());
+      long asOf =
+          new Marks(cluster, appender).take(parts.get(0), collection, parts.digest(), partitions());
       // The first attempt of a retry may have been for an earlier collection of the name.
       for (int number : asOf < collection.getCreatedStamp() ? List.<Integer>of() : shards()) {
         var shard = new ShardId(collection.getId(), number);
@@ -166,9 +176,10 @@ final class FilterWriter {
 
     /** Refuses a bad patch also if nothing matches; returns how many go into one record. */
     private int checkedChunk(FilterPatch patch) {
-      var item = new WriteItem.Patch("any", patch.metadata(), Condition.NONE);
+      var item = patch.change().of("any", Condition.NONE);
       Operation sample = operations.of(context, collection).alone(item, "vectors[0]");
-      if (embeds(patch) && RecordText.in(patch.metadata()).orElseThrow().isBlank()) {
+      requireNoValues(item, "filters");
+      if (embeds(patch) && item.text().orElseThrow().isBlank()) {
         throw new VecraftException(
             ErrorCode.INVALID_ARGUMENT,
             "the collection makes vectors of texts, so the text cannot be empty",
@@ -180,32 +191,14 @@ final class FilterWriter {
       new TextBacklogLimit(cluster).await(context, samples);
       capacity.check(context, samples);
       return Math.clamp(
-          CHUNK_BYTES / Math.max(1, patch.metadata().length),
+          CHUNK_BYTES
+              / Math.max(1, patch.change().metadata().length + namesBytes(sample.getPatch())),
           1,
           embeds(patch) ? TEXT_CHUNK : CHUNK);
     }
 
     private boolean embeds(FilterPatch patch) {
-      return !collection.getDefinition().getEmbeddingJson().isEmpty()
-          && RecordText.in(patch.metadata()).isPresent();
-    }
-
-    private long mark() {
-      Operation mark =
-          Operation.newBuilder()
-              .setCollectionId(collection.getId())
-              .setOpenShard(
-                  OpenShard.newBuilder().setEpoch(1).setSchemaStamp(collection.getSchemaStamp()))
-              .build();
-      Outcome outcome =
-          appender.append(Partitions.TRANSACTION, append(0, List.of(mark)), context.deadline());
-      if (isMoved(outcome)) {
-        throw new VecraftException(
-            ErrorCode.COLLECTION_NOT_FOUND,
-            "collection " + collection.getDefinition().getName() + " is being dropped",
-            "collection");
-      }
-      return outcome.orThrow().stamp();
+      return FilterWriter.embeds(collection, patch.change());
     }
 
     private List<List<RecordView>> chunks(
@@ -243,7 +236,7 @@ final class FilterWriter {
         }
         int partition = collection.getPlacements(shard.shard()).getPartition();
         Outcome outcome = appender.append(partition, append(part, chunk), context.deadline());
-        if (!isMoved(outcome) || MovedRetry.ends(attempt, collection, shards)) {
+        if (!Marks.isMoved(outcome) || MovedRetry.ends(attempt, collection, shards)) {
           written.add(new Written(shard, chunk, outcome.orThrow().stamp()));
           return true;
         }
@@ -263,8 +256,7 @@ final class FilterWriter {
       FilterPatch patch = request.patch().get();
       List<WriteItem.Patch> patches =
           records.stream()
-              .map(r ->
-                  new WriteItem.Patch(r.id(), patch.metadata(), Condition.ifVersion(r.version())))
+              .map(r -> patch.change().of(r.id(), Condition.ifVersion(r.version())))
               .toList();
       ItemOperations made = operations.of(context, collection);
       if (embeds(patch)) {
@@ -302,22 +294,15 @@ final class FilterWriter {
     }
 
     private Append append(int part, List<Operation> chunk) {
-      return Append.newBuilder()
-          .setRequestId(
-              part == 0 ? context.requestId() : RequestParts.id(context.requestId(), part))
-          .setRequestDigest(digest)
-          .setPrincipal(context.principal())
-          .setTraceId(context.traceId())
-          .setTenant(context.tenant().orElse(""))
-          .setMinStamp(Math.max(context.sessionStamp(), collection.getSchemaStamp()))
+      return Marks.append(parts.get(part), collection, parts.digest())
           .addAllOperations(chunk)
           .build();
     }
 
-    private FilterAnswer count(long asOf, CheckedFilter checked) {
+    private Done count(long asOf, CheckedFilter checked) {
       long stamp = written.stream().mapToLong(Written::stamp).max().orElse(asOf);
       long changed = 0;
-      long all = 0;
+      var skipped = new ArrayList<String>();
       if (!written.isEmpty()) {
         var unused = cluster.barriers().sync(partitions(), context.deadline());
       }
@@ -325,20 +310,26 @@ final class FilterWriter {
         if (request.ack() == Ack.APPLIED) {
           cluster.replicas().awaitAll(w.shard(), w.stamp(), context.deadline());
         }
-        Collection<Kind> kinds =
+        Map<Integer, Kind> kinds =
             cluster
                 .replicas()
                 .read(
                     w.shard(),
                     w.stamp(),
                     context.deadline(),
-                    reader -> OutcomeReader.of(reader, w.operations(), w.stamp()))
-                .values();
-        changed += kinds.stream().filter(k -> k == Kind.DELETED || k == Kind.UPDATED).count();
-        all += kinds.size();
+                    reader -> OutcomeReader.of(reader, w.operations(), w.stamp()));
+        for (Map.Entry<Integer, Kind> outcome : new TreeMap<>(kinds).entrySet()) {
+          if (outcome.getValue() == Kind.DELETED || outcome.getValue() == Kind.UPDATED) {
+            changed++;
+          } else {
+            skipped.add(context.idOf(w.operations().get(outcome.getKey())));
+          }
+        }
       }
       long session = Math.max(stamp, context.sessionStamp());
-      return new FilterAnswer(asOf, changed, all - changed, stamp, session, checked.warnings());
+      return new Done(
+          new FilterAnswer(asOf, changed, skipped.size(), stamp, session, checked.warnings()),
+          skipped);
     }
 
     /** The shards that may have records of the request. */
@@ -362,15 +353,34 @@ final class FilterWriter {
       return item;
     }
     ByteString vector = ByteString.copyFrom(Operations.littleEndian(whole.vector()));
+    var vectors = new ArrayList<>(asked.vectors());
+    vectors.add(NamedVector.newBuilder().setDense(vector).build());
     return new WriteItem.Patch(
-        asked.id(),
-        asked.metadata(),
-        whole.condition(),
-        List.of(NamedVector.newBuilder().setDense(vector).build()));
+        asked.id(), asked.metadata(), whole.condition(), vectors, asked.edit());
   }
 
-  private static boolean isMoved(Outcome outcome) {
-    return outcome instanceof Outcome.Failed(VecraftException error)
-        && error.code() == ErrorCode.MOVED;
+  /** Whether a patch may need a vector to be made of its text. */
+  static boolean embeds(CollectionState collection, WriteItem.Patch patch) {
+    return !collection.getDefinition().getEmbeddingJson().isEmpty() && patch.text().isPresent();
+  }
+
+  /** Refuses a patch by filter that gives records a vector. */
+  static void requireNoValues(WriteItem.Patch change, String field) {
+    if (change.vectors().stream().anyMatch(vector -> VectorKind.of(vector).isPresent())) {
+      throw new VecraftException(
+          ErrorCode.INVALID_ARGUMENT,
+          "a patch by filter can remove vectors, but not set them; that needs an id",
+          field);
+    }
+  }
+
+  /** The bytes of a patch's paths and names of vectors. */
+  private static int namesBytes(Patch patch) {
+    return patch.toBuilder()
+        .clearId()
+        .clearMetadata()
+        .clearMetadataBytesMax()
+        .build()
+        .getSerializedSize();
   }
 }

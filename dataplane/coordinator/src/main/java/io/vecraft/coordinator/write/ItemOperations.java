@@ -5,6 +5,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.index.metadata.MetadataJson;
+import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.api.FeatureLevels.Need;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.Append;
@@ -76,7 +77,9 @@ final class ItemOperations {
     Operation operation =
         Operations.of(collection, context.tenant(), validation.checked(item, field));
     if (!(item instanceof WriteItem.Upsert upsert)) {
-      return operation;
+      return defaultExpiry.isPresent() && replacesMetadata(item)
+          ? expiring(operation, defaultExpiry.get(), field)
+          : operation;
     }
     if (isLargeByItsText(upsert, operation) && !takesLarge(operation)) {
       // As in the first releases, the text is embedded and not kept.
@@ -84,6 +87,18 @@ final class ItemOperations {
       return Operations.of(collection, context.tenant(), former.checked(item, field));
     }
     return defaultExpiry.isPresent() ? expiring(operation, defaultExpiry.get(), field) : operation;
+  }
+
+  /** Refuses an item as its write would, also for a feature level that cannot be raised. */
+  void check(WriteItem item, String field) {
+    require(FeatureLevels.need(inTransaction(item, field)));
+  }
+
+  private static boolean replacesMetadata(WriteItem item) {
+    WriteItem asked = item instanceof WriteItem.Pinned pinned ? pinned.asked() : item;
+    return asked instanceof WriteItem.Patch patch
+        && patch.edit().replace()
+        && patch.edit().at().isEmpty();
   }
 
   private static boolean isLargeByItsText(WriteItem.Upsert upsert, Operation operation) {
@@ -113,7 +128,11 @@ final class ItemOperations {
   }
 
   private Operation expiring(Operation operation, ExpiryField expiry, String field) {
-    byte[] metadata = expiry.filled(operation.getUpsert().getMetadata().toByteArray(), now);
+    ByteString given =
+        operation.hasPatch()
+            ? operation.getPatch().getMetadata()
+            : operation.getUpsert().getMetadata();
+    byte[] metadata = expiry.filled(given.toByteArray(), now);
     if (metadata.length > factory.metadataBytesMax()) {
       throw new VecraftException(
           ErrorCode.LIMIT_EXCEEDED,
@@ -122,7 +141,11 @@ final class ItemOperations {
           field + ".metadata");
     }
     Operation.Builder filled = operation.toBuilder();
-    filled.getUpsertBuilder().setMetadata(ByteString.copyFrom(metadata));
+    if (operation.hasPatch()) {
+      filled.getPatchBuilder().setMetadata(ByteString.copyFrom(metadata));
+    } else {
+      filled.getUpsertBuilder().setMetadata(ByteString.copyFrom(metadata));
+    }
     return filled.build();
   }
 }

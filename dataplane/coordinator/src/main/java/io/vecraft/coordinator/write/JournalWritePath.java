@@ -15,6 +15,7 @@ public final class JournalWritePath implements WritePath {
   private final BatchWriter batches;
   private final TransactionWriter transactions;
   private final FilterWriter filtered;
+  private final OrderedWriter ordered;
   private final RequestIdGuard guard;
 
   /**
@@ -43,6 +44,8 @@ public final class JournalWritePath implements WritePath {
     this.batches = new BatchWriter(cluster, appender, router, limits, operations);
     this.transactions = new TransactionWriter(cluster, appender, router, limits, operations);
     this.filtered = new FilterWriter(cluster, appender, router, operations, limits.versions());
+    var items = new ItemsWriter(cluster, router, batches, new Marks(cluster, appender));
+    this.ordered = new OrderedWriter(router, operations, items, filtered);
   }
 
   @Override
@@ -104,7 +107,15 @@ public final class JournalWritePath implements WritePath {
   }
 
   private FilterAnswer write(FilterWriter.Request request) {
-    return guard.guarded(request.context(), request.digest(), () -> filtered.write(request));
+    var parts = new Parts(request.context(), request.digest());
+    return guard.guarded(
+        request.context(), parts.digest(), () -> filtered.write(request, parts).answer());
+  }
+
+  @Override
+  public BatchAnswer batch(WriteContext context, String collection, Batch batch) {
+    var digest = context.digest(RequestDigest.ofBatch(collection, batch));
+    return guard.guarded(context, digest, () -> ordered.write(context, collection, batch, digest));
   }
 
   @Override

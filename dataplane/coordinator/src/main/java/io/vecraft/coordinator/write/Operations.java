@@ -8,6 +8,7 @@ import io.vecraft.proto.journal.Delete;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Patch;
 import io.vecraft.proto.journal.Upsert;
+import io.vecraft.storage.read.PatchEdits;
 import io.vecraft.storage.read.RecordView;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -46,7 +47,7 @@ final class Operations {
       }
       case WriteItem.Patch p -> {
         var patch = Patch.newBuilder().setId(id).setMetadata(ByteString.copyFrom(p.metadata()));
-        patch.addAllVectors(p.vectors());
+        PatchEdits.set(patch, p.edit()).addAllVectors(p.vectors());
         if (p.condition().conditional()) {
           patch.setPrecondition(p.condition().toProto());
         }

@@ -75,7 +75,10 @@ final class OutcomeReader {
     if (wrote) {
       return operation.hasDelete() ? Kind.DELETED : existed ? Kind.UPDATED : Kind.CREATED;
     }
-    boolean absenceDecided = operation.hasPatch() || !OperationEffect.isConditional(operation);
+    boolean absenceDecided =
+        operation.hasPatch()
+            || operation.getUpsert().getPrecondition().hasIfPresent()
+            || !OperationEffect.isConditional(operation);
     return !existed && absenceDecided ? Kind.NOT_FOUND : Kind.CONFLICT;
   }
 }

@@ -49,6 +49,16 @@ final class PatchedRecords {
     }
   }
 
+  /** What has to be read of a record to know its {@link #bytes}. */
+  static Include sized(CollectionDefinition definition) {
+    return definition.getVectorsCount() > 0 ? Include.ALL : Include.METADATA;
+  }
+
+  /** The size of a record without its default vector. */
+  static long bytes(RecordView record) {
+    return record.metadata().length + namedBytes(record.vectors());
+  }
+
   static long namedBytes(List<NamedVector> vectors) {
     return vectors.stream().mapToLong(NamedVector::getSerializedSize).sum();
   }
@@ -65,7 +75,7 @@ final class PatchedRecords {
       List<RecordView> matches,
       long asOf,
       int count) {
-    Include include = definition.getVectorsCount() > 0 ? Include.ALL : Include.METADATA;
+    Include include = sized(definition);
     var chunks = new ArrayList<List<RecordView>>();
     for (List<RecordView> part : Lists.partition(matches, count)) {
       Map<String, Long> sizes = new HashMap<>();
@@ -74,7 +84,7 @@ final class PatchedRecords {
           Lists.transform(part, RecordView::id),
           asOf,
           include,
-          r -> sizes.put(r.id(), r.metadata().length + namedBytes(r.vectors())));
+          r -> sizes.put(r.id(), bytes(r)));
       int first = 0;
       long bytes = 0;
       for (int i = 0; i < part.size(); i++) {

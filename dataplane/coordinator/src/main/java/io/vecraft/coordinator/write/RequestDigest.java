@@ -3,6 +3,9 @@ package io.vecraft.coordinator.write;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
+import io.vecraft.index.filter.Filter;
+import io.vecraft.index.metadata.MetadataEdit;
+import io.vecraft.index.metadata.MetadataPath;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.storage.read.NamedVectors;
 import java.nio.charset.StandardCharsets;
@@ -40,6 +43,20 @@ final class RequestDigest {
     return digest.done();
   }
 
+  /** Of a batch of several operations. */
+  static ByteString ofBatch(String collection, Batch batch) {
+    var digest = new RequestDigest("batch");
+    digest.text(collection);
+    digest.hasher.putBoolean(batch.stopAtMissing()).putInt(batch.operations().size());
+    for (Batch.Operation operation : batch.operations()) {
+      digest.text(operation.field());
+      digest.text(operation.filter().map(Filter::toString).orElse(""));
+      digest.hasher.putInt(operation.items().size());
+      operation.items().forEach(digest::item);
+    }
+    return digest.done();
+  }
+
   /** Of a call whose arguments are texts. */
   static ByteString ofTexts(String call, String... arguments) {
     var digest = new RequestDigest(call);
@@ -70,6 +87,7 @@ final class RequestDigest {
         bytes(u.metadata());
       }
       case WriteItem.Patch p -> {
+        edit(p.edit());
         vectors(p.vectors());
         hasher.putByte((byte) 2);
         text(p.id());
@@ -85,7 +103,18 @@ final class RequestDigest {
       case Condition.None() -> hasher.putByte((byte) 0);
       case Condition.IfAbsent() -> hasher.putByte((byte) 1);
       case Condition.IfVersion(long version) -> hasher.putByte((byte) 2).putLong(version);
+      case Condition.IfPresent() -> hasher.putByte((byte) 3);
     }
+  }
+
+  /** Adds nothing to a patch that merges, whose digest earlier releases have stored. */
+  private void edit(MetadataEdit edit) {
+    if (edit.equals(MetadataEdit.MERGE)) {
+      return;
+    }
+    hasher.putByte((byte) 5).putBoolean(edit.replace()).putInt(edit.remove().size());
+    edit.remove().forEach(path -> text(path.toString()));
+    text(edit.at().map(MetadataPath::toString).orElse(""));
   }
 
   /** Adds nothing to an item without named vectors, whose digest earlier releases have stored. */

@@ -8,18 +8,21 @@ import static io.vecraft.coordinator.write.DefinitionRules.invalid;
 import static io.vecraft.coordinator.write.DefinitionRules.oneOf;
 import static io.vecraft.coordinator.write.DefinitionRules.range;
 
+import com.google.common.collect.Sets;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.text.Analysis;
 import io.vecraft.journal.api.TextFields;
 import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Expiry;
 import io.vecraft.proto.journal.TextField;
 import io.vecraft.proto.journal.VectorDefinition;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 
 /**
  * The part of {@link DefinitionRules} about text fields, named vectors and expiry.
@@ -85,19 +88,48 @@ final class SearchRules {
     values
         .getVectorsMap()
         .forEach((name, given) -> {
-          if (!old.containsVectors(name)) {
+          if (!old.containsVectors(name) || given.equals(CollectionAdmin.DROPPED)) {
             return;
           }
           if (!matches(given, old.getVectorsOrThrow(name))) {
             throw new VecraftException(
                 ErrorCode.CONFLICT,
-                "the vector %s exists with other settings, which cannot change: add one with another name"
+                "the vector %s exists with other settings, which cannot change: drop it first, or add one with another name"
                     .formatted(name),
                 "vectors." + name);
           }
           changes.removeVectors(name);
         });
     return changes.build();
+  }
+
+  /**
+   * A changed definition with the stamps by which shards tell a dropped vector from a later one of
+   * the same name; see record.proto.
+   *
+   * @param opened gives a stamp after which no partition takes a write for an earlier definition
+   *     than that of {@code before}
+   */
+  static CollectionDefinition stamped(
+      CollectionState before, CollectionDefinition changed, LongSupplier opened) {
+    CollectionDefinition old = before.getDefinition();
+    var d = changed.toBuilder();
+    long floor = Math.max(before.getSchemaStamp(), old.getVectorDroppedAfter() + 1);
+    Set<String> added =
+        Sets.difference(changed.getVectorsMap().keySet(), old.getVectorsMap().keySet());
+    if (old.getVectorDroppedAfter() != 0 && !added.isEmpty()) {
+      long since = Math.max(floor, opened.getAsLong());
+      added.forEach(name ->
+          d.putVectors(
+              name, changed.getVectorsOrThrow(name).toBuilder().setSinceStamp(since).build()));
+    }
+    if (!changed.getVectorsMap().keySet().containsAll(old.getVectorsMap().keySet())) {
+      d.setVectorDroppedAfter(
+          old.getVectorsMap().values().stream()
+              .mapToLong(VectorDefinition::getSinceStamp)
+              .reduce(floor, Math::max));
+    }
+    return d.build();
   }
 
   /** Only another language takes the newest revision, so a new weight rebuilds no index. */
@@ -202,6 +234,9 @@ final class SearchRules {
           "vectors",
           "a vector's name is 1 to %d bytes of UTF-8 without control characters"
               .formatted(NAME_BYTES_MAX));
+    }
+    if (given.equals(CollectionAdmin.DROPPED)) {
+      throw invalid(at, "a new collection has no vector to drop");
     }
     VectorDefinition v = stored(given.toBuilder());
     if (!v.getKind().isEmpty()) {

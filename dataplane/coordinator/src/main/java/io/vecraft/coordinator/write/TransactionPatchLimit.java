@@ -5,10 +5,12 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.index.metadata.MetadataJson;
+import io.vecraft.index.metadata.MetadataPath;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Patch;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.NamedVectors;
+import io.vecraft.storage.read.PatchEdits;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
@@ -43,6 +45,7 @@ record TransactionPatchLimit(ClusterAccess cluster, int metadataBytesMax) {
     Map<ShardId, Map<String, Integer>> patches = new TreeMap<>(ShardIds.ORDER);
     for (int i = 0; i < operations.size(); i++) {
       if (operations.get(i).hasPatch()) {
+        requireBounded(operations.get(i).getPatch(), i);
         patches
             .computeIfAbsent(ShardIds.of(operations.get(i)), _ -> new HashMap<>())
             .put(operations.get(i).getPatch().getId(), i);
@@ -71,6 +74,16 @@ record TransactionPatchLimit(ClusterAccess cluster, int metadataBytesMax) {
         throw measure.refusal.get();
       }
       bytes = measure.bytes;
+    }
+  }
+
+  /** A write in progress could lengthen the array, and so multiply the size beyond all limits. */
+  private static void requireBounded(Patch patch, int position) {
+    if (PatchEdits.of(patch).at().filter(MetadataPath::hasEach).isPresent()) {
+      throw new VecraftException(
+          ErrorCode.INVALID_ARGUMENT,
+          "a transaction cannot write to each element of an array: name one, or patch outside of it",
+          "operations[" + position + "].at");
     }
   }
 
@@ -125,8 +138,10 @@ record TransactionPatchLimit(ClusterAccess cluster, int metadataBytesMax) {
       byte[] stored = record.metadata();
       // The first releases had no limit here, so a record that is beyond it may keep its size.
       int limit = Math.max(metadataBytesMax, stored.length);
-      if (stored.length + patch.getMetadata().size() > limit
-          && MetadataJson.merge(stored, patch.getMetadata().toByteArray(), limit).isEmpty()) {
+      if ((stored.length + patch.getMetadata().size() > limit || !patch.getAt().isEmpty())
+          && PatchEdits.of(patch)
+              .apply(stored, patch.getMetadata().toByteArray(), limit)
+              .isEmpty()) {
         return Optional.of(
             new VecraftException(
                 ErrorCode.CONFLICT,

@@ -1,7 +1,9 @@
 package io.vecraft.coordinator.write;
 
+import io.vecraft.index.metadata.MetadataEdit;
 import io.vecraft.proto.journal.NamedVector;
 import java.util.List;
+import java.util.Optional;
 
 /** One item of a write. */
 public sealed interface WriteItem {
@@ -19,7 +21,7 @@ public sealed interface WriteItem {
    * @param metadata a JSON object in UTF-8; empty means {@code {}}
    * @param text what the vector was made of, or empty; it stands for the vector when a retry is
    *     compared with the first request
-   * @param condition none, if absent, or if version
+   * @param condition none, if absent, if present, or if version
    * @param vectors the named ones; one without a value is left out
    */
   record Upsert(
@@ -41,16 +43,33 @@ public sealed interface WriteItem {
   }
 
   /**
-   * Merges keys into the metadata of a record that exists; null removes a key.
+   * Changes the metadata and single vectors of a record that exists.
    *
    * @param id of the record
    * @param metadata a JSON object in UTF-8; empty means {@code {}}
    * @param condition none or if version
    * @param vectors replace those of the same names, where {@code ""} is the default vector; one
    *     without a value removes it
+   * @param edit what is done with {@code metadata}
    */
-  record Patch(String id, byte[] metadata, Condition condition, List<NamedVector> vectors)
+  record Patch(
+      String id, byte[] metadata, Condition condition, List<NamedVector> vectors, MetadataEdit edit)
       implements WriteItem {
+    /** A patch whose keys merge. */
+    public Patch(String id, byte[] metadata, Condition condition, List<NamedVector> vectors) {
+      this(id, metadata, condition, vectors, MetadataEdit.MERGE);
+    }
+
+    /** The same change for another record or under another condition. */
+    public Patch of(String otherId, Condition other) {
+      return new Patch(otherId, metadata, other, vectors, edit);
+    }
+
+    /** The text that it gives its record. */
+    public Optional<String> text() {
+      return edit.at().isEmpty() ? RecordText.in(metadata) : Optional.empty();
+    }
+
     /** A patch of the metadata alone. */
     public Patch(String id, byte[] metadata, Condition condition) {
       this(id, metadata, condition, List.of());

@@ -35,6 +35,12 @@ public interface WritePath {
   FilterAnswer patchByFilter(WriteContext context, String collection, FilterPatch patch, Ack ack);
 
   /**
+   * Applies operations in order. A malformed one refuses all; a failure after the first write is
+   * {@code outcome_unknown}. No collection is made.
+   */
+  BatchAnswer batch(WriteContext context, String collection, Batch batch);
+
+  /**
    * All or nothing, visible at one instant. A failed condition is {@code conflict} with the
    * operation as its field, and nothing is applied.
    */

@@ -4,6 +4,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.VectorChecks;
 import io.vecraft.index.filter.MetadataSchema;
+import io.vecraft.index.metadata.MetadataEdit;
 import io.vecraft.index.metadata.MetadataException;
 import io.vecraft.index.metadata.MetadataJson;
 import io.vecraft.index.metadata.SchemaValidator;
@@ -90,14 +91,18 @@ final class WriteValidation {
         }
         List<NamedVector> vectors = ofRecord(u.vectors(), field);
         byte[] metadata =
-            RecordText.kept(metadata(u.metadata(), field), u.text(), schema, metadataBytesMax);
+            RecordText.kept(
+                metadata(u.metadata(), MetadataEdit.REPLACE, field),
+                u.text(),
+                schema,
+                metadataBytesMax);
         yield new WriteItem.Upsert(u.id(), u.vector(), metadata, u.text(), u.condition(), vectors);
       }
       case WriteItem.Patch p ->
           new WriteItem.Patch(
-              p.id(), metadata(p.metadata(), field), p.condition(), vectors(p.vectors(), field));
+              p.id(), changes(p, field), p.condition(), vectors(p.vectors(), field), p.edit());
       case WriteItem.Pinned p -> {
-        byte[] changes = metadata(p.asked().metadata(), field);
+        byte[] changes = changes(p.asked(), field);
         List<NamedVector> vectors = vectors(p.asked().vectors(), field);
         yield switch (p.written()) {
           case WriteItem.Upsert u -> {
@@ -111,7 +116,8 @@ final class WriteValidation {
           }
           default ->
               new WriteItem.Pinned(
-                  p.asked(), new WriteItem.Patch(p.id(), changes, p.condition(), vectors));
+                  p.asked(),
+                  new WriteItem.Patch(p.id(), changes, p.condition(), vectors, p.asked().edit()));
         };
       }
       case WriteItem.Delete d -> d;
@@ -150,11 +156,26 @@ final class WriteValidation {
     return checked;
   }
 
-  private byte[] metadata(byte[] json, String field) {
+  private byte[] changes(WriteItem.Patch patch, String field) {
+    int removed = patch.edit().remove().size();
+    if (removed > MetadataEdit.REMOVE_MAX) {
+      throw new VecraftException(
+          ErrorCode.LIMIT_EXCEEDED,
+          "the patch removes %d paths, allowed are %d".formatted(removed, MetadataEdit.REMOVE_MAX),
+          field + ".remove");
+    }
+    return metadata(patch.metadata(), patch.edit(), field);
+  }
+
+  private byte[] metadata(byte[] json, MetadataEdit edit, String field) {
     try {
       byte[] canonical = MetadataJson.canonical(json, metadataBytesMax);
+      byte[] placed =
+          edit.at().isEmpty()
+              ? canonical
+              : MetadataJson.canonical(edit.placed(canonical), metadataBytesMax);
       schema
-          .check(canonical)
+          .check(placed)
           .map(time ->
               new Need(
                   FeatureLevels.SEARCH,

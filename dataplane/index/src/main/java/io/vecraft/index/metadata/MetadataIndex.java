@@ -89,7 +89,7 @@ public final class MetadataIndex {
     return index;
   }
 
-  /** Takes a schema with additional fields into use for the rows to come. */
+  /** Takes another schema into use for the rows to come. */
   public void declare(MetadataSchema schema) {
     seal();
     State now = state;
@@ -111,6 +111,15 @@ public final class MetadataIndex {
       seal();
     }
     state.tail.add(row, metadataJson);
+  }
+
+  /** Whether all rows are indexed by these fields; those from before a declaration are not. */
+  public boolean covers(MetadataSchema schema) {
+    State now = state;
+    return schema.fields().entrySet().stream()
+        .allMatch(field ->
+            now.segments.stream()
+                .allMatch(segment -> segment.has(field.getKey(), field.getValue())));
   }
 
   /** One more than the last row, 0 at first. */

@@ -16,6 +16,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -150,7 +151,7 @@ public final class MetadataJson {
   }
 
   /** The keys of an object in order, each with its value in canonical form. */
-  private static Map<String, String> topLevel(String text) {
+  static Map<String, String> topLevel(String text) {
     if (text.isEmpty()) {
       return new TreeMap<>();
     }
@@ -166,6 +167,22 @@ public final class MetadataJson {
     } catch (JsonProcessingException e) {
       throw new MetadataException(
           Kind.MALFORMED, "metadata is not JSON: " + e.getOriginalMessage(), "");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** The elements of an array in canonical form. */
+  static List<String> elements(String array) {
+    try (JsonParser parser = JSON.createParser(array)) {
+      parser.nextToken();
+      var elements = new ArrayList<String>();
+      while (parser.nextToken() != JsonToken.END_ARRAY) {
+        var element = new StringBuilder();
+        value(parser, element, 1);
+        elements.add(element.toString());
+      }
+      return elements;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -237,7 +254,7 @@ public final class MetadataJson {
     out.append('}');
   }
 
-  private static void quote(String text, StringBuilder out) {
+  static void quote(String text, StringBuilder out) {
     out.append('"');
     JsonStringEncoder.getInstance().quoteAsString(text, out);
     out.append('"');

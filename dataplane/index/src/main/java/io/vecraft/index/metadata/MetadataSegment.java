@@ -172,6 +172,11 @@ final class MetadataSegment {
     }
   }
 
+  /** Whether the field was declared with this type when these rows were indexed. */
+  boolean has(FieldPath path, FieldType type) {
+    return find(path, type).isPresent();
+  }
+
   /** The keys of a field; empty if it was not declared when these rows were indexed. */
   Optional<Keys> keys(FieldPath path, FieldType type) {
     return find(path, type).map(Keys::new);

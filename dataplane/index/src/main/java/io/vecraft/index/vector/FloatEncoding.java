@@ -135,7 +135,7 @@ final class FloatEncoding implements VectorEncoding {
     return switch (metric) {
       case L2 -> (float) Math.sqrt(score);
       case COSINE -> Math.max(0, score);
-      case DOT -> score;
+      case DOT, L1 -> score;
     };
   }
 
@@ -239,6 +239,9 @@ final class FloatEncoding implements VectorEncoding {
       if (metric == Metric.L2) {
         return Scores.ordered(Kernels.squaredDistanceOne(query, row));
       }
+      if (metric == Metric.L1) {
+        return Scores.ordered(Kernels.absoluteDistanceOne(query, row));
+      }
       if (metric == Metric.DOT) {
         return Scores.ordered(-Kernels.dotOne(query, row));
       }
@@ -258,6 +261,11 @@ final class FloatEncoding implements VectorEncoding {
           Kernels.squaredDistance(query, addresses, from, to, into);
           for (int i = from; i < to; i++) {
             into[i] = Scores.ordered(into[i]);
+          }
+        }
+        case L1 -> {
+          for (int i = from; i < to; i++) {
+            into[i] = Scores.ordered(Kernels.absoluteDistanceOne(query, addresses[i]));
           }
         }
         case DOT -> {

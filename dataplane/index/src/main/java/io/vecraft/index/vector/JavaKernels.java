@@ -197,6 +197,14 @@ final class JavaKernels {
     return total(sum);
   }
 
+  static float absoluteDistanceOne(float[] query, long row) {
+    FloatVector sum = FloatVector.zero(FLOATS);
+    for (int j = 0; j < query.length; j += LANES) {
+      sum = sum.add(numbers(row, j).sub(FloatVector.fromArray(FLOATS, query, j)).abs());
+    }
+    return total(sum);
+  }
+
   static float dotCodesOne(float[] query, long row) {
     FloatVector sum = FloatVector.zero(FLOATS);
     for (int j = 0; j < query.length; j += LANES) {

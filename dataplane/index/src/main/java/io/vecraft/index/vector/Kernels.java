@@ -90,6 +90,12 @@ final class Kernels {
         : JavaKernels.squaredDistanceOne(query, row);
   }
 
+  /** The sum of the absolute differences; it has no native kernel. */
+  static float absoluteDistanceOne(float[] query, long row) {
+    AllMemory.check(row, 0, query.length * Float.BYTES);
+    return JavaKernels.absoluteDistanceOne(query, row);
+  }
+
   static float dotCodesOne(float[] query, long row) {
     AllMemory.check(row, 0, query.length);
     return NATIVE

@@ -328,6 +328,7 @@ final class Lvq8Encoding implements VectorEncoding {
       constant =
           switch (config.metric()) {
             case L2 -> Kernels.dot(query, query);
+            case L1 -> throw new IllegalStateException("l1 has no codes");
             case DOT -> -Kernels.dot(query, centre);
             case COSINE -> 1 - Kernels.dot(query, centre);
           };
@@ -381,6 +382,7 @@ final class Lvq8Encoding implements VectorEncoding {
           * switch (config.metric()) {
             case COSINE -> 1;
             case DOT -> length;
+            case L1 -> throw new IllegalStateException("l1 has no codes");
             case L2 -> 2 * (float) Math.sqrt(Math.abs(score)) + ofNumber * config.dimension();
           };
     }

@@ -48,6 +48,13 @@ public final class MaxSim {
         }
         yield Math.sqrt(squared);
       }
+      case L1 -> {
+        double sum = 0;
+        for (int i = 0; i < a.length; i++) {
+          sum += Math.abs(a[i] - b[i]);
+        }
+        yield sum;
+      }
     };
   }
 

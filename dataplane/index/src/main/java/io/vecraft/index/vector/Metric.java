@@ -7,5 +7,7 @@ public enum Metric {
   /** The negated dot product. */
   DOT,
   /** The Euclidean distance, not squared. */
-  L2
+  L2,
+  /** The sum of the absolute differences. */
+  L1
 }

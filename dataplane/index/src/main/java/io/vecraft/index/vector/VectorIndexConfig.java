@@ -6,7 +6,7 @@ import io.vecraft.index.memory.RowFormat;
  * The shape of a {@link VectorIndex}.
  *
  * @param dimension numbers of a vector, 1 to 65,536
- * @param metric distance
+ * @param metric distance; with {@link Metric#L1} the layout is always compact, without quantization
  * @param m links of a node on the upper levels, twice as many on level 0; 2 to 128
  * @param efConstruction candidates considered for a new node's links, {@code m} to 10,000
  * @param quantization what the graph is searched with
@@ -60,6 +60,11 @@ public record VectorIndexConfig(
     check("m", m, M_MIN, M_MAX);
     check("efConstruction", efConstruction, m, EF_MAX);
     check("maxVectors", maxVectors, 1, VECTORS_MAX);
+    if (metric == Metric.L1) {
+      // Both kinds of codes estimate products, from which this distance does not follow.
+      quantization = Quantization.NONE;
+      layout = Layout.COMPACT;
+    }
   }
 
   /** Bytes that the layout takes for each vector. */

@@ -17,7 +17,7 @@ class EdgeCodesTest {
   private static final int NODES = 34;
 
   static Stream<Arguments> metricsAndDimensions() {
-    return Stream.of(Metric.values())
+    return Stream.of(Metric.COSINE, Metric.DOT, Metric.L2)
         .flatMap(metric ->
             Stream.of(1, 2, 17, 64, 100, 384, 2000, 4200)
                 .map(dimension -> Arguments.of(metric, dimension)));
@@ -152,7 +152,7 @@ class EdgeCodesTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Metric.class)
+  @EnumSource(names = {"COSINE", "DOT", "L2"})
   void equalVectorsAndVectorsOfZerosAreEstimatedAsWhatTheyAre(Metric metric) {
     Random random = TestVectors.random("equal");
     float[] vector = unit(TestVectors.gaussian(random, 100));
@@ -171,7 +171,7 @@ class EdgeCodesTest {
 
   /** Where numbers overflow, every neighbour is to be looked at: none is hidden. */
   @ParameterizedTest
-  @EnumSource(Metric.class)
+  @EnumSource(names = {"COSINE", "DOT", "L2"})
   void numbersThatOverflowHideNoNeighbour(Metric metric) {
     Random random = TestVectors.random("overflow");
     float[][] vectors = TestVectors.gaussian(random, 20, 8);

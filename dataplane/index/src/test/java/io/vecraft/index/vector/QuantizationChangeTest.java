@@ -228,7 +228,7 @@ class QuantizationChangeTest {
 
   /** As of one text that was embedded in many batches: equal codes, but other last digits. */
   @ParameterizedTest
-  @EnumSource(Metric.class)
+  @EnumSource(names = {"COSINE", "DOT", "L2"})
   void nearlyEqualVectorsHideNoOthers(Metric metric) {
     float[][] all = TestVectors.gaussian(random, 2_000, DIMENSION);
     for (int i = 1_101; i < all.length; i += 2) {

@@ -2,6 +2,7 @@ package io.vecraft.index.vector;
 
 import java.util.Arrays;
 import java.util.Random;
+import java.util.stream.IntStream;
 
 /** Vectors for tests, and the truth about them by plain loops. */
 final class TestVectors {
@@ -56,6 +57,8 @@ final class TestVectors {
       case COSINE -> aa == 0 || bb == 0 ? 1 : 1 - dot / Math.sqrt(aa) / Math.sqrt(bb);
       case DOT -> -dot;
       case L2 -> Math.sqrt(squared);
+      case L1 ->
+          IntStream.range(0, a.length).mapToDouble(i -> Math.abs((double) a[i] - b[i])).sum();
     };
   }
 

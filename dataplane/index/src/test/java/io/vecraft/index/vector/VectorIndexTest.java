@@ -25,8 +25,10 @@ class VectorIndexTest {
 
   static Stream<Arguments> shapes() {
     return Stream.of(Metric.values())
-        .flatMap(
-            metric -> Stream.of(Quantization.values()).map(codes -> Arguments.of(metric, codes)));
+        .flatMap(metric ->
+            Stream.of(Quantization.values())
+                .filter(codes -> metric != Metric.L1 || codes == Quantization.NONE)
+                .map(codes -> Arguments.of(metric, codes)));
   }
 
   static VectorIndexConfig config(int dimension, Metric metric, Quantization quantization) {

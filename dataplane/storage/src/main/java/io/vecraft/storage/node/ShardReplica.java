@@ -72,6 +72,10 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
   private volatile String damage = "";
   private volatile ErrorCode refusal = ErrorCode.DATA_DAMAGED;
   private volatile CollectionState defined = CollectionState.getDefaultInstance();
+
+  /** No named vector was dropped after this stamp. */
+  private volatile long vectorsWholeFrom;
+
   private volatile boolean compacting;
   private volatile boolean diverged;
 
@@ -127,6 +131,10 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
   }
 
   private void define(ShardState state, CollectionState collection) {
+    long dropped = collection.getDefinition().getVectorDroppedAfter();
+    if (dropped >= vectorsWholeFrom && dropped != 0) {
+      vectorsWholeFrom = Math.max(collection.getSchemaStamp(), dropped + 1);
+    }
     defined = collection;
     safePoint.window(windowMs(collection.getDefinition()));
     state.define(ShardShape.of(collection.getDefinition()));
@@ -480,7 +488,7 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
 
   @Override
   public List<RecordView> byVersion(VersionPage page, long asOf) {
-    return read(asOf, m -> m.reads().byVersion(page, asOf));
+    return withAllVectors(asOf, read(asOf, m -> m.reads().byVersion(page, asOf)));
   }
 
   @Override
@@ -525,7 +533,20 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
 
   @Override
   public long checksum(long asOf) {
-    return read(asOf, m -> m.reads().checksum(asOf));
+    return withAllVectors(asOf, read(asOf, m -> m.reads().checksum(asOf)));
+  }
+
+  /**
+   * A dropped vector is gone from the past too. Replicas would differ in such a moment until all
+   * have seen the drop, and a backup of it would lack the values.
+   */
+  private <T> T withAllVectors(long asOf, T read) {
+    if (asOf < vectorsWholeFrom) {
+      throw new VecraftException(
+          ErrorCode.UNAVAILABLE,
+          "a named vector may have been dropped after %d: use a later moment".formatted(asOf));
+    }
+    return read;
   }
 
   /** The version of a record at a stamp. */

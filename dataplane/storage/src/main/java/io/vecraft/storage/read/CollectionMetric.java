@@ -1,6 +1,7 @@
 package io.vecraft.storage.read;
 
 import io.vecraft.index.vector.Metric;
+import io.vecraft.journal.api.Manhattan;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.VectorDefinition;
 import java.util.Optional;
@@ -36,6 +37,7 @@ public final class CollectionMetric {
       case "cosine", "" -> Optional.of(Metric.COSINE);
       case "dot" -> Optional.of(Metric.DOT);
       case "l2" -> Optional.of(Metric.L2);
+      case Manhattan.NAME -> Optional.of(Metric.L1);
       default -> Optional.empty();
     };
   }
@@ -45,7 +47,7 @@ public final class CollectionMetric {
     return switch (metric) {
       case COSINE -> 1 - distance;
       case DOT -> -distance;
-      case L2 -> 1 / (1 + distance);
+      case L2, L1 -> 1 / (1 + distance);
     };
   }
 

@@ -202,7 +202,7 @@ public final class ShardCompaction implements AutoCloseable {
     // Rows of a record are copied in their order: its newest here is the one before this, if kept.
     int before = to.ids().find(version.id());
     int ordinal = ordinal(row, before);
-    to.named().assign(before, from.named().read(row), /* keepOthers= */ false);
+    to.named().assign(rows.begin(row), before, from.named().read(row), /* keepOthers= */ false);
     int copied =
         rows.begin(row) > horizon
             ? to.rows().append(rows.begin(row), payload, before, ordinal, operation, kind)

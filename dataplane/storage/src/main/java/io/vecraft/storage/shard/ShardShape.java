@@ -10,6 +10,7 @@ import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.TextField;
 import io.vecraft.proto.journal.VectorDefinition;
 import io.vecraft.storage.read.CollectionMetric;
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -17,18 +18,22 @@ import java.util.Map;
  *
  * @param vectors shape of the index of the default vector, which stays empty if the collection has
  *     none; named dense vectors have the same settings
- * @param schema declared metadata fields
+ * @param schema the metadata fields that are indexed: those of the schema and the indexes
  * @param automatic whether the node chooses layout and quantization; those of {@code vectors} are
  *     then only what an empty shard begins with
  * @param named the other vectors
  * @param textFields by path in the metadata
+ * @param indexes those fields of {@code schema} by which earlier rows are indexed too
+ * @param vectorDroppedAfter as the definition has it
  */
 public record ShardShape(
     VectorIndexConfig vectors,
     MetadataSchema schema,
     boolean automatic,
     Map<String, VectorDefinition> named,
-    Map<String, TextField> textFields) {
+    Map<String, TextField> textFields,
+    MetadataSchema indexes,
+    long vectorDroppedAfter) {
   static final int DIMENSION_MAX = 1 << 16;
   private static final int M_DEFAULT = 16;
   private static final int EF_CONSTRUCTION_DEFAULT = 100;
@@ -52,6 +57,8 @@ public record ShardShape(
             : definition.getHnswEfConstruction();
     boolean automatic = AutoLayout.isChosen(definition);
     boolean quantized = !automatic && definition.getQuantization().equals("lvq8");
+    var fields = new HashMap<>(definition.getIndexesMap());
+    fields.putAll(definition.getSchemaMap());
     return new ShardShape(
         new VectorIndexConfig(
             Math.clamp(definition.getDimension(), 1, DIMENSION_MAX),
@@ -61,15 +68,18 @@ public record ShardShape(
             quantized ? Quantization.LVQ8 : Quantization.NONE,
             VECTORS_MAX,
             definition.getLayout().equals("fast") ? Layout.FAST : Layout.COMPACT),
-        MetadataSchema.of(definition.getSchemaMap()),
+        MetadataSchema.of(fields),
         automatic,
         definition.getVectorsMap(),
-        definition.getTextFieldsMap());
+        definition.getTextFieldsMap(),
+        MetadataSchema.of(definition.getIndexesMap()),
+        definition.getVectorDroppedAfter());
   }
 
   /** The same with other declared fields. */
   ShardShape with(MetadataSchema other) {
-    return new ShardShape(vectors, other, automatic, named, textFields);
+    return new ShardShape(
+        vectors, other, automatic, named, textFields, indexes, vectorDroppedAfter);
   }
 
   /** The same for the index of a named dense vector. */
@@ -83,11 +93,12 @@ public record ShardShape(
             vectors.quantization(),
             vectors.maxVectors(),
             vectors.layout());
-    return new ShardShape(config, schema, automatic, named, textFields);
+    return new ShardShape(
+        config, schema, automatic, named, textFields, indexes, vectorDroppedAfter);
   }
 
   /** The same without a choice of the node. */
   ShardShape fixed() {
-    return new ShardShape(vectors, schema, false, named, textFields);
+    return new ShardShape(vectors, schema, false, named, textFields, indexes, vectorDroppedAfter);
   }
 }

@@ -14,6 +14,7 @@ import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.TransactionOutcome;
 import io.vecraft.proto.journal.Upsert;
 import io.vecraft.storage.read.NamedVectors;
+import io.vecraft.storage.read.PatchEdits;
 import io.vecraft.storage.read.ShardId;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -121,7 +122,7 @@ public final class ShardState implements AutoCloseable {
     vectors.define(shape);
     named.define(shape);
     text.define(shape.textFields());
-    define(shape.schema());
+    define(shape.schema(), shape.indexes());
     this.shape = shape;
   }
 
@@ -130,18 +131,17 @@ public final class ShardState implements AutoCloseable {
    * with an older definition than the one at the place where its replay continues.
    */
   public void defineVectors(CollectionDefinition definition) {
-    if (definition.getVectorsCount() > named.size()) {
-      named.addMissing(definition.getVectorsMap(), shape);
+    if (definition.getVectorsCount() > named.size() || definition.getVectorDroppedAfter() != 0) {
+      named.defineNames(definition.getVectorsMap(), definition.getVectorDroppedAfter(), shape);
     }
   }
 
-  private void define(MetadataSchema newSchema) {
-    if (newSchema.equals(schema)) {
-      return;
+  private void define(MetadataSchema newSchema, MetadataSchema indexes) {
+    if (!newSchema.equals(schema)) {
+      metadata.ifPresent(index -> index.declare(newSchema));
     }
-    if (metadata.isPresent()) {
-      metadata.get().declare(newSchema);
-    } else {
+    // Also with the same fields: a checkpoint may be older than an index.
+    if (newSchema.fields().isEmpty() || metadata.filter(m -> m.covers(indexes)).isEmpty()) {
       metadata = indexAll(newSchema);
     }
     schema = newSchema;
@@ -286,14 +286,14 @@ public final class ShardState implements AutoCloseable {
           int before = newest == NONE ? NONE : rows.ordinal(newest);
           ordinal = vectors.storeUnlessSame(before, upsert.getVector());
         }
-        named.assign(newest, upsert.getNamedVectorsList(), /* keepOthers= */ false);
+        named.assign(recordStamp, newest, upsert.getNamedVectorsList(), /* keepOthers= */ false);
         RowKind kind = exists ? RowKind.REPLACED : RowKind.CREATED;
         version(position, kind, recordId, upsert.getMetadata().toByteArray(), newest, ordinal);
       }
       case PATCH -> patch(position, operation.getPatch(), recordId, newest, exists, bytesMax);
       case DELETE -> {
         if (exists) {
-          named.assign(newest, List.of(), /* keepOthers= */ false);
+          named.assign(recordStamp, newest, List.of(), /* keepOthers= */ false);
           version(position, RowKind.DELETED, recordId, PayloadLog.EMPTY, newest, NONE);
         } else {
           without(position, recordId, RowKind.NOT_FOUND);
@@ -314,8 +314,11 @@ public final class ShardState implements AutoCloseable {
     Optional<byte[]> merged;
     try {
       merged =
-          MetadataJson.merge(
-              payloads.metadata(rows.payload(newest)), patch.getMetadata().toByteArray(), bytesMax);
+          PatchEdits.of(patch)
+              .apply(
+                  payloads.metadata(rows.payload(newest)),
+                  patch.getMetadata().toByteArray(),
+                  bytesMax);
     } catch (MetadataException | IllegalArgumentException e) {
       LOG.warn("{}: patch at {} is not metadata: {}", id, recordStamp, e.getMessage());
       merged = Optional.empty();
@@ -330,7 +333,7 @@ public final class ShardState implements AutoCloseable {
 
   /** Stores the vectors of a patch; returns the ordinal of the default vector after it. */
   private int patchVectors(int newest, List<NamedVector> changes) {
-    named.assign(newest, changes, /* keepOthers= */ true);
+    named.assign(recordStamp, newest, changes, /* keepOthers= */ true);
     return NamedVectors.find(changes, NamedVectors.DEFAULT)
         .map(vector -> vectors.storeUnlessSame(rows.ordinal(newest), vector.getDense()))
         .orElse(rows.ordinal(newest));

@@ -11,11 +11,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The named vectors of a shard. Names are added, and never changed or removed.
+ * The named vectors of a shard. Names are added and dropped, and never changed.
  *
  * <p>One thread defines and writes; any number read without a lock. A version takes three steps:
  * {@link #assign}, the append of its row, {@link #index}. So a compaction finds the values of every
@@ -34,6 +37,12 @@ final class VectorColumns implements AutoCloseable {
 
   /** By name; replaced as a whole. */
   private volatile List<VectorColumn> columns = List.of();
+
+  /** Reads may still use them, so they are freed with the state, which a compaction replaces. */
+  private final List<VectorColumn> dropped = new CopyOnWriteArrayList<>();
+
+  /** Of the newest definition that was seen. */
+  private long droppedAfter;
 
   VectorColumns(VersionTable rows) {
     this.rows = rows;
@@ -60,20 +69,39 @@ final class VectorColumns implements AutoCloseable {
     return all;
   }
 
-  /** Adds the names that are new, and passes a changed layout on to the graphs. */
+  /** Follows the names, and passes a changed layout on to the graphs. */
   void define(ShardShape shape) {
     columns.forEach(column -> define(column, shape));
-    addMissing(shape.named(), shape);
+    defineNames(shape.named(), shape.vectorDroppedAfter(), shape);
   }
 
-  /** Adds the names that are new. */
-  void addMissing(Map<String, VectorDefinition> named, ShardShape shape) {
+  /**
+   * Removes the names that were dropped, and adds those that are new. The definition may be older
+   * than the state, so a name that it lacks was not always dropped.
+   */
+  void defineNames(Map<String, VectorDefinition> named, long vectorDroppedAfter, ShardShape shape) {
+    if (vectorDroppedAfter < droppedAfter) {
+      return;
+    }
+    if (vectorDroppedAfter > droppedAfter) {
+      droppedAfter = vectorDroppedAfter;
+      dropIf(column -> {
+        long since = column.shape().since();
+        VectorDefinition defined = named.get(column.name());
+        return since <= vectorDroppedAfter && (defined == null || defined.getSinceStamp() != since);
+      });
+    }
     named.forEach((name, definition) -> {
       if (find(name).isEmpty()) {
         VectorShape.of(definition)
             .ifPresent(vector -> add(VectorColumn.create(name, vector, shape, rows), shape));
       }
     });
+  }
+
+  private void dropIf(Predicate<VectorColumn> isDropped) {
+    columns.stream().filter(isDropped).forEach(dropped::add);
+    columns = columns.stream().filter(isDropped.negate()).toList();
   }
 
   private static void define(VectorColumn column, ShardShape shape) {
@@ -90,7 +118,12 @@ final class VectorColumns implements AutoCloseable {
 
   /** For the copy of a compaction: takes over the names and the layouts of the original. */
   void follow(VectorColumns original, ShardShape shape) {
-    for (VectorColumn column : original.columns) {
+    List<VectorColumn> wanted = original.columns;
+    dropIf(mine ->
+        wanted.stream()
+            .noneMatch(
+                other -> other.name().equals(mine.name()) && other.shape().equals(mine.shape())));
+    for (VectorColumn column : wanted) {
       if (find(column.name()).isEmpty()) {
         add(VectorColumn.create(column.name(), column.shape(), shape, rows), shape);
       }
@@ -120,18 +153,19 @@ final class VectorColumns implements AutoCloseable {
   /**
    * Stores the values of the version that is appended next.
    *
+   * @param stamp of the version
    * @param previous row of the record's previous version, or none
    * @param given one without a value removes that vector
    * @param keepOthers whether the vectors that are not given stay
    */
-  void assign(int previous, List<NamedVector> given, boolean keepOthers) {
+  void assign(long stamp, int previous, List<NamedVector> given, boolean keepOthers) {
     List<VectorColumn> all = columns;
     for (int i = 0; i < all.size(); i++) {
       VectorColumn column = all.get(i);
       long before = column.slots().slot(previous);
       long slot = keepOthers ? before : SlotTable.NONE;
       Optional<NamedVector> vector = NamedVectors.find(given, column.name());
-      if (vector.isPresent()) {
+      if (vector.isPresent() && stamp > column.shape().since()) {
         slot = column.values().store(vector.get(), before);
         if (slot == SlotTable.NONE && VectorKind.of(vector.get()).isPresent()) {
           LOG.warn("a value of vector {} does not fit its definition", column.name());
@@ -175,17 +209,19 @@ final class VectorColumns implements AutoCloseable {
 
   /** Bytes in use, without those of the {@link #graphs}; known after {@link #close} too. */
   long bytes() {
-    return columns.stream().mapToLong(c -> c.slots().bytes() + c.values().bytes()).sum();
+    return held().mapToLong(c -> c.slots().bytes() + c.values().bytes()).sum();
   }
 
   long offHeapBytes() {
-    return columns.stream()
-        .mapToLong(c -> c.slots().offHeapBytes() + c.values().offHeapBytes())
-        .sum();
+    return held().mapToLong(c -> c.slots().offHeapBytes() + c.values().offHeapBytes()).sum();
+  }
+
+  private Stream<VectorColumn> held() {
+    return Stream.concat(columns.stream(), dropped.stream());
   }
 
   @Override
   public void close() {
-    columns.forEach(VectorColumn::close);
+    held().forEach(VectorColumn::close);
   }
 }

@@ -4,6 +4,7 @@ import io.vecraft.index.vector.Metric;
 import io.vecraft.proto.journal.VectorDefinition;
 import io.vecraft.storage.read.CollectionMetric;
 import io.vecraft.storage.read.VectorKind;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -13,12 +14,14 @@ import java.util.Optional;
  *
  * @param dimension of a dense vector, or of a row of a multivector
  * @param idf whether the indices of a sparse query are weighted by their rarity
+ * @param since values up to this stamp belong to a dropped vector of the same name
  */
-record VectorShape(VectorKind kind, int dimension, Metric metric, boolean idf) {
+record VectorShape(VectorKind kind, int dimension, Metric metric, boolean idf, long since) {
   private static final String KIND = "kind";
   private static final String DIMENSION = "dimension";
   private static final String METRIC = "metric";
   private static final String IDF = "idf";
+  private static final String SINCE = "since";
 
   /** Empty for a kind that only a later release knows; its values need a later feature level. */
   static Optional<VectorShape> of(VectorDefinition definition) {
@@ -28,7 +31,8 @@ record VectorShape(VectorKind kind, int dimension, Metric metric, boolean idf) {
                 kind,
                 Math.clamp(definition.getDimension(), 1, ShardShape.DIMENSION_MAX),
                 CollectionMetric.ifKnown(definition.getMetric()).orElse(Metric.COSINE),
-                definition.getWeighting().equals(IDF)));
+                definition.getWeighting().equals(IDF),
+                definition.getSinceStamp()));
   }
 
   /** From a part that has its {@link #numbers}. */
@@ -37,14 +41,19 @@ record VectorShape(VectorKind kind, int dimension, Metric metric, boolean idf) {
         VectorKind.values()[(int) part.number(KIND)],
         (int) part.number(DIMENSION),
         Metric.values()[(int) part.number(METRIC)],
-        part.number(IDF) != 0);
+        part.number(IDF) != 0,
+        part.numbers().getOrDefault(SINCE, 0L));
   }
 
   Map<String, Long> numbers() {
-    return Map.of(
-        KIND, (long) kind.ordinal(),
-        DIMENSION, (long) dimension,
-        METRIC, (long) metric.ordinal(),
-        IDF, idf ? 1L : 0L);
+    var numbers = new HashMap<String, Long>();
+    numbers.put(KIND, (long) kind.ordinal());
+    numbers.put(DIMENSION, (long) dimension);
+    numbers.put(METRIC, (long) metric.ordinal());
+    numbers.put(IDF, idf ? 1L : 0L);
+    if (since != 0) {
+      numbers.put(SINCE, since);
+    }
+    return numbers;
   }
 }

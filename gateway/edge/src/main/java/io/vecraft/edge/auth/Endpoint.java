@@ -60,6 +60,7 @@ public enum Endpoint {
       COLLECTION,
       "vecraft.v1.RecordService/Delete",
       "vecraft.v1.RecordService/DeleteMany"),
+  WRITE_BATCH(RECORDS_WRITE, COLLECTION, "vecraft.v1.RecordService/WriteBatch"),
   TRANSACTION(RECORDS_WRITE, COLLECTIONS, "vecraft.v1.TransactionService/Commit"),
 
   LIST_TENANTS(RECORDS_READ, WHOLE_COLLECTION, "vecraft.v1.TenantService/ListTenants"),
@@ -235,7 +236,7 @@ public enum Endpoint {
     if (this == CREATE_TOKEN) {
       return "any key or session";
     }
-    if (this == TRANSACTION) {
+    if (this == TRANSACTION || this == WRITE_BATCH) {
       return grant + " or `records.delete` for each operation";
     }
     return switch (scope) {

@@ -135,6 +135,24 @@ public final class Permit {
     checked = true;
   }
 
+  /**
+   * The same for writes that need these permissions instead of the declared one.
+   *
+   * @param withFilter whether any has a filter, as in {@link #checkByFilter}
+   */
+  public synchronized void checkWrites(
+      String collection, List<Permission> needed, boolean withFilter) {
+    expect(Scope.COLLECTION);
+    byFilter = withFilter;
+    for (Permission permission : needed.isEmpty() ? List.of(endpoint.permission()) : needed) {
+      require(new Need(collection, permission));
+    }
+    if (withFilter) {
+      require(new Need(collection, Permission.RECORDS_READ));
+    }
+    checked = true;
+  }
+
   /** The same for all records of a tenant, which the call names in its path or message. */
   public synchronized void checkTenant(String collection, String named) {
     if (namedTenant.isPresent() && !namedTenant.get().equals(named)) {

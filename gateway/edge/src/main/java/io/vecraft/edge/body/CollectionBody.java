@@ -11,6 +11,7 @@ import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.CollectionParams;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.journal.api.AutoLayout;
+import io.vecraft.journal.api.Manhattan;
 import io.vecraft.journal.catalog.NodePool;
 
 /**
@@ -56,7 +57,7 @@ public final class CollectionBody {
           .field("dimension", upTo(Limit.DIMENSION), stored("dimension"), "Length of the vectors")
           .field(
               "metric",
-              choice("cosine", "dot", "l2").documentedDefault("cosine"),
+              choice("cosine", "dot", "l2", Manhattan.NAME).documentedDefault("cosine"),
               stored("metric"),
               "How vectors are compared")
           .field(
@@ -74,6 +75,13 @@ public final class CollectionBody {
               SCHEMA,
               CollectionParams::schema,
               "Declared fields of the metadata; a change adds to them")
+          .changeable()
+          .field(
+              "indexes",
+              Types.INDEXES,
+              CollectionParams::indexes,
+              "Fields of the metadata that are indexed as a type, but take any value; a change sets"
+                  + " those that it names, and null removes one")
           .changeable()
           .field(
               "time_travel_window_s",
@@ -95,7 +103,13 @@ public final class CollectionBody {
               "vectors",
               SearchSettings.VECTORS,
               CollectionParams::vectors,
-              "Further vectors of a record, by name; a change adds to them")
+              "Further vectors of a record, by name; a change adds to them, and null drops one with its values")
+          .changeable()
+          .field(
+              "allow_zero_vectors",
+              Types.BOOL.documentedDefault(false),
+              stored("allow_zero_vectors"),
+              "With cosine, takes vectors of zeros; their score is 0")
           .changeable()
           .field(
               "ttl",
@@ -121,6 +135,13 @@ public final class CollectionBody {
               stored("audit"),
               "With reads, the audit log records each read; with results, also the ids and versions"
                   + " that it returned. The server's own level holds if it is higher")
+          .changeable()
+          .field(
+              "annotations",
+              Types.ANNOTATIONS,
+              CollectionParams::annotations,
+              "Texts that programs keep with the collection, without effect; a change sets those that"
+                  + " it names, and null removes one")
           .changeable();
 
   public static final Table<CollectionParams> CHANGES =

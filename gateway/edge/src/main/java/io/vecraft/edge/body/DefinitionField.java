@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.CollectionParams;
 import io.vecraft.journal.api.AutoLayout;
+import io.vecraft.journal.api.Manhattan;
 import io.vecraft.journal.api.TextFields;
 import io.vecraft.proto.journal.CollectionDefinition;
 import java.util.List;
@@ -105,6 +106,9 @@ public record DefinitionField(String group, Field<CollectionParams> row, FieldDe
         && AutoLayout.isChosen(definition)) {
       // Released clients do not know this value; descriptions have auto_layout instead.
       return Optional.empty();
+    }
+    if (storedIn.getNumber() == CollectionDefinition.METRIC_FIELD_NUMBER) {
+      return Optional.of(Manhattan.releasedMetric(definition));
     }
     // Released clients expect the fields up to this one in every description.
     boolean always = storedIn.getNumber() <= CollectionDefinition.QUANTIZATION_FIELD_NUMBER;

@@ -16,6 +16,7 @@ import io.vecraft.edge.call.RecordParams;
 import io.vecraft.edge.json.JsonIn;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.index.metadata.MetadataEdit;
 import io.vecraft.proto.journal.NamedVector;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -29,7 +30,8 @@ public final class RecordBody {
   private static final String ABOUT_PATCH = "The keys to set or remove";
   private static final String ONE_CHANGE =
       """
-      [{"required": ["metadata"]}, {"required": ["vector"]}, {"required": ["vectors"]}]
+      [{"required": ["metadata"]}, {"required": ["remove"]}, {"required": ["vector"]},
+       {"required": ["vectors"]}]
       """;
 
   private final Bodies bodies;
@@ -54,7 +56,8 @@ public final class RecordBody {
   static final class Parts {
     static final Table<Parts> RECORD =
         new Table<Parts>("Record")
-            .about("Every vector is optional; if_absent and if_version exclude each other")
+            .about(
+                "Every vector is optional; if_absent, if_present and if_version exclude each other")
             .rule(
                 "not",
                 """
@@ -80,6 +83,7 @@ public final class RecordBody {
                     + " collection needs an embedding or text fields; with a vector, text fields")
             .field("metadata", METADATA, (p, v) -> p.metadata = v, "Stored with it, for filters")
             .field("if_absent", BOOL, (p, v) -> p.ifAbsent = v, "Only if no record has this id")
+            .field("if_present", BOOL, (p, v) -> p.ifPresent = v, "Only if a record has this id")
             .field("if_version", VERSION, (p, v) -> p.ifVersion = v, ABOUT_IF_VERSION);
 
     static final Table<Parts> SINGLE =
@@ -123,6 +127,21 @@ public final class RecordBody {
             .rule("anyOf", ONE_CHANGE)
             .field("metadata", METADATA, (p, v) -> p.metadata = v, ABOUT_PATCH)
             .field(
+                "replace",
+                BOOL.documentedDefault(false),
+                (p, v) -> p.replace = v,
+                "The metadata replaces the object instead of merging into it")
+            .field(
+                "at",
+                STRING,
+                (p, v) -> p.at = Optional.of(v),
+                "Path of the object that the metadata is for, such as a.b, a[0] or a[]")
+            .field(
+                "remove",
+                Shapes.list(STRING, MetadataEdit.REMOVE_MAX, "paths"),
+                (p, v) -> p.remove = v,
+                "Paths that are removed first, such as a.b or a[].b")
+            .field(
                 "vector",
                 VectorValues.PATCHED,
                 (p, v) -> p.patchedVector = Optional.of(v),
@@ -150,13 +169,35 @@ public final class RecordBody {
                 "filters",
                 Types.FILTER,
                 (p, v) -> p.filter = Optional.of(v),
-                "Changes the metadata of all that match; excludes id, if_version and vectors");
+                "Changes all that match; excludes id and if_version, and vectors can only be removed");
 
     static final Table<Parts> TRANSACTION_PATCH =
         new Table<Parts>("TransactionPatch")
-            .take(PATCH_ONE, p -> p, "id", "metadata", "vector", "vectors", "if_version")
+            .take(
+                PATCH_ONE,
+                p -> p,
+                "id",
+                "metadata",
+                "replace",
+                "at",
+                "remove",
+                "vector",
+                "vectors",
+                "if_version")
             .rule("anyOf", ONE_CHANGE)
             .needs("id");
+
+    static final Table<Parts> MATCHING_PATCH =
+        new Table<Parts>("MatchingPatch")
+            .about("Vectors can only be removed")
+            .field(
+                "filters",
+                Types.FILTER,
+                (p, v) -> p.filter = Optional.of(v),
+                "The records to change")
+            .needs("filters")
+            .takeAllBut(TRANSACTION_PATCH, p -> p, "id", "if_version")
+            .rule("anyOf", ONE_CHANGE);
 
     static final Table<Parts> TRANSACTION_DELETE =
         new Table<Parts>("TransactionDelete")
@@ -170,7 +211,11 @@ public final class RecordBody {
     private Optional<List<NamedVector>> vectors = Optional.empty();
     private Optional<String> text = Optional.empty();
     private byte[] metadata = new byte[0];
+    private boolean replace;
+    private Optional<String> at = Optional.empty();
+    private List<String> remove = List.of();
     private boolean ifAbsent;
+    private boolean ifPresent;
     private Optional<Filter> filter = Optional.empty();
     private long ifVersion;
     private String collection = "";
@@ -179,17 +224,29 @@ public final class RecordBody {
 
     RecordParams record(Checks checks, String path) {
       return new RecordParams(
-          path, id, vector, vectors, text, metadata, checks.condition(ifAbsent, ifVersion, path));
+          path,
+          id,
+          vector,
+          vectors,
+          text,
+          metadata,
+          checks.condition(ifAbsent, ifPresent, ifVersion, path));
     }
 
     WriteItem.Patch patch(Checks checks, String path) {
       var changed = new ArrayList<>(vectors.orElse(List.of()));
       patchedVector.ifPresent(changed::add);
-      if (metadata.length == 0 && changed.isEmpty()) {
+      MetadataEdit edit = checks.edit(metadata.length > 0, replace, at, remove, path);
+      if (metadata.length == 0 && remove.isEmpty() && changed.isEmpty()) {
         throw Checks.invalid(
-            "metadata, vector or vectors is needed", Checks.under(path, "metadata"));
+            "metadata, remove, vector or vectors is needed", Checks.under(path, "metadata"));
       }
-      return new WriteItem.Patch(id, metadata, checks.condition(false, ifVersion, path), changed);
+      return new WriteItem.Patch(
+          id, metadata, checks.condition(false, ifVersion, path), changed, edit);
+    }
+
+    Optional<Filter> filter() {
+      return filter;
     }
 
     WriteItem.Delete delete(Checks checks, String path) {
@@ -223,10 +280,6 @@ public final class RecordBody {
     WriteItem.Patch item = p.patch(bodies.checks(), "");
     if (p.filter.isPresent() && p.ifVersion != 0) {
       throw Checks.invalid("if_version needs id, the id of one record", "if_version");
-    }
-    if (p.filter.isPresent() && !item.vectors().isEmpty()) {
-      throw Checks.invalid(
-          "a patch by filter changes metadata only; vectors need an id", "filters");
     }
     return new Patch(item, p.filter, p.ack);
   }

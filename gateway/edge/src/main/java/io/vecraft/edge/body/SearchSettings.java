@@ -9,9 +9,11 @@ import static io.vecraft.edge.body.Types.choice;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.vecraft.coordinator.write.CollectionAdmin;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.json.JsonIn;
 import io.vecraft.edge.limits.Limit;
+import io.vecraft.journal.api.Manhattan;
 import io.vecraft.proto.journal.Expiry;
 import io.vecraft.proto.journal.TextField;
 import io.vecraft.proto.journal.VectorDefinition;
@@ -58,7 +60,7 @@ public final class SearchSettings {
               "Length of a dense vector or of a row; not for sparse")
           .field(
               "metric",
-              choice("cosine", "dot", "l2").documentedDefault("cosine"),
+              choice("cosine", "dot", "l2", Manhattan.NAME).documentedDefault("cosine"),
               VectorDefinition.Builder::setMetric,
               "How vectors are compared; not for sparse")
           .field(
@@ -99,13 +101,16 @@ public final class SearchSettings {
 
   static final Type<Map<String, VectorDefinition>> VECTORS =
       Type.of(
-              byName(VECTOR, VECTORS_MAX),
+              Shapes.byName(Shapes.anyForm(ref(VECTOR), Schemas.of("type", "null")), VECTORS_MAX),
               (in, bodies) ->
                   entries(
                       in,
                       bodies,
                       VECTORS_MAX,
-                      (i, b) -> VECTOR.read(i, b, VectorDefinition.newBuilder()).build()))
+                      (i, b) ->
+                          i.isNull()
+                              ? CollectionAdmin.DROPPED
+                              : VECTOR.read(i, b, VectorDefinition.newBuilder()).build()))
           .named("VectorDefinitions");
 
   /** Empty for {@code null}, which asks for no expiry. */

@@ -2,9 +2,11 @@ package io.vecraft.edge.body;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.json.JsonIn;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -25,6 +27,43 @@ final class Shapes {
           each(in, most, noun, () -> items.add(item.json().read(in, bodies)));
           return items;
         });
+  }
+
+  /** Refuses an entry of {@link #textsByName}. */
+  @FunctionalInterface
+  interface EntryCheck {
+    void check(String name, String text, Checks checks, String path);
+  }
+
+  /** An object of texts in which null, or in a message the empty text, asks to remove an entry. */
+  static Type<Map<String, String>> textsByName(
+      Map<String, Object> text, int most, EntryCheck entry) {
+    Type.Check<Map<?, ?>, Map<String, String>> checked =
+        (given, checks, path) -> {
+          var entries = new LinkedHashMap<String, String>();
+          given.forEach((name, value) -> {
+            if (!value.equals("")) {
+              entry.check((String) name, (String) value, checks, path + "." + name);
+            }
+            entries.put((String) name, (String) value);
+          });
+          return entries;
+        };
+    Type.Reader<Map<String, String>> json =
+        (in, bodies) -> {
+          String path = in.path();
+          var given = new LinkedHashMap<String, String>();
+          Runnable one =
+              () -> {
+                if (given.put(in.currentName(), in.isNull() ? "" : in.text()) != null) {
+                  throw Checks.invalid("the name appears more than once", in.path());
+                }
+              };
+          eachMember(in, most, "entries", one);
+          return checked.check(given, bodies.checks(), path);
+        };
+    return Type.of(byName(anyForm(text, Schemas.of("type", "null")), most), json)
+        .inMessages(Map.class, checked::check);
   }
 
   /** Runs {@code element} on each element of the array that the reader stands on. */

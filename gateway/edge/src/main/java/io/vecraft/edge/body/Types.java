@@ -4,6 +4,7 @@ import static io.vecraft.edge.body.Schemas.ref;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.coordinator.write.Ack;
+import io.vecraft.coordinator.write.CollectionAdmin;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.StampText;
 import io.vecraft.edge.json.JsonIn;
@@ -11,11 +12,13 @@ import io.vecraft.edge.limits.Limit;
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.filter.FieldType;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.index.filter.MetadataSchema;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.storage.read.Include;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -94,6 +97,17 @@ final class Types {
               Types::schemaOfBody)
           .inMessages(Map.class, Types::schemaOfMessage)
           .named("Schema");
+
+  /** Indexed fields of metadata, with their types; the empty type stands for null. */
+  static final Type<Map<String, String>> INDEXES =
+      Shapes.textsByName(names(FIELD_TYPES), MetadataSchema.FIELDS_MAX, Types::index)
+          .named("Indexes");
+
+  /** Texts by key; the empty text stands for null. */
+  static final Type<Map<String, String>> ANNOTATIONS =
+      Shapes.textsByName(
+              STRING.schema(), CollectionAdmin.ANNOTATIONS_MAX, (key, text, checks, path) -> {})
+          .named("Annotations");
 
   /** Settings of an embedding provider as JSON text; the provider checks them. */
   static final Type<String> EMBEDDING =
@@ -255,6 +269,10 @@ final class Types {
     given.forEach(
         (name, type) -> declare(schema, (String) name, (String) type, checks, path + "." + name));
     return schema;
+  }
+
+  private static void index(String name, String type, Checks checks, String path) {
+    declare(new HashMap<>(), name, type, checks, path);
   }
 
   private static void declare(

@@ -9,11 +9,15 @@ import io.vecraft.edge.limits.Limits;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.index.filter.FilterException;
 import io.vecraft.index.filter.FilterParser;
+import io.vecraft.index.metadata.MetadataEdit;
+import io.vecraft.index.metadata.MetadataPath;
 import io.vecraft.journal.api.CollectionNames;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -26,6 +30,7 @@ public final class Checks {
   public static final int DEFAULT_K = 10;
   public static final int DEFAULT_LIMIT = 100;
   private static final int ID_BYTES = 512;
+  private static final int PATH_CHARS = 1_024;
   private static final Pattern SNAPSHOT = Pattern.compile("(?!latest$)[a-zA-Z][a-zA-Z0-9_-]{0,62}");
 
   private final Limits limits;
@@ -158,6 +163,51 @@ public final class Checks {
     return ifAbsent
         ? Condition.IF_ABSENT
         : ifVersion == 0 ? Condition.NONE : Condition.ifVersion(ifVersion);
+  }
+
+  /** The condition of an upsert; the three kinds exclude each other. */
+  public Condition condition(boolean ifAbsent, boolean ifPresent, long ifVersion, String field) {
+    if (ifPresent && (ifAbsent || ifVersion != 0)) {
+      throw invalid("if_present excludes if_absent and if_version", under(field, "if_present"));
+    }
+    return ifPresent ? Condition.IF_PRESENT : condition(ifAbsent, ifVersion, field);
+  }
+
+  /**
+   * What the patch at {@code field} does with metadata.
+   *
+   * @param hasMetadata whether it has an object to write
+   */
+  public MetadataEdit edit(
+      boolean hasMetadata,
+      boolean replace,
+      Optional<String> at,
+      List<String> remove,
+      String field) {
+    if (!hasMetadata && (replace || at.isPresent())) {
+      throw invalid("replace and at need metadata, which may be {}", under(field, "metadata"));
+    }
+    var removed = new ArrayList<MetadataPath>(remove.size());
+    for (String text : remove) {
+      String place = under(field, "remove[" + removed.size() + "]");
+      removed.add(path(text, place));
+      if (removed.getLast().steps().getLast() instanceof MetadataPath.Index) {
+        throw invalid(
+            "one element cannot be removed; a path ends in a key, or in [] for all", place);
+      }
+    }
+    return new MetadataEdit(replace, at.map(text -> path(text, under(field, "at"))), removed);
+  }
+
+  private static MetadataPath path(String text, String field) {
+    if (text.length() > PATH_CHARS) {
+      throw invalid("a path has at most " + PATH_CHARS + " characters", field);
+    }
+    try {
+      return MetadataPath.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw invalid(String.valueOf(e.getMessage()), field);
+    }
   }
 
   /** A filter as an object with operators. */

@@ -5,6 +5,7 @@ import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.Warning;
+import io.vecraft.coordinator.write.CollectionAdmin;
 import io.vecraft.coordinator.write.CollectionAdmin.Alteration;
 import io.vecraft.edge.embedding.EmbeddingProviders;
 import io.vecraft.edge.limits.Limit;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * A collection as a client defines or changes it. The table of its fields has checked each value.
@@ -76,10 +78,22 @@ public final class CollectionParams {
     given.add(field(CollectionDefinition.TEXT_FIELDS_FIELD_NUMBER));
   }
 
-  /** Defines named vectors. */
+  /** Defines named vectors, or drops them with {@link CollectionAdmin#DROPPED}. */
   public void vectors(Map<String, VectorDefinition> vectors) {
     values.putAllVectors(vectors);
     given.add(field(CollectionDefinition.VECTORS_FIELD_NUMBER));
+  }
+
+  /** Indexes by field; an empty type removes one. */
+  public void indexes(Map<String, String> types) {
+    values.putAllIndexes(new TreeMap<>(types));
+    given.add(field(CollectionDefinition.INDEXES_FIELD_NUMBER));
+  }
+
+  /** Annotations by key; an empty text removes one. */
+  public void annotations(Map<String, String> texts) {
+    values.putAllAnnotations(new TreeMap<>(texts));
+    given.add(field(CollectionDefinition.ANNOTATIONS_FIELD_NUMBER));
   }
 
   /** The expiry of records; empty asks for none. */

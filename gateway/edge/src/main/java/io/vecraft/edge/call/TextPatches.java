@@ -60,7 +60,7 @@ final class TextPatches {
       Call call, String collection, List<WriteItem.Patch> patches, FieldAt field) {
     var changed = new HashMap<String, String>();
     for (int i = 0; i < patches.size(); i++) {
-      Optional<String> text = RecordText.in(patches.get(i).metadata());
+      Optional<String> text = patches.get(i).text();
       // A patch that brings the default vector, or removes it, needs none made of its text.
       if (text.isPresent()
           && NamedVectors.find(patches.get(i).vectors(), NamedVectors.DEFAULT).isEmpty()) {
@@ -142,9 +142,7 @@ final class TextPatches {
       return patch; // refused at its place
     }
     Condition pinned = Condition.ifVersion(version);
-    var unchanged =
-        new WriteItem.Pinned(
-            patch, new WriteItem.Patch(patch.id(), patch.metadata(), pinned, patch.vectors()));
+    var unchanged = new WriteItem.Pinned(patch, patch.of(patch.id(), pinned));
     if (current.isEmpty()) {
       return unchanged;
     }
@@ -175,7 +173,7 @@ final class TextPatches {
   private Optional<byte[]> merged(RecordView record, WriteItem.Patch patch) {
     try {
       byte[] changes = MetadataJson.canonical(patch.metadata(), metadataBytesMax);
-      return MetadataJson.merge(record.metadata(), changes, metadataBytesMax);
+      return patch.edit().apply(record.metadata(), changes, metadataBytesMax);
     } catch (MetadataException e) {
       return Optional.empty();
     }

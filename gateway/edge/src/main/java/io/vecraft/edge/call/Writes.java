@@ -4,6 +4,9 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.write.Ack;
+import io.vecraft.coordinator.write.Batch;
+import io.vecraft.coordinator.write.Batch.Kind;
+import io.vecraft.coordinator.write.BatchAnswer;
 import io.vecraft.coordinator.write.FilterAnswer;
 import io.vecraft.coordinator.write.FilterPatch;
 import io.vecraft.coordinator.write.ItemResult;
@@ -21,11 +24,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Writes of records, for REST and gRPC alike. Calls block. Safe for concurrent use. */
 public final class Writes {
+  /** Operations of one batch. */
+  public static final int CHANGES_MAX = 1_000;
+
   private static final Pattern FIRST_ITEM = Pattern.compile("(vectors|ids)\\[0\\]\\.?");
   private static final Pattern OPERATION = Pattern.compile("operations\\[(\\d+)\\]");
   private static final Pattern STEP = Pattern.compile("operations\\[(\\d+)\\]\\.(.+)");
@@ -49,6 +57,84 @@ public final class Writes {
 
     /** A patch or a delete. */
     record Other(String collection, WriteItem item) implements Step {}
+  }
+
+  /** One operation of a batch before its texts are vectors. */
+  public sealed interface Change {
+    /** Upserts; a record that exists must match {@code onlyIf}. */
+    record Upsert(List<RecordParams> records, Optional<Filter> onlyIf) implements Change {}
+
+    /** Patches; each record must match {@code onlyIf}. */
+    record Patch(List<WriteItem.Patch> patches, Optional<Filter> onlyIf) implements Change {}
+
+    /** Deletes by id. */
+    record Delete(List<WriteItem.Delete> items) implements Change {}
+
+    /** One patch, without an id, for all records that match. */
+    record PatchMatching(Filter filter, WriteItem.Patch patch) implements Change {}
+
+    /** Deletes all records that match. */
+    record DeleteMatching(Filter filter) implements Change {}
+  }
+
+  /**
+   * Applies changes to one collection in order; see {@link WritePath#batch}.
+   *
+   * @param stopAtMissing whether a patch of a missing record keeps later changes from running
+   */
+  public BatchAnswer apply(
+      Call call, String collection, List<Change> changes, Ack ack, boolean stopAtMissing) {
+    call.permit()
+        .checkWrites(
+            collection,
+            changes.stream().map(Writes::permission).distinct().toList(),
+            changes.stream().anyMatch(Writes::hasFilter));
+    if (changes.size() > CHANGES_MAX) {
+      throw new VecraftException(
+          ErrorCode.LIMIT_EXCEEDED,
+          "the batch has %d operations, allowed are %d".formatted(changes.size(), CHANGES_MAX),
+          "operations");
+    }
+    var operations = new ArrayList<Batch.Operation>(changes.size());
+    for (Change change : changes) {
+      operations.add(operation(call, collection, change, operations.size()));
+    }
+    return writes.batch(
+        call.writeContext(), collection, new Batch(operations, texts(call), ack, stopAtMissing));
+  }
+
+  private static Permission permission(Change change) {
+    return change instanceof Change.Delete || change instanceof Change.DeleteMatching
+        ? Permission.RECORDS_DELETE
+        : Permission.RECORDS_WRITE;
+  }
+
+  private static boolean hasFilter(Change change) {
+    return switch (change) {
+      case Change.Upsert upsert -> upsert.onlyIf().isPresent();
+      case Change.Patch patch -> patch.onlyIf().isPresent();
+      case Change.Delete _ -> false;
+      case Change.PatchMatching _, Change.DeleteMatching _ -> true;
+    };
+  }
+
+  private Batch.Operation operation(Call call, String collection, Change change, int position) {
+    return switch (change) {
+      case Change.Upsert(var records, var onlyIf) -> {
+        IntFunction<String> path = i -> "operations[%d].upsert[%d]".formatted(position, i);
+        yield new Batch.Operation(Kind.UPSERT, upserts.of(call, collection, records, path), onlyIf);
+      }
+      case Change.Patch(var items, var onlyIf) -> new Batch.Operation(Kind.PATCH, items, onlyIf);
+      case Change.Delete(var items) -> new Batch.Operation(Kind.DELETE, items, Optional.empty());
+      case Change.PatchMatching(var filter, var patch) ->
+          new Batch.Operation(Kind.PATCH_MATCHING, List.of(patch), Optional.of(filter));
+      case Change.DeleteMatching(var filter) ->
+          new Batch.Operation(Kind.DELETE_MATCHING, List.of(), Optional.of(filter));
+    };
+  }
+
+  private FilterPatch.Texts texts(Call call) {
+    return (name, items) -> patches.prepare(call, name, items, i -> "metadata");
   }
 
   /** Writes one record; its fields are not inside of an array. */
@@ -129,13 +215,11 @@ public final class Writes {
     return writes.deleteByFilter(call.writeContext(), collection, Filter.ALL, Ack.JOURNAL);
   }
 
-  /** Patches the metadata of all records that match. */
+  /** Applies a patch without an id to all records that match. */
   public FilterAnswer patchByFilter(
-      Call call, String collection, Filter filter, byte[] metadata, Ack ack) {
+      Call call, String collection, Filter filter, WriteItem.Patch change, Ack ack) {
     call.permit().checkByFilter(collection);
-    var patch =
-        new FilterPatch(
-            filter, metadata, (name, items) -> patches.prepare(call, name, items, i -> "metadata"));
+    var patch = new FilterPatch(filter, change, texts(call));
     try {
       return writes.patchByFilter(call.writeContext(), collection, patch, ack);
     } catch (VecraftException e) {

@@ -3,6 +3,7 @@ package io.vecraft.edge.grpc;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.stub.StreamObserver;
+import io.vecraft.coordinator.write.CollectionAdmin;
 import io.vecraft.edge.body.CollectionBody;
 import io.vecraft.edge.body.DefinitionField;
 import io.vecraft.edge.body.MessageFields;
@@ -12,6 +13,7 @@ import io.vecraft.edge.call.CollectionParams;
 import io.vecraft.edge.call.CollectionService;
 import io.vecraft.edge.call.Reads;
 import io.vecraft.journal.api.AutoLayout;
+import io.vecraft.journal.api.Manhattan;
 import io.vecraft.proto.api.AlterCollectionRequest;
 import io.vecraft.proto.api.ChangeAliasesRequest;
 import io.vecraft.proto.api.ChangeAliasesResponse;
@@ -35,6 +37,7 @@ import io.vecraft.proto.api.SwapCollectionsResponse;
 import io.vecraft.proto.journal.CollectionDefinition;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** {@code CollectionService}. */
@@ -98,6 +101,12 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
     var settings = new SettingsMessages(convert.checks(), params);
     settings.textFields(request.getTextFieldsMap());
     settings.vectors(request.getVectorsMap());
+    for (String name : request.getRemoveVectorsList()) {
+      if (request.containsVectors(name)) {
+        throw Checks.invalid("the vector " + name + " is also in vectors", "remove_vectors");
+      }
+      params.vectors(Map.of(name, CollectionAdmin.DROPPED));
+    }
     if (request.hasTtl() && request.getRemoveTtl()) {
       throw Checks.invalid("ttl and remove_ttl exclude each other", "remove_ttl");
     } else if (request.hasTtl()) {
@@ -253,6 +262,9 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
             .setName(definition.getName())
             .setId(description.state().getId())
             .putAllSchema(definition.getSchemaMap())
+            .putAllIndexes(definition.getIndexesMap())
+            .putAllAnnotations(definition.getAnnotationsMap())
+            .setActualMetric(Manhattan.isChosen(definition) ? Manhattan.NAME : "")
             .setAutoLayout(AutoLayout.isChosen(definition))
             .setOwner(definition.getOwner())
             .addAllAliases(description.state().getAliasesList())

@@ -13,6 +13,7 @@ import io.vecraft.edge.call.RecordParams;
 import io.vecraft.edge.call.SessionTokens;
 import io.vecraft.edge.call.StampText;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.index.metadata.MetadataEdit;
 import io.vecraft.proto.api.ConsistencyInfo;
 import io.vecraft.proto.api.ConsistencyLevel;
 import io.vecraft.proto.api.ItemResult;
@@ -154,6 +155,7 @@ final class Convert {
         metadata(record.hasMetadata(), record.getMetadata(), record.getMetadataJson(), path),
         checks.condition(
             record.getIfAbsent(),
+            record.getIfPresent(),
             stamp(record.getIfVersion(), Checks.under(path, "if_version")),
             path));
   }
@@ -169,6 +171,16 @@ final class Convert {
     }
     String field = Checks.under(path, "metadata");
     return hasStruct ? checks.metadata(Structs.json(struct, field), field) : new byte[0];
+  }
+
+  /** What a patch does with metadata; a message without metadata has an empty object. */
+  MetadataEdit edit(boolean replace, String at, List<String> remove, String path) {
+    return checks.edit(
+        /* hasMetadata= */ true,
+        replace,
+        Optional.of(at).filter(text -> !text.isEmpty()),
+        remove,
+        path);
   }
 
   /** Stored metadata as {@code metadata_json}. */

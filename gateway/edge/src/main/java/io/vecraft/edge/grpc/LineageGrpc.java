@@ -229,7 +229,11 @@ final class LineageGrpc extends LineageServiceGrpc.LineageServiceImplBase {
         metadata(message, operation.getUpsert().getMetadata(), asJson);
       }
       case PATCH -> {
-        message.setId(operation.getPatch().getId());
+        message
+            .setId(operation.getPatch().getId())
+            .setReplace(operation.getPatch().getReplace())
+            .setAt(operation.getPatch().getAt())
+            .addAllRemove(operation.getPatch().getRemoveList());
         operation.getPatch().getVectorsList().forEach(v -> message.addVectors(v.getName()));
         metadata(message, operation.getPatch().getMetadata(), asJson);
       }

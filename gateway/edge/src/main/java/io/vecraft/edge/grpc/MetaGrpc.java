@@ -8,6 +8,7 @@ import io.vecraft.edge.call.Journals;
 import io.vecraft.edge.call.KeyService;
 import io.vecraft.edge.call.Services;
 import io.vecraft.edge.limits.InFlight;
+import io.vecraft.journal.api.Manhattan;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.proto.api.CatalogCollection;
 import io.vecraft.proto.api.CatalogDescription;
@@ -106,7 +107,8 @@ final class MetaGrpc extends MetaServiceGrpc.MetaServiceImplBase {
               .setId(state.getId())
               .setName(state.getDefinition().getName())
               .setDimension(state.getDefinition().getDimension())
-              .setMetric(state.getDefinition().getMetric())
+              .setMetric(Manhattan.releasedMetric(state.getDefinition()))
+              .setActualMetric(Manhattan.isChosen(state.getDefinition()) ? Manhattan.NAME : "")
               .setSchemaVersion(state.getSchemaStamp());
       state
           .getPlacementsList()

@@ -18,6 +18,7 @@ import io.vecraft.edge.call.RecordParams;
 import io.vecraft.edge.call.Writes;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.index.metadata.MetadataEdit;
 import io.vecraft.proto.api.CountRequest;
 import io.vecraft.proto.api.CountResponse;
 import io.vecraft.proto.api.DeleteManyRequest;
@@ -35,6 +36,8 @@ import io.vecraft.proto.api.RecordServiceGrpc;
 import io.vecraft.proto.api.ScrollRequest;
 import io.vecraft.proto.api.ScrollResponse;
 import io.vecraft.proto.api.UpsertRequest;
+import io.vecraft.proto.api.WriteBatchRequest;
+import io.vecraft.proto.api.WriteBatchResponse;
 import io.vecraft.proto.api.WriteResponse;
 import io.vecraft.proto.api.WriteResult;
 import io.vecraft.storage.read.Include;
@@ -115,7 +118,8 @@ final class RecordGrpc extends RecordServiceGrpc.RecordServiceImplBase {
                       request.getVector(),
                       request.getVectorsMap(),
                       convert.checks(),
-                      ""));
+                      ""),
+                  convert.edit(request.getReplace(), request.getAt(), request.getRemoveList(), ""));
           String collection = convert.collection(request.getCollection(), "collection");
           Ack ack = Convert.ack(request.getAck());
           return written(call, writes.patch(call.call(), collection, item, ack));
@@ -134,18 +138,23 @@ final class RecordGrpc extends RecordServiceGrpc.RecordServiceImplBase {
     if (filter.isPresent() == request.getAll()) {
       throw Checks.invalid("either a filter or all is needed", "filter");
     }
-    if (!request.hasMetadata() && request.getMetadataJson().isEmpty()) {
-      throw Checks.invalid("metadata or metadata_json is needed", "metadata");
+    if (!request.hasMetadata()
+        && request.getMetadataJson().isEmpty()
+        && request.getRemoveCount() == 0) {
+      throw Checks.invalid("metadata, metadata_json or remove is needed", "metadata");
     }
     byte[] metadata =
         convert.metadata(
             request.hasMetadata(), request.getMetadata(), request.getMetadataJson(), "");
+    MetadataEdit edit =
+        convert.edit(request.getReplace(), request.getAt(), request.getRemoveList(), "");
+    var patch = new WriteItem.Patch("", metadata, Condition.NONE, List.of(), edit);
     FilterAnswer answer =
         Convert.filtered(
             request.getFilter(),
             () ->
                 writes.patchByFilter(
-                    call.call(), collection, filter.orElse(Filter.ALL), metadata, ack));
+                    call.call(), collection, filter.orElse(Filter.ALL), patch, ack));
     return PatchManyResponse.newBuilder()
         .setAsOf(answer.asOf())
         .setUpdated(answer.changed())
@@ -244,6 +253,11 @@ final class RecordGrpc extends RecordServiceGrpc.RecordServiceImplBase {
         .setRequestId(call.call().requestId())
         .setSessionToken(call.token(convert.tokens().encode(answer.sessionStamp())))
         .build();
+  }
+
+  @Override
+  public void writeBatch(WriteBatchRequest request, StreamObserver<WriteBatchResponse> out) {
+    runner.write(out, call -> new BatchMessages(convert).write(call, writes, request));
   }
 
   private Call session(GrpcCall call, ReadOptions read) {

@@ -89,7 +89,8 @@ final class TransactionGrpc extends TransactionServiceGrpc.TransactionServiceImp
                 checks.condition(
                     false, Convert.stamp(patch.getIfVersion(), under + ".if_version"), under),
                 VectorMessages.patched(
-                    patch.hasVector(), patch.getVector(), patch.getVectorsMap(), checks, under)));
+                    patch.hasVector(), patch.getVector(), patch.getVectorsMap(), checks, under),
+                convert.edit(patch.getReplace(), patch.getAt(), patch.getRemoveList(), under)));
       }
       case DELETE -> {
         var delete = operation.getDelete();

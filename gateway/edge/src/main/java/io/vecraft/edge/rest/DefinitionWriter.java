@@ -5,6 +5,7 @@ import io.vecraft.edge.body.DefinitionField;
 import io.vecraft.edge.body.SearchSettings;
 import io.vecraft.edge.body.Table;
 import io.vecraft.edge.json.JsonOut;
+import io.vecraft.journal.api.Manhattan;
 import io.vecraft.proto.journal.CollectionDefinition;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
@@ -32,11 +33,9 @@ final class DefinitionWriter {
       enter(out, group, field.group());
       group = field.group();
       switch (field.name()) {
-        case "schema" -> {
-          out.object("schema");
-          new TreeMap<>(definition.getSchemaMap()).forEach(out::text);
-          out.endObject();
-        }
+        case "schema" -> texts(out, field, definition.getSchemaMap());
+        case "indexes" -> texts(out, field, definition.getIndexesMap());
+        case "annotations" -> texts(out, field, definition.getAnnotationsMap());
         case "text_fields" ->
             byName(out, field, SearchSettings.TEXT_FIELD, definition.getTextFieldsMap());
         case "vectors" -> byName(out, field, SearchSettings.VECTOR, definition.getVectorsMap());
@@ -47,6 +46,15 @@ final class DefinitionWriter {
       }
     }
     enter(out, group, "");
+    if (Manhattan.isChosen(definition)) {
+      out.text(Manhattan.FIELD, Manhattan.NAME);
+    }
+  }
+
+  private static void texts(JsonOut out, DefinitionField field, Map<String, String> entries) {
+    out.object(field.name());
+    new TreeMap<>(entries).forEach(out::text);
+    out.endObject();
   }
 
   private static void enter(JsonOut out, String open, String group) {

@@ -8,6 +8,7 @@ import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.proto.journal.AliasAction;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.Operation;
+import io.vecraft.proto.journal.Patch;
 import io.vecraft.proto.journal.Precondition;
 import io.vecraft.proto.journal.Record;
 import java.util.List;
@@ -54,6 +55,7 @@ final class RecordJson {
       case PATCH -> {
         var patch = operation.getPatch();
         out.text("id", patch.getId()).raw("metadata", patch.getMetadata().toByteArray());
+        edit(out, patch);
         vectorNames(out, patch.getVectorsList());
         precondition(out, patch.getPrecondition());
       }
@@ -128,6 +130,20 @@ final class RecordJson {
           KIND_NOT_SET -> {}
     }
     out.endObject();
+  }
+
+  private static void edit(JsonOut out, Patch patch) {
+    if (patch.getReplace()) {
+      out.bool("replace", true);
+    }
+    if (!patch.getAt().isEmpty()) {
+      out.text("at", patch.getAt());
+    }
+    if (patch.getRemoveCount() > 0) {
+      out.array("remove");
+      patch.getRemoveList().forEach(out::text);
+      out.endArray();
+    }
   }
 
   private static void vectorNames(JsonOut out, List<NamedVector> vectors) {

@@ -10,10 +10,12 @@ import io.vecraft.coordinator.read.GetAnswer;
 import io.vecraft.coordinator.read.HistoryAnswer;
 import io.vecraft.coordinator.read.ScrollAnswer;
 import io.vecraft.coordinator.write.Ack;
+import io.vecraft.coordinator.write.BatchAnswer;
 import io.vecraft.coordinator.write.ItemResult;
 import io.vecraft.coordinator.write.WriteAnswer;
 import io.vecraft.coordinator.write.WriteItem;
 import io.vecraft.edge.auth.Endpoint;
+import io.vecraft.edge.body.BatchBody;
 import io.vecraft.edge.body.DeleteBody;
 import io.vecraft.edge.body.QueryBody;
 import io.vecraft.edge.body.RecordBody;
@@ -43,7 +45,11 @@ final class RecordRoutes {
 
   /** The readers of the bodies. */
   record Bodies(
-      RecordBody record, QueryBody query, DeleteBody delete, TransactionBody transaction) {}
+      RecordBody record,
+      QueryBody query,
+      DeleteBody delete,
+      BatchBody batch,
+      TransactionBody transaction) {}
 
   RecordRoutes(Bodies bodies, Writes writes, Reads reads, Checks checks, Writers writers) {
     this.bodies = bodies;
@@ -64,6 +70,7 @@ final class RecordRoutes {
         Route.of(POST, VECTORS + "/get", Endpoint.GET_RECORDS, this::get, "as_of"),
         Route.of(POST, VECTORS + "/patch", Endpoint.PATCH_RECORD, this::patchOne),
         Route.of(POST, VECTORS + "/delete", Endpoint.DELETE_RECORDS, this::delete),
+        Route.of(POST, VECTORS + "/batch", Endpoint.WRITE_BATCH, this::batch),
         Route.of(POST, VECTORS + "/history", Endpoint.HISTORY, this::historyOf),
         Route.of(POST, VECTORS + "/scroll", Endpoint.SCROLL, this::scroll, "as_of"),
         Route.of(POST, VECTORS + "/count", Endpoint.COUNT, this::count, "as_of"),
@@ -91,13 +98,13 @@ final class RecordRoutes {
     RecordBody.Batch params = bodies.record().batch(body);
     WriteAnswer answer = writes.batch(x.call(), collection, params.records(), params.ack());
     JsonOut out = new JsonOut(128 + 80 * answer.results().size()).object();
-    results(out, answer);
+    results(out, answer.results());
     return writers.written(200, out, x.call(), answer.stamp(), answer.sessionStamp());
   }
 
-  private static void results(JsonOut out, WriteAnswer answer) {
+  private static void results(JsonOut out, List<ItemResult> results) {
     out.array("results");
-    for (ItemResult result : answer.results()) {
+    for (ItemResult result : results) {
       out.object();
       Writers.result(out, result);
       out.endObject();
@@ -238,11 +245,10 @@ final class RecordRoutes {
       return single(x, writes.patch(x.call(), collection, params.item(), params.ack()));
     }
     Filter filter = params.filter().get();
-    byte[] metadata = params.item().metadata();
     return writers.filtered(
         x.call(),
         "updated",
-        writes.patchByFilter(x.call(), collection, filter, metadata, params.ack()));
+        writes.patchByFilter(x.call(), collection, filter, params.item(), params.ack()));
   }
 
   private Answer deleteOne(Exchange x, byte[] body) {
@@ -278,13 +284,28 @@ final class RecordRoutes {
             answer.results().stream()
                 .filter(r -> r.outcome() == ItemResult.Outcome.DELETED)
                 .count());
-        results(out, answer);
+        results(out, answer.results());
         yield writers.written(200, out, x.call(), answer.stamp(), answer.sessionStamp());
       }
       case DeleteBody.Delete.Matching(var filter, var ack) ->
           writers.filtered(
               x.call(), "deleted", writes.deleteByFilter(x.call(), collection, filter, ack));
     };
+  }
+
+  private Answer batch(Exchange x, byte[] body) {
+    String collection = collection(x);
+    BatchBody.Request params = bodies.batch().read(body);
+    BatchAnswer answer =
+        writes.apply(
+            x.call(), collection, params.changes(), params.ack(), /* stopAtMissing= */ false);
+    JsonOut out = new JsonOut().object().array("operations");
+    for (BatchAnswer.Result result : answer.results()) {
+      results(out.object(), result.items());
+      out.number("changed", result.changed()).number("skipped", result.skipped()).endObject();
+    }
+    answer.warnings().forEach(x.call().warnings()::add);
+    return writers.written(200, out.endArray(), x.call(), answer.stamp(), answer.sessionStamp());
   }
 
   private Answer transaction(Exchange x, byte[] body) {

@@ -2,6 +2,7 @@ package io.vecraft.edge.rest;
 
 import io.vecraft.edge.body.AccessCheckBody;
 import io.vecraft.edge.body.AliasBody;
+import io.vecraft.edge.body.BatchBody;
 import io.vecraft.edge.body.Bodies;
 import io.vecraft.edge.body.CollectionBody;
 import io.vecraft.edge.body.DeleteBody;
@@ -52,6 +53,7 @@ public final class RestInterface {
                     new RecordBody(bodies),
                     new QueryBody(bodies),
                     new DeleteBody(bodies),
+                    new BatchBody(bodies),
                     new TransactionBody(bodies)),
                 services.writes(),
                 services.reads(),

@@ -33,6 +33,7 @@ public final class ApiDocument {
           RecordBody.Parts.PATCH,
           RecordBody.Parts.PATCH_ONE,
           DeleteBody.Parts.TABLE,
+          BatchBody.Parts.TABLE,
           TransactionBody.Parts.TABLE,
           QueryBody.Parts.GET,
           QueryBody.Parts.SCROLL,

@@ -67,6 +67,7 @@ class GrpcAccessTest {
           requests("Patch", FIRST + "id: 'a' metadata_json: '{}'"),
           requests("Delete", FIRST + "id: 'a'"),
           requests("DeleteMany", FIRST + "ids: 'a'", FIRST + "all: true"),
+          requests("WriteBatch", FIRST + "operations {patch {id: 'a'}}"),
           requests("History", FIRST + "id: 'a'"),
           requests("DeleteTenant", FIRST + "tenant: 'a'"),
           requests(

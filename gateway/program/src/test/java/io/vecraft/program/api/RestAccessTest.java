@@ -51,6 +51,9 @@ class RestAccessTest {
           bodies("POST " + COLLECTION + "/vectors", ONE),
           bodies("PATCH " + COLLECTION + "/vectors/{id}", "{'metadata':{}}"),
           bodies("POST " + COLLECTION + "/vectors/get", "{'ids':['a']}", "{'id':'a'}"),
+          bodies(
+              "POST " + COLLECTION + "/vectors/batch",
+              "{'operations':[{'patch':[{'id':'a','metadata':{}}]}]}"),
           bodies("POST " + COLLECTION + "/vectors/history", "{'id':'a'}"),
           bodies(
               "POST " + COLLECTION + "/vectors/patch",

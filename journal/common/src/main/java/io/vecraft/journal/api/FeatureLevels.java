@@ -23,6 +23,8 @@ import io.vecraft.proto.journal.Upsert;
  *   <tr><td>3</td><td>text fields, named vectors, expiry, aliases; collections without a dimension or
  *       with any name; larger metadata</td></tr>
  *   <tr><td>4</td><td>roles, identities, keys with restrictions; tenants; the audit log</td></tr>
+ *   <tr><td>5</td><td>patches that replace, remove or have a path; indexes, annotations, zero vectors,
+ *       the metric {@code l1}; dropped vectors</td></tr>
  * </table>
  */
 public final class FeatureLevels {
@@ -35,8 +37,10 @@ public final class FeatureLevels {
 
   public static final int ACCESS = 4;
 
+  public static final int CLIENTS = 5;
+
   /** The highest level that this program knows. */
-  public static final int SUPPORTED = ACCESS;
+  public static final int SUPPORTED = CLIENTS;
 
   /** Of what is declared and has no meaning yet: an upsert's expiry, encryption at rest. */
   private static final int LATER = SUPPORTED + 1;
@@ -142,6 +146,25 @@ public final class FeatureLevels {
   }
 
   private static Need ofFields(CollectionDefinition definition) {
+    if (definition.getIndexesCount() > 0) {
+      return new Need(CLIENTS, "an index", "indexes");
+    }
+    if (definition.getAnnotationsCount() > 0) {
+      return new Need(CLIENTS, "an annotation", "annotations");
+    }
+    if (definition.getAllowZeroVectors()) {
+      return new Need(CLIENTS, "allowing zero vectors", "allow_zero_vectors");
+    }
+    if (definition.getVectorDroppedAfter() != 0) {
+      return new Need(CLIENTS, "dropping a vector", "vectors");
+    }
+    if (Manhattan.isChosen(definition)) {
+      return new Need(CLIENTS, "the metric l1", "metric");
+    }
+    if (definition.getVectorsMap().values().stream()
+        .anyMatch(vector -> vector.getMetric().equals(Manhattan.NAME))) {
+      return new Need(CLIENTS, "the metric l1", "vectors");
+    }
     if (definition.getTenancy()) {
       return new Need(ACCESS, "tenancy", "tenancy");
     }
@@ -170,6 +193,9 @@ public final class FeatureLevels {
   }
 
   private static Need ofFields(Patch patch) {
+    if (patch.getReplace() || !patch.getAt().isEmpty() || patch.getRemoveCount() > 0) {
+      return new Need(CLIENTS, "a patch with replace, at or remove", "");
+    }
     if (patch.getVectorsCount() > 0) {
       return new Need(SEARCH, "a patch of a vector", "");
     }

@@ -84,7 +84,15 @@ class OperationEffectTest {
             "key_id");
     assertThat(fields(Patch.getDescriptor()))
         .as(advice)
-        .containsExactly("id", "metadata", "precondition", "vectors", "metadata_bytes_max");
+        .containsExactly(
+            "id",
+            "metadata",
+            "precondition",
+            "vectors",
+            "metadata_bytes_max",
+            "replace",
+            "at",
+            "remove");
     assertThat(fields(Delete.getDescriptor()))
         .as(advice)
         .containsExactly("id", "precondition", "version_read");
