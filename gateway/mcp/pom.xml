@@ -14,6 +14,9 @@
   <dependencies>
     <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-edge</artifactId></dependency>
     <dependency><groupId>io.modelcontextprotocol.sdk</groupId><artifactId>mcp-core</artifactId></dependency>
-    <dependency><groupId>io.modelcontextprotocol.sdk</groupId><artifactId>mcp-json-jackson2</artifactId></dependency>
+    <dependency><groupId>io.modelcontextprotocol.sdk</groupId><artifactId>mcp-json-jackson2</artifactId><exclusions>
+      <!-- The tools check their arguments themselves. -->
+      <exclusion><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId></exclusion>
+    </exclusions></dependency>
   </dependencies>
 </project>

@@ -60,7 +60,8 @@ class ArchitectureTest {
     IMPORTER("program.imports program.rest program.failure", INDEX, JAVA_CLIENT),
     CLI(
         "program.cli program.local",
-        engineAnd(ASSEMBLY, RECOVERY, STANDALONE, ROLE, CONTROL, IMPORTER, JAVA_CLIENT, BENCH));
+        engineAnd(
+            ASSEMBLY, RECOVERY, STANDALONE, ROLE, CONTROL, IMPORTER, JAVA_CLIENT, BENCH, MCP));
 
     private final List<String> packages;
     private final Set<Folder> used;

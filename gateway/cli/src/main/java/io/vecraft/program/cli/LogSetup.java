@@ -27,7 +27,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
 
   private static final String REPLAY = "io.vecraft.program.standalone.PastJournal";
   private static final String TEXT = "%d{HH:mm:ss.SSS} %-5level %logger{0}: %msg %kvp{NONE}%n";
-  private static final List<String> QUIET = List.of("io.netty", "io.grpc", "com.linecorp.armeria");
+  private static final List<String> QUIET =
+      List.of("io.netty", "io.grpc", "com.linecorp.armeria", "io.modelcontextprotocol");
 
   @Override
   public ExecutionStatus configure(LoggerContext logs) {

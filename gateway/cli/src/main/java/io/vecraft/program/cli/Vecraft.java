@@ -20,6 +20,7 @@ import io.vecraft.program.cli.bench.BenchCommand;
 import io.vecraft.program.cli.cluster.ClusterCommand;
 import io.vecraft.program.cli.cluster.NodeCommand;
 import io.vecraft.program.cli.journal.JournalCommand;
+import io.vecraft.program.cli.mcp.McpCommand;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.serve.ControlCommand;
 import io.vecraft.program.cli.serve.GatewayCommand;
@@ -99,6 +100,7 @@ public final class Vecraft implements Runnable {
           RoleCommand.class,
           AccessCommand.class,
           ModelCommand.class,
+          McpCommand.class,
           NodeCommand.class,
           BenchCommand.class,
           CompletionCommand.class,

@@ -27,6 +27,7 @@ import io.vecraft.journal.api.ArchiveApi;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.CatalogSource;
 import io.vecraft.journal.catalog.store.MetaStore;
+import io.vecraft.mcp.McpFace;
 import io.vecraft.storage.read.StorageNodeView;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,6 +83,7 @@ public record GatewayAssembly(
 
   private static List<Face> faces(GatewaySettings settings) {
     var faces = new ArrayList<Face>();
+    faces.add(new McpFace());
     return faces;
   }
 

@@ -29,13 +29,17 @@ import org.slf4j.LoggerFactory;
  *   <tr><td>2</td><td>held by a process that starts the server</td></tr>
  * </table>
  *
- * <p>The Python package {@code vecraft} has the other side, in {@code _folder.py}.
+ * <p>{@link FolderServer} is the other side, as is {@code _folder.py} of the Python package.
  */
 public final class EndpointFile {
   private static final Logger LOG = LoggerFactory.getLogger(EndpointFile.class);
 
-  private static final long SERVER = 0;
-  private static final long USERS = 1;
+  static final String ADDRESS = "endpoint.json";
+  static final String LOCKS = "endpoint.lock";
+
+  static final long SERVER = 0;
+  static final long USERS = 1;
+  static final long STARTING = 2;
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
@@ -49,16 +53,11 @@ public final class EndpointFile {
 
   /** Publishes the address of the server that owns the directory. */
   public static EndpointFile publish(Path dataDirectory, String endpoint, boolean exitWhenUnused) {
-    Path file = dataDirectory.resolve("endpoint.json");
+    Path file = dataDirectory.resolve(ADDRESS);
     try {
       // That of a server that was killed must not be read once the lock is held.
       Files.deleteIfExists(file);
-      FileChannel locks =
-          FileChannel.open(
-              dataDirectory.resolve("endpoint.lock"),
-              StandardOpenOption.CREATE,
-              StandardOpenOption.READ,
-              StandardOpenOption.WRITE);
+      FileChannel locks = openLocks(dataDirectory);
       // Others hold this byte only for a moment, to see whether it is free.
       locks.lock(SERVER, 1, false);
       Path part = file.resolveSibling("endpoint.json.part");
@@ -72,6 +71,14 @@ public final class EndpointFile {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write " + file, e);
     }
+  }
+
+  static FileChannel openLocks(Path dataDirectory) throws IOException {
+    return FileChannel.open(
+        dataDirectory.resolve(LOCKS),
+        StandardOpenOption.CREATE,
+        StandardOpenOption.READ,
+        StandardOpenOption.WRITE);
   }
 
   /** Returns once no process uses the server; from then on none can begin to. */

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -82,6 +83,23 @@ public final class Connection {
     return open(login(), Duration.ofSeconds(2));
   }
 
+  /** Takes this address in place of {@code --endpoint}. */
+  public Connection at(URI server) {
+    endpoint = server;
+    return this;
+  }
+
+  /**
+   * A client of a folder's server. Only a credential on the command line replaces the folder's key:
+   * one in the environment is meant for another server.
+   */
+  public RestClient openWithOwnKey(Optional<String> key) {
+    boolean typed =
+        Stream.of("--api-key", "--token-file", "--token-command").anyMatch(this::isTyped);
+    Optional<Bearer> own = key.map(text -> Bearer.of(text, "the key in the folder's admin.key"));
+    return open(typed ? bearer() : own, Duration.ofSeconds(2));
+  }
+
   /** Whether an option or the environment gives a credential, which counts before a login. */
   public boolean hasCredential() {
     return bearer().isPresent();
@@ -128,7 +146,8 @@ public final class Connection {
     return byOption.values().stream().flatMap(Optional::stream).findFirst();
   }
 
-  private boolean isTyped(String option) {
+  /** Whether the option is on the command line. */
+  public boolean isTyped(String option) {
     return Optional.ofNullable(command)
         .map(spec -> spec.commandLine().getParseResult())
         .filter(result -> result.hasMatchedOption(option))

@@ -1,0 +1,150 @@
+package io.vecraft.program.cli.mcp;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.vecraft.journal.api.Tenants;
+import io.vecraft.mcp.EndpointOptions;
+import io.vecraft.program.cli.arguments.TypedText;
+import io.vecraft.program.cli.connection.Connection;
+import io.vecraft.program.cli.output.ExitCodes;
+import io.vecraft.program.failure.UsageException;
+import io.vecraft.program.rest.ApiException;
+import io.vecraft.program.rest.RestClient;
+import io.vecraft.program.standalone.FolderServer;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Offers the tools of a server to a program that starts its MCP servers itself. */
+@Command(
+    name = "mcp",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    description = "Serve a database to an agent: MCP over standard input and output.")
+public final class McpCommand implements Callable<Integer> {
+  @Spec CommandSpec spec = CommandSpec.create();
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "FOLDER|URL",
+      description =
+          "A data directory, whose server is started or shared as by vecraft.connect, or the"
+              + " address of a server. Default: --endpoint.")
+  Optional<String> database = Optional.empty();
+
+  @Option(names = "--read-only", description = "Offer only the tools that read.")
+  boolean readOnly;
+
+  @Option(
+      names = "--tenant",
+      paramLabel = "NAME",
+      description = "Keep the agent to this tenant, in collections with tenancy.")
+  Optional<String> tenant = Optional.empty();
+
+  @Option(
+      names = "--max-chars",
+      paramLabel = "N",
+      defaultValue = "" + EndpointOptions.CHARS_DEFAULT,
+      description = "Characters of a tool's answer, at most. Default: ${DEFAULT-VALUE}.")
+  int charsMax = EndpointOptions.CHARS_DEFAULT;
+
+  @Mixin Connection connection = new Connection();
+
+  /** Of the folder's server, which has another address after each start. */
+  private @Nullable RestClient client;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    check();
+    if (database.isEmpty() || database.get().contains("://")) {
+      try (RestClient api = database.map(this::openAddress).orElseGet(connection::open)) {
+        serve(request -> send(api, request));
+      }
+      return ExitCodes.OK;
+    }
+    Path launcher = Path.of(System.getProperty("vecraft.launcher", "vecraft")).toAbsolutePath();
+    try (var folder = new FolderServer(launcher, folder(database.get()))) {
+      var unused = clientOf(folder);
+      serve(request -> send(clientOf(folder), request));
+    } finally {
+      Optional.ofNullable(client).ifPresent(RestClient::close);
+    }
+    return ExitCodes.OK;
+  }
+
+  private void check() {
+    if (charsMax < EndpointOptions.CHARS_MIN || charsMax > EndpointOptions.CHARS_MAX) {
+      throw new UsageException(
+          "--max-chars %d is not in %d..%d"
+              .formatted(charsMax, EndpointOptions.CHARS_MIN, EndpointOptions.CHARS_MAX));
+    }
+    if (tenant.isPresent() && !Tenants.isName(tenant.get())) {
+      throw new UsageException("--tenant: " + Tenants.RULE);
+    }
+    if (database.filter(String::isBlank).isPresent()) {
+      throw new UsageException("the name of the folder is empty");
+    }
+    if (database.isPresent() && connection.isTyped("--endpoint")) {
+      throw new UsageException(database.get() + " and --endpoint exclude each other");
+    }
+  }
+
+  private RestClient openAddress(String address) {
+    try {
+      // Programs that connect by themselves are given the address with its path.
+      return connection.at(new URI(address.replaceFirst("/mcp/?$", ""))).open();
+    } catch (URISyntaxException e) {
+      throw new UsageException(address + " is not a URL: " + e.getReason());
+    }
+  }
+
+  /** A desktop program starts its servers without a shell, which would expand the tilde. */
+  private Path folder(String name) {
+    String home =
+        Optional.ofNullable(System.getenv("HOME")).orElse(System.getProperty("user.home"));
+    Path folder = TypedText.path(name.startsWith("~/") ? home + name.substring(1) : name);
+    if (readOnly && !Files.isDirectory(folder.resolve("journal"))) {
+      throw new UsageException(
+          folder.toAbsolutePath() + " has no database, and --read-only creates none");
+    }
+    return folder.toAbsolutePath();
+  }
+
+  private synchronized RestClient clientOf(FolderServer folder)
+      throws IOException, InterruptedException {
+    URI endpoint = folder.endpoint();
+    if (client == null || !client.endpoint().equals(endpoint)) {
+      Optional.ofNullable(client).ifPresent(RestClient::close);
+      client = connection.at(endpoint).openWithOwnKey(folder.key());
+    }
+    return client;
+  }
+
+  private void serve(StdioBridge.Server server) throws IOException, InterruptedException {
+    CommandLine line = spec.commandLine();
+    new StdioBridge(server, line.getOut(), line.getErr()).run(System.in);
+  }
+
+  private JsonNode send(RestClient api, byte[] request) throws IOException {
+    String path = new EndpointOptions(readOnly, charsMax, true).path();
+    try {
+      return api.ofTenant(tenant).send(RestClient.Call.of("POST", path).bytes(request)).body();
+    } catch (ApiException e) {
+      if (e.status() == 404) {
+        throw new IOException(api.endpoint() + " has no endpoint /mcp; update the server", e);
+      }
+      throw e;
+    }
+  }
+}
