@@ -1,7 +1,11 @@
 package io.vecraft.edge;
 
 import com.linecorp.armeria.server.ServerBuilder;
+import com.linecorp.armeria.server.grpc.GrpcService;
 import io.vecraft.edge.call.Services;
+import io.vecraft.edge.rest.RestService;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
 
@@ -16,6 +20,19 @@ public interface Face {
   record Context(
       GatewayConfig config, Services services, ExecutorService blocking, BooleanSupplier closing) {}
 
-  /** Adds its ports and routes. The limits and guards of the server apply to them too. */
+  /**
+   * An API on ports of its own, each of which answers REST and gRPC.
+   *
+   * @param ports 0 picks a free one
+   * @param flag sets other ports, for the message about one that is in use
+   */
+  record Separate(List<Integer> ports, String flag, RestService rest, GrpcService grpc) {}
+
+  /** Adds its routes to the gateway's port. The limits and guards of the server apply to them. */
   void addTo(ServerBuilder server, Context context);
+
+  /** What it serves on other ports, with the same address, certificate, limits and guards. */
+  default Optional<Separate> separate(Context context) {
+    return Optional.empty();
+  }
 }

@@ -1,11 +1,7 @@
 package io.vecraft.edge;
 
-import com.linecorp.armeria.common.SessionProtocol;
-import com.linecorp.armeria.common.TlsProvider;
 import com.linecorp.armeria.server.Server;
-import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.grpc.GrpcService;
-import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.opentelemetry.context.Context;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.edge.audit.AuditWriter;
@@ -40,22 +36,16 @@ import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.limits.Limits;
 import io.vecraft.edge.limits.RateLimiter;
 import io.vecraft.edge.rest.DirectPath;
-import io.vecraft.edge.rest.RestErrors;
 import io.vecraft.edge.rest.RestInterface;
 import io.vecraft.edge.rest.RestService;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.clock.Stamp;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -71,13 +61,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class GatewayServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GatewayServer.class);
-  private static final Duration CERTIFICATE_POLL = Duration.ofSeconds(1);
-  private static final long QUIET_MS = 50;
-  private static final long DRAIN_MS = 10_000;
-  private static final int HEADER_BYTES = 32 << 10;
-  private static final int LINE_BYTES = 16 << 10;
 
-  private final Server server;
+  private final Listeners listeners;
   private final ExecutorService blocking;
   private final AtomicBoolean closing;
   private final long drainMs;
@@ -86,7 +71,7 @@ public final class GatewayServer implements AutoCloseable {
   private final Authenticator authenticator;
 
   private GatewayServer(
-      Server server,
+      Listeners listeners,
       ExecutorService blocking,
       AtomicBoolean closing,
       long drainMs,
@@ -95,7 +80,7 @@ public final class GatewayServer implements AutoCloseable {
     this.audit = audit;
     this.inFlight = services.traffic().inFlight();
     this.authenticator = services.access().authenticator();
-    this.server = server;
+    this.listeners = listeners;
     this.blocking = blocking;
     this.closing = closing;
     this.drainMs = drainMs;
@@ -141,67 +126,22 @@ public final class GatewayServer implements AutoCloseable {
     ExecutorService blocking = Context.taskWrapping(Executors.newVirtualThreadPerTaskExecutor());
     var newKeys = new NewKeys(keys, new KeyRefresh(parts.catalogs(), blocking), blocking);
     RestService rest = RestInterface.build(services, blocking, closing::get);
-    var errors = new RestErrors(services.calls(), rest);
-    ServerBuilder builder = Server.builder();
-    listen(builder, config);
-    Limits limits = config.limits();
-    var guard = new BrowserGuard(config.allowedHosts(), errors);
-    // A request that a decorator would refuse, delay or add to has to meet it.
-    var direct =
-        new DirectPath(
+    var own =
+        new Face.Separate(
+            List.of(config.port()),
+            "--port",
             rest,
-            parts.metrics(),
-            headers ->
-                !closing.get()
-                    && (config.requireKeys() || guard.allows(headers))
-                    && !newKeys.waits(headers));
-    builder
-        .childChannelPipelineCustomizer(direct::install)
-        // With more threads than cores, a connection waits until the others have used up their
-        // time.
-        .workerGroup(Runtime.getRuntime().availableProcessors())
-        .maxRequestLength(limits.get(Limit.BODY_BYTES))
-        .maxNumConnections(limits.getInt(Limit.CONNECTIONS))
-        .idleTimeoutMillis(direct.idleTimeoutMs())
-        .http1MaxHeaderSize(HEADER_BYTES)
-        .http1MaxInitialLineLength(LINE_BYTES)
-        .http2MaxHeaderListSize(HEADER_BYTES)
-        .http2MaxStreamsPerConnection(limits.get(Limit.IN_FLIGHT_REQUESTS))
-        .requestTimeoutMillis(limits.get(Limit.TIMEOUT_MS))
-        .gracefulShutdownTimeoutMillis(QUIET_MS, DRAIN_MS)
-        // Nothing reads it. In the global one, a second server would cause a warning.
-        .meterRegistry(new CompositeMeterRegistry())
-        .verboseResponses(false)
-        .disableServerHeader()
-        // The error handler answers every failure, and the request log has those that matter.
-        .unloggedExceptionsReportIntervalMillis(0)
-        .errorHandler(errors)
-        .decorator(newKeys)
-        .decorator((next, context, request) -> {
-          if (closing.get()) {
-            // The client gets this answer, and takes another connection for the next request.
-            context.initiateConnectionShutdown();
-          }
-          return next.serve(context, request);
-        })
-        // What a request without Host is for.
-        .defaultHostname("localhost")
-        .service(GrpcInterface.build(services, blocking, closing::get), errors::grpcOnly)
-        .serviceUnder("/", rest);
-    var shared = new Face.Context(config, services, blocking, closing::get);
-    faces.forEach(face -> face.addTo(builder, shared));
-    if (!config.requireKeys()) {
-      builder.decorator(guard);
-    }
-    Server server = builder.build();
+            GrpcInterface.build(services, blocking, closing::get));
+    var listeners =
+        new Listeners(new Face.Context(config, services, blocking, closing::get), newKeys);
     try {
-      open(server, config);
+      listeners.open(own, faces);
     } catch (RuntimeException e) {
       keys.close();
       throw e;
     }
     writer.start();
-    return new GatewayServer(server, blocking, closing, config.drainMs(), services, writer);
+    return new GatewayServer(listeners, blocking, closing, config.drainMs(), services, writer);
   }
 
   private static Authenticator authenticator(GatewayConfig config, GatewayParts parts) {
@@ -218,35 +158,6 @@ public final class GatewayServer implements AutoCloseable {
         config.adminKey(),
         config.requireKeys(),
         new Authenticator.Sources(parts.store(), signed, nowMs));
-  }
-
-  private static void open(Server server, GatewayConfig config) {
-    try {
-      server.start().join();
-    } catch (CompletionException e) {
-      for (Throwable cause = e; cause != null; cause = cause.getCause()) {
-        if (cause instanceof IOException
-            && String.valueOf(cause.getMessage()).contains("Address already in use")) {
-          throw new IllegalStateException(
-              "port %d of %s is in use; choose another with --port"
-                  .formatted(config.port(), config.host()),
-              e);
-        }
-      }
-      throw e;
-    }
-  }
-
-  private static void listen(ServerBuilder builder, GatewayConfig config) {
-    var address = new InetSocketAddress(config.host(), config.port());
-    if (config.tls().isEmpty()) {
-      builder.port(address, SessionProtocol.HTTP);
-      return;
-    }
-    TlsFiles files = config.tls().get();
-    builder
-        .port(address, SessionProtocol.HTTPS)
-        .tlsProvider(TlsProvider.ofScheduled(files::read, CERTIFICATE_POLL));
   }
 
   private static Services services(
@@ -312,7 +223,12 @@ public final class GatewayServer implements AutoCloseable {
 
   /** The port it listens on. */
   public int port() {
-    return Objects.requireNonNull(server.activePort()).localAddress().getPort();
+    return listeners.ports().getFirst();
+  }
+
+  /** The ports of the faces that have their own, in their order. */
+  public List<Integer> furtherPorts() {
+    return listeners.ports().stream().skip(1).toList();
   }
 
   /**
@@ -328,12 +244,12 @@ public final class GatewayServer implements AutoCloseable {
         Thread.currentThread().interrupt();
       }
     }
-    server.stop().join();
+    listeners.close();
     blocking.shutdown();
     try {
       // Never interrupted: an interrupt would close the files that a call reads from.
-      if (!blocking.awaitTermination(DRAIN_MS, TimeUnit.MILLISECONDS)) {
-        LOG.warn("calls are still running after {} ms", DRAIN_MS);
+      if (!blocking.awaitTermination(Listeners.DRAIN_MS, TimeUnit.MILLISECONDS)) {
+        LOG.warn("calls are still running after {} ms", Listeners.DRAIN_MS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

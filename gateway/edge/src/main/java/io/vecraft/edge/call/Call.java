@@ -83,6 +83,12 @@ public record Call(
         scope.tenant());
   }
 
+  /** The same call with another deadline. */
+  public Call until(Deadline other) {
+    return new Call(
+        requestId, idGiven, permit, traceId, sessionStamp, owner, tenant, other, warnings, audit);
+  }
+
   /** The same call with a session of at least that stamp. */
   public Call inSession(long stamp) {
     return new Call(

@@ -266,7 +266,8 @@ public final class CallFactory {
       }
       return Optional.of(authorization.substring(BEARER.length()).trim());
     }
-    return Optional.ofNullable(value(headers, HeaderNames.API_KEY));
+    String key = value(headers, HeaderNames.API_KEY);
+    return Optional.ofNullable(key == null ? value(headers, HeaderNames.PLAIN_API_KEY) : key);
   }
 
   /**

@@ -9,6 +9,10 @@ public final class HeaderNames {
   public static final AsciiString REQUEST_ID = HttpHeaderNames.of("x-request-id");
   public static final AsciiString SESSION_TOKEN = HttpHeaderNames.of("x-session-token");
   public static final AsciiString API_KEY = HttpHeaderNames.of("x-api-key");
+
+  /** The same as Qdrant's clients spell it. */
+  public static final AsciiString PLAIN_API_KEY = HttpHeaderNames.of("api-key");
+
   public static final AsciiString TIMEOUT_MS = HttpHeaderNames.of("x-timeout-ms");
 
   /** Who owns the collection that is made, changed or dropped. */

@@ -37,6 +37,10 @@ public final class ReadPath {
     return new AuditedReads(query, this, recorder, call);
   }
 
+  Catalog newestCatalog() {
+    return catalogs.refresh();
+  }
+
   /** By the catalog that this gateway has now. */
   Audited audited(String name) {
     return audited(name, catalogs.current().resolve(name));

@@ -6,6 +6,7 @@ import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.ReadOptions;
 import io.vecraft.coordinator.read.SearchAnswer;
 import io.vecraft.coordinator.read.SearchRequestSpec;
+import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.storage.SearchOptions;
@@ -33,6 +34,10 @@ public final class Searches {
   /** Query trees, of the same engine. */
   Queries queries(BatchLimits limits) {
     return new Queries(reads, texts, limits);
+  }
+
+  Catalog newestCatalog() {
+    return reads.newestCatalog();
   }
 
   /** A search that was checked and may be run. */

@@ -33,6 +33,11 @@ public record Services(
     return searches.queries(new BatchLimits(calls, checks));
   }
 
+  /** The catalog with every change that was acknowledged before. Asks the journal. */
+  public Catalog newestCatalog() {
+    return searches.newestCatalog();
+  }
+
   public Analyses analyses() {
     return new Analyses(reads);
   }

@@ -29,6 +29,7 @@ import io.vecraft.edge.limits.Limit;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 
 /**
  * Makes the call of every method, refuses what may not pass, counts what ends. Methods that {@link
@@ -37,13 +38,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class CallInterceptor implements ServerInterceptor {
   /** How long after its deadline a call that does not answer is answered for. */
-  private static final long GRACE_MS = 1_000;
+  static final long GRACE_MS = 1_000;
 
   private static final int HTTP_OK = 200;
 
   private final Services services;
+  private final Function<String, Optional<Endpoint>> endpoints;
 
-  CallInterceptor(Services services) {
+  CallInterceptor(Services services, Function<String, Optional<Endpoint>> endpoints) {
+    this.endpoints = endpoints;
     this.services = services;
   }
 
@@ -51,7 +54,7 @@ final class CallInterceptor implements ServerInterceptor {
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> server, Metadata metadata, ServerCallHandler<Q, A> next) {
     String method = server.getMethodDescriptor().getFullMethodName();
-    Optional<Endpoint> declared = Endpoint.ofGrpcMethod(method);
+    Optional<Endpoint> declared = endpoints.apply(method);
     if (declared.isPresent() && declared.get().isPublic() && declared.get() != Endpoint.LOGIN) {
       return next.startCall(server, metadata);
     }
@@ -74,7 +77,7 @@ final class CallInterceptor implements ServerInterceptor {
       long timeoutMs = timeout(context, headers, streaming);
       Deadline deadline = Deadline.afterMillis(timeoutMs);
       Call call = calls.call(endpoint, headers, requestId, deadline, context.clientAddress());
-      GrpcCall grpc = new GrpcCall(call, headers, method, trace);
+      GrpcCall grpc = new GrpcCall(call, context, method, trace);
       return new Noted<>(
           Contexts.interceptCall(
               Context.current().withValue(GrpcCall.KEY, grpc),

@@ -1,19 +1,21 @@
 package io.vecraft.edge.grpc;
 
 import com.linecorp.armeria.common.RequestHeaders;
+import com.linecorp.armeria.common.util.TimeoutMode;
+import com.linecorp.armeria.server.ServiceRequestContext;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.HeaderNames;
 
 /** One call of a gRPC method: the headers that came and those that go. */
-final class GrpcCall {
+public final class GrpcCall {
   static final Context.Key<GrpcCall> KEY = Context.key("vecraft-call");
   static final Metadata.Key<String> REQUEST_ID = key(HeaderNames.REQUEST_ID.toString());
   static final Metadata.Key<String> SESSION_TOKEN = key(HeaderNames.SESSION_TOKEN.toString());
 
   private final Call call;
-  private final RequestHeaders headers;
+  private final ServiceRequestContext request;
   private final String method;
   private final io.opentelemetry.context.Context trace;
   private final long start = System.nanoTime();
@@ -22,10 +24,13 @@ final class GrpcCall {
   private volatile boolean mayHaveWritten;
 
   GrpcCall(
-      Call call, RequestHeaders headers, String method, io.opentelemetry.context.Context trace) {
+      Call call,
+      ServiceRequestContext request,
+      String method,
+      io.opentelemetry.context.Context trace) {
     this.trace = trace;
     this.call = call;
-    this.headers = headers;
+    this.request = request;
     this.method = method;
   }
 
@@ -33,12 +38,20 @@ final class GrpcCall {
     return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
   }
 
-  Call call() {
+  public Call call() {
     return call;
   }
 
-  RequestHeaders headers() {
-    return headers;
+  public RequestHeaders headers() {
+    return request.request().headers();
+  }
+
+  /** Keeps the stream open for a message that asks for more time than its headers do. */
+  public void allow(long ms) {
+    long wanted = ms + CallInterceptor.GRACE_MS;
+    if (!headers().contains("grpc-timeout") && wanted > request.requestTimeoutMillis()) {
+      request.setRequestTimeoutMillis(TimeoutMode.SET_FROM_NOW, wanted);
+    }
   }
 
   String method() {
@@ -50,12 +63,12 @@ final class GrpcCall {
     return trace;
   }
 
-  long nanos() {
+  public long nanos() {
     return System.nanoTime() - start;
   }
 
   /** The token goes into the headers of the answer, if it is known when they are sent. */
-  String token(String token) {
+  public String token(String token) {
     sessionToken = token;
     return token;
   }

@@ -7,6 +7,7 @@ import com.google.rpc.BadRequest;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import com.linecorp.armeria.common.ContentTooLargeException;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
@@ -21,6 +22,10 @@ final class GrpcErrors {
   static final String DOMAIN = "vecraft";
 
   private static final int RETRY_SECONDS = 1;
+
+  /** For clients that do not read the details of a status. */
+  private static final Metadata.Key<String> RETRY_AFTER =
+      Metadata.Key.of("retry-after", Metadata.ASCII_STRING_MARSHALLER);
 
   private GrpcErrors() {}
 
@@ -47,6 +52,10 @@ final class GrpcErrors {
                           .setDescription(e.reason()))
                   .build()));
     }
+    var trailers = new Metadata();
+    if (code.httpStatus() == 429) {
+      trailers.put(RETRY_AFTER, Integer.toString(RETRY_SECONDS));
+    }
     if (code.httpStatus() == 429 || code.httpStatus() == 503) {
       status.addDetails(
           Any.pack(
@@ -54,7 +63,7 @@ final class GrpcErrors {
                   .setRetryDelay(Duration.newBuilder().setSeconds(RETRY_SECONDS))
                   .build()));
     }
-    return StatusProto.toStatusRuntimeException(status.build());
+    return StatusProto.toStatusRuntimeException(status.build(), trailers);
   }
 
   /**

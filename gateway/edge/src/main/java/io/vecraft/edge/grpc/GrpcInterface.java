@@ -4,6 +4,7 @@ import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.RequestContext;
 import com.linecorp.armeria.common.grpc.GrpcSerializationFormats;
 import com.linecorp.armeria.server.grpc.GrpcService;
+import com.linecorp.armeria.server.grpc.GrpcServiceBuilder;
 import io.grpc.BindableService;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -14,6 +15,7 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.grpc.stub.StreamObserver;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.call.CallFactory;
 import io.vecraft.edge.call.Callers;
 import io.vecraft.edge.call.Health;
@@ -24,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -60,8 +63,21 @@ public final class GrpcInterface {
     return serve(services, api);
   }
 
-  /** Every method, those of libraries too, is behind the interceptor that enforces access. */
   static GrpcService serve(Services services, List<BindableService> api) {
+    return builder(services, api, Endpoint::ofGrpcMethod)
+        .addService(ProtoReflectionServiceV1.newInstance())
+        .build();
+  }
+
+  /**
+   * Every method, those of libraries too, is behind the interceptor that enforces access.
+   *
+   * @param endpoints the declaration of a method, by its full name
+   */
+  static GrpcServiceBuilder builder(
+      Services services,
+      List<BindableService> api,
+      Function<String, Optional<Endpoint>> endpoints) {
     var builder =
         GrpcService.builder()
             .maxRequestMessageLength(services.checks().limits().getInt(Limit.BODY_BYTES))
@@ -69,11 +85,10 @@ public final class GrpcInterface {
             .supportedSerializationFormats(GrpcSerializationFormats.PROTO)
             .exceptionHandler((context, status, cause, trailers) ->
                 told(services.calls(), context, status, cause, trailers))
-            .intercept(new CallInterceptor(services))
-            .addService(ProtoReflectionServiceV1.newInstance())
+            .intercept(new CallInterceptor(services, endpoints))
             .addService(new HealthService(services.health(), names(api)));
     api.forEach(builder::addService);
-    return builder.build();
+    return builder;
   }
 
   private static Set<String> names(List<BindableService> services) {

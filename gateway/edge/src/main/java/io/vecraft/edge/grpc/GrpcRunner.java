@@ -16,7 +16,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** Runs the work of methods on the right thread and answers with its result or its error. */
-final class GrpcRunner {
+public final class GrpcRunner {
   private final Executor blocking;
   private final Traffic traffic;
   private final BooleanSupplier closing;
@@ -70,7 +70,7 @@ final class GrpcRunner {
   }
 
   /** Prepared work. */
-  interface Staged<A> {
+  public interface Staged<A> {
     boolean atOnce();
 
     A run();

@@ -57,19 +57,24 @@ public final class DirectPath {
   /**
    * The direct path to the routes of a service.
    *
+   * @param answered see {@link #counter}
    * @param undecorated whether the decorators of the server would pass a request on as it is
    */
-  public DirectPath(RestService service, Metrics metrics, Predicate<RequestHeaders> undecorated) {
+  public DirectPath(RestService service, Runnable answered, Predicate<RequestHeaders> undecorated) {
     this.service = service;
     this.undecorated = undecorated;
     this.bodyBytesMax = Math.min(BODY_BYTES_MAX, service.tools().limits().get(Limit.BODY_BYTES));
     this.idleMs = service.tools().limits().get(Limit.IDLE_CONNECTION_MS);
-    this.answered =
-        metrics
-            .counter(
-                "vecraft_gateway_direct_searches_total",
-                "Searches that were answered on the direct path, which costs least")
-            .labels();
+    this.answered = answered;
+  }
+
+  /** Registers what counts the answers of all direct paths of a gateway. */
+  public static Runnable counter(Metrics metrics) {
+    return metrics
+        .counter(
+            "vecraft_gateway_direct_searches_total",
+            "Searches that were answered on the direct path, which costs least")
+        .labels();
   }
 
   /**

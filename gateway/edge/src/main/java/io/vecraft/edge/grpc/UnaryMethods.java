@@ -1,0 +1,95 @@
+package io.vecraft.edge.grpc;
+
+import com.linecorp.armeria.server.grpc.GrpcService;
+import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCalls;
+import io.vecraft.edge.auth.Endpoint;
+import io.vecraft.edge.call.Services;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The gRPC methods of another API. They are authenticated, limited, audited and measured as the
+ * native ones are. For one thread.
+ */
+public final class UnaryMethods {
+  private final Services services;
+  private final GrpcRunner runner;
+  private final Map<String, ServerServiceDefinition.Builder> definitions = new LinkedHashMap<>();
+  private final Map<String, Endpoint> endpoints = new LinkedHashMap<>();
+
+  /**
+   * No methods yet.
+   *
+   * @param blocking a thread for each call that may block
+   */
+  public UnaryMethods(Services services, Executor blocking, BooleanSupplier closing) {
+    this.services = services;
+    this.runner = new GrpcRunner(blocking, services.traffic(), closing, services.checks().limits());
+  }
+
+  /** Adds a method whose work may block. */
+  public <Q, A> void blocking(
+      MethodDescriptor<Q, A> method, Endpoint endpoint, BiFunction<GrpcCall, Q, A> work) {
+    if (endpoint.permission().writes()) {
+      add(method, endpoint, (request, out) -> runner.write(out, call -> work.apply(call, request)));
+    } else {
+      add(method, endpoint, (request, out) -> runner.read(out, call -> work.apply(call, request)));
+    }
+  }
+
+  /** Adds a read that is prepared on the thread of the connection, and may end there. */
+  public <Q, A> void staged(
+      MethodDescriptor<Q, A> method,
+      Endpoint endpoint,
+      BiFunction<GrpcCall, Q, GrpcRunner.Staged<A>> prepare) {
+    add(method, endpoint, (request, out) -> runner.staged(out, c -> prepare.apply(c, request)));
+  }
+
+  /** Adds a method that needs no key, and always has the same answer. */
+  public <Q, A> void constant(MethodDescriptor<Q, A> method, A answer) {
+    add(
+        method,
+        Endpoint.HEALTH,
+        (_, out) -> {
+          out.onNext(answer);
+          out.onCompleted();
+        });
+  }
+
+  private <Q, A> void add(
+      MethodDescriptor<Q, A> method, Endpoint endpoint, ServerCalls.UnaryMethod<Q, A> handler) {
+    endpoints.put(method.getFullMethodName(), endpoint);
+    definitions
+        .computeIfAbsent(
+            Objects.requireNonNull(method.getServiceName()), ServerServiceDefinition::builder)
+        .addMethod(method, ServerCalls.asyncUnaryCall(handler));
+  }
+
+  /** The declaration of each method, by its full name. */
+  public Map<String, Endpoint> endpoints() {
+    return Collections.unmodifiableMap(endpoints);
+  }
+
+  /** The service of these methods, with gRPC's own health check. */
+  public GrpcService build() {
+    List<BindableService> api =
+        definitions.values().stream().<BindableService>map(service -> service::build).toList();
+    Map<String, Endpoint> declared = Map.copyOf(endpoints);
+    return GrpcInterface.builder(
+            services,
+            api,
+            method ->
+                Optional.ofNullable(declared.get(method)).or(() -> Endpoint.ofGrpcMethod(method)))
+        .build();
+  }
+}

@@ -1,0 +1,83 @@
+package io.vecraft.qdrant;
+
+import io.qdrant.client.grpc.Points.QueryPoints;
+import io.vecraft.coordinator.read.SearchAnswer;
+import io.vecraft.edge.call.Checks;
+import io.vecraft.edge.call.SearchParams;
+import io.vecraft.edge.call.Searches;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A query by the default vector alone, which takes the engine's shortest path. */
+final class PlainSearch implements Staged<List<Point>> {
+  private final QdrantCall call;
+  private final Selection selection;
+  private final boolean byDistance;
+  private final float distanceBelow;
+  private final Searches.Prepared prepared;
+
+  /** Whether the query is one. */
+  static boolean suits(QueryPoints request, Shape shape) {
+    return request.getQuery().getNearest().hasDense()
+        && request.getPrefetchCount() == 0
+        && request.getOffset() == 0
+        && request.getUsing().isEmpty()
+        && !Float.isNaN(request.getScoreThreshold())
+        && shape.definition().getDimension() != 0;
+  }
+
+  PlainSearch(Database database, QdrantCall call, QueryPoints request, Shape shape) {
+    Checks checks = database.checks();
+    this.call = call;
+    this.selection =
+        new Selection(shape, request.getWithPayload(), request.getWithVectors(), false);
+    this.byDistance = Scoring.of(shape.requireVector("")) == Scoring.DISTANCE;
+    this.distanceBelow =
+        request.hasScoreThreshold() ? request.getScoreThreshold() : Float.POSITIVE_INFINITY;
+    var params =
+        new SearchParams()
+            .collection(request.getCollectionName())
+            .vector(
+                VectorInputs.floats(request.getQuery().getNearest().getDense(), checks, "query"))
+            .include(selection.include());
+    Conditions.of(request.getFilter(), shape, checks, "filter").ifPresent(params::filter);
+    int ef = Trees.ef(request.getParams(), checks);
+    params
+        .options()
+        .setK(Math.min(QueryCalls.limit(request), Trees.hitsMax(checks.limits())))
+        .setExact(request.getParams().getExact())
+        .setEf(request.getParams().getExact() ? 0 : ef);
+    if (request.hasScoreThreshold() && !byDistance) {
+      params.options().setScoreThreshold(Math.nextUp(request.getScoreThreshold()));
+    }
+    Database.reading(call, request.getReadConsistency(), params.read);
+    this.prepared = database.services().searches().prepare(call.call(), params);
+  }
+
+  @Override
+  public boolean atOnce() {
+    return prepared.atOnce();
+  }
+
+  @Override
+  public List<Point> run() {
+    return prepared.run(
+        this::points,
+        _ -> {
+          throw new IllegalStateException("a plain search was answered by a tree");
+        });
+  }
+
+  private List<Point> points(SearchAnswer answer) {
+    call.hasRead(answer.consistency());
+    var points = new ArrayList<Point>(answer.hits().size());
+    for (SearchAnswer.ScoredHit hit : answer.hits()) {
+      if (!byDistance) {
+        points.add(selection.point(hit.record(), hit.score()));
+      } else if (hit.distance() < distanceBelow) {
+        points.add(selection.point(hit.record(), hit.distance()));
+      }
+    }
+    return points;
+  }
+}

@@ -1,0 +1,416 @@
+package io.vecraft.qdrant;
+
+import io.qdrant.client.grpc.Points.Direction;
+import io.qdrant.client.grpc.Points.LookupLocation;
+import io.qdrant.client.grpc.Points.OrderBy;
+import io.qdrant.client.grpc.Points.PrefetchQuery;
+import io.qdrant.client.grpc.Points.Query;
+import io.qdrant.client.grpc.Points.QueryPoints;
+import io.qdrant.client.grpc.Points.RecommendInput;
+import io.qdrant.client.grpc.Points.SearchParams;
+import io.qdrant.client.grpc.Points.StartFrom;
+import io.qdrant.client.grpc.Points.VectorInput;
+import io.vecraft.coordinator.query.QueryLimits;
+import io.vecraft.edge.call.Checks;
+import io.vecraft.edge.limits.Limit;
+import io.vecraft.edge.limits.Limits;
+import io.vecraft.index.filter.Filter;
+import io.vecraft.index.filter.Filter.Value;
+import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.proto.journal.VectorDefinition;
+import io.vecraft.proto.query.Fuse;
+import io.vecraft.proto.query.NearestSource;
+import io.vecraft.proto.query.QueryNode;
+import io.vecraft.proto.query.QueryPage;
+import io.vecraft.proto.query.QueryTree;
+import io.vecraft.proto.query.Recommend;
+import io.vecraft.proto.storage.SortKey;
+import io.vecraft.storage.read.VectorKind;
+import io.vecraft.storage.read.WireFilters;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Turns one of Qdrant's queries into a tree of the engine. For one thread. */
+final class Trees {
+  private static final int RRF_K_DEFAULT = 2;
+
+  private final Shape shape;
+  private final Checks checks;
+  private final Lookup lookup;
+  private final int groupSize;
+
+  /** The examples that were looked up in the collection itself, which are no answers. */
+  private final List<String> examples = new ArrayList<>(0);
+
+  /** Reads the vector of a point in the collection of {@code lookup_from}. */
+  interface Lookup {
+    Found find(LookupLocation location, String vector, String id);
+
+    /** A vector, and the own name of the collection that has it. */
+    record Found(NamedVector value, String collection) {}
+  }
+
+  /** A tree without its page, and how the scores of its hits are shown. */
+  record Planned(QueryTree.Builder tree, Scoring scoring) {}
+
+  /**
+   * For one query.
+   *
+   * @param groupSize by which each prefetch is longer; 1 without groups
+   */
+  Trees(Shape shape, Checks checks, Lookup lookup, int groupSize) {
+    this.shape = shape;
+    this.checks = checks;
+    this.lookup = lookup;
+    this.groupSize = groupSize;
+  }
+
+  /** The most hits of one page. */
+  static int hitsMax(Limits limits) {
+    return Math.min(limits.getInt(Limit.K), limits.getInt(Limit.BATCH_HITS));
+  }
+
+  /**
+   * Refuses a page of {@code k} hits that may lack some of the {@code limit} that were asked for.
+   */
+  static void requireUncut(QueryPage page, int k, int limit, Limits limits) {
+    if (limit > k && page.getHitsCount() == k) {
+      throw limits.exceeded(Limit.K, limit + " (page with order_by.start_from)", "limit");
+    }
+  }
+
+  /** A value of a facet or a group: a String or a Long. */
+  static Optional<Object> discrete(Value value) {
+    return switch (value) {
+      case Value.Text text -> Optional.of(text.text());
+      case Value.Time time -> Optional.of(time.text());
+      case Value.Moment moment -> Optional.of(moment.instant().toString());
+      case Value.Num _ ->
+          Optional.<Object>ofNullable(Selection.number(value)).filter(Long.class::isInstance);
+      case Value.Bool _ -> Optional.empty();
+    };
+  }
+
+  static SortKey.Builder sortKey(OrderBy order) {
+    SortKey.Builder key =
+        WireFilters.sortKey(PayloadPath.parse(order.getKey(), "order_by.key").field())
+            .setDescending(order.getDirection() == Direction.Desc)
+            .setEachValue(true);
+    StartFrom start = order.getStartFrom();
+    String field = "order_by.start_from";
+    Optional<Value> first =
+        switch (start.getValueCase()) {
+          case FLOAT -> Optional.of(Conditions.number(start.getFloat(), field));
+          case INTEGER -> Optional.of(Conditions.integer(start.getInteger()));
+          case TIMESTAMP ->
+              Optional.of(new Value.Moment(Times.instant(start.getTimestamp(), field)));
+          case DATETIME ->
+              Optional.of(
+                  new Value.Moment(Times.instant(Times.parse(start.getDatetime(), field), field)));
+          case VALUE_NOT_SET -> Optional.empty();
+        };
+    first.ifPresent(value -> key.setStartFrom(WireFilters.toWire(value)));
+    return key;
+  }
+
+  /** The {@code hnsw_ef} of a search, or 0. The other parameters only tune Qdrant's indexes. */
+  static int ef(SearchParams params, Checks checks) {
+    QdrantErrors.refuseUnknown(params);
+    if (params.getIdf().hasCorpus()) {
+      throw QdrantErrors.unsupported("params.idf", "IDF counts all points, or those of the tenant");
+    }
+    int ef = Counts.atMost(params.getHnswEf());
+    checks.limits().check(Limit.EF, ef, "params.hnsw_ef");
+    return ef;
+  }
+
+  /**
+   * The tree of a request.
+   *
+   * @param limit of the request
+   */
+  Planned plan(QueryPoints request, int limit) {
+    PrefetchQuery top = stage(request);
+    QueryTree.Builder tree = QueryTree.newBuilder();
+    Scoring scoring = Scoring.UNRANKED;
+    if (isRanked(top.getQuery())) {
+      scoring = node(top, limit, tree.getQueryBuilder(), "", 1);
+    } else {
+      refuseThreshold(top, "");
+      if (top.getQuery().hasOrderBy()) {
+        tree.addOrderBy(sortKey(top.getQuery().getOrderBy()));
+        if (top.getPrefetchCount() > 0) {
+          union(top, tree.getQueryBuilder(), "", 1);
+        }
+      } else if (top.getPrefetchCount() > 0) {
+        node(top, limit, tree.getQueryBuilder(), "", 1);
+      } else {
+        tree.setNumericIds(true);
+      }
+    }
+    Optional<Filter> filter = Conditions.of(request.getFilter(), shape, checks, "filter");
+    if (!examples.isEmpty()) {
+      Filter others = new Filter.Not(new Filter.Ids(examples.stream().distinct().toList()));
+      filter = Optional.of(new Filter.And(List.of(filter.orElse(Filter.ALL), others)));
+    }
+    filter.ifPresent(given -> tree.setFilter(WireFilters.toWire(given)));
+    return new Planned(tree, scoring);
+  }
+
+  /** The last stage of a request in the form of the others. */
+  private static PrefetchQuery stage(QueryPoints request) {
+    PrefetchQuery.Builder stage =
+        PrefetchQuery.newBuilder()
+            .addAllPrefetch(request.getPrefetchList())
+            .setQuery(request.getQuery())
+            .setUsing(request.getUsing())
+            .setParams(request.getParams());
+    if (request.hasScoreThreshold()) {
+      stage.setScoreThreshold(request.getScoreThreshold());
+    }
+    return (request.hasLookupFrom() ? stage.setLookupFrom(request.getLookupFrom()) : stage).build();
+  }
+
+  static boolean isRanked(Query query) {
+    QdrantErrors.refuseUnknown(query);
+    return query.getVariantCase() != Query.VariantCase.VARIANT_NOT_SET && !query.hasOrderBy();
+  }
+
+  static void refuseThreshold(boolean given, String path) {
+    if (given) {
+      throw Checks.invalid(
+          "a query without a vector or a fusion has no scores", path + "score_threshold");
+    }
+  }
+
+  private static void refuseThreshold(PrefetchQuery stage, String path) {
+    refuseThreshold(stage.hasScoreThreshold(), path);
+  }
+
+  /**
+   * Fills the node of a stage.
+   *
+   * @param path of the stage in the request, with a dot at its end unless it is empty
+   */
+  private Scoring node(
+      PrefetchQuery stage, int limit, QueryNode.Builder node, String path, int level) {
+    Query query = stage.getQuery();
+    if (!isRanked(query)) {
+      refuseThreshold(stage, path);
+      var sorted = node.getSortedBuilder();
+      if (query.hasOrderBy()) {
+        sorted.addOrderBy(sortKey(query.getOrderBy()));
+      }
+      if (stage.getPrefetchCount() > 0) {
+        union(stage, sorted.getFromBuilder(), path, level);
+      }
+      return Scoring.UNRANKED;
+    }
+    QueryNode.Builder scored = node;
+    if (query.hasNearestWithMmr()) {
+      scored = diversified(stage, limit, node, path);
+    }
+    Scoring scoring =
+        switch (query.getVariantCase()) {
+          case NEAREST -> nearest(stage, query.getNearest(), scored, path, level);
+          case NEAREST_WITH_MMR ->
+              nearest(stage, query.getNearestWithMmr().getNearest(), scored, path, level);
+          case RECOMMEND -> recommend(stage, query.getRecommend(), scored, path, level);
+          case FUSION, RRF -> fuse(stage, scored, path, level);
+          default ->
+              throw QdrantErrors.unsupported(
+                  path + "query." + query.getVariantCase().name().toLowerCase(Locale.ROOT));
+        };
+    if (stage.hasScoreThreshold()) {
+      if (Float.isNaN(stage.getScoreThreshold())) {
+        throw Checks.invalid("it is not a number", path + "score_threshold");
+      }
+      scoring.limit(scored, stage.getScoreThreshold());
+    }
+    return scoring;
+  }
+
+  /** Makes the node one that reorders, and returns that of its candidates. */
+  private QueryNode.Builder diversified(
+      PrefetchQuery stage, int limit, QueryNode.Builder node, String path) {
+    if (VectorKind.of(shape.requireVector(stage.getUsing())) != VectorKind.DENSE) {
+      throw QdrantErrors.unsupported(path + "query.mmr", "it needs a dense vector");
+    }
+    var given = stage.getQuery().getNearestWithMmr().getMmr();
+    var mmr = node.getMmrBuilder().setUsing(shape.stored(stage.getUsing())).setRaw(true);
+    if (given.hasDiversity()) {
+      mmr.setDiversity(given.getDiversity());
+    }
+    int candidates =
+        Counts.positive(
+            given.hasCandidatesLimit(),
+            given.getCandidatesLimit(),
+            limit,
+            path + "query.mmr.candidates_limit");
+    return mmr.getFromBuilder().setCandidates(Math.min(candidates, QueryLimits.CANDIDATES_MAX));
+  }
+
+  private void prefetch(
+      PrefetchQuery owner, int i, QueryNode.Builder node, String above, int level) {
+    PrefetchQuery stage = owner.getPrefetch(i);
+    String path = above + "prefetch[" + i + "].";
+    if (level >= QueryLimits.LEVELS_MAX) {
+      throw Checks.invalid("prefetches are nested too deeply", path + "prefetch");
+    }
+    QdrantErrors.refuseUnknown(stage);
+    long asked =
+        Counts.positive(stage.hasLimit(), stage.getLimit(), Counts.LIMIT_DEFAULT, path + "limit");
+    int limit = (int) Math.min(asked * groupSize, QueryLimits.CANDIDATES_MAX);
+    Conditions.of(stage.getFilter(), shape, checks, path + "filter")
+        .ifPresent(filter -> node.setFilter(WireFilters.toWire(filter)));
+    node(stage, limit, node.setCandidates(limit), path, level + 1);
+  }
+
+  /** Fills a node with the points of all prefetches of a stage. */
+  private void union(PrefetchQuery stage, QueryNode.Builder node, String path, int level) {
+    if (stage.getPrefetchCount() == 1) {
+      prefetch(stage, 0, node, path, level);
+    } else {
+      prefetches(stage, node.setCandidates(QueryLimits.CANDIDATES_MAX), path, level)
+          .setMethod(Fuse.Method.RRF);
+    }
+  }
+
+  private Fuse.Builder prefetches(
+      PrefetchQuery stage, QueryNode.Builder node, String path, int level) {
+    if (stage.getPrefetchCount() >= QueryLimits.NODES_MAX) {
+      throw Checks.invalid(
+          "a query has fewer than " + QueryLimits.NODES_MAX + " prefetches", path + "prefetch");
+    }
+    Fuse.Builder fuse = node.getFuseBuilder();
+    for (int i = 0; i < stage.getPrefetchCount(); i++) {
+      prefetch(stage, i, fuse.addNodesBuilder(), path, level);
+    }
+    return fuse;
+  }
+
+  private Scoring fuse(PrefetchQuery stage, QueryNode.Builder node, String path, int level) {
+    if (stage.getPrefetchCount() == 0) {
+      throw Checks.invalid("a fusion needs at least one prefetch", path + "prefetch");
+    }
+    Fuse.Builder fuse = prefetches(stage, node, path, level);
+    Query query = stage.getQuery();
+    switch (query.getFusion()) {
+      case RRF -> {
+        var rrf = query.getRrf();
+        int k = Counts.positive(rrf.hasK(), rrf.getK(), RRF_K_DEFAULT, path + "query.rrf.k");
+        // Qdrant's ranks begin at 0.
+        fuse.setMethod(Fuse.Method.RRF_SCALED).setRrfK(k - 1).addAllWeights(rrf.getWeightsList());
+      }
+      case DBSF -> fuse.setMethod(Fuse.Method.DBSF_SUM);
+      case UNRECOGNIZED -> throw QdrantErrors.unsupported(path + "query.fusion");
+    }
+    return Scoring.FUSED;
+  }
+
+  private Scoring nearest(
+      PrefetchQuery stage, VectorInput input, QueryNode.Builder node, String path, int level) {
+    VectorDefinition vector = shape.requireVector(stage.getUsing());
+    Scoring scoring = Scoring.of(vector);
+    Recommend.Example example = example(stage, input, path + "query");
+    if (scoring.isSummed()) {
+      examples(stage, node, path, level)
+          .setStrategy(Recommend.Strategy.SUM_SCORES)
+          .addPositive(example);
+      return scoring;
+    }
+    int ef = ef(stage.getParams(), checks);
+    NearestSource.Builder source;
+    if (stage.getPrefetchCount() > 0) {
+      union(stage, node.getRescoreBuilder().getFromBuilder(), path, level);
+      source = node.getRescoreBuilder().getByBuilder();
+    } else {
+      source = node.getNearestBuilder().setExact(isExact(stage, vector));
+      source.setEf(hasGraph(stage, vector) ? ef : 0);
+    }
+    source.setUsing(shape.stored(stage.getUsing()));
+    if (example.hasVector()) {
+      source.setVector(example.getVector());
+    } else {
+      source.setId(example.getId());
+    }
+    return scoring;
+  }
+
+  private static boolean isExact(PrefetchQuery stage, VectorDefinition vector) {
+    return switch (VectorKind.of(vector)) {
+      case DENSE -> stage.getParams().getExact();
+      case MULTI -> true;
+      case SPARSE -> false;
+    };
+  }
+
+  private static boolean hasGraph(PrefetchQuery stage, VectorDefinition vector) {
+    return VectorKind.of(vector) == VectorKind.DENSE && !stage.getParams().getExact();
+  }
+
+  private Scoring recommend(
+      PrefetchQuery stage, RecommendInput input, QueryNode.Builder node, String path, int level) {
+    VectorDefinition vector = shape.requireVector(stage.getUsing());
+    String field = path + "query.recommend";
+    if (input.getPositiveCount() + input.getNegativeCount() > QueryLimits.EXAMPLES_MAX) {
+      throw Checks.invalid("it has at most " + QueryLimits.EXAMPLES_MAX + " examples", field);
+    }
+    Recommend.Builder recommend = examples(stage, node, path, level);
+    input.getPositiveList().forEach(e -> recommend.addPositive(example(stage, e, field)));
+    input.getNegativeList().forEach(e -> recommend.addNegative(example(stage, e, field)));
+    switch (input.getStrategy()) {
+      case BestScore -> recommend.setStrategy(Recommend.Strategy.BEST_SCORE);
+      case SumScores -> recommend.setStrategy(Recommend.Strategy.SUM_SCORES);
+      case UNRECOGNIZED -> throw QdrantErrors.unsupported(field + ".strategy");
+      case AverageVector -> {
+        if (Scoring.of(vector).isSummed()) {
+          throw QdrantErrors.unsupported(
+              field + ".strategy",
+              "a multivector with this distance takes best_score or sum_scores");
+        }
+        if (stage.getPrefetchCount() == 0 && hasGraph(stage, vector)) {
+          recommend.setEf(ef(stage.getParams(), checks));
+        }
+        return Scoring.of(vector);
+      }
+    }
+    return Scoring.SIMILARITY;
+  }
+
+  /** Makes the node one that compares with examples: all points, or those of the prefetches. */
+  private Recommend.Builder examples(
+      PrefetchQuery stage, QueryNode.Builder node, String path, int level) {
+    var unusedEf = ef(stage.getParams(), checks);
+    String using = shape.stored(stage.getUsing());
+    if (stage.getPrefetchCount() == 0) {
+      return node.getRecommendBuilder()
+          .setUsing(using)
+          .setExact(isExact(stage, shape.requireVector(stage.getUsing())));
+    }
+    union(stage, node.getRescoreBuilder().getFromBuilder(), path, level);
+    return node.getRescoreBuilder().getRecommendBuilder().setUsing(using);
+  }
+
+  private Recommend.Example example(PrefetchQuery stage, VectorInput input, String field) {
+    Recommend.Example.Builder example = Recommend.Example.newBuilder();
+    if (!input.hasId()) {
+      return example.setVector(VectorInputs.value(input, checks, field)).build();
+    }
+    String id = PointIds.read(input.getId(), checks, field);
+    if (!stage.hasLookupFrom()) {
+      return example.setId(id).build();
+    }
+    LookupLocation location = stage.getLookupFrom();
+    QdrantErrors.refuseShardKey(location.hasShardKeySelector());
+    Lookup.Found found =
+        lookup.find(
+            location, location.hasVectorName() ? location.getVectorName() : stage.getUsing(), id);
+    if (found.collection().equals(shape.name())) {
+      examples.add(id);
+    }
+    return example.setVector(found.value()).build();
+  }
+}
