@@ -1414,6 +1414,10 @@ spec:
                     type: "ClusterIP"
                 description: "The gateways."
                 properties:
+                  console:
+                    description: "Whether the gateways serve the console to browsers;\
+                      \ true when absent."
+                    type: "boolean"
                   embedding:
                     description: "Embedding services that the gateways may call; none\
                       \ when absent."

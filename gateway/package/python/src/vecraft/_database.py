@@ -23,7 +23,7 @@ from vecraft_client._embedding import Embedding, model_name, settings_of
 from vecraft_client.errors import InvalidValueError
 from vecraft_client.options import CollectionOptions, Unpack
 
-from . import _models
+from . import _console, _models
 from ._collection import Collection
 from ._folder import folder_of
 from ._transport import FolderTransport
@@ -193,6 +193,20 @@ class Database:
     def aliases(self) -> dict[str, str]:
         """The aliases, each with the name of its collection."""
         return self.client.list_aliases()
+
+    def console(self, *, open: bool = True) -> str:
+        """Opens the console in a browser, signed in with the rights of this connection.
+
+        Returns its link, which signs in once within 5 minutes; ``open=False`` only returns it.
+        The console of a folder works as long as a process is connected to that folder.
+        """
+        link = _console.link_of(self.client)
+        if open:
+            # Only this call needs the module, which takes long to import.
+            import webbrowser
+
+            webbrowser.open(link)
+        return link
 
     def close(self) -> None:
         """Closes the connections. A folder's server that no other process uses has then ended."""

@@ -9,7 +9,8 @@ import signal
 _LINES_MAX = 6
 #: What a server prints when it has started, and what follows every complaint about arguments.
 _NO_CAUSE = re.compile(
-    r"Vecraft is ready|Data: |Archive: |API keys are required|Usage: |Try 'vecraft|WARNING: |\s"
+    r"Vecraft is ready|Console: |Data: |Archive: |API keys are required"
+    r"|Usage: |Try 'vecraft|WARNING: |\s"
 )
 _TEXT_LOG = re.compile(r"[\d:.]{12} (\w+) +\S+: (.*)")
 

@@ -39,6 +39,7 @@ spec:
       allowedUrls: ["https://embeddings.example.org/v1", "http://models.data.svc:8080/a_b/c@2/d:e/"]
       secret: embedding-keys
     models: [Xenova/all-MiniLM-L6-v2@main, own/model=/opt/model]
+    console: false
     resources: {}
   clock: {maxOffsetMilliseconds: 250}
   certificates: {authoritySecret: our-authority, validDays: 30}

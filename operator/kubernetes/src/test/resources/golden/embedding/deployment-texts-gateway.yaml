@@ -68,6 +68,7 @@ spec:
         - "--embedding-url=http://models.data.svc:8080"
         - "--embedding-key-dir=/etc/vecraft/embedding"
         - "--model=Xenova/all-MiniLM-L6-v2"
+        - "--no-console"
         env:
         - name: "POD_NAME"
           valueFrom:

@@ -10,3 +10,4 @@ spec:
       allowedUrls: ["https://embeddings.example.org/v1", "http://models.data.svc:8080"]
       secret: embedding-keys
     models: [Xenova/all-MiniLM-L6-v2]
+    console: false

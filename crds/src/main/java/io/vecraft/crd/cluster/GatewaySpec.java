@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param resources of each
  * @param pods settings of the gateways, in addition to those of the cluster
  * @param models local models that collections may name; absent: none
+ * @param console whether browsers get the console; absent: they do
  */
 @ValidationRule(
     value =
@@ -46,7 +47,10 @@ public record GatewaySpec(
         @JsonPropertyDescription(
             "Local models that collections may name, such as Xenova/all-MiniLM-L6-v2. Each gateway"
                 + " downloads them from Hugging Face at its start.")
-        @Nullable List<@Size(min = 1, max = 256) String> models) {
+        @Nullable List<@Size(min = 1, max = 256) String> models,
+    @JsonPropertyDescription(
+            "Whether the gateways serve the console to browsers; true when absent.")
+        @Nullable Boolean console) {
   private static final int REPLICAS = 2;
 
   /** Two of them, reached inside the Kubernetes cluster. */
@@ -67,6 +71,18 @@ public record GatewaySpec(
       @Nullable ResourceRequirements resources,
       @Nullable PodSettings pods) {
     this(replicas, service, tls, embedding, resources, pods, null);
+  }
+
+  /** Gateways with the console. */
+  public GatewaySpec(
+      int replicas,
+      GatewayServiceSpec service,
+      @Nullable GatewayTlsSpec tls,
+      @Nullable GatewayEmbeddingSpec embedding,
+      @Nullable ResourceRequirements resources,
+      @Nullable PodSettings pods,
+      @Nullable List<String> models) {
+    this(replicas, service, tls, embedding, resources, pods, models, null);
   }
 
   /** The local models, in the forms of {@code --model}. */

@@ -43,6 +43,15 @@ class ClusterCredentialsTest {
     String session = login.path("token").asText();
     assertThat(status(second, session)).isEqualTo(200);
 
+    String code =
+        "{'code':'%s'}".formatted(send(first, "POST", "/v1/codes", "{}").path("code").asText());
+    try (var other = new Rest(second, Optional.empty())) {
+      String token = send(other, "POST", "/v1/codes/redeem", code).path("token").asText();
+      assertThat(status(URI.create(cluster.endpoints().getFirst()), token)).isEqualTo(200);
+    }
+    assertThat(first.send("POST", "/v1/codes/redeem", "again", code.replace('\'', '"')).status())
+        .isEqualTo(401);
+
     JsonNode key = send(first, "POST", "/v1/keys", "{'name':'k','grants':['read'],'owner':'ana'}");
     assertThat(status(second, key.path("key").asText())).isEqualTo(200);
     String rotate = "/v1/keys/" + key.path("id").asText() + "/rotate";

@@ -3,6 +3,7 @@ package io.vecraft.program.cli;
 import io.vecraft.common.TemporaryDirectory;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.program.cli.access.AccessCommand;
+import io.vecraft.program.cli.access.ConsoleCommand;
 import io.vecraft.program.cli.access.GroupCommand;
 import io.vecraft.program.cli.access.KeyCommand;
 import io.vecraft.program.cli.access.LoginCommand;
@@ -74,6 +75,7 @@ public final class Vecraft implements Runnable {
           ControlCommand.class,
           ClusterCommand.class,
           StatusCommand.class,
+          ConsoleCommand.class,
           CollectionCommand.class,
           AliasCommand.class,
           TenantCommand.class,

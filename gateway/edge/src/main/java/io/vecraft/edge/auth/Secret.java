@@ -10,19 +10,23 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * The text of a key, {@code vk_ID_SECRET}, or of a token, {@code vt_ID_SECRET}. It is shown once;
- * only the SHA-256 of the whole text is stored. A secret has 256 random bits, so a fast hash is
- * enough.
+ * The text of a key, {@code vk_ID_SECRET}, a token ({@code vt_}) or a code ({@code vc_}). It is
+ * shown once; only the SHA-256 of the whole text is stored. A secret has 256 random bits, so a fast
+ * hash is enough.
  */
 public record Secret(String id, String text) {
   static final String KEY = "vk_";
   static final String TOKEN = "vt_";
+  static final String CODE = "vc_";
 
   private static final int ID_BYTES = 8;
   private static final int ID_END = KEY.length() + 2 * ID_BYTES;
   private static final int SECRET_BYTES = 32;
   private static final int SECRET_CHARS = 43;
   private static final SecureRandom RANDOM = new SecureRandom();
+
+  /** It is only cloned: looking the algorithm up costs as much as hashing a credential. */
+  private static final MessageDigest SHA_256 = newDigest();
 
   public static Secret newKey() {
     return ofKey(randomId());
@@ -35,6 +39,10 @@ public record Secret(String id, String text) {
 
   static Secret newToken() {
     return make(TOKEN, randomId());
+  }
+
+  static Secret newCode() {
+    return make(CODE, randomId());
   }
 
   /** 16 hexadecimal digits. */
@@ -66,13 +74,31 @@ public record Secret(String id, String text) {
 
   /** Whether a text has the form of an id. */
   public static boolean isId(String text) {
-    return text.length() == 2 * ID_BYTES
-        && text.chars().allMatch(c -> (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f'));
+    if (text.length() != 2 * ID_BYTES) {
+      return false;
+    }
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if ((c < '0' || c > '9') && (c < 'a' || c > 'f')) {
+        return false;
+      }
+    }
+    return true;
   }
 
   static byte[] hash(String text) {
+    MessageDigest digest;
     try {
-      return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+      digest = (MessageDigest) SHA_256.clone();
+    } catch (CloneNotSupportedException e) {
+      digest = newDigest();
+    }
+    return digest.digest(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static MessageDigest newDigest() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java has SHA-256", e);
     }

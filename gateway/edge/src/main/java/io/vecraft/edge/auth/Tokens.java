@@ -11,6 +11,7 @@ import io.vecraft.journal.catalog.store.MetaStore;
 import io.vecraft.journal.catalog.store.MetaStoreException;
 import io.vecraft.journal.catalog.store.Transaction;
 import io.vecraft.proto.edge.Token;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -152,7 +153,41 @@ public final class Tokens implements AutoCloseable {
   /** Stores a token under a new id, and returns its secret. */
   public Secret add(Token.Builder token) {
     Secret secret = Secret.newToken();
-    Token stored = token.setId(secret.id()).setSha256(secret.sha256()).build();
+    return store(token.setSha256(secret.sha256()), secret);
+  }
+
+  /** Stores a token that is no credential, and returns the code for which it is handed out once. */
+  public Secret addCode(Token.Builder token) {
+    Secret code = Secret.newCode();
+    return store(token.setCodeSha256(code.sha256()), code);
+  }
+
+  /**
+   * Removes the token of a code and returns it, expired or not. Of several callers, at any
+   * gateways, the store lets only one succeed.
+   */
+  public Optional<Token> takeCode(String code) {
+    Optional<MetaStore.Entry> entry =
+        Secret.id(Secret.CODE, code)
+            .filter(Secret::isId)
+            .flatMap(id -> ask(meta -> meta.get(PREFIX + id)));
+    Optional<Token> token =
+        entry
+            .flatMap(Tokens::parse)
+            .filter(t -> MessageDigest.isEqual(Secret.hash(code), t.getCodeSha256().toByteArray()));
+    if (token.isEmpty()) {
+      return token;
+    }
+    String key = entry.orElseThrow().key();
+    var delete =
+        Transaction.builder().ifRevision(key, entry.orElseThrow().revision()).delete(key).build();
+    boolean first = ask(meta -> meta.transact(delete)).isPresent();
+    forget(token.get().getId());
+    return first ? token : Optional.empty();
+  }
+
+  private Secret store(Token.Builder token, Secret secret) {
+    Token stored = token.setId(secret.id()).build();
     var put = Transaction.builder().put(PREFIX + secret.id(), stored.toByteArray()).build();
     var unused = ask(meta -> meta.transact(put));
     remember(stored);

@@ -134,6 +134,16 @@ public final class IdentityBody {
                 (p, v) -> p.ttlS = Optional.of(v),
                 "Seconds until the session ends");
 
+    static final Table<Parts> CODE =
+        new Table<Parts>("CodeRequest")
+            .example("{\"code\": \"vc_0123456789abcdef_...\"}")
+            .field(
+                "code",
+                Types.STRING,
+                (p, v) -> p.password = Optional.of(v),
+                "From `POST /v1/codes`; it is valid once")
+            .needs("code");
+
     static final Table<Parts> TOKEN =
         new Table<Parts>("TokenRequest")
             .example("{\"grants\": [\"search:docs\"], \"ttl_s\": 600}")
@@ -292,6 +302,10 @@ public final class IdentityBody {
 
   public Parts login(byte[] body) {
     return readSecret(body, Parts.LOGIN, new Parts());
+  }
+
+  public String code(byte[] body) {
+    return readSecret(body, Parts.CODE, new Parts()).password.orElseThrow();
   }
 
   /** The body may be missing. */

@@ -28,6 +28,8 @@ public final class TokenService {
   public static final long TTL_DEFAULT_S = Duration.ofHours(1).toSeconds();
 
   private static final Logger LOG = LoggerFactory.getLogger(TokenService.class);
+  private static final Duration CODE_LIFE = Duration.ofMinutes(5);
+  private static final Duration REDEEMED_LIFE = Duration.ofHours(8);
   private static final int SESSIONS_OF_USER_MAX = 100;
   private static final int TOKENS_OF_PRINCIPAL_MAX = 1_000;
   private static final int TOKENS_MAX = 20_000;
@@ -148,6 +150,49 @@ public final class TokenService {
             "action", "create",
             "grants", String.join(" ", wanted),
             "expires", Instant.ofEpochMilli(token.getExpiresMs()).toString()));
+    return made;
+  }
+
+  /** Makes a code that {@link #redeem} exchanges for a token with all grants of the caller. */
+  public Made createCode(Call call) {
+    call.permit().checkCaller();
+    Principal maker = call.principal();
+    Token.Builder token = authenticator.tokenOf(maker);
+    long nowMs = token.getCreatedMs();
+    long lastMs = maker.proof().expiresMs();
+    requireRoom(maker.name(), nowMs);
+    token
+        .setName("console")
+        .addAllGrants(maker.access().grants().stream().distinct().toList())
+        .setExpiresMs(Math.min(nowMs + CODE_LIFE.toMillis(), lastMs))
+        .setRedeemedExpiresMs(Math.min(nowMs + REDEEMED_LIFE.toMillis(), lastMs));
+    Secret code = authenticator.tokens().addCode(token);
+    audit.changed(call, "token " + code.id(), Map.of("action", "create", "kind", "code"));
+    return new Made(describe(token.build(), authenticator.directory()), code);
+  }
+
+  /** Exchanges a code for its token. Every kind of wrong code gets the same answer. */
+  public Made redeem(Call call, String code) {
+    Optional<Token> taken = authenticator.tokens().takeCode(code);
+    // The key that made it may have been created at another gateway a moment ago.
+    if (taken.isPresent() && taken.get().getCatalogStamp() > catalogs.current().stamp()) {
+      catalogs.refresh();
+    }
+    if (taken.filter(authenticator::isValid).isEmpty()) {
+      audit.loginFailed(call, "");
+      throw new VecraftException(
+          ErrorCode.UNAUTHENTICATED,
+          "the code is not valid: it works once, within %d minutes; ask for a new one"
+              .formatted(CODE_LIFE.toMinutes()));
+    }
+    Token token = taken.orElseThrow();
+    Made made =
+        store(
+            token.toBuilder()
+                .setExpiresMs(token.getRedeemedExpiresMs())
+                .clearRedeemedExpiresMs()
+                .clearCodeSha256());
+    audit.login(call, token.getPrincipal(), made.secret().id());
     return made;
   }
 

@@ -14,9 +14,10 @@ import io.vecraft.edge.call.KeyService;
 import io.vecraft.edge.call.Services;
 import io.vecraft.edge.call.TokenService;
 import io.vecraft.edge.json.JsonOut;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Keys, sessions and tokens. */
+/** Keys, sessions, tokens, and the codes that a browser exchanges for a token. */
 final class KeyRoutes {
   private static final String KEYS = "/v1/keys";
   private static final String KEY = KEYS + "/{key}";
@@ -44,6 +45,8 @@ final class KeyRoutes {
         Route.of(POST, KEY + "/rotate", Endpoint.ROTATE_KEY, this::rotateKey),
         Route.of(POST, "/v1/sessions", Endpoint.LOGIN, this::login),
         Route.of(POST, TOKENS, Endpoint.CREATE_TOKEN, this::createToken),
+        Route.of(POST, "/v1/codes", Endpoint.CREATE_TOKEN, this::createCode),
+        Route.of(POST, "/v1/codes/redeem", Endpoint.LOGIN, this::redeemCode),
         Route.of(GET, TOKENS, Endpoint.LIST_TOKENS, this::listTokens, "all"),
         Route.of(DELETE, TOKENS + "/{id}", Endpoint.REVOKE_TOKEN, this::revokeToken));
   }
@@ -117,6 +120,21 @@ final class KeyRoutes {
   private Answer createToken(Exchange x, byte[] body) {
     IdentityBody.Parts p = tokenBodies.token(body);
     return made(tokens().create(x.call(), p.name(), p.grants(), p.ttlS()));
+  }
+
+  private Answer createCode(Exchange x, byte[] body) {
+    // Grants that were ignored would give the code more rights than its maker expects.
+    if (!new String(body, StandardCharsets.UTF_8).matches("\\s*(\\{\\s*}\\s*)?")) {
+      throw Checks.invalid("a code has all grants of the caller, and takes no fields", "body");
+    }
+    TokenService.Made made = tokens().createCode(x.call());
+    JsonOut out = new JsonOut().object().text("code", made.secret().text());
+    AccessJson.time(out, "expires", made.token().expiresMs());
+    return Answer.json(201, out.endObject());
+  }
+
+  private Answer redeemCode(Exchange x, byte[] body) {
+    return made(tokens().redeem(x.call(), tokenBodies.code(body)));
   }
 
   private static Answer made(TokenService.Made made) {

@@ -51,6 +51,7 @@ public final class ApiDocument {
           KeyBody.Parts.ROTATE,
           IdentityBody.Parts.LOGIN,
           IdentityBody.Parts.TOKEN,
+          IdentityBody.Parts.CODE,
           IdentityBody.Parts.ROLE,
           IdentityBody.Parts.IDENTITY,
           IdentityBody.Parts.PASSWORD_CHANGE,

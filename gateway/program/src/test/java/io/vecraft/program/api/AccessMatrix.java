@@ -177,8 +177,11 @@ final class AccessMatrix {
    */
   void verify(Endpoint endpoint, String request, Caller caller) {
     if (endpoint == Endpoint.LOGIN) {
-      assertThat(caller.apply(Optional.empty()))
-          .isEqualTo(new Outcome(UNAUTHENTICATED, "the name or the password is wrong"));
+      String reason =
+          request.contains("/codes/")
+              ? "the code is not valid: it works once, within 5 minutes; ask for a new one"
+              : "the name or the password is wrong";
+      assertThat(caller.apply(Optional.empty())).isEqualTo(new Outcome(UNAUTHENTICATED, reason));
       return;
     }
     if (endpoint.isPublic()) {

@@ -75,6 +75,7 @@ class RestAccessTest {
           bodies("POST /v1/operations/get", "{'request_id':'both'}"),
           bodies("POST /v1/keys", "{'name':'k','grants':['admin']}"),
           bodies("POST /v1/sessions", "{'name':'a','password':'b'}"),
+          bodies("POST /v1/codes/redeem", "{'code':'a'}"),
           bodies("PUT /v1/roles/{role}", "{'permissions':['access.read']}"),
           bodies("PUT /v1/identities/{identity}/password", "{'password':'twelve letters'}"),
           bodies("PUT /v1/journal", "{'data_partitions':1}"),
@@ -115,6 +116,7 @@ class RestAccessTest {
     assertThat(routes.keySet().stream().filter(route -> routes.get(route).isPublic()))
         .containsExactly(
             "POST /v1/sessions",
+            "POST /v1/codes/redeem",
             "GET /healthz",
             "GET /readyz",
             "GET /metrics",

@@ -1,6 +1,7 @@
 package io.vecraft.program.assembly;
 
 import io.vecraft.common.rpc.Tracing;
+import io.vecraft.console.ConsoleFace;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.write.AuditPartition;
@@ -84,6 +85,9 @@ public record GatewayAssembly(
   private static List<Face> faces(GatewaySettings settings) {
     var faces = new ArrayList<Face>();
     faces.add(new McpFace());
+    if (settings.console()) {
+      faces.add(new ConsoleFace());
+    }
     return faces;
   }
 

@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param port 0 picks a free one
  * @param requireKeys whether API keys are required
  * @param allowedHosts names, beside those of this machine, for browsers while no key is required
+ * @param console whether browsers get the console
  * @param tls certificate and key, reloaded
  * @param adminKey file of the first key; the same for all gateways of a cluster
  * @param issuers file with the issuers whose signed tokens are accepted
@@ -31,6 +32,7 @@ public record GatewaySettings(
     int port,
     boolean requireKeys,
     List<String> allowedHosts,
+    boolean console,
     Optional<TlsFiles> tls,
     Optional<Path> adminKey,
     Optional<Path> issuers,

@@ -32,6 +32,7 @@ import java.util.function.Function;
  * @param requireKeys whether API keys are required; must be true unless the host is loopback
  * @param allowedHosts names, beside those of this machine, that browsers may use for the server or
  *     send requests from while no key is required
+ * @param console whether browsers get the console
  * @param issuers file with the issuers whose signed tokens are accepted
  * @param embeddingUrls URLs that embedding providers may be at or below
  * @param embeddingKeys directory of their keys; empty allows any file
@@ -62,6 +63,7 @@ public record StandaloneConfig(
     Optional<Tls> tls,
     boolean requireKeys,
     List<String> allowedHosts,
+    boolean console,
     Optional<Path> issuers,
     List<URI> embeddingUrls,
     Optional<Path> embeddingKeys,
@@ -166,6 +168,7 @@ public record StandaloneConfig(
     private Optional<Tls> tls = Optional.empty();
     private Optional<Boolean> requireKeys = Optional.empty();
     private List<String> allowedHosts = List.of();
+    private boolean console = true;
     private Optional<Path> issuers = Optional.empty();
     private List<URI> embeddingUrls = List.of();
     private Optional<Path> embeddingKeys = Optional.empty();
@@ -221,6 +224,11 @@ public record StandaloneConfig(
 
     public Builder allowedHosts(List<String> value) {
       allowedHosts = value;
+      return this;
+    }
+
+    public Builder console(boolean value) {
+      console = value;
       return this;
     }
 
@@ -325,6 +333,7 @@ public record StandaloneConfig(
           tls,
           requireKeys.orElseGet(() -> !isLoopback(host)),
           allowedHosts,
+          console,
           issuers,
           embeddingUrls,
           embeddingKeys,

@@ -399,6 +399,9 @@ final class ClusterObjects {
           all.add("--embedding-key-dir=" + EmbeddingKeys.DIRECTORY);
         });
     spec.gateway().localModels().forEach(model -> all.add("--model=" + model));
+    if (Boolean.FALSE.equals(spec.gateway().console())) {
+      all.add("--no-console");
+    }
     all.addAll(AuditArguments.ofGateways(spec));
     return List.copyOf(all);
   }

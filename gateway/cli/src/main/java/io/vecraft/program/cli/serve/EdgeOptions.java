@@ -5,6 +5,7 @@ import io.vecraft.edge.model.LocalModels;
 import io.vecraft.edge.model.ModelSource;
 import io.vecraft.program.cli.arguments.ModelArgument;
 import io.vecraft.program.cli.output.ModelDownloads;
+import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.standalone.StandaloneConfig;
 import java.net.URI;
@@ -52,6 +53,9 @@ final class EdgeOptions {
               + " be repeated. By default only localhost and loopback addresses, so that pages of"
               + " other sites cannot use a browser on this machine.")
   List<String> allowedHosts = List.of();
+
+  @Option(names = "--no-console", description = "Do not serve the console to browsers.")
+  boolean noConsole;
 
   @Option(
       names = "--embedding-url",
@@ -126,6 +130,15 @@ final class EdgeOptions {
 
   boolean keysRequired() {
     return requireKeys || issuers.isPresent() || !StandaloneConfig.isLoopback(host);
+  }
+
+  /** Prints where a browser finds the console, unless it is off. */
+  void announceConsole(Output out, int actualPort) {
+    if (!noConsole) {
+      // Browsers refuse the address that stands for all interfaces.
+      String local = endpoint(actualPort).replaceFirst("//(0\\.0\\.0\\.0|\\[::]):", "//localhost:");
+      out.line("Console: %s/", local);
+    }
   }
 
   /** Where clients find it. */

@@ -65,6 +65,7 @@ public final class GatewayCommand implements Callable<Integer> {
                 edge.port,
                 edge.keysRequired(),
                 edge.allowedHosts,
+                !edge.noConsole,
                 edge.tls().map(StandaloneConfig.Tls::files),
                 adminKey,
                 edge.issuers,

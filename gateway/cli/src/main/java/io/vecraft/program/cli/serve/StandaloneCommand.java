@@ -146,6 +146,7 @@ public final class StandaloneCommand implements Callable<Integer> {
               .tls(edge.tls())
               .requireKeys(edge.keysRequired())
               .allowedHosts(edge.allowedHosts)
+              .console(!edge.noConsole)
               .issuers(edge.issuers)
               .embeddingUrls(edge.embeddingUrls)
               .embeddingKeys(edge.embeddingKeys)
@@ -183,6 +184,7 @@ public final class StandaloneCommand implements Callable<Integer> {
               server.close();
             }));
     out.line("Vecraft is ready at %s", endpoint);
+    edge.announceConsole(out, server.port());
     out.line("Data: %s", config.dataDirectory());
     archive.place.ifPresent(place -> out.line("Archive: %s", place));
     if (config.requireKeys()) {
@@ -220,6 +222,7 @@ public final class StandaloneCommand implements Callable<Integer> {
     Standalone server = Standalone.start(config);
     Running running = Running.closing(server::close);
     out.line("Vecraft is ready at %s", edge.endpoint(server.port()));
+    edge.announceConsole(out, server.port());
     out.line("It shows the data of %s and accepts no writes.", server.now());
     return running.await();
   }

@@ -1,0 +1,118 @@
+import { Meter, toast } from "../../components/controls.js";
+import { Confirm } from "../../components/dialog.js";
+import { Icon } from "../../components/icon.js";
+import { Listing } from "../../components/listing.js";
+import { Text } from "../../components/text.js";
+import { api, collectionPath } from "../../lib/api.js";
+import { may } from "../../lib/caller.js";
+import { refreshCollections } from "../../lib/collections.js";
+import { bytes, count, duration, plural } from "../../lib/format.js";
+import { href } from "../../lib/router.js";
+import { html, useState } from "../../lib/ui.js";
+
+/** Replicas confirm their state about once a second, so less than this is no lag. */
+const FRESH_MS = 3000;
+
+/**
+ * Whether the caller is shown the counts; a filtered role and a tenant are not.
+ * @param {any} collection
+ */
+export function hasCounts(collection) {
+  return !collection.warnings?.some((/** @type {any} */ { code }) => code === "counts_hidden");
+}
+
+/**
+ * @param {any} collection
+ * @param {string} field of the state of a shard
+ * @returns {number[]}
+ */
+function ofShards(collection, field) {
+  return (collection.shard_states ?? []).map((/** @type {any} */ shard) => Number(shard[field] ?? 0));
+}
+
+/** @param {number[]} numbers */
+export function sum(numbers) {
+  return numbers.reduce((total, number) => total + number, 0);
+}
+
+/** @param {any} collection */
+export function sizeOf(collection) {
+  return sum(ofShards(collection, "off_heap_bytes"));
+}
+
+/** @param {{collections: any[], caller: import("../../lib/caller.js").Caller}} props */
+export function Collections({ collections, caller }) {
+  const [dropped, setDropped] = useState(/** @type {any} */ (null));
+  const hidden = html`<span class="muted" title="Your rights cover a part of this collection">–</span>`;
+  /** @type {import("../../components/listing.js").Column<any>[]} */
+  const columns = [
+    { title: "Name", class: "collection-name", cell: (collection) => html`<${Name} collection=${collection} caller=${caller} />` },
+    { title: "Searched by", class: "roomy", cell: (collection) => html`<${Sources} collection=${collection} />` },
+    { title: "Records", class: "num", cell: (collection) => (hasCounts(collection) ? count(collection.records) : hidden) },
+    { title: "Size", class: "num roomy", cell: (collection) => (hasCounts(collection) ? bytes(sizeOf(collection)) : hidden) },
+    { title: "State", cell: (collection) => (hasCounts(collection) ? html`<${State} collection=${collection} />` : hidden) },
+    {
+      title: "Actions",
+      unnamed: true,
+      class: "row-action",
+      cell: (collection) =>
+        may(caller, "collection.manage", collection.name) &&
+        html`<button type="button" class="quiet small" aria-label=${`Drop ${collection.name}`} title="Drop" onClick=${() => setDropped(collection)}>
+          <${Icon} name="trash" />
+        </button>`,
+    },
+  ];
+  return html`<${Listing} label="Collections" rows=${collections} columns=${columns} words=${(/** @type {any} */ c) => [c.name, ...(c.aliases ?? [])].join(" ")} />
+    ${dropped && html`<${Drop} collection=${dropped} onClose=${() => setDropped(null)} />`}`;
+}
+
+/** @param {{collection: any, caller: import("../../lib/caller.js").Caller}} props */
+function Name({ collection: { name, aliases = [], tenancy }, caller }) {
+  const text = html`<${Text} value=${name} max=${80} />`;
+  return html`<div class="row">
+    ${may(caller, "records.read", name) ? html`<a href=${href("search", { c: name })}>${text}</a>` : text}
+    ${tenancy && html`<span class="badge">tenants</span>`}
+    ${aliases.length > 0 && html`<span class="muted">also <${Text} value=${aliases.join(", ")} max=${60} /></span>`}
+  </div>`;
+}
+
+/** @param {{collection: any}} props */
+function Sources({ collection: { text_fields: texts = {}, vectors = {}, dimension, metric, embedding } }) {
+  const named = Object.keys(vectors).length;
+  const sources = [
+    Object.keys(texts).length > 0 && `words of ${Object.keys(texts).join(", ")}`,
+    dimension > 0 && `${embedding ? (embedding.model ?? embedding.provider) : metric} vectors (${dimension})`,
+    named > 0 && plural(named, "named vector"),
+  ];
+  return html`<span class="muted"><${Text} value=${sources.filter(Boolean).join(" · ")} max=${120} /></span>`;
+}
+
+/** @param {{collection: any}} props */
+function State({ collection }) {
+  const [indexed, waiting] = ["indexed_vectors", "not_indexed_vectors"].map((field) => sum(ofShards(collection, field)));
+  const staleness = Math.max(0, ...ofShards(collection, "staleness_ms"));
+  const unserved = collection.shard_states.filter((/** @type {any} */ shard) => shard.replicas.length === 0).length;
+  if (unserved > 0) return html`<span class="badge danger">${plural(unserved, "shard")} without a replica</span>`;
+  if (collection.warnings?.length) return html`<span class="problem"><${Text} value=${collection.warnings[0].message} /></span>`;
+  if (staleness > FRESH_MS) return html`<span class="badge warning">${duration(staleness)} behind</span>`;
+  if (waiting === 0) return html`<span class="badge success">Current</span>`;
+  return html`<div class="indexing" title="All records are searchable; searches become faster as the index grows.">
+    <span class="muted num">Indexing ${Math.floor((100 * indexed) / (indexed + waiting))}%</span>
+    <${Meter} label="Indexed vectors" value=${indexed} max=${indexed + waiting} />
+  </div>`;
+}
+
+/** @param {{collection: any, onClose: () => void}} props */
+function Drop({ collection, onClose }) {
+  const drop = async () => {
+    await api("DELETE", collectionPath(collection.name));
+    toast("Collection dropped");
+    await refreshCollections();
+  };
+  return html`<${Confirm} title=${html`Drop <${Text} value=${collection.name} max=${80} />?`} action="Drop collection" onConfirm=${drop} onClose=${onClose}>
+    <p>
+      This removes ${hasCounts(collection) ? `its ${plural(collection.records, "record")}` : "all its records"} with all earlier
+      versions. Only an archive can bring them back.
+    </p>
+  <//>`;
+}
