@@ -16,6 +16,8 @@ class Need(enum.Enum):
     MINIO = "there is no MinIO (install it, or name the program in VECRAFT_MINIO)"
     ENGINE = "no container engine answers (start Docker, or set DOCKER_HOST)"
     CURL = "curl is not installed"
+    CHROMIUM = "there is no Chromium (install it, or name it or Chrome in VECRAFT_CHROMIUM)"
+    NPM = "npm is not installed"
 
     def is_met(self) -> bool:
         if self is Need.ENGINE:

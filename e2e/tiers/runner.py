@@ -66,7 +66,7 @@ class Runner:
             "VECRAFT_SUITE": _file_name(suite.name),
             "VECRAFT_TAGS": " & !".join([tags, *self._excluded_tags]),
             "VECRAFT_TEST_TIMEOUT": f"{timeout_s}s",
-            "PYTEST_ADDOPTS": pytest if suite.target in ("python", "launcher") else "",
+            "PYTEST_ADDOPTS": pytest if suite.target in ("python", "launcher", "console") else "",
             "PYTEST_TIMEOUT": str(timeout_s),
         }
         if self._seed is not None:

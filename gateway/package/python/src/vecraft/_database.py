@@ -194,14 +194,14 @@ class Database:
         """The aliases, each with the name of its collection."""
         return self.client.list_aliases()
 
-    def console(self, *, open: bool = True) -> str:
+    def console(self, *, open_browser: bool = True) -> str:
         """Opens the console in a browser, signed in with the rights of this connection.
 
-        Returns its link, which signs in once within 5 minutes; ``open=False`` only returns it.
-        The console of a folder works as long as a process is connected to that folder.
+        Returns its link, which signs in once within 5 minutes; ``open_browser=False`` only returns
+        it. The console of a folder works as long as a process is connected to that folder.
         """
         link = _console.link_of(self.client)
-        if open:
+        if open_browser:
             # Only this call needs the module, which takes long to import.
             import webbrowser
 

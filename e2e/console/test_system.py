@@ -1,0 +1,137 @@
+"""Nodes, snapshots, keys, users and the audit log."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+import pytest
+from playwright.sync_api import expect
+
+from tab import Site, Tab
+
+pytestmark = pytest.mark.long
+
+MARKUP = "<img src=x onerror=alert(1)> \u202egnp 🙂"
+
+
+def test_a_key_is_created_and_revoked(site: Site, tab: Tab) -> None:
+    page = tab.open(site, "system", tab="keys")
+    tab.button("New key").click()
+    page.get_by_label("Name").fill(MARKUP)
+    page.get_by_label("Role").select_option("search")
+    page.get_by_label("Collections").fill("log-*")
+    page.get_by_label("Expires").select_option("30")
+    tab.check()
+    tab.button("Create key").click()
+    key = page.locator(".secret").inner_text()
+    assert site.call("GET", "/v1/whoami", key=key)["grants"] == ["search:log-*"]
+    tab.button("Done").click()
+    expect(tab.rows("Keys").filter(has_text=MARKUP)).to_contain_text("in 30 days")
+    assert key not in page.content()
+    tab.check()
+
+    tab.button(f"Revoke {MARKUP}").click()
+    expect(page.get_by_role("dialog")).to_contain_text("cannot be brought back")
+    tab.button("Revoke key").click()
+    expect(page.get_by_text(MARKUP)).to_have_count(0)
+    assert site.server.http.get("/v1/whoami", headers={"X-Api-Key": key}).status_code == 401
+
+
+@pytest.mark.parametrize(("width", "scheme"), [(400, "dark"), (2000, "light")])
+def test_every_part_shows_the_server(
+    keyed_site: Site, new_tab: Callable[..., Tab], width: int, scheme: str
+) -> None:
+    keyed_site.call("PUT", "/v1/collections/0-sharded", {"shards": 2})
+    keyed_site.call("PUT", "/v1/identities/0-team", {"kind": "group", "grants": ["read:docs"]})
+    keyed_site.new_key("read")
+    tab = new_tab(viewport={"width": width, "height": 800}, color_scheme=scheme)
+    page = tab.open(keyed_site)
+    expect(tab.rows("Collections").filter(has_text="0-sharded")).to_be_visible()
+    tab.check()
+    page.get_by_role("link", name="System").click()
+    shown = {
+        "Nodes": page.get_by_role("meter", name="Memory", exact=True),
+        "Shards": tab.rows("Replicas").filter(has_text="0-sharded").nth(1),
+        "Partitions": tab.rows("Partitions").filter(has_text="transaction"),
+        "Archive": page.get_by_role("heading", name="Snapshots"),
+        "Keys": tab.rows("Keys").first,
+        "Users": tab.rows("Users and groups").filter(has_text="read:docs"),
+        "Audit": tab.rows("Events").first,
+    }
+    for part, content in shown.items():
+        page.get_by_role("link", name=part, exact=True).click()
+        expect(content).to_be_visible()
+        tab.check()
+
+
+def test_a_snapshot_is_created(keyed_site: Site, tab: Tab) -> None:
+    page = tab.open(keyed_site, "system", tab="archive")
+    tab.button("New snapshot").click()
+    page.get_by_label("Name").fill("before-upgrade")
+    tab.button("Create snapshot").click()
+    expect(tab.rows("Snapshots").filter(has_text="before-upgrade")).to_contain_text("Restorable")
+    assert keyed_site.call("GET", "/v1/snapshots/before-upgrade")["name"] == "before-upgrade"
+
+
+def test_the_audit_log_begins_only_when_it_is_asked_to(
+    serve: Callable[..., Site], tab: Tab
+) -> None:
+    site = serve("--require-keys")
+    site.new_key("read")
+    page = tab.open(site, "system", tab="audit")
+    expect(page.get_by_text("This cannot be undone")).to_be_visible()
+    assert [call.url for call in tab.api_calls() if "/v1/audit" in call.url] == []
+    tab.button("Begin the audit log").click()
+    expect(tab.rows("Events").first).to_be_visible()
+    page.get_by_label("Kind").select_option("change")
+    tab.button("Show events").click()
+    expect(tab.rows("Events")).to_have_count(2)
+    expect(tab.rows("Events")).to_contain_text(["create key", "create token"])
+    assert "kind=change" in page.url
+    tab.rows("Events").first.get_by_role("button").click()
+    expect(page.get_by_role("dialog")).to_contain_text('"chain"')
+
+
+def test_views_and_buttons_follow_the_rights(keyed_site: Site, new_tab: Callable[..., Tab]) -> None:
+    for name in ("0-mine", "0-other"):
+        keyed_site.call("PUT", f"/v1/collections/{name}", {})
+    role = {"permissions": ["records.read", "collection.read"], "read_filter": {"open": True}}
+    keyed_site.call("PUT", "/v1/roles/narrowed", role)
+
+    reader = new_tab()
+    page = reader.open(keyed_site, key=keyed_site.new_key("read"))
+    expect(page.get_by_role("link", name="0-other")).to_be_visible()
+    expect(page.get_by_role("main").get_by_role("button", name="Drop")).to_have_count(0)
+    expect(reader.button("New collection").or_(reader.button("Import a file"))).to_have_count(0)
+    reader.go("system", tab="keys")
+    expect(page.get_by_text("You may not see this")).to_be_visible()
+    parts = page.get_by_role("navigation", name="Parts of the system").get_by_role("link")
+    expect(parts).to_have_text(["Nodes", "Shards", "Partitions"])
+
+    filtered = new_tab()
+    page = filtered.open(keyed_site, key=keyed_site.new_key("narrowed:0-mine"))
+    expect(filtered.rows("Collections")).to_contain_text(["0-mine"])
+    expect(filtered.rows("Collections")).to_have_count(1)
+    expect(page.get_by_title("Your rights cover a part")).to_have_count(3)
+    expect(page.get_by_role("link", name="System")).to_have_count(0)
+
+
+def test_a_thousand_collections_need_few_requests(serve: Callable[..., Site], tab: Tab) -> None:
+    site = serve()
+    for number in range(1000):
+        site.call("PUT", f"/v1/collections/c{number:03}", {"dimension": 2})
+    page = tab.page
+    tab.open(site)
+    expect(tab.rows("Collections")).to_have_count(25)
+    tab.button("Next").click()
+    expect(tab.rows("Collections").first).to_contain_text("c025")
+    page.get_by_label("Find collections").fill("c99")
+    expect(tab.rows("Collections")).to_have_count(10)
+    tab.go("system", tab="shards")
+    expect(page.get_by_text("of 1,000")).to_be_visible()
+    expect(tab.rows("Replicas")).to_have_count(25)
+    calls = tab.api_calls()
+    # The views repeat these calls as time passes, but make none for each collection.
+    paths = {call.url.partition("/v1/")[2] for call in calls}
+    assert paths == {"whoami", "collections", "archive", "cluster"}
+    assert max(call.sizes()["responseBodySize"] for call in calls) < 2 << 20
