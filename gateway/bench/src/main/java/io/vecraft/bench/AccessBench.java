@@ -193,9 +193,8 @@ public final class AccessBench {
       search(connection, FIRST_SEARCHES);
       long before = ProcessorClock.nanos(server);
       search(connection, SEARCHES);
-      if (!level.equals(UNAUDITED)) {
-        LockSupport.parkNanos(SETTLE.toNanos());
-      }
+      // Every case waits, or only the audited ones would pay for what an idle server does.
+      LockSupport.parkNanos(SETTLE.toNanos());
       return (ProcessorClock.nanos(server) - before) / 1e3 / SEARCHES;
     }
   }

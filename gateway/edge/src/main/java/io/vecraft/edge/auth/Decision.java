@@ -68,7 +68,7 @@ public record Decision(
 
   /** The grant that allows the call; of several with filters, the first. */
   public Optional<String> grant() {
-    return rights.stream().findFirst().map(Right::grant);
+    return rights.isEmpty() ? Optional.empty() : Optional.of(rights.getFirst().grant());
   }
 
   /** The filters of the caller's roles, joined; empty if one of them has none. */
