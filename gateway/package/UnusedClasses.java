@@ -29,13 +29,15 @@ final class UnusedClasses {
           "com/linecorp/armeria/internal/shaded/guava/",
           "io/micrometer/",
           "io/netty/handler/",
+          "io/qdrant/",
           "io/vertx/",
           "kotlin/",
           "org/apache/commons/",
           "org/apache/ratis/thirdparty/com/",
           "org/apache/ratis/thirdparty/io/grpc/",
           "org/apache/ratis/thirdparty/io/netty/handler/",
-          "org/bouncycastle/");
+          "org/bouncycastle/",
+          "reactor/");
 
   /** Protobuf computes names, and programs that use the gRPC API are compiled against it. */
   private static final List<String> EXCEPTIONS =
