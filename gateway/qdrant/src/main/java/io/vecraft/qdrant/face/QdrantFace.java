@@ -2,9 +2,9 @@ package io.vecraft.qdrant.face;
 
 import com.linecorp.armeria.server.ServerBuilder;
 import io.vecraft.edge.Face;
-import io.vecraft.edge.rest.RestInterface;
 import io.vecraft.qdrant.Qdrant;
 import io.vecraft.qdrant.grpc.QdrantServices;
+import io.vecraft.qdrant.rest.QdrantRest;
 import java.util.List;
 import java.util.Optional;
 
@@ -33,7 +33,7 @@ public final class QdrantFace implements Face {
         new Separate(
             ports,
             "--qdrant-port",
-            RestInterface.build(context.services(), context.blocking(), context.closing()),
+            QdrantRest.build(qdrant, context),
             QdrantServices.of(qdrant, context).build()));
   }
 }

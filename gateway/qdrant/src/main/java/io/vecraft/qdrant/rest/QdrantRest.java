@@ -1,0 +1,27 @@
+package io.vecraft.qdrant.rest;
+
+import io.vecraft.edge.Face;
+import io.vecraft.edge.call.Services;
+import io.vecraft.edge.rest.RestService;
+import io.vecraft.edge.rest.Route;
+import io.vecraft.qdrant.Qdrant;
+import java.util.ArrayList;
+
+/** Puts Qdrant's REST API together. */
+public final class QdrantRest {
+  private QdrantRest() {}
+
+  /** The service of all routes. */
+  public static RestService build(Qdrant qdrant, Face.Context context) {
+    Services services = context.services();
+    var envelopes = new Envelopes(services);
+    var routes = new ArrayList<Route>();
+    routes.addAll(new CollectionRoutes(qdrant, envelopes).routes());
+    routes.addAll(new WriteRoutes(qdrant.writes(), envelopes).routes());
+    routes.addAll(new ReadRoutes(qdrant, envelopes).routes());
+    routes.addAll(new ServiceRoutes(qdrant, services, envelopes).routes());
+    routes.addAll(RefusedRoutes.routes());
+    return new RestService(
+        routes, new QdrantDialect(services.checks().limits()), services, context.blocking());
+  }
+}
