@@ -1912,6 +1912,10 @@ spec:
                         \ NODE_NAME and ETCD_USER"
                       rule: "!has(self.env) || self.env.all(e, !(e.name in ['POD_NAME',\
                         \ 'POD_IP', 'NODE_NAME', 'ETCD_USER']))"
+                  qdrant:
+                    description: "Whether the gateways also serve Qdrant's API, at\
+                      \ the ports 6333 and 6334 of the Service; false when absent."
+                    type: "boolean"
                   replicas:
                     default: 2
                     description: "Gateways."

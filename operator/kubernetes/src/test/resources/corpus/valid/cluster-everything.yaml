@@ -40,6 +40,7 @@ spec:
       secret: embedding-keys
     models: [Xenova/all-MiniLM-L6-v2@main, own/model=/opt/model]
     console: false
+    qdrant: true
     resources: {}
   clock: {maxOffsetMilliseconds: 250}
   certificates: {authoritySecret: our-authority, validDays: 30}

@@ -11,3 +11,4 @@ spec:
       secret: embedding-keys
     models: [Xenova/all-MiniLM-L6-v2]
     console: false
+    qdrant: true

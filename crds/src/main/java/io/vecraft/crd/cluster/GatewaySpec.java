@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param pods settings of the gateways, in addition to those of the cluster
  * @param models local models that collections may name; absent: none
  * @param console whether browsers get the console; absent: they do
+ * @param qdrant whether Qdrant's API is served; absent: it is not
  */
 @ValidationRule(
     value =
@@ -50,7 +51,11 @@ public record GatewaySpec(
         @Nullable List<@Size(min = 1, max = 256) String> models,
     @JsonPropertyDescription(
             "Whether the gateways serve the console to browsers; true when absent.")
-        @Nullable Boolean console) {
+        @Nullable Boolean console,
+    @JsonPropertyDescription(
+            "Whether the gateways also serve Qdrant's API, at the ports 6333 and 6334 of the Service;"
+                + " false when absent.")
+        @Nullable Boolean qdrant) {
   private static final int REPLICAS = 2;
 
   /** Two of them, reached inside the Kubernetes cluster. */
@@ -82,7 +87,12 @@ public record GatewaySpec(
       @Nullable ResourceRequirements resources,
       @Nullable PodSettings pods,
       @Nullable List<String> models) {
-    this(replicas, service, tls, embedding, resources, pods, models, null);
+    this(replicas, service, tls, embedding, resources, pods, models, null, null);
+  }
+
+  /** Whether Qdrant's API is served. */
+  public boolean servesQdrant() {
+    return Boolean.TRUE.equals(qdrant);
   }
 
   /** The local models, in the forms of {@code --model}. */

@@ -121,6 +121,7 @@ public final class ClusterSetup {
             heap,
             electionTimeoutMs,
             namespaces,
+            List.of(),
             List.of());
     var command = new ArrayList<String>();
     if (!environment.isEmpty()) {

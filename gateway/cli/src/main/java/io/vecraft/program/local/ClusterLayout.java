@@ -184,6 +184,9 @@ final class ClusterLayout {
           List.of("--admin-key-file", directory.resolve(LocalCluster.ADMIN_KEY).toString()));
     }
     shape.models().forEach(model -> arguments.add("--model=" + model));
+    if (n == 1) {
+      shape.qdrantPorts().forEach(port -> arguments.add("--qdrant-port=" + port));
+    }
     String endpoint = "http://" + host + ":" + open;
     endpoints.add(endpoint);
     add(name, "gateway", host, endpoint + "/readyz", running(arguments));

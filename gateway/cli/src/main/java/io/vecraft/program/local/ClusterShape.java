@@ -22,6 +22,7 @@ import java.util.List;
  * @param electionTimeoutMs after so long without a leader a partition elects one
  * @param namespaces whether each process gets a network of its own, which can be cut; needs root
  * @param models what the gateways get as {@code --model}
+ * @param qdrantPorts on which the first gateway serves Qdrant's API
  */
 public record ClusterShape(
     int journals,
@@ -37,7 +38,9 @@ public record ClusterShape(
     int electionTimeoutMs,
     boolean namespaces,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
-        List<String> models) {
+        List<String> models,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        List<Integer> qdrantPorts) {
   private static final int MAX = 9;
 
   public ClusterShape {

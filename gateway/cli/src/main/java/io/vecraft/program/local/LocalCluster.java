@@ -119,6 +119,11 @@ public final class LocalCluster {
     return saved.shape().models();
   }
 
+  /** The ports on which the first gateway serves Qdrant's API. */
+  public List<Integer> qdrantPorts() {
+    return saved.shape().qdrantPorts();
+  }
+
   /** Where the cluster's files are. */
   public Path directory() {
     return directory;

@@ -19,7 +19,8 @@ class LocalClusterTest {
 
   @Test
   void aProcessThatStartsLaterGetsTheArchiveOfTheLastUp() throws IOException {
-    var shape = new ClusterShape(1, 1, 1, 1, 0, 1, 0, 1, 0, "64m", 1_000, false, List.of());
+    var shape =
+        new ClusterShape(1, 1, 1, 1, 0, 1, 0, 1, 0, "64m", 1_000, false, List.of(), List.of());
     LocalCluster.create(directory, shape, PRINTS_ITS_VARIABLES, Path.of("etcd"))
         .keepArchiveOf(
             Map.of("VECRAFT_ARCHIVE", "/a", "VECRAFT_ARCHIVE_INTERVAL_S", "2", "OTHER_KEY", "k"));
@@ -31,17 +32,34 @@ class LocalClusterTest {
 
   @Test
   void onlyGatewaysGetTheModelsAndAClusterWithoutAnyKeepsItsFormerFile() throws IOException {
-    var with = new ClusterShape(1, 1, 1, 2, 0, 1, 0, 1, 0, "64m", 1_000, false, List.of("a/b"));
+    var with =
+        new ClusterShape(1, 1, 1, 2, 0, 1, 0, 1, 0, "64m", 1_000, false, List.of("a/b"), List.of());
     LocalCluster.create(directory, with, PRINTS_ITS_VARIABLES, Path.of("etcd"));
     assertThat(LocalCluster.find(directory).orElseThrow().processes())
         .filteredOn(process -> process.command().contains("--model=a/b"))
         .extracting(LocalProcess::role)
         .containsExactly("gateway", "gateway");
 
-    var without = new ClusterShape(1, 1, 1, 1, 0, 1, 0, 1, 0, "64m", 1_000, false, List.of());
+    var without =
+        new ClusterShape(1, 1, 1, 1, 0, 1, 0, 1, 0, "64m", 1_000, false, List.of(), List.of());
     LocalCluster.create(directory, without, PRINTS_ITS_VARIABLES, Path.of("etcd"));
-    assertThat(directory.resolve("cluster.json")).content().doesNotContain("\"models\"");
+    assertThat(directory.resolve("cluster.json"))
+        .content()
+        .doesNotContain("\"models\"", "qdrantPorts");
     assertThat(LocalCluster.find(directory).orElseThrow().models()).isEmpty();
+  }
+
+  @Test
+  void onlyTheFirstGatewayServesQdrantsApi() throws IOException {
+    var shape =
+        new ClusterShape(1, 1, 1, 2, 0, 1, 0, 1, 0, "64m", 1_000, false, List.of(), List.of(7333));
+    LocalCluster.create(directory, shape, PRINTS_ITS_VARIABLES, Path.of("etcd"));
+    LocalCluster found = LocalCluster.find(directory).orElseThrow();
+    assertThat(found.qdrantPorts()).containsExactly(7333);
+    assertThat(found.processes())
+        .filteredOn(process -> process.command().contains("--qdrant-port=7333"))
+        .extracting(LocalProcess::name)
+        .containsExactly("gateway-1");
   }
 
   @Test
@@ -54,7 +72,8 @@ class LocalClusterTest {
 
   @Test
   void onFewCoresOnlyStorageNodesHaveTheOptimizingCompiler() throws IOException {
-    var shape = new ClusterShape(3, 3, 2, 2, 1, 1, 0, 1, 0, "64m", 1_000, false, List.of());
+    var shape =
+        new ClusterShape(3, 3, 2, 2, 1, 1, 0, 1, 0, "64m", 1_000, false, List.of(), List.of());
     var cluster = LocalCluster.create(directory, shape, PRINTS_ITS_VARIABLES, Path.of("etcd"));
 
     assertThat(options(cluster, "journal-1", 2)).isEqualTo("-XX:TieredStopAtLevel=1 -Dmine");

@@ -29,6 +29,7 @@ import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.CatalogSource;
 import io.vecraft.journal.catalog.store.MetaStore;
 import io.vecraft.mcp.McpFace;
+import io.vecraft.qdrant.face.QdrantFace;
 import io.vecraft.storage.read.StorageNodeView;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,6 +88,9 @@ public record GatewayAssembly(
     faces.add(new McpFace());
     if (settings.console()) {
       faces.add(new ConsoleFace());
+    }
+    if (!settings.qdrantPorts().isEmpty()) {
+      faces.add(QdrantFace.on(settings.qdrantPorts()));
     }
     return faces;
   }

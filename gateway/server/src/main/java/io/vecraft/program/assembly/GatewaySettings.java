@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param requireKeys whether API keys are required
  * @param allowedHosts names, beside those of this machine, for browsers while no key is required
  * @param console whether browsers get the console
+ * @param qdrantPorts of Qdrant's API; none: it is not served
  * @param tls certificate and key, reloaded
  * @param adminKey file of the first key; the same for all gateways of a cluster
  * @param issuers file with the issuers whose signed tokens are accepted
@@ -33,6 +34,7 @@ public record GatewaySettings(
     boolean requireKeys,
     List<String> allowedHosts,
     boolean console,
+    List<Integer> qdrantPorts,
     Optional<TlsFiles> tls,
     Optional<Path> adminKey,
     Optional<Path> issuers,

@@ -83,6 +83,11 @@ public final class GatewayProcess implements AutoCloseable {
     return gateway.port();
   }
 
+  /** The ports of Qdrant's API; none if it is not served. */
+  public List<Integer> qdrantPorts() {
+    return gateway.furtherPorts();
+  }
+
   /** Leaves the cluster, takes no more requests, lets those in flight end. Idempotent. */
   @Override
   public void close() {

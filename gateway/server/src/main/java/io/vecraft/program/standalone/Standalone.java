@@ -190,6 +190,7 @@ public final class Standalone implements AutoCloseable {
         config.requireKeys(),
         config.allowedHosts(),
         config.console(),
+        config.qdrantPorts(),
         config.tls().map(StandaloneConfig.Tls::files),
         // An earlier start may have made the key: clients that send it still work without keys.
         config.requireKeys() || Files.exists(keyFile) ? Optional.of(keyFile) : Optional.empty(),
@@ -221,6 +222,11 @@ public final class Standalone implements AutoCloseable {
   /** The port it listens on. */
   public int port() {
     return gateway.port();
+  }
+
+  /** The ports of Qdrant's API; none if it is not served. */
+  public List<Integer> qdrantPorts() {
+    return gateway.furtherPorts();
   }
 
   /** The moment that the server is at: for one of the past, the moment that it shows. */

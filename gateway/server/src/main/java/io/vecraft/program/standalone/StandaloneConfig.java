@@ -33,6 +33,7 @@ import java.util.function.Function;
  * @param allowedHosts names, beside those of this machine, that browsers may use for the server or
  *     send requests from while no key is required
  * @param console whether browsers get the console
+ * @param qdrantPorts of Qdrant's API, where 0 picks a free one; none: it is not served
  * @param issuers file with the issuers whose signed tokens are accepted
  * @param embeddingUrls URLs that embedding providers may be at or below
  * @param embeddingKeys directory of their keys; empty allows any file
@@ -64,6 +65,7 @@ public record StandaloneConfig(
     boolean requireKeys,
     List<String> allowedHosts,
     boolean console,
+    List<Integer> qdrantPorts,
     Optional<Path> issuers,
     List<URI> embeddingUrls,
     Optional<Path> embeddingKeys,
@@ -103,6 +105,7 @@ public record StandaloneConfig(
 
   public StandaloneConfig {
     allowedHosts = List.copyOf(allowedHosts);
+    qdrantPorts = List.copyOf(qdrantPorts);
     embeddingUrls = List.copyOf(embeddingUrls);
     engineLimits = Map.copyOf(EngineLimit.with(engineLimits));
     requireRange("port", port, 0, 65_535);
@@ -169,6 +172,7 @@ public record StandaloneConfig(
     private Optional<Boolean> requireKeys = Optional.empty();
     private List<String> allowedHosts = List.of();
     private boolean console = true;
+    private List<Integer> qdrantPorts = List.of();
     private Optional<Path> issuers = Optional.empty();
     private List<URI> embeddingUrls = List.of();
     private Optional<Path> embeddingKeys = Optional.empty();
@@ -229,6 +233,11 @@ public record StandaloneConfig(
 
     public Builder console(boolean value) {
       console = value;
+      return this;
+    }
+
+    public Builder qdrantPorts(List<Integer> value) {
+      qdrantPorts = value;
       return this;
     }
 
@@ -334,6 +343,7 @@ public record StandaloneConfig(
           requireKeys.orElseGet(() -> !isLoopback(host)),
           allowedHosts,
           console,
+          qdrantPorts,
           issuers,
           embeddingUrls,
           embeddingKeys,

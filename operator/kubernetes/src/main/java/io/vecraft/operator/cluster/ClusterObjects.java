@@ -10,7 +10,7 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.vecraft.crd.cluster.ClusterSpec;
 import io.vecraft.crd.cluster.ControlHost;
 import io.vecraft.crd.cluster.GatewayEmbeddingSpec;
-import io.vecraft.crd.cluster.GatewayServiceSpec;
+import io.vecraft.crd.cluster.GatewaySpec;
 import io.vecraft.crd.cluster.PodSettings;
 import io.vecraft.crd.cluster.StorageSpec;
 import io.vecraft.crd.cluster.VecraftCluster;
@@ -42,6 +42,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -347,13 +348,17 @@ final class ClusterObjects {
 
   private Stream<HasMetadata> gateway() {
     var gateway = spec.gateway();
+    List<ServicePort> ports = publicPorts(gateway);
+    int[] open =
+        IntStream.concat(ports.stream().mapToInt(ServicePort::getPort), IntStream.of(Ports.OPS))
+            .toArray();
     var process =
         new PodProcess(
             Component.GATEWAY,
             List.of("gateway"),
             gatewayArguments(),
             GATEWAY_HEAP,
-            List.of(PodParts.port("http", Ports.PUBLIC)),
+            ports.stream().map(port -> PodParts.port(port.getName(), port.getPort())).toList(),
             gatewayMounts(),
             gatewayVolumes(),
             gateway.resources(),
@@ -365,21 +370,25 @@ final class ClusterObjects {
                 Component.GATEWAY,
                 names.of(Component.GATEWAY),
                 gateway.service(),
-                publicPort(gateway.service())),
+                ports.toArray(ServicePort[]::new)),
             Workloads.deployment(
                 names,
                 Component.GATEWAY,
                 gateway.replicas(),
                 IssuerFiles.mountedIn(process.template(names, spec), names, spec.authentication())),
-            Networks.policy(
-                names, Component.GATEWAY, Networks.fromAnywhere(Ports.PUBLIC, Ports.OPS))),
+            Networks.policy(names, Component.GATEWAY, Networks.fromAnywhere(open))),
         Networks.budget(names, Component.GATEWAY, gateway.replicas(), 1));
   }
 
-  private static ServicePort publicPort(GatewayServiceSpec service) {
+  private static List<ServicePort> publicPorts(GatewaySpec gateway) {
     ServicePort port = Networks.port("http", Ports.PUBLIC);
-    port.setNodePort(service.nodePort());
-    return port;
+    port.setNodePort(gateway.service().nodePort());
+    return gateway.servesQdrant()
+        ? List.of(
+            port,
+            Networks.port("qdrant-http", Ports.QDRANT_REST),
+            Networks.port("qdrant-grpc", Ports.QDRANT_GRPC))
+        : List.of(port);
   }
 
   private List<String> gatewayArguments() {
@@ -401,6 +410,9 @@ final class ClusterObjects {
     spec.gateway().localModels().forEach(model -> all.add("--model=" + model));
     if (Boolean.FALSE.equals(spec.gateway().console())) {
       all.add("--no-console");
+    }
+    if (spec.gateway().servesQdrant()) {
+      all.add("--qdrant");
     }
     all.addAll(AuditArguments.ofGateways(spec));
     return List.copyOf(all);

@@ -1,7 +1,9 @@
 package io.vecraft.program.cli.cluster;
 
+import io.vecraft.common.net.FreePorts;
 import io.vecraft.edge.model.ModelSource;
 import io.vecraft.program.cli.arguments.ModelArgument;
+import io.vecraft.program.cli.arguments.QdrantOptions;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.output.ModelDownloads;
 import io.vecraft.program.cli.output.Output;
@@ -202,6 +204,8 @@ public final class ClusterCommand implements Runnable {
         description = "Allow a local model on the gateways of a new cluster; may be repeated.")
     List<ModelSource> models = List.of();
 
+    @Mixin QdrantOptions qdrant = new QdrantOptions();
+
     @Override
     public Integer call() throws IOException {
       Output out = new Output(spec.commandLine().getOut());
@@ -213,6 +217,8 @@ public final class ClusterCommand implements Runnable {
         out.line("%-12s ready", process.name());
       }
       out.line("Vecraft is ready at %s", String.join(" ", cluster.endpoints()));
+      String host = cluster.process("gateway-1").host();
+      cluster.qdrantPorts().forEach(open -> out.line("Qdrant's API: http://%s:%d", host, open));
       cluster
           .adminKey()
           .ifPresent(key -> out.line("API keys are required; the first is in %s", key));
@@ -227,6 +233,13 @@ public final class ClusterCommand implements Runnable {
           throw new UsageException(
               "--model: the cluster in %s was created with the models %s; name another --directory"
                   .formatted(place.directory, found.get().models()));
+        }
+        List<Integer> served = found.get().qdrantPorts();
+        if (!qdrant.ports().stream()
+            .allMatch(p -> p == 0 ? !served.isEmpty() : served.contains(p))) {
+          throw new UsageException(
+              "--qdrant: the cluster in %s was created with Qdrant's API on the ports %s; name another --directory"
+                  .formatted(place.directory, served));
         }
         return found.get();
       }
@@ -249,7 +262,8 @@ public final class ClusterCommand implements Runnable {
                 heap,
                 electionTimeoutMs,
                 namespaces,
-                wanted);
+                wanted,
+                qdrant.ports().stream().map(p -> p == 0 ? FreePorts.next() : p).toList());
         return LocalCluster.create(place.directory, shape, List.of(launcher().toString()), etcd());
       } catch (IllegalArgumentException e) {
         throw new UsageException(Optional.ofNullable(e.getMessage()).orElse("wrong argument"));

@@ -4,6 +4,7 @@ import io.vecraft.edge.model.AllowedModels;
 import io.vecraft.edge.model.LocalModels;
 import io.vecraft.edge.model.ModelSource;
 import io.vecraft.program.cli.arguments.ModelArgument;
+import io.vecraft.program.cli.arguments.QdrantOptions;
 import io.vecraft.program.cli.output.ModelDownloads;
 import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.failure.UsageException;
@@ -12,6 +13,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of a process with a public port. */
@@ -33,6 +35,8 @@ final class EdgeOptions {
       defaultValue = "8750",
       description = "Port of REST and gRPC; 0 picks a free one. Default: ${DEFAULT-VALUE}.")
   int port = StandaloneConfig.DEFAULT_PORT;
+
+  @Mixin QdrantOptions qdrant = new QdrantOptions();
 
   @Option(names = "--require-keys", description = "Require API keys on a loopback address as well.")
   boolean requireKeys;
@@ -138,6 +142,14 @@ final class EdgeOptions {
       // Browsers refuse the address that stands for all interfaces.
       String local = endpoint(actualPort).replaceFirst("//(0\\.0\\.0\\.0|\\[::]):", "//localhost:");
       out.line("Console: %s/", local);
+    }
+  }
+
+  /** Prints where Qdrant's clients find it, if they do. */
+  void announceQdrant(Output out, List<Integer> actualPorts) {
+    if (!actualPorts.isEmpty()) {
+      out.line(
+          "Qdrant's API: %s", String.join(" ", actualPorts.stream().map(this::endpoint).toList()));
     }
   }
 

@@ -66,6 +66,7 @@ public final class GatewayCommand implements Callable<Integer> {
                 edge.keysRequired(),
                 edge.allowedHosts,
                 !edge.noConsole,
+                edge.qdrant.ports(),
                 edge.tls().map(StandaloneConfig.Tls::files),
                 adminKey,
                 edge.issuers,
@@ -81,8 +82,9 @@ public final class GatewayCommand implements Callable<Integer> {
             process.close();
           }
         });
-    new Output(spec.commandLine().getOut())
-        .line("Vecraft is ready at %s", edge.endpoint(process.port()));
+    var out = new Output(spec.commandLine().getOut());
+    out.line("Vecraft is ready at %s", edge.endpoint(process.port()));
+    edge.announceQdrant(out, process.qdrantPorts());
     return running.await();
   }
 }

@@ -147,6 +147,7 @@ public final class StandaloneCommand implements Callable<Integer> {
               .requireKeys(edge.keysRequired())
               .allowedHosts(edge.allowedHosts)
               .console(!edge.noConsole)
+              .qdrantPorts(edge.qdrant.ports())
               .issuers(edge.issuers)
               .embeddingUrls(edge.embeddingUrls)
               .embeddingKeys(edge.embeddingKeys)
@@ -185,6 +186,7 @@ public final class StandaloneCommand implements Callable<Integer> {
             }));
     out.line("Vecraft is ready at %s", endpoint);
     edge.announceConsole(out, server.port());
+    edge.announceQdrant(out, server.qdrantPorts());
     out.line("Data: %s", config.dataDirectory());
     archive.place.ifPresent(place -> out.line("Archive: %s", place));
     if (config.requireKeys()) {
@@ -223,6 +225,7 @@ public final class StandaloneCommand implements Callable<Integer> {
     Running running = Running.closing(server::close);
     out.line("Vecraft is ready at %s", edge.endpoint(server.port()));
     edge.announceConsole(out, server.port());
+    edge.announceQdrant(out, server.qdrantPorts());
     out.line("It shows the data of %s and accepts no writes.", server.now());
     return running.await();
   }

@@ -14,6 +14,11 @@ public final class Ports {
   /** The port for clients. */
   public static final int PUBLIC = 8750;
 
+  /** Where Qdrant's clients expect REST and gRPC. */
+  public static final int QDRANT_REST = 6333;
+
+  public static final int QDRANT_GRPC = 6334;
+
   public static final int ETCD_CLIENT = 2379;
   public static final int ETCD_PEER = 2380;
 
