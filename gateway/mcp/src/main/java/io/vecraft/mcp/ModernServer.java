@@ -11,6 +11,7 @@ import io.modelcontextprotocol.modern.server.McpHeaders;
 import io.modelcontextprotocol.modern.server.McpRequestContext;
 import io.modelcontextprotocol.modern.server.McpServer;
 import io.modelcontextprotocol.modern.server.McpTransportResponse;
+import io.modelcontextprotocol.modern.server.RequestStateCodec;
 import io.modelcontextprotocol.modern.server.feature.McpAsyncTool;
 import io.modelcontextprotocol.modern.server.feature.McpAsyncToolRepository;
 import io.modelcontextprotocol.modern.server.feature.ToolsFeature;
@@ -35,6 +36,7 @@ final class ModernServer {
                 McpSchema.Implementation.builder(Tools.SERVER_NAME, Tools.SERVER_VERSION).build())
             .instructions(tools.instructions())
             .jsonMapper(Tools.SDK_JSON)
+            .requestStateCodec(new NoState())
             .feature(
                 ToolsFeature.ofAsync(
                     new Repository(tools),
@@ -45,18 +47,29 @@ final class ModernServer {
             .build();
   }
 
-  /**
-   * Runs a request on this thread.
-   *
-   * @param headers that have to agree with the request
-   */
-  JSONRPCResponse answer(McpTransportContext context, McpHeaders headers, JSONRPCRequest request) {
-    McpTransportContext whole = context.putAll(Map.of(McpHeaders.TRANSPORT_CONTEXT_KEY, headers));
+  /** Runs a request on this thread. */
+  JSONRPCResponse answer(McpTransportContext context, JSONRPCRequest request) {
+    // No argument of a tool is repeated in a header.
+    McpTransportContext whole =
+        context.putAll(Map.of(McpHeaders.TRANSPORT_CONTEXT_KEY, McpHeaders.NOT_MIRRORED));
     return switch (Objects.requireNonNull(server.handleBlocking(whole, request).block())) {
       case McpTransportResponse.Result result -> result.response();
       case McpTransportResponse.Error error -> error.response();
       default -> throw new IllegalStateException("no feature of this server streams");
     };
+  }
+
+  /** No tool asks its client for input. The SDK's default would warn of a key for such state. */
+  private static final class NoState implements RequestStateCodec {
+    @Override
+    public String seal(McpRequestContext request, String state) {
+      throw new IllegalStateException("no tool keeps state between requests");
+    }
+
+    @Override
+    public @Nullable String open(McpRequestContext request, String sealed) {
+      return null;
+    }
   }
 
   private static final class Repository implements McpAsyncToolRepository {

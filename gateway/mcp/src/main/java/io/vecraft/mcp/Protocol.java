@@ -12,10 +12,6 @@ import io.modelcontextprotocol.modern.JsonRpc.JSONRPCRequest;
 import io.modelcontextprotocol.modern.JsonRpc.JSONRPCResponse;
 import io.modelcontextprotocol.modern.McpHttp;
 import io.modelcontextprotocol.modern.McpSchema.ErrorCodes;
-import io.modelcontextprotocol.modern.McpSchema.MetaKeys;
-import io.modelcontextprotocol.modern.server.McpHeaders;
-import io.modelcontextprotocol.modern.server.transport.McpHeaderDecoder;
-import io.modelcontextprotocol.server.transport.HeaderAccessor;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.edge.limits.InFlight;
@@ -24,8 +20,7 @@ import io.vecraft.edge.rest.Relay.Reply;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -108,11 +103,12 @@ final class Protocol implements Relay.Handler {
     if (!isModern(relay.headers(), request)) {
       return reply(200, handshake.get().answer(context, request));
     }
-    McpHeaders headers =
-        options.stdio()
-            ? McpHeaders.NOT_MIRRORED
-            : McpHeaderDecoder.headers(new Headers(relay.headers()));
-    JSONRPCResponse response = modern.get().answer(context, headers, request);
+    Optional<String> header = MirroredHeaders.mismatch(relay.headers(), request);
+    if (header.isPresent() && !options.stdio()) {
+      String reason = "header " + header.get() + " is needed once, with the value of the body";
+      return refusal(options, request.id(), ErrorCodes.HEADER_MISMATCH, reason);
+    }
+    JSONRPCResponse response = modern.get().answer(context, request);
     return reply(
         response.error() == null ? 200 : status(options, response.error().code()), response);
   }
@@ -121,9 +117,7 @@ final class Protocol implements Relay.Handler {
   private static boolean isModern(RequestHeaders headers, JSONRPCRequest request) {
     String version = headers.get(McpHttp.Headers.MCP_PROTOCOL_VERSION);
     return (version != null && !HandshakeServer.VERSIONS.contains(version))
-        || (request.params() instanceof Map<?, ?> params
-            && params.get("_meta") instanceof Map<?, ?> meta
-            && meta.containsKey(MetaKeys.PROTOCOL_VERSION));
+        || MirroredHeaders.version(request).isPresent();
   }
 
   private static int status(EndpointOptions options, int code) {
@@ -145,18 +139,6 @@ final class Protocol implements Relay.Handler {
       return new Reply(status, new String(Json.MAPPER.writeValueAsBytes(response), UTF_8));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    }
-  }
-
-  private record Headers(RequestHeaders headers) implements HeaderAccessor {
-    @Override
-    public List<String> getHeader(String name) {
-      return headers.getAll(name);
-    }
-
-    @Override
-    public List<String> getHeaderNames() {
-      return headers.names().stream().map(CharSequence::toString).toList();
     }
   }
 }

@@ -27,7 +27,7 @@ public final class FolderServer implements AutoCloseable {
   private static final Duration START_LIMIT = Duration.ofMinutes(5);
 
   /** Gives the server a process group, so that signals to this one do not take it from others. */
-  private static final String DETACHED = "set -m; \"$@\" & wait $!";
+  private static final String DETACHED = "set -m; \"$@\" & set +m; wait $!";
 
   private final Path launcher;
   private final Path directory;
