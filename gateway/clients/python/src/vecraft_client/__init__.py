@@ -12,6 +12,7 @@ from ._sync import Session, Tenant, VecraftClient
 from ._upload import RejectedRow, UploadResult, upload
 from .access import AccessChange, AccessToken, Identity, Role
 from .audit import AuditEvent
+from .batch import DeleteMatching, IfMatches, Matched, PatchMatching, WriteBatchResult
 from .caller import AccessDecision, Caller, Right
 from .errors import (
     AuthenticationError,
@@ -91,16 +92,20 @@ __all__ = [
     "ConsistencyLevel",
     "DeadlineExceededError",
     "Delete",
+    "DeleteMatching",
     "DeleteResult",
     "Facet",
     "FacetValue",
     "Identity",
+    "IfMatches",
     "InvalidArgumentError",
     "ItemResult",
+    "Matched",
     "NotFoundError",
     "OutcomeUnknownError",
     "Passage",
     "Patch",
+    "PatchMatching",
     "PatchResult",
     "PermissionDeniedError",
     "RateLimitedError",
@@ -129,6 +134,7 @@ __all__ = [
     "VecraftWarning",
     "Vector",
     "VersionEntry",
+    "WriteBatchResult",
     "WriteResult",
     "__version__",
     "upload",

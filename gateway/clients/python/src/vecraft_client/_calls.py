@@ -223,10 +223,11 @@ def patch(
     *,
     vector: Vector | None,
     vectors: NamedVectors | None,
+    edit: Json,
     if_version: int | None,
     request_id: str | None,
 ) -> Call[models.WriteResult]:
-    body = changes_of(metadata, vector, vectors) | _if_version(if_version)
+    body = changes_of(metadata, vector, vectors) | edit | _if_version(if_version)
     return Call(
         **_of_record("PATCH", collection, id, "patch", body),
         parse=lambda a: models.WriteResult.from_json(a.body, str(id), a.request_id, a.token),
@@ -236,11 +237,16 @@ def patch(
 
 
 def patch_many(
-    collection: str, metadata: Mapping[str, Any], *, filters: Filter, request_id: str | None
+    collection: str,
+    metadata: Mapping[str, Any] | None,
+    *,
+    filters: Filter,
+    edit: Json,
+    request_id: str | None,
 ) -> Call[models.PatchResult]:
     if filters is None:
         raise _values.refused("a filter is needed; {} matches every record", "filters")
-    body = {"metadata": _values.metadata_of(metadata)} | _read_fields(filters, None)
+    body = {"metadata": _values.metadata_of(metadata)} | edit | _read_fields(filters, None)
     return Call(
         "POST",
         f"{_collection(collection)}/vectors/patch",

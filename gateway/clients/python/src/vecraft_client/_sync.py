@@ -10,7 +10,7 @@ from types import TracebackType
 from typing import Any, TypeVar, overload
 from uuid import UUID
 
-from . import _batches, _call, _calls, _trees, _values, _writes, audit, caller, models
+from . import _batches, _call, _calls, _trees, _values, _writes, audit, batch, caller, models
 from ._access import AccessOperations
 from ._connections import Connections
 from ._bearer import BearerSource, credential_of
@@ -287,12 +287,16 @@ class Operations(AccessOperations):
         *,
         vector: Vector | None = None,
         vectors: NamedVectors | None = None,
+        replace: bool = False,
+        at: str | None = None,
+        remove: Sequence[str] = (),
         if_version: int | None = None,
         request_id: str | None = None,
     ) -> models.WriteResult:
         """Merges keys into the metadata of a record, and replaces single vectors.
 
         A value of None removes its key or vector. The default vector has the empty name.
+        ``Patch`` explains ``replace``, ``at`` and ``remove``.
         """
         return self._run(
             _calls.patch(
@@ -301,6 +305,7 @@ class Operations(AccessOperations):
                 metadata,
                 vector=vector,
                 vectors=vectors,
+                edit=_writes.edit_of(replace, at, remove),
                 if_version=if_version,
                 request_id=request_id,
             )
@@ -309,14 +314,18 @@ class Operations(AccessOperations):
     def patch_many(
         self,
         collection: str,
-        metadata: Mapping[str, Any],
+        metadata: Mapping[str, Any] | None = None,
         *,
         filters: Filter,
+        replace: bool = False,
+        at: str | None = None,
+        remove: Sequence[str] = (),
         request_id: str | None = None,
     ) -> models.PatchResult:
-        """Merges keys into the metadata of the records that a filter matches now."""
+        """Changes the metadata of the records that a filter matches now, as ``patch`` does."""
+        edit = _writes.edit_of(replace, at, remove)
         return self._run(
-            _calls.patch_many(collection, metadata, filters=filters, request_id=request_id)
+            _calls.patch_many(collection, metadata, filters=filters, edit=edit, request_id=request_id)
         )
 
     def delete(
@@ -404,6 +413,15 @@ class Operations(AccessOperations):
         )
 
     # --- transactions and lineage ---
+
+    def write_batch(
+        self, collection: str, operations: Iterable[batch.Operation], *, request_id: str | None = None
+    ) -> batch.WriteBatchResult:
+        """Applies operations in order: each sees the effects of those before it. Not atomic.
+
+        A condition that does not hold is the outcome of its operation.
+        """
+        return self._run(batch.write_batch(collection, operations, request_id=request_id))
 
     def transact(
         self,

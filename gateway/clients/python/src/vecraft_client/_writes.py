@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from array import array
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -118,7 +118,8 @@ class Upsert:
     The text is kept as ``metadata["text"]``, unless the metadata has that field already; the
     collection's embedding makes a vector of it, unless the record has one. ``vectors`` are the
     named ones; ``vectors={}`` states that a record without a vector is intended.
-    ``if_absent`` writes only when there is none, ``if_version`` only over that version.
+    ``if_absent`` writes only when there is none, ``if_present`` only when there is one,
+    ``if_version`` only over that version.
     """
 
     id: str
@@ -129,6 +130,7 @@ class Upsert:
     if_version: int | None = None
     collection: str = _NO_COLLECTION
     vectors: NamedVectors | None = None
+    if_present: bool = False
 
     def item(self) -> Json:
         """The record as an item of a batch."""
@@ -154,6 +156,8 @@ class Upsert:
         )
         if self.if_absent:
             item["if_absent"] = True
+        if self.if_present:
+            item["if_present"] = True
         return item | _condition(self.if_version, at)
 
 
@@ -161,7 +165,9 @@ class Upsert:
 class Patch:
     """A change of a record that must exist. None as a value removes the key, or the vector.
 
-    In ``vectors`` the default vector has the empty name.
+    In ``vectors`` the default vector has the empty name. The paths of ``remove``, such as ``a.b``
+    or ``a[].b``, are removed first. Then the metadata merges into the object at the path ``at``, by
+    default the whole, or with ``replace`` takes its place.
     """
 
     id: str
@@ -170,12 +176,16 @@ class Patch:
     collection: str = "default"
     vector: Vector | None = None
     vectors: NamedVectors | None = None
+    replace: bool = False
+    at: str | None = None
+    remove: Sequence[str] = ()
 
     def operation(self, at: str = "") -> Json:
         """The patch as an operation of a transaction."""
         patch: Json = {
             "id": _values.record_id(self.id, f"{at}id"),
             **changes_of(self.metadata, self.vector, self.vectors, at),
+            **edit_of(self.replace, self.at, self.remove, at),
         }
         return {"collection": self.collection, "patch": patch | _condition(self.if_version, at)}
 
@@ -194,6 +204,16 @@ def changes_of(
     elif "" in named:
         changes["vector"] = named.pop("")
     return changes | ({"vectors": named} if named else {})
+
+
+def edit_of(replace: bool, path: str | None, remove: Sequence[str], at: str = "") -> Json:
+    """What a patch does with metadata besides merging it, as the API has it."""
+    edit: Json = {"replace": True} if replace else {}
+    if path is not None:
+        edit["at"] = _values.text_of(path, f"{at}at")
+    if paths := _values.texts(remove, f"{at}remove"):
+        edit["remove"] = paths
+    return edit
 
 
 @dataclass(frozen=True)

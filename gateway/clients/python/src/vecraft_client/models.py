@@ -535,7 +535,7 @@ class Collection:
         return cls(
             name=body["name"],
             dimension=int(body["dimension"]),
-            metric=body.get("metric", "cosine"),
+            metric=body.get("actual_metric") or body.get("metric", "cosine"),
             schema=dict(body.get("schema") or {}),
             records=int(body.get("records", 0)),
             raw=body,
@@ -550,6 +550,16 @@ class Collection:
     def vectors(self) -> Json:
         """The definitions of the named vectors."""
         return dict(self.raw.get("vectors") or {})
+
+    @property
+    def indexes(self) -> dict[str, str]:
+        """The fields that are indexed without being in the schema, with their types."""
+        return dict(self.raw.get("indexes") or {})
+
+    @property
+    def annotations(self) -> dict[str, str]:
+        """The texts that programs keep with it."""
+        return dict(self.raw.get("annotations") or {})
 
     @property
     def ttl(self) -> Json | None:

@@ -152,7 +152,16 @@ class CollectionChanges(TypedDict, total=False):
     Without it, a new collection with a local model or without a dimension gets the field ``text``.
     """
     vectors: Annotated[Mapping[str, Any] | None, metadata_of]
-    """Named vectors, such as ``{"image": {"dimension": 512}, "terms": {"kind": "sparse"}}``."""
+    """Named vectors, such as ``{"image": {"dimension": 512}, "terms": {"kind": "sparse"}}``.
+
+    In a change, None drops a vector with its values.
+    """
+    indexes: Annotated[Mapping[str, str | None] | None, metadata_of]
+    """Like the schema, but the fields take any value, and None removes an index."""
+    allow_zero_vectors: Annotated[bool | None, _unchanged]
+    """With cosine, takes vectors of zeros; their score is 0."""
+    annotations: Annotated[Mapping[str, str | None] | None, metadata_of]
+    """Texts to keep with the collection, without effect; None removes one."""
     ttl: Annotated[Mapping[str, Any] | Literal[False] | None, _ttl]
     """Expiry of records, such as ``{"field": "expires_at", "default_s": 3600}``; False for none."""
 

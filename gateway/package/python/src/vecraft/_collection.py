@@ -16,6 +16,7 @@ from vecraft_client import (
     VecraftClient,
     VersionEntry,
     WriteResult,
+    batch,
     models,
     upload,
 )
@@ -126,18 +127,43 @@ class Collection:
         *,
         vector: models.Vector | None = None,
         vectors: models.NamedVectors | None = None,
+        replace: bool = False,
+        at: str | None = None,
+        remove: Sequence[str] = (),
     ) -> WriteResult:
         """Merges keys into the metadata of a record, and replaces single vectors.
 
         A value of None removes its key or vector. The default vector has the empty name.
+        ``Patch`` explains ``replace``, ``at`` and ``remove``.
         """
-        return self._client.patch(self.name, id, metadata, vector=vector, vectors=vectors)
+        return self._client.patch(
+            self.name,
+            id,
+            metadata,
+            vector=vector,
+            vectors=vectors,
+            replace=replace,
+            at=at,
+            remove=remove,
+        )
 
     def patch_many(
-        self, metadata: Mapping[str, Any], *, filters: models.Filter
+        self,
+        metadata: Mapping[str, Any] | None = None,
+        *,
+        filters: models.Filter,
+        replace: bool = False,
+        at: str | None = None,
+        remove: Sequence[str] = (),
     ) -> models.PatchResult:
-        """Merges keys into the metadata of all records that match a filter."""
-        return self._client.patch_many(self.name, metadata, filters=filters)
+        """Changes the metadata of all records that match a filter, as ``patch`` does."""
+        return self._client.patch_many(
+            self.name, metadata, filters=filters, replace=replace, at=at, remove=remove
+        )
+
+    def write_batch(self, operations: Iterable[batch.Operation]) -> batch.WriteBatchResult:
+        """Applies upserts, patches and deletes in order; not atomic."""
+        return self._client.write_batch(self.name, operations)
 
     def delete(
         self,

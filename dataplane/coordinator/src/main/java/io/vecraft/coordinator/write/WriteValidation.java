@@ -7,6 +7,7 @@ import io.vecraft.index.filter.MetadataSchema;
 import io.vecraft.index.metadata.MetadataEdit;
 import io.vecraft.index.metadata.MetadataException;
 import io.vecraft.index.metadata.MetadataJson;
+import io.vecraft.index.metadata.MetadataPath;
 import io.vecraft.index.metadata.SchemaValidator;
 import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.api.FeatureLevels.Need;
@@ -158,10 +159,12 @@ final class WriteValidation {
 
   private byte[] changes(WriteItem.Patch patch, String field) {
     int removed = patch.edit().remove().size();
-    if (removed > MetadataEdit.REMOVE_MAX) {
+    long inEach = patch.edit().remove().stream().filter(MetadataPath::hasEach).count();
+    if (removed > MetadataEdit.REMOVE_MAX || inEach > MetadataEdit.REMOVE_EACH_MAX) {
       throw new VecraftException(
           ErrorCode.LIMIT_EXCEEDED,
-          "the patch removes %d paths, allowed are %d".formatted(removed, MetadataEdit.REMOVE_MAX),
+          "the patch removes %d paths, %d of them with []; allowed are %d and %d"
+              .formatted(removed, inEach, MetadataEdit.REMOVE_MAX, MetadataEdit.REMOVE_EACH_MAX),
           field + ".remove");
     }
     return metadata(patch.metadata(), patch.edit(), field);

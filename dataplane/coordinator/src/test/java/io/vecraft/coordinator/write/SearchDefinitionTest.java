@@ -12,7 +12,9 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.write.CollectionAdmin.Alteration;
 import io.vecraft.coordinator.write.LossyJournal.Fate;
+import io.vecraft.index.metadata.MetadataEdit;
 import io.vecraft.index.text.Analysis;
+import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.Append;
 import io.vecraft.proto.journal.AppendBatchRequest;
@@ -23,6 +25,7 @@ import io.vecraft.proto.journal.PartitionStatus;
 import io.vecraft.proto.journal.Patch;
 import io.vecraft.storage.replay.ReplayGate;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -97,9 +100,13 @@ class SearchDefinitionTest {
           vectors {key: '' value {dimension: 2}}                       | vectors
           vectors {key: 'v' value {}}                                  | vectors.v.dimension
           vectors {key: 'v' value {kind: 'binary' dimension: 2}}       | vectors.v.kind
-          vectors {key: 'v' value {dimension: 2 metric: 'l1'}}         | vectors.v.metric
+          vectors {key: 'v' value {dimension: 2 metric: 'l3'}}         | vectors.v.metric
           vectors {key: 'v' value {dimension: 2 weighting: 'idf'}}     | vectors.v.weighting
           vectors {key: 'v' value {kind: 'sparse' dimension: 2}}       | vectors.v.dimension
+          vectors {key: 'v' value {kind: 'dropped'}}                   | vectors.v
+          dimension: 2 metric: 'l1' quantization: 'lvq8'               | index
+          indexes {key: 'a' value: 'bool'} schema {key: 'a' value: 'integer'} | indexes.a
+          annotations {key: '' value: 'a'}                             | annotations
           ttl {default_s: 5}                                           | ttl.field
           ttl {field: 'a'} schema {key: 'a' value: 'integer'}          | ttl.field
           """)
@@ -234,6 +241,41 @@ class SearchDefinitionTest {
       cluster.levels = NodeLevels.ONE_PROCESS;
       uses.forEach(use -> assertThatCode(use).doesNotThrowAnyException());
       assertThat(levels(cluster)).containsOnly(3);
+    }
+  }
+
+  @Test
+  void whatOtherClientsNeedWaitsForTheFifthLevel(@TempDir Path directory) {
+    try (RealCluster cluster = cluster(directory)) {
+      cluster.admin.create(
+          request("c"), parsed("name: 'c' vectors {key: 'v' value {dimension: 2}}"));
+      String older = "storage node s2 supports level 4";
+      cluster.levels =
+          (level, catalog) -> level > FeatureLevels.ACCESS ? List.of(older) : List.of();
+      var uses = new ArrayList<ThrowingCallable>();
+      for (String change :
+          List.of(
+              "indexes {key: 'a' value: 'bool'}",
+              "annotations {key: 'a' value: 'b'}",
+              "allow_zero_vectors: true",
+              "vectors {key: 'w' value {dimension: 2 metric: 'l1'}}",
+              "vectors {key: 'v' value {kind: 'dropped'}}")) {
+        WriteContext context = request("change-" + uses.size());
+        uses.add(() ->
+            cluster.admin.alter(context, Optional.empty(), "c", Alteration.of(parsed(change))));
+      }
+      uses.add(
+          () -> cluster.admin.create(request("l1"), parsed("name: 'm' dimension: 2 metric: 'l1'")));
+      var replace =
+          new WriteItem.Patch("a", new byte[0], Condition.NONE, List.of(), MetadataEdit.REPLACE);
+      uses.add(() -> cluster.writes.patch(request("replace"), "c", replace, Ack.JOURNAL));
+
+      uses.forEach(use -> assertRefused(ErrorCode.CONFLICT, older, use));
+      assertThat(levels(cluster)).containsOnly(3);
+
+      cluster.levels = NodeLevels.ONE_PROCESS;
+      uses.forEach(use -> assertThatCode(use).doesNotThrowAnyException());
+      assertThat(levels(cluster)).containsOnly(5);
     }
   }
 

@@ -32,6 +32,9 @@ public record MetadataEdit(boolean replace, Optional<MetadataPath> at, List<Meta
   /** Paths that one patch removes. */
   public static final int REMOVE_MAX = 1_000;
 
+  /** Those among them with {@code []}, each of which may visit every value of the record. */
+  public static final int REMOVE_EACH_MAX = 32;
+
   /** Keys replace those of the record, and null removes one. */
   public static final MetadataEdit MERGE = new MetadataEdit(false, Optional.empty(), List.of());
 
@@ -61,8 +64,20 @@ public record MetadataEdit(boolean replace, Optional<MetadataPath> at, List<Meta
     }
     var root = new Node(metadata.length == 0 ? "{}" : new String(metadata, UTF_8));
     remove.forEach(path -> remove(root, path.steps()));
-    List<Node> targets = reach(root, at.map(MetadataPath::steps).orElse(List.of()), true);
-    // Before the copies are made: an array may have very many elements.
+    List<Node> targets = List.of(root);
+    // Sizes are checked before anything is made: an array may have very many elements.
+    long made = 0;
+    for (Step step : at.map(MetadataPath::steps).orElse(List.of())) {
+      if (step instanceof Key(String name)) {
+        long lacking = targets.stream().filter(node -> !node.asObject().containsKey(name)).count();
+        made += lacking * (name.length() + "\"\":{}".length());
+        if (made > bytesMax) {
+          return Optional.empty();
+        }
+        targets.forEach(node -> node.asObject().putIfAbsent(name, new Node("{}")));
+      }
+      targets = targets.stream().flatMap(node -> children(node, step)).toList();
+    }
     if (targets.size() > 1 && (long) targets.size() * patch.length > bytesMax) {
       return Optional.empty();
     }
@@ -106,36 +121,26 @@ public record MetadataEdit(boolean replace, Optional<MetadataPath> at, List<Meta
     });
   }
 
-  private static void remove(Node root, List<Step> steps) {
-    for (Node parent : reach(root, steps.subList(0, steps.size() - 1), false)) {
-      if (steps.getLast() instanceof Key(String name) && parent.isObject()) {
-        parent.asObject().remove(name);
-      } else if (steps.getLast() instanceof Each && parent.isArray()) {
-        parent.asArray().clear();
-      }
+  private static void remove(Node node, List<Step> steps) {
+    Step step = steps.getFirst();
+    if (step instanceof Key ? !node.isObject() : !node.isArray()) {
+      return;
+    }
+    if (steps.size() > 1) {
+      children(node, step).forEach(child -> remove(child, steps.subList(1, steps.size())));
+    } else if (step instanceof Key(String name)) {
+      node.asObject().remove(name);
+    } else if (step instanceof Each) {
+      node.asArray().clear();
     }
   }
 
-  /** The values that the steps lead to; with {@code making}, what is missing is made. */
-  private static List<Node> reach(Node root, List<Step> steps, boolean making) {
-    List<Node> reached = List.of(root);
-    for (Step step : steps) {
-      reached =
-          reached.stream()
-              .filter(node -> making || (step instanceof Key ? node.isObject() : node.isArray()))
-              .flatMap(node -> children(node, step, making))
-              .toList();
-    }
-    return reached;
-  }
-
-  private static Stream<Node> children(Node node, Step step, boolean making) {
+  /** The values that a step leads to; a node of another kind becomes what the step needs. */
+  private static Stream<Node> children(Node node, Step step) {
     return switch (step) {
-      case Key(String name) ->
-          making
-              ? Stream.of(node.asObject().computeIfAbsent(name, _ -> new Node("null")))
-              : Stream.ofNullable(node.asObject().get(name));
-      case Index(int position) -> node.asArray().stream().skip(position).limit(1);
+      case Key(String name) -> Stream.ofNullable(node.asObject().get(name));
+      case Index(int position) ->
+          position < node.asArray().size() ? Stream.of(node.asArray().get(position)) : Stream.of();
       case Each() -> node.asArray().stream();
     };
   }

@@ -139,9 +139,10 @@ public final class ShardState implements AutoCloseable {
   private void define(MetadataSchema newSchema, MetadataSchema indexes) {
     if (!newSchema.equals(schema)) {
       metadata.ifPresent(index -> index.declare(newSchema));
+      metadata = metadata.filter(_ -> !newSchema.fields().isEmpty());
     }
     // Also with the same fields: a checkpoint may be older than an index.
-    if (newSchema.fields().isEmpty() || metadata.filter(m -> m.covers(indexes)).isEmpty()) {
+    if (metadata.filter(m -> m.covers(indexes)).isEmpty()) {
       metadata = indexAll(newSchema);
     }
     schema = newSchema;

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.index.filter.Filter.Value;
 import io.vecraft.index.filter.FilterParser;
+import io.vecraft.index.filter.MetadataSchema;
 import io.vecraft.index.filter.TypedFilter;
 import io.vecraft.proto.storage.FacetCounts;
 import io.vecraft.proto.storage.FieldValues;
@@ -64,14 +65,16 @@ class FieldModelTest {
   enum Declared {
     NEVER,
     FROM_THE_START,
-    HALF_WAY
+    HALF_WAY,
+    /** As indexes, which are removed and have other types in between. */
+    AS_INDEXES
   }
 
   private final long seed = Long.getLong("vecraft.seed", 1);
   private final Random random = new Random(seed);
 
   @ParameterizedTest
-  @EnumSource(names = {"NEVER", "HALF_WAY"})
+  @EnumSource(names = {"NEVER", "HALF_WAY", "AS_INDEXES"})
   void readsEqualTheModel(Declared declared) throws IOException {
     run(declared, 2_600, 25);
   }
@@ -99,7 +102,9 @@ class FieldModelTest {
     try (var shard =
         new FieldShard(declared == Declared.HALF_WAY ? Map.of("b", "bool") : Map.of())) {
       for (int write = 0; write < writes; write++) {
-        if (model.declared() && write == (declared == Declared.HALF_WAY ? writes / 2 : 0)) {
+        if (declared == Declared.AS_INDEXES) {
+          changeIndexes(shard, write, writes);
+        } else if (model.declared() && write == (declared == Declared.HALF_WAY ? writes / 2 : 0)) {
           shard.define(SCHEMA, "body");
         }
         String id = fields.id();
@@ -123,6 +128,17 @@ class FieldModelTest {
           check(new Read(shard, shard.now(), model, fields), List.copyOf(records.values()));
         }
       }
+    }
+  }
+
+  private static void changeIndexes(FieldShard shard, int write, int writes) {
+    if (write == writes / 10) {
+      shard.index(Map.of("k", "integer", "i", "integer", "f", "keyword"), "body");
+    } else if (write == writes / 2) {
+      shard.index(Map.of("i", "integer"), "body");
+    } else if (write == writes - 100) {
+      shard.index(SCHEMA, "body");
+      assertThat(shard.state().metadata().orElseThrow().covers(MetadataSchema.of(SCHEMA))).isTrue();
     }
   }
 

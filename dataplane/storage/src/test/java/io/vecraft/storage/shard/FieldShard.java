@@ -67,6 +67,13 @@ final class FieldShard implements AutoCloseable {
     state.define(shape(schema, textFields));
   }
 
+  /** Takes indexes in place of a schema. */
+  void index(Map<String, String> indexes, String textField) {
+    var definition = CollectionDefinition.newBuilder().setDimension(1).putAllIndexes(indexes);
+    definition.putTextFields(textField, TextField.getDefaultInstance());
+    state.define(ShardShape.of(definition.build()));
+  }
+
   void upsert(String id, String metadata, boolean withVector) {
     apply(
         Operation.newBuilder()

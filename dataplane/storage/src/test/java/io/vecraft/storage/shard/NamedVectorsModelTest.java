@@ -46,8 +46,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Shards with all kinds of vectors answer as a model does, at any timestamp, while they are written
- * to, gain names, are reopened and are compacted. Values are small whole numbers, so that scores
- * are exact and many are equal.
+ * to, gain and lose names, are reopened and are compacted. Values are small whole numbers, so that
+ * scores are exact and many are equal.
  */
 class NamedVectorsModelTest {
   private static final long SEED = Long.getLong("vecraft.seed", 1);
@@ -59,6 +59,8 @@ class NamedVectorsModelTest {
               "", definition("", 2, "dot", ""),
               "image", definition("", 3, "dot", ""),
               "place", definition("", 2, "l2", ""),
+              "block", definition("", 3, "l1", ""),
+              "cells", definition("multi", 2, "l1", ""),
               "terms", definition("sparse", 0, "", "idf"),
               "weights", definition("sparse", 0, "", ""),
               "tokens", definition("multi", 2, "dot", ""),
@@ -103,6 +105,10 @@ class NamedVectorsModelTest {
     final VectorModel model = new VectorModel();
     final CollectionDefinition.Builder definition = CollectionDefinition.newBuilder();
     final List<String> names = new ArrayList<>();
+
+    /** A name that comes back has any of the definitions. */
+    final Map<String, VectorDefinition> defined = new HashMap<>(ALL);
+
     final List<ShardState> shards = new ArrayList<>();
 
     /** Has all records, and is neither reopened nor compacted. */
@@ -145,15 +151,21 @@ class NamedVectorsModelTest {
       }
     }
 
-    /** Writes some operations, and may add a name first. Returns each with its shard. */
+    /** Writes some operations, and may add or drop a name first. Returns each with its shard. */
     Map<Record, Integer> write() {
       String name = List.copyOf(ALL.keySet()).get(1 + random.nextInt(ALL.size() - 1));
       if (!names.contains(name)) {
         names.add(name);
-        definition.putVectors(name, ALL.get(name));
-        shards.forEach(shard -> shard.define(shape()));
-        whole.define(shape());
+        long since = definition.getVectorDroppedAfter() == 0 ? 0 : now;
+        definition.putVectors(name, defined.get(name).toBuilder().setSinceStamp(since).build());
+      } else if (random.nextInt(3) == 0) {
+        names.remove(name);
+        definition.removeVectors(name).setVectorDroppedAfter(now);
+        model.drop(name);
+        defined.put(name, List.copyOf(ALL.values()).get(random.nextInt(ALL.size())));
       }
+      shards.forEach(shard -> shard.define(shape()));
+      whole.define(shape());
       var written = new LinkedHashMap<Record, Integer>();
       for (int i = random.nextInt(15); i >= 0; i--) {
         int id = random.nextInt(IDS);
@@ -215,7 +227,7 @@ class NamedVectorsModelTest {
     }
 
     NamedVector value(String name) {
-      VectorDefinition as = ALL.get(name);
+      VectorDefinition as = defined.get(name);
       var vector = NamedVector.newBuilder().setName(name);
       switch (as.getKind()) {
         case "sparse" -> {
@@ -250,7 +262,8 @@ class NamedVectorsModelTest {
       ShardContents contents = cut.write(files, ++generation);
       assertThat(contents.unreadable()).isEmpty();
       // A node may open a checkpoint before it has seen the names in it.
-      ShardShape first = ShardShape.of(definition.clone().clearVectors().build());
+      ShardShape first =
+          ShardShape.of(definition.clone().clearVectors().clearVectorDroppedAfter().build());
       ShardState opened = ShardCut.open(old.id(), first, files, contents, stamp);
       shards.set(shard, opened);
       old.close();
@@ -323,7 +336,7 @@ class NamedVectorsModelTest {
           .forEach((id, version) -> {
             NamedVector value = version.vectors().get(name);
             if (value != null && (!filtered || version.metadata().contains("1"))) {
-              OptionalDouble sum = model.score(vector, value, ALL.get(name), stamp);
+              OptionalDouble sum = model.score(vector, value, defined.get(name), stamp);
               scored.add(new Hit(id, (float) sum.orElse(0) + 0f));
               sum.ifPresent(_ -> near.add(scored.getLast()));
             }

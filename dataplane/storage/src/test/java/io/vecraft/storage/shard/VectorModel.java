@@ -1,5 +1,6 @@
 package io.vecraft.storage.shard;
 
+import com.google.common.collect.Maps;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.SparseVector;
@@ -55,6 +56,15 @@ final class VectorModel {
         records.put(upsert.getId(), new Version(upsert.getMetadata().toStringUtf8(), vectors));
       }
     }
+  }
+
+  /** Removes a vector from all timestamps. */
+  void drop(String name) {
+    List<NamedVector> removal = List.of(NamedVector.newBuilder().setName(name).build());
+    history.replaceAll((_, records) ->
+        Map.copyOf(
+            Maps.transformValues(
+                records, old -> new Version(old.metadata, changed(old.vectors, removal)))));
   }
 
   private static Map<String, NamedVector> changed(
@@ -121,14 +131,17 @@ final class VectorModel {
     double dot = 0;
     double aa = 0;
     double bb = 0;
+    float absolute = 0;
     for (int i = 0; i < a.length; i++) {
       dot += a[i] * b[i];
       aa += a[i] * a[i];
       bb += b[i] * b[i];
+      absolute += Math.abs(a[i] - b[i]);
     }
     return switch (as.getMetric()) {
       case "dot" -> (float) dot;
       case "l2" -> 1 / (1 + (float) Math.sqrt(aa + bb - 2 * dot));
+      case "l1" -> 1 / (1 + absolute);
       default -> (float) (dot / Math.sqrt(aa * bb));
     };
   }

@@ -65,7 +65,7 @@ final class CollectionCommand implements Runnable {
               c.path("name").asText(),
               count(c),
               c.path("dimension").asInt() == 0 ? "-" : c.path("dimension").asText(),
-              c.path("dimension").asInt() == 0 ? "-" : c.path("metric").asText(),
+              c.path("dimension").asInt() == 0 ? "-" : DefinitionFile.metric(c),
               c.path("shards").asText(),
               schema(c.path("schema"))));
     }
@@ -93,6 +93,13 @@ final class CollectionCommand implements Runnable {
             "Metadata fields to index: keyword, integer, float, bool or datetime,"
                 + " such as year=integer,category=keyword.")
     Map<String, String> schema = new LinkedHashMap<>();
+
+    @Option(
+        names = "--indexes",
+        paramLabel = "FIELD=TYPE",
+        description =
+            "Like --schema, but the fields take any value, and FIELD= removes an index; also as JSON.")
+    Optional<String> indexes = Optional.empty();
 
     @Option(
         names = "--time-travel",
@@ -149,6 +156,20 @@ final class CollectionCommand implements Runnable {
                 + " field=expires_at,default_s=3600; none ends it.")
     Optional<String> ttl = Optional.empty();
 
+    @Option(
+        names = "--allow-zero-vectors",
+        arity = "1",
+        paramLabel = "true|false",
+        description = "With cosine, take vectors of zeros; their score is 0.")
+    Optional<Boolean> allowZeroVectors = Optional.empty();
+
+    @Option(
+        names = "--annotations",
+        paramLabel = "KEY=TEXT",
+        description =
+            "Texts to keep with the collection, with commas between them or as JSON; KEY= removes one.")
+    Optional<String> annotations = Optional.empty();
+
     /** The names of these options, for a message. */
     static String options() {
       List<String> names =
@@ -170,6 +191,10 @@ final class CollectionCommand implements Runnable {
       textFields.ifPresent(text -> body.set("text_fields", DefinitionText.textFields(text)));
       vectors.ifPresent(text -> body.set("vectors", DefinitionText.vectors(text)));
       ttl.ifPresent(text -> body.set("ttl", DefinitionText.ttl(text)));
+      indexes.ifPresent(text -> body.set("indexes", DefinitionText.entries("--indexes", text)));
+      annotations.ifPresent(
+          text -> body.set("annotations", DefinitionText.entries("--annotations", text)));
+      allowZeroVectors.ifPresent(allowed -> body.put("allow_zero_vectors", allowed));
       if (!index.isEmpty()) {
         ObjectNode settings = body.putObject("index");
         index.forEach((name, value) -> {
@@ -219,7 +244,10 @@ final class CollectionCommand implements Runnable {
         description = "Dimensions of its vectors. Without it and --embedding, it holds texts.")
     Optional<Integer> dimension = Optional.empty();
 
-    @Option(names = "--metric", paramLabel = "METRIC", description = "cosine (default), dot or l2.")
+    @Option(
+        names = "--metric",
+        paramLabel = "METRIC",
+        description = "cosine (default), dot, l2 or l1.")
     Optional<String> metric = Optional.empty();
 
     @Option(names = "--shards", paramLabel = "N", description = "Number of shards.")
@@ -328,7 +356,7 @@ final class CollectionCommand implements Runnable {
   @Command(
       name = "alter",
       description =
-          "Add fields, text fields or named vectors; change expiry, window, replicas, pool, index or audit.")
+          "Add fields and text fields; add or drop indexes and named vectors; change other settings.")
   static final class Alter extends ClientCommand {
     @Parameters(paramLabel = "NAME", description = "Its name.")
     String name = "";

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.edge.body.CollectionBody;
 import io.vecraft.edge.body.Field;
 import io.vecraft.journal.api.AutoLayout;
+import io.vecraft.journal.api.Manhattan;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.rest.RestClient;
 import java.io.IOException;
@@ -40,11 +41,19 @@ final class DefinitionFile {
     if (definition.path("dimension").asInt() == 0) {
       definition.remove("dimension");
     }
+    if (description.has(Manhattan.FIELD)) {
+      definition.put("metric", metric(description));
+    }
     if (description.path("auto_layout").asBoolean()) {
       ObjectNode index = definition.withObjectProperty("index").deepCopy();
       definition.set("index", index.put("layout", AutoLayout.NAME));
     }
     return definition;
+  }
+
+  /** The metric in the server's description of a collection. */
+  static String metric(JsonNode description) {
+    return description.path(Manhattan.FIELD).asText(description.path("metric").asText());
   }
 
   /**

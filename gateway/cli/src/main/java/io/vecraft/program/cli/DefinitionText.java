@@ -13,7 +13,8 @@ final class DefinitionText {
       "Metadata fields that are searched by their words, such as title,text; or with settings, as"
           + " JSON: {\"title\":{\"weight\":2},\"text\":{\"language\":\"german\"}}.";
   static final String VECTORS =
-      "Named vectors, as JSON: {\"image\":{\"dimension\":512},\"terms\":{\"kind\":\"sparse\"}}.";
+      "Named vectors, as JSON: {\"image\":{\"dimension\":512},\"terms\":{\"kind\":\"sparse\"}};"
+          + " null drops one.";
 
   private DefinitionText() {}
 
@@ -32,6 +33,23 @@ final class DefinitionText {
   /** Of {@code --vectors}. */
   static ObjectNode vectors(String text) {
     return object("--vectors", text);
+  }
+
+  /** JSON, or {@code NAME=TEXT} with commas between them; an empty text is null. */
+  static ObjectNode entries(String option, String text) {
+    if (isJson(text)) {
+      return object(option, text);
+    }
+    ObjectNode entries = RestClient.object();
+    for (String entry : text.split(",", -1)) {
+      String[] parts = entry.strip().split("=", 2);
+      if (parts.length < 2) {
+        throw new UsageException(
+            "%s %s: it needs NAME=VALUE with commas between them, or JSON".formatted(option, text));
+      }
+      entries.put(parts[0], parts[1].isEmpty() ? null : parts[1]);
+    }
+    return entries;
   }
 
   /** Of {@code --ttl}: {@code none}, JSON, or settings with commas between them. */

@@ -28,7 +28,7 @@ final class NewCollectionOptions implements WantedCollection {
   @Option(
       names = "--metric",
       paramLabel = "METRIC",
-      description = "Of a new collection: cosine (default), dot or l2.")
+      description = "Of a new collection: cosine (default), dot, l2 or l1.")
   Optional<String> metric = Optional.empty();
 
   @Option(names = "--shards", paramLabel = "N", description = "Of a new collection.")
@@ -111,7 +111,7 @@ final class NewCollectionOptions implements WantedCollection {
   @Override
   public Map<String, String> additions(String name, JsonNode existing) {
     dimension.ifPresent(n -> same(name, "dimension", Integer.toString(n), existing));
-    metric.ifPresent(m -> same(name, "metric", m, existing));
+    metric.ifPresent(m -> same(name, "metric", m, DefinitionFile.of(existing)));
     shards.ifPresent(n -> same(name, "shards", Integer.toString(n), existing));
     embedding.ifPresent(text -> {
       ObjectNode asked = CollectionCommand.embedding(text, Optional.empty());

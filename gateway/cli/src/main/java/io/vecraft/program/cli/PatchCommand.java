@@ -11,6 +11,8 @@ import io.vecraft.program.cli.output.TerminalText;
 import io.vecraft.program.cli.output.TextFormatter;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.rest.RestClient;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -29,10 +31,25 @@ final class PatchCommand extends RecordsCommand {
 
   @Option(
       names = "--metadata",
-      required = true,
       paramLabel = "JSON",
       description = "An object with the keys to set; null removes a key.")
-  String metadata = "";
+  Optional<String> metadata = Optional.empty();
+
+  @Option(names = "--replace", description = "Replace the object instead of merging into it.")
+  boolean replace;
+
+  @Option(
+      names = "--at",
+      paramLabel = "PATH",
+      description =
+          "The object that --metadata is for, such as a.b, a[0] or a[]; by default the whole.")
+  Optional<String> at = Optional.empty();
+
+  @Option(
+      names = "--remove",
+      paramLabel = "PATH",
+      description = "A path to remove first, such as a.b or a[].b; may be repeated.")
+  List<String> remove = new ArrayList<>();
 
   @Option(
       names = "--filter",
@@ -54,8 +71,16 @@ final class PatchCommand extends RecordsCommand {
     if (ifVersion.isPresent() && id.isEmpty()) {
       throw new UsageException("--if-version needs an id");
     }
+    if (metadata.isEmpty() && (remove.isEmpty() || replace || at.isPresent())) {
+      throw new UsageException("give --metadata, or --remove alone");
+    }
     ObjectNode body = RestClient.object();
-    body.set("metadata", changes());
+    metadata.ifPresent(json -> body.set("metadata", changes(json)));
+    if (replace) {
+      body.put("replace", true);
+    }
+    at.ifPresent(path -> body.put("at", path));
+    remove.forEach(path -> body.withArrayProperty("remove").add(path));
     id.ifPresent(one -> body.put("id", one));
     ifVersion.ifPresent(version -> body.put("if_version", version));
     filter.ifPresent(text -> body.set("filters", SearchCommand.filter(text)));
@@ -72,7 +97,7 @@ final class PatchCommand extends RecordsCommand {
     return ExitCodes.OK;
   }
 
-  private JsonNode changes() {
+  private static JsonNode changes(String metadata) {
     try {
       JsonNode read =
           RestClient.JSON.reader(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).readTree(metadata);

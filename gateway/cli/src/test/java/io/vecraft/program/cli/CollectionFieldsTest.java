@@ -55,6 +55,8 @@ class CollectionFieldsTest {
           "schema", "{\"year\":\"integer\"}",
           "text_fields", "{\"title\":{\"weight\":2,\"language\":\"german\"}}",
           "vectors", "{\"image\":{\"kind\":\"multi\",\"dimension\":2,\"metric\":\"dot\"}}",
+          "indexes", "{\"city\":\"keyword\"}",
+          "annotations", "{\"team\":\"a=b, c\"}",
           "ttl", "{\"field\":\"end\",\"default_s\":60,\"paused\":true}",
           "embedding", "{\"provider\":\"hashing\",\"dimension\":3}");
 
@@ -238,6 +240,18 @@ class CollectionFieldsTest {
     }
   }
 
+  @Test
+  void theMetricL1SurvivesExportAndImport() throws Exception {
+    String name = newName();
+    String file = directory.resolve(name + ".jsonl").toString();
+    run(List.of("collection", "create", name, "--dimension=2", "--metric=l1"));
+    run(List.of("export", name, file));
+    run(List.of("import", file, "--collection", name + "-copy"));
+    run(List.of("import", file, "--collection", name + "-copy", "--metric=l1"));
+
+    assertThat(describe(name + "-copy").path("actual_metric").asText()).isEqualTo("l1");
+  }
+
   /** A single server has no second pool, so the refusal shows that the name has arrived. */
   @ParameterizedTest
   @EnumSource
@@ -257,7 +271,7 @@ class CollectionFieldsTest {
         .contains("schema additions, ", " is needed")
         .contains(changeableFields().map(Sample::path).toList());
     assertThatThrownBy(() -> run(List.of("collection", "alter", "c")))
-        .hasMessageContaining("nothing to change: give --schema, --time-travel, ");
+        .hasMessageContaining("nothing to change: give --schema, --indexes, --time-travel, ");
   }
 
   @ParameterizedTest

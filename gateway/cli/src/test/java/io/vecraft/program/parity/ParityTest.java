@@ -110,6 +110,10 @@ class ParityTest {
       samples.addAll(List.of("0.5", "{\"indices\":[7],\"values\":[0.5]}"));
     } else if (option.longestName().equals("--vectors")) {
       samples.add("{\"sample\":{}}");
+    } else if (option.longestName().matches("--indexes|--annotations")) {
+      samples.add("sample=sample");
+    } else if (option.longestName().equals("--allow-zero-vectors")) {
+      samples.add("true");
     } else if (option.longestName().equals("--ttl")) {
       samples.add("field=sample,default_s=7,paused=true");
     } else if (option.longestName().equals("--order-by")) {

@@ -486,6 +486,24 @@ public final class AsyncOperations {
     });
   }
 
+  /** See {@link Operations#write(String, WriteBatch)}. */
+  public CompletableFuture<WriteBatchResult> write(String collection, WriteBatch batch) {
+    return write(collection, batch, WriteOptions.DEFAULT);
+  }
+
+  /** See {@link Operations#write(String, WriteBatch, WriteOptions)}. */
+  public CompletableFuture<WriteBatchResult> write(
+      String collection, WriteBatch batch, WriteOptions options) {
+    return send(() -> {
+      Map<String, Object> body = new LinkedHashMap<>(options.fields());
+      body.put("operations", batch.operations());
+      return write(
+          post(collection, "/vectors/batch", body, Consistency.DEFAULT),
+          options,
+          WriteBatchResult::of);
+    });
+  }
+
   /** See {@link Operations#transact(Transaction)}. */
   public CompletableFuture<BatchResult> transact(Transaction transaction) {
     return transact(transaction, WriteOptions.DEFAULT);

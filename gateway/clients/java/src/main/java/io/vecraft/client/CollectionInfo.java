@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param schema the indexed fields of the metadata
  * @param records the number of records
  * @param details everything that the server reports, the state of the shards, {@code text_fields},
- *     {@code vectors} and {@code ttl} included; it has the text of a metric or a field type that is
- *     {@code UNKNOWN}
+ *     {@code vectors}, {@code indexes}, {@code annotations} and {@code ttl} included; it has the
+ *     text of a metric or a field type that is {@code UNKNOWN}
  */
 public record CollectionInfo(
     String name,
@@ -47,7 +47,9 @@ public record CollectionInfo(
     return new CollectionInfo(
         Answer.text(body, "name"),
         body.path("dimension").asInt(),
-        WireNames.read(body.path("metric").asText("cosine"), Metric.UNKNOWN),
+        WireNames.read(
+            body.path("actual_metric").asText(body.path("metric").asText("cosine")),
+            Metric.UNKNOWN),
         Map.copyOf(schema),
         body.path("records").asLong(),
         Json.map(body));

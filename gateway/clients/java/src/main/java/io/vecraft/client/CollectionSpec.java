@@ -98,6 +98,26 @@ public final class CollectionSpec {
     return inner("schema", path, WireNames.known(type, FieldType.UNKNOWN, "schema." + path));
   }
 
+  /** Indexes a field as a type, but lets it take any value. A change may give it another type. */
+  public CollectionSpec indexField(String path, FieldType type) {
+    return inner("indexes", path, WireNames.known(type, FieldType.UNKNOWN, "indexes." + path));
+  }
+
+  /** Removes what {@link #indexField} has added. */
+  public CollectionSpec withoutIndex(String path) {
+    return inner("indexes", path, null);
+  }
+
+  /** Keeps a text with the collection, which has no effect; the empty text removes it. */
+  public CollectionSpec annotation(String key, String text) {
+    return inner("annotations", key, text);
+  }
+
+  /** Whether vectors of zeros are taken with cosine; their score is 0. */
+  public CollectionSpec allowZeroVectors(boolean isAllowed) {
+    return set("allow_zero_vectors", isAllowed);
+  }
+
   /** How far reads of the past go back. */
   public CollectionSpec timeTravelWindow(Duration window) {
     return set("time_travel_window_s", window.toSeconds());
@@ -154,6 +174,11 @@ public final class CollectionSpec {
     return inner("vectors", name, Map.of("kind", "sparse", "weighting", idf ? "idf" : "none"));
   }
 
+  /** Drops a named vector with its values, also those of the past. */
+  public CollectionSpec withoutVector(String name) {
+    return inner("vectors", name, null);
+  }
+
   /** Deletes each record once the time in this field of its metadata has passed. */
   public CollectionSpec ttl(String field) {
     return inner("ttl", "field", field);
@@ -179,7 +204,7 @@ public final class CollectionSpec {
     return new CollectionSpec(Fields.with(body, name, value));
   }
 
-  private CollectionSpec inner(String name, String key, Object value) {
+  private CollectionSpec inner(String name, String key, @Nullable Object value) {
     return new CollectionSpec(Fields.within(body, name, key, value));
   }
 

@@ -9,5 +9,7 @@ public enum Metric {
   /** By their Euclidean distance. */
   L2,
   /** One that this version of the client does not know; see {@link CollectionInfo#details}. */
-  UNKNOWN
+  UNKNOWN,
+  /** By the sum of their absolute differences. */
+  L1
 }

@@ -362,6 +362,16 @@ public abstract class Operations {
     return await(async.deleteMatching(collection, filter, options));
   }
 
+  /** Applies operations in order. A condition that does not hold is the outcome of its item. */
+  public WriteBatchResult write(String collection, WriteBatch batch) {
+    return await(async.write(collection, batch));
+  }
+
+  /** Applies operations in order. A condition that does not hold is the outcome of its item. */
+  public WriteBatchResult write(String collection, WriteBatch batch, WriteOptions options) {
+    return await(async.write(collection, batch, options));
+  }
+
   /**
    * Applies all writes at one instant, or none.
    *

@@ -1,6 +1,8 @@
 package io.vecraft.client;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,11 @@ public final class Patch {
     return new Patch(id, Map.of(), Map.of());
   }
 
+  /** A change for {@link WriteBatch#patchMatching}, where a filter chooses the records. */
+  public static Patch withoutId() {
+    return of("");
+  }
+
   /** Sets a field. */
   public Patch set(String name, Object value) {
     return new Patch(id, Fields.with(metadata, name, value), others);
@@ -30,6 +37,26 @@ public final class Patch {
   /** Removes a field. */
   public Patch remove(String name) {
     return new Patch(id, Fields.with(metadata, name, null), others);
+  }
+
+  /** Keeps no other fields than those that are {@link #set}; one that is removed is null. */
+  public Patch replacing() {
+    return new Patch(id, metadata, Fields.with(others, "replace", true));
+  }
+
+  /** Changes the object at a path, such as {@code a.b}, {@code a[0]} or {@code a[]}. */
+  public Patch at(String path) {
+    return new Patch(id, metadata, Fields.with(others, "at", path));
+  }
+
+  /** Removes a path such as {@code a.b} or {@code a[].b}, before any field is set. */
+  public Patch removePath(String path) {
+    List<@Nullable Object> paths = new ArrayList<>();
+    if (others.get("remove") instanceof List<?> earlier) {
+      paths.addAll(earlier);
+    }
+    paths.add(path);
+    return new Patch(id, metadata, Fields.with(others, "remove", paths));
   }
 
   /** Replaces the default vector. */

@@ -53,8 +53,7 @@ public final class Transaction {
     return this;
   }
 
-  private static Map<String, @Nullable Object> withId(
-      String id, Map<String, @Nullable Object> parameters) {
+  static Map<String, @Nullable Object> withId(String id, Map<String, @Nullable Object> parameters) {
     Map<String, @Nullable Object> body = new LinkedHashMap<>();
     body.put("id", id);
     body.putAll(parameters);

@@ -89,6 +89,11 @@ public final class Upsert {
     return new Upsert(id, Fields.with(fields, "if_absent", true), metadata);
   }
 
+  /** Writes only if a record has the id. */
+  public Upsert ifPresent() {
+    return new Upsert(id, Fields.with(fields, "if_present", true), metadata);
+  }
+
   /** Writes only over this version of the record. */
   public Upsert ifVersion(long version) {
     return new Upsert(id, Fields.with(fields, "if_version", Long.toString(version)), metadata);

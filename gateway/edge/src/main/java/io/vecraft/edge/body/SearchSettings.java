@@ -9,8 +9,8 @@ import static io.vecraft.edge.body.Types.choice;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.vecraft.coordinator.write.CollectionAdmin;
 import io.vecraft.edge.call.Checks;
+import io.vecraft.edge.call.CollectionParams;
 import io.vecraft.edge.json.JsonIn;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.journal.api.Manhattan;
@@ -109,7 +109,7 @@ public final class SearchSettings {
                       VECTORS_MAX,
                       (i, b) ->
                           i.isNull()
-                              ? CollectionAdmin.DROPPED
+                              ? CollectionParams.DROPPED
                               : VECTOR.read(i, b, VectorDefinition.newBuilder()).build()))
           .named("VectorDefinitions");
 

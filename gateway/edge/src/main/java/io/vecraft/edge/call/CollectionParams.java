@@ -26,6 +26,9 @@ import java.util.TreeMap;
  * For one thread.
  */
 public final class CollectionParams {
+  /** Among the {@link #vectors} of a change, this drops the one of its name. */
+  public static final VectorDefinition DROPPED = CollectionAdmin.DROPPED;
+
   private static final FieldDescriptor SCHEMA = field(CollectionDefinition.SCHEMA_FIELD_NUMBER);
   private static final FieldDescriptor POOL = field(CollectionDefinition.POOL_FIELD_NUMBER);
 
@@ -78,7 +81,7 @@ public final class CollectionParams {
     given.add(field(CollectionDefinition.TEXT_FIELDS_FIELD_NUMBER));
   }
 
-  /** Defines named vectors, or drops them with {@link CollectionAdmin#DROPPED}. */
+  /** Defines named vectors, or drops them with {@link #DROPPED}. */
   public void vectors(Map<String, VectorDefinition> vectors) {
     values.putAllVectors(vectors);
     given.add(field(CollectionDefinition.VECTORS_FIELD_NUMBER));

@@ -3,7 +3,6 @@ package io.vecraft.edge.grpc;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.stub.StreamObserver;
-import io.vecraft.coordinator.write.CollectionAdmin;
 import io.vecraft.edge.body.CollectionBody;
 import io.vecraft.edge.body.DefinitionField;
 import io.vecraft.edge.body.MessageFields;
@@ -105,7 +104,7 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
       if (request.containsVectors(name)) {
         throw Checks.invalid("the vector " + name + " is also in vectors", "remove_vectors");
       }
-      params.vectors(Map.of(name, CollectionAdmin.DROPPED));
+      params.vectors(Map.of(name, CollectionParams.DROPPED));
     }
     if (request.hasTtl() && request.getRemoveTtl()) {
       throw Checks.invalid("ttl and remove_ttl exclude each other", "remove_ttl");

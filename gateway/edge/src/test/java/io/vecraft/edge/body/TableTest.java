@@ -153,6 +153,6 @@ class TableTest {
     byte[] body = json("{'operations': [{'delete': {'id': 'a'}}, {'patch': {'id': 'b'}}]}");
     assertThat(error(() -> new TransactionBody(BODIES).read(body)))
         .isEqualTo(
-            "invalid_argument operations[1].patch.metadata: metadata, vector or vectors is needed");
+            "invalid_argument operations[1].patch.metadata: metadata, remove, vector or vectors is needed");
   }
 }

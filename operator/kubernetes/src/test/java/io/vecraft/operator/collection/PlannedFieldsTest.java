@@ -37,6 +37,10 @@ class PlannedFieldsTest {
   private static final Set<String> CONVERTED =
       Set.of("schema", "embedding", "pool", "text_fields", "vectors", "ttl");
 
+  /** The resource lacks these; gateway/api-differences.txt has the reason. */
+  private static final Set<String> NOT_IN_THE_RESOURCE =
+      Set.of("indexes", "annotations", "allow_zero_vectors");
+
   private static final Map<String, String> ELSEWHERE_IN_THE_RESOURCE =
       Map.of(
           "dimension", "vector.dimension",
@@ -108,7 +112,7 @@ class PlannedFieldsTest {
     var samples = new ArrayList<Sample>();
     for (Map.Entry<String, JsonNode> property : created.path("properties").properties()) {
       String path = prefix + property.getKey();
-      if (CONVERTED.contains(path)) {
+      if (CONVERTED.contains(path) || NOT_IN_THE_RESOURCE.contains(path)) {
         continue;
       }
       JsonNode schema = resolved(document, property.getValue());

@@ -1,5 +1,6 @@
 package io.vecraft.program.imports.engine;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.index.filter.FieldType;
 import io.vecraft.program.failure.AdvisedException;
@@ -196,7 +197,8 @@ public final class FileImport {
   }
 
   private void warnOfOtherMetric(ObjectNode exported) {
-    String metric = target.description().orElseThrow().path("metric").asText();
+    JsonNode described = target.description().orElseThrow();
+    String metric = described.path("actual_metric").asText(described.path("metric").asText());
     String before = exported.path("metric").asText(metric);
     if (!before.equals(metric)) {
       display.note(
