@@ -104,6 +104,7 @@ def _hits(row: Json) -> list[SearchResult]:
             row.get("source_scores") or repeat(None),
             map(highlights_of, row["highlights"]) if "highlights" in row else repeat(None),
             row.get("groups") or repeat(None),
+            row.get("order_values") or repeat(None),
         )
     )
 

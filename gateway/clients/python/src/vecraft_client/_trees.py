@@ -17,8 +17,8 @@ from .pages import Analysis
 
 T = TypeVar("T")
 
-_KINDS = frozenset({"text", "nearest", "fuse", "rescore", "mmr", "recommend"})
-_NESTED = frozenset({"query", "from", "nearest", "rescore", "mmr", "recommend"})
+_KINDS = frozenset({"text", "nearest", "fuse", "rescore", "mmr", "recommend", "sorted"})
+_NESTED = frozenset({"query", "from", "nearest", "rescore", "mmr", "recommend", "sorted"})
 _OF_THE_READ = frozenset(ReadOptions.__annotations__)
 _OPTIONS = frozenset(QueryOptions.__annotations__)
 #: Far above what a server takes; it ends a tree that contains itself.
@@ -115,7 +115,7 @@ def _field(name: str, value: Any, at: str, depth: int) -> Any:
         return [_example(one, f"{at}[{i}]") for i, one in enumerate(_listed(value, at))]
     if name == "vector":
         return named_vector(value, at)
-    if name == "id":
+    if name in ("id", "from_id"):
         return _values.record_id(value, at)
     if name == "filters":
         return _values.filter_of(value, at)

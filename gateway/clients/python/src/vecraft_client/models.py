@@ -186,6 +186,8 @@ class SearchResult:
     highlights: dict[str, list[Passage]] = field(default_factory=dict)
     #: Its value of the field of ``group_by``.
     group: Any = None
+    #: Its number in an order with ``each_value``; a time is its microseconds since 1970.
+    order_value: float | None = None
 
     def __init__(
         self,
@@ -199,6 +201,7 @@ class SearchResult:
         scores: dict[str, float] | None = None,
         highlights: dict[str, list[Passage]] | None = None,
         group: Any = None,
+        order_value: float | None = None,
     ) -> None:
         # The constructor of a frozen dataclass takes twice as long, and answers have many hits.
         fields = self.__dict__
@@ -216,6 +219,8 @@ class SearchResult:
             fields["highlights"] = highlights
         if group is not None:
             fields["group"] = group
+        if order_value is not None:
+            fields["order_value"] = order_value
 
     @classmethod
     def from_json(cls, body: Json) -> SearchResult:
@@ -230,12 +235,13 @@ class SearchResult:
             body.get("scores"),
             highlights_of(body["highlights"]) if "highlights" in body else None,
             body.get("group"),
+            body.get("order_value"),
         )
 
     def __repr__(self) -> str:
         more = {
             name: _show.short(value)
-            for name in ("group", "highlights", "vectors")
+            for name in ("group", "order_value", "highlights", "vectors")
             if (value := getattr(self, name)) not in (None, {})
         }
         if self.vector is not None:
@@ -272,6 +278,8 @@ class SearchResponse:
     session_token: str | None = None
     warnings: list[ResponseWarning] = field(default_factory=list)
     facets: dict[str, Facet] = field(default_factory=dict)
+    #: Of a query for records by id: the ``from_id`` of the next page, if there is one.
+    next_id: str | None = None
 
     @classmethod
     def from_json(cls, body: Json, token: str | None) -> SearchResponse:
@@ -282,6 +290,7 @@ class SearchResponse:
             session_token=token,
             warnings=ResponseWarning.list_of(body),
             facets=facets_of(body),
+            next_id=body.get("next_id"),
         )
 
     def __repr__(self) -> str:

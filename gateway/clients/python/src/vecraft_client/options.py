@@ -106,7 +106,7 @@ class QueryOptions(ReadOptions, total=False):
     """Hits to skip. Later pages should pass the ``as_of`` of the first."""
     facets: Annotated[Iterable[str] | str | Mapping[str, Any] | None, _facets]
     """Fields whose values are counted: ``["tag"]`` or ``{"tag": {"limit": 20}}``."""
-    order_by: Annotated[str | Mapping[str, str] | Sequence[str | Mapping[str, str]] | None, json_of]
+    order_by: Annotated[str | Mapping[str, Any] | Sequence[str | Mapping[str, Any]] | None, json_of]
     """Sorts by fields: ``"year"``, ``"-year"`` for descending, or a list of such."""
     group_by: Annotated[str | Mapping[str, Any] | None, json_of]
     """The best hits for each value: ``"product"`` or ``{"field": "product", "size": 2}``."""

@@ -83,6 +83,8 @@ class Hits(_Rows[SearchResult]):
     response: SearchResponse | None = None
     #: The counts of values, by field.
     facets: Mapping[str, Facet] = MappingProxyType({})
+    #: Of a query for records by id: the ``from_id`` of the next page, if there is one.
+    next_id: str | None = None
 
     @classmethod
     def of(cls, response: SearchResponse) -> Hits:
@@ -90,6 +92,7 @@ class Hits(_Rows[SearchResult]):
         hits = cls(response.results)
         hits.response = response
         hits.facets = response.facets
+        hits.next_id = response.next_id
         return hits
 
     def _more_columns(self) -> dict[str, list[Any]]:

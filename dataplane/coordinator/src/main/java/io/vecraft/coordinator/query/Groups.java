@@ -164,11 +164,11 @@ final class Groups {
   }
 
   private List<FilterValue> keys(List<FilterValue> all) {
-    return discrete
-        ? all.stream()
-            .filter(value -> !value.hasBool() && !Values.isFraction(WireFilters.fromWire(value)))
-            .toList()
-        : all;
+    boolean leftOut =
+        discrete
+            && all.stream()
+                .anyMatch(v -> v.hasBool() || Values.isFraction(WireFilters.fromWire(v)));
+    return leftOut ? List.of() : all;
   }
 
   private void readValues(Ranking list, Runnable then) {

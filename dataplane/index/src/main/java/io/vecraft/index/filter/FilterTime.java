@@ -7,7 +7,7 @@ import java.util.Optional;
  * Times as filters have them: RFC 3339, or with less. Without an offset a time is UTC; a date, and
  * a time without seconds, is its first instant.
  */
-final class FilterTime {
+public final class FilterTime {
   /** What a time that ends early continues with. */
   private static final String FIRST_INSTANT = "0000-01-01T00:00:00Z";
 
@@ -17,7 +17,7 @@ final class FilterTime {
   private FilterTime() {}
 
   /** The instant that a text names; empty when it is no time. */
-  static Optional<Instant> parse(String text) {
+  public static Optional<Instant> parse(String text) {
     int length = text.length();
     return switch (length) {
       // Year, month, day, hour, minute, second.

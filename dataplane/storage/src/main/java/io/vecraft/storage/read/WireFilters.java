@@ -90,7 +90,14 @@ public final class WireFilters {
       case Filter.Ids(List<String> ids) -> node.setKind(FilterNode.Kind.IDS).addAllIds(ids);
       case Filter.HasVector(String name) -> node.setKind(FilterNode.Kind.HAS_VECTOR).setText(name);
     }
-    return node.build();
+    return guarded(node.build());
+  }
+
+  /** The first releases skip unknown fields of the kinds that they know, but refuse other kinds. */
+  private static FilterNode guarded(FilterNode node) {
+    return node.getStepsCount() > 0 && node.getKindValue() <= FilterNode.Kind.EXISTS_VALUE
+        ? FilterNode.newBuilder().setKind(FilterNode.Kind.WITH_STEPS).addParts(node).build()
+        : node;
   }
 
   private static FilterNode.Builder on(FieldPath field, FilterNode.Builder node) {
@@ -189,6 +196,10 @@ public final class WireFilters {
       case ALL_WORDS -> words(node, Match.ALL);
       case ANY_WORD -> words(node, Match.ANY);
       case PHRASE -> words(node, Match.PHRASE);
+      case WITH_STEPS -> {
+        require(node.getPartsCount() == 1, "has no single condition on a path with steps");
+        yield fromWire(node.getParts(0), depth + 1);
+      }
       case TOKENS -> tokens(node);
       case IS_NULL -> new Filter.Null(field(node));
       case SIZE -> new Filter.Size(field(node), operator(node), count(node));

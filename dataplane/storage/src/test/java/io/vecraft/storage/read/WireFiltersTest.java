@@ -45,6 +45,12 @@ class WireFiltersTest {
             "{'a':{'$contains':'5%'}}",
             "{'a':{'$text':'x y'}}",
             "{'a':{'$text_any':'x y'}}",
+            "{'a':{'$phrase':{'words':'x y','split':'prefix','lowercase':false,"
+                + "'ascii_folding':true,'min_length':1,'max_length':2,'stop_words':['z']}}}",
+            "'a[0] = 1'",
+            "'a[].b IN (1)'",
+            "'a[][2] IS NOT NULL'",
+            "'SIZE(a[].b) = 1'",
             "{'a':{'$null':true}}",
             "{'a':{'$size':{'$lt':3}}}",
             "{'a':{'$elem_match':{'b':1}}}",

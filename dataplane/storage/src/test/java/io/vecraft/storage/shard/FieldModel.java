@@ -16,8 +16,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -68,6 +70,10 @@ record FieldModel(boolean declared) {
                 operand.get("of").valueStream().filter(holds).count() >= operand.get("n").asInt();
             case "$ids" -> operand.valueStream().anyMatch(id -> id.asText().equals(record.id));
             case "$has_vector" -> record.hasVector == operand.asBoolean();
+            case String path when operand.has("$null") ->
+                operand.get("$null").asBoolean()
+                    == reached(record.metadata, path)
+                        .anyMatch(v -> v.isNull() || elements(v).anyMatch(JsonNode::isNull));
             default ->
                 holds(operand, field(record.metadata, entry.getKey()), isTime(entry.getKey()));
           };
@@ -99,12 +105,27 @@ record FieldModel(boolean declared) {
     return declared && field.equals("t");
   }
 
+  /** The elements of all values of a path as one array; missing if all are null. */
   private static JsonNode field(JsonNode metadata, String path) {
-    JsonNode at = metadata;
-    for (String key : path.split("\\.", -1)) {
-      at = at.isObject() ? at.path(key) : MissingNode.getInstance();
+    return reached(metadata, path).allMatch(JsonNode::isNull)
+        ? MissingNode.getInstance()
+        : JsonNodeFactory.instance
+            .arrayNode()
+            .addAll(reached(metadata, path).flatMap(FieldModel::elements).toList());
+  }
+
+  private static Stream<JsonNode> reached(JsonNode metadata, String path) {
+    Stream<JsonNode> values = Stream.of(metadata);
+    for (String part : path.split("[.\\\\]", -1)) {
+      if (part.equals("[]")) {
+        values = values.filter(JsonNode::isArray).flatMap(JsonNode::valueStream);
+      } else if (part.startsWith("[")) {
+        values = values.map(v -> v.path(Integer.parseInt(part.replaceAll("\\D", ""))));
+      } else {
+        values = values.map(v -> v.path(part));
+      }
     }
-    return at;
+    return values.filter(value -> !value.isMissingNode());
   }
 
   private static Stream<JsonNode> elements(JsonNode field) {
@@ -125,14 +146,15 @@ record FieldModel(boolean declared) {
     Predicate<JsonNode> listed =
         element -> operand.valueStream().anyMatch(v -> compares(element, "$eq", v, time));
     String text = operand.asText();
+    if (operand.has("words")) {
+      return hasTokens(operator, operand, field);
+    }
     return switch (operator) {
       case "$not" -> !holds(operand, field, time);
       case "$in" -> elements(field).anyMatch(listed);
       case "$except" -> elements(field).anyMatch(e -> !e.isNull() && !listed.test(e));
       case "$exists" -> operand.asBoolean() != (field.isMissingNode() || field.isNull());
       case "$empty" -> operand.asBoolean() == elements(field).findAny().isEmpty();
-      case "$null" ->
-          operand.asBoolean() == (field.isNull() || elements(field).anyMatch(JsonNode::isNull));
       case "$size" ->
           holds(operand, JsonNodeFactory.instance.numberNode(elements(field).count()), false);
       case "$prefix" -> texts(field).anyMatch(value -> value.startsWith(text));
@@ -154,6 +176,39 @@ record FieldModel(boolean declared) {
                               .matches(operand, new Stored("", element, false)));
       default -> elements(field).anyMatch(element -> compares(element, operator, operand, time));
     };
+  }
+
+  private static boolean hasTokens(String operator, JsonNode options, JsonNode field) {
+    boolean prefix = options.get("split").asText().equals("prefix");
+    List<String> wanted = tokens(options.get("words").asText(), options, !prefix);
+    List<List<String>> texts = texts(field).map(text -> tokens(text, options, true)).toList();
+    BiPredicate<String, String> meets = prefix ? String::startsWith : String::equals;
+    Predicate<String> found =
+        word -> texts.stream().flatMap(List::stream).anyMatch(own -> meets.test(own, word));
+    Predicate<List<String>> hasPhrase =
+        own ->
+            IntStream.rangeClosed(0, own.size() - wanted.size())
+                .anyMatch(at ->
+                    IntStream.range(0, wanted.size())
+                        .allMatch(i -> meets.test(own.get(at + i), wanted.get(i))));
+    return !wanted.isEmpty()
+        && switch (operator) {
+          case "$text" -> wanted.stream().allMatch(found);
+          case "$text_any" -> wanted.stream().anyMatch(found);
+          default -> texts.stream().anyMatch(hasPhrase);
+        };
+  }
+
+  private static List<String> tokens(String text, JsonNode options, boolean stops) {
+    String split = options.get("split").asText();
+    int max = options.get("max_length").asInt() == 0 ? 99 : options.get("max_length").asInt();
+    String cased = options.get("lowercase").asBoolean() ? text.toLowerCase(Locale.ROOT) : text;
+    return Stream.of(cased.split(split.equals("whitespace") ? " " : "[ !]"))
+        .filter(word -> word.length() >= Math.max(1, options.get("min_length").asInt()))
+        .filter(word -> !stops || !word.equals(options.get("stop_words").path(0).asText()))
+        .map(word -> split.equals("prefix") && word.length() > max ? word.substring(0, max) : word)
+        .filter(word -> word.length() <= max)
+        .toList();
   }
 
   private static boolean compares(

@@ -24,6 +24,8 @@ import io.vecraft.storage.read.ValueOrder;
 import io.vecraft.storage.read.WireFilters;
 import io.vecraft.storage.shard.FieldModel.Stored;
 import java.io.IOException;
+import java.math.BigDecimal;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -179,11 +181,76 @@ class FieldModelTest {
     checkFacet(read, tasks, matches, expected, where);
     checkOrder(read, tasks, matches, expected, where);
     checkValues(read, tasks, records);
+    checkNumericIds(read, tasks, matches, expected, where);
+    checkEachValue(read, tasks, matches, expected, where);
+  }
+
+  private static void checkNumericIds(
+      Read read, FieldTasks tasks, Matches matches, List<Stored> expected, String where) {
+    Comparator<String> order =
+        Comparator.comparing(
+                (String id) -> id.matches("\\d+") ? Long.parseLong(id) : Long.MAX_VALUE)
+            .thenComparing(FieldModel.TEXTS);
+    String from = read.fields.id();
+    int limit = read.fields.any(List.of(1, 10, 300));
+    var task = OrderTask.newBuilder().setMatches(matches).setNumericIds(true);
+    assertThat(tasks.order(task.setFromId(from).setLimit(limit).build()).getEntriesList())
+        .as("from %s, %s", from, where)
+        .map(SortedIds.Entry::getId)
+        .isEqualTo(
+            expected.stream()
+                .map(Stored::id)
+                .filter(id -> order.compare(id, from) >= 0)
+                .sorted(order)
+                .limit(limit)
+                .toList());
+  }
+
+  private void checkEachValue(
+      Read read, FieldTasks tasks, Matches matches, List<Stored> expected, String where) {
+    String field = read.fields.any(RandomFields.PATHS);
+    boolean descending = random.nextBoolean();
+    Comparator<Value> order = descending ? FieldModel.ORDER.reversed() : FieldModel.ORDER;
+    Optional<Value> start =
+        random.nextBoolean() ? Optional.of(new Value.Num(BigDecimal.ONE)) : Optional.empty();
+    var key = FieldShard.sortKey(field, descending).toBuilder().setEachValue(true);
+    start.map(WireFilters::toWire).ifPresent(key::setStartFrom);
+    int limit = read.fields.any(List.of(1, 7, 150));
+    var first = SortedIds.newBuilder();
+    expected.stream()
+        .flatMap(r ->
+            read.model.values(r, field).stream()
+                .flatMap(FieldModelTest::number)
+                .distinct()
+                .map(number -> Map.entry(number, r.id())))
+        .filter(pair -> start.isEmpty() || order.compare(pair.getKey(), start.get()) >= 0)
+        .sorted(Map.Entry.comparingByKey(order))
+        .limit(limit)
+        .forEach(pair ->
+            first
+                .addEntriesBuilder()
+                .setId(pair.getValue())
+                .addKeys(WireFilters.toWire(pair.getKey())));
+    var task = OrderTask.newBuilder().setMatches(matches).addKeys(key).setLimit(limit);
+    assertThat(tasks.order(task.build())).as("%s, %s", key, where).isEqualTo(first.build());
+  }
+
+  private static Stream<Value> number(Value value) {
+    return switch (value) {
+      case Value.Num number -> Stream.of(number);
+      case Value.Moment(Instant time) ->
+          Stream.of(
+              new Value.Num(
+                  BigDecimal.valueOf(time.getEpochSecond() * 1_000_000 + time.getNano() / 1_000)));
+      case Value.Text(String text) ->
+          Stream.ofNullable(FieldModel.TIMES.get(text)).flatMap(at -> number(new Value.Moment(at)));
+      default -> Stream.empty();
+    };
   }
 
   private static void checkFacet(
       Read read, FieldTasks tasks, Matches matches, List<Stored> expected, String where) {
-    String field = read.fields.any(RandomFields.PLAIN);
+    String field = read.fields.any(RandomFields.PATHS);
     Map<Value, Long> counts = new HashMap<>();
     expected.forEach(r -> read.model.values(r, field).forEach(v -> counts.merge(v, 1L, Long::sum)));
     var facet = FacetCounts.newBuilder().setExact(counts.size() <= Facets.VALUES_MAX);
@@ -207,7 +274,7 @@ class FieldModelTest {
         expected.stream().map(r -> new Sorted(r.id(), new ArrayList<>())).toList();
     Comparator<Sorted> order = (a, b) -> 0;
     for (int key : IntStream.range(0, read.fields.any(List.of(0, 1, 1, 1, 2, 3))).toArray()) {
-      String field = read.fields.any(RandomFields.PLAIN);
+      String field = read.fields.any(RandomFields.PATHS);
       boolean descending = random.nextBoolean();
       task.addKeys(FieldShard.sortKey(field, descending));
       Comparator<Value> values = descending ? FieldModel.ORDER.reversed() : FieldModel.ORDER;
@@ -229,7 +296,7 @@ class FieldModelTest {
   }
 
   private static void checkValues(Read read, FieldTasks tasks, List<Stored> records) {
-    String field = read.fields.any(RandomFields.PLAIN);
+    String field = read.fields.any(RandomFields.PATHS);
     List<String> ids = Stream.generate(read.fields::id).limit(4).toList();
     var expected = FieldValues.newBuilder();
     for (String id : ids) {
@@ -239,7 +306,11 @@ class FieldModelTest {
               record -> read.model.values(record, field).stream().map(WireFilters::toWire).toList())
           .forEach(values -> expected.addEntriesBuilder().setId(id).addAllValues(values));
     }
-    var task = ValuesTask.newBuilder().addAllIds(ids).addAllField(FieldShard.keys(field));
+    var task =
+        ValuesTask.newBuilder()
+            .addAllIds(ids)
+            .addAllField(FieldShard.keys(field))
+            .addAllSteps(FieldShard.steps(field));
     assertThat(tasks.values(task.build())).isEqualTo(expected.build());
   }
 }

@@ -2,6 +2,7 @@ package io.vecraft.storage.shard;
 
 import com.google.protobuf.ByteString;
 import io.vecraft.common.Deadline;
+import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.Delete;
@@ -9,6 +10,7 @@ import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.TextField;
 import io.vecraft.proto.journal.Upsert;
+import io.vecraft.proto.storage.ArrayStep;
 import io.vecraft.proto.storage.FacetTask;
 import io.vecraft.proto.storage.Matches;
 import io.vecraft.proto.storage.SortKey;
@@ -40,15 +42,23 @@ final class FieldShard implements AutoCloseable {
   }
 
   static List<String> keys(String field) {
-    return List.of(field.split("\\.", -1));
+    return FieldPath.withSteps(field).keys();
+  }
+
+  static List<ArrayStep> steps(String field) {
+    return WireFilters.steps(FieldPath.withSteps(field));
   }
 
   static FacetTask facet(Matches matches, String field) {
-    return FacetTask.newBuilder().setMatches(matches).addAllField(keys(field)).build();
+    return FacetTask.newBuilder()
+        .setMatches(matches)
+        .addAllField(keys(field))
+        .addAllSteps(steps(field))
+        .build();
   }
 
   static SortKey sortKey(String field, boolean descending) {
-    return SortKey.newBuilder().addAllField(keys(field)).setDescending(descending).build();
+    return WireFilters.sortKey(FieldPath.withSteps(field)).setDescending(descending).build();
   }
 
   ShardState state() {

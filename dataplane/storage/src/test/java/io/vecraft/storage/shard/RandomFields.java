@@ -14,6 +14,11 @@ final class RandomFields {
   /** The fields with plain values; {@code u} is never declared, and few records have {@code s}. */
   static final List<String> PLAIN = List.of("k", "i", "f", "b", "t", "u", "s", "n.k");
 
+  /** These, and paths into arrays. */
+  static final List<String> PATHS =
+      Stream.concat(PLAIN.stream(), Stream.of("items\\[].k", "items\\[0].i", "k\\[1]", "u\\[]"))
+          .toList();
+
   private static final List<String> TEXTS =
       List.of(
           "",
@@ -146,7 +151,7 @@ final class RandomFields {
                 "{\"n\":%d,\"of\":%s}".formatted(1 + random.nextInt(3), array(3, part)));
       };
     }
-    String field = any(PLAIN);
+    String field = any(PATHS);
     return switch (random.nextInt(16)) {
       case 0 -> object("$ids", array(random.nextInt(60), () -> quote(id())));
       case 1 -> object("$has_vector", String.valueOf(random.nextBoolean()));
@@ -167,7 +172,17 @@ final class RandomFields {
   }
 
   private String onWords() {
-    return object(any(List.of("$text", "$text_any", "$phrase")), quote(words(3)));
+    String words = quote(words(3));
+    String withOptions =
+        "{\"words\":%s,\"split\":%s,\"lowercase\":%s,\"min_length\":%s,\"max_length\":%s,\"stop_words\":%s}"
+            .formatted(
+                words,
+                quote(any(List.of("word", "whitespace", "prefix"))),
+                random.nextBoolean(),
+                any(List.of(0, 3)),
+                any(List.of(0, 4)),
+                any(List.of("[]", "[\"the\"]")));
+    return object(any(List.of("$text", "$text_any", "$phrase")), any(List.of(words, withOptions)));
   }
 
   private String onText() {

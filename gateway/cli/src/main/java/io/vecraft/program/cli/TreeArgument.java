@@ -35,7 +35,8 @@ final class TreeArgument {
       throw new UsageException("--query needs a JSON object");
     }
     boolean isNode =
-        Stream.of("text", "nearest", "fuse", "rescore", "mmr", "recommend").anyMatch(tree::has);
+        Stream.of("text", "nearest", "fuse", "rescore", "mmr", "recommend", "sorted")
+            .anyMatch(tree::has);
     return isNode ? RestClient.object().set("query", tree) : tree;
   }
 

@@ -36,6 +36,7 @@ final class JavaCalls {
   private static final Map<Type, List<?>> SAMPLES =
       Map.ofEntries(
           Map.entry(String.class, Recorder.TEXTS),
+          Map.entry(Number.class, List.of(0.5)),
           Map.entry(Object.class, List.of(Recorder.TEXT)),
           Map.entry(int.class, List.of(7)),
           Map.entry(long.class, List.of(7L)),
@@ -70,15 +71,27 @@ final class JavaCalls {
                 QueryNode.nearest(SPARSE),
                 QueryNode.nearestToText(text),
                 QueryNode.nearestToRecord(text))
-            .map(node -> node.using(text).ef(7).exact())
+            .map(node -> node.using(text).ef(7).exact().lookup(text, text))
             .toList();
     List<QueryNode> all = new ArrayList<>(nearest);
     nearest.forEach(node -> all.add(words.rescore(node)));
-    all.add(words.filter(Filter.eq("a", 1)).candidates(7).name(text).minScore(0.5));
+    all.add(
+        words.filter(Filter.eq("a", 1)).candidates(7).name(text).minScore(0.5).maxDistance(0.5));
     all.add(QueryNode.fuse(words).weights(0.5).rrf(7));
     all.add(QueryNode.fuse(words).dbsf());
-    all.add(words.mmr(0.5).using(text));
-    all.add(QueryNode.recommend(List.of(text), List.of(text)).using(text));
+    all.add(QueryNode.fuse(words).rrfScaled(7));
+    all.add(QueryNode.fuse(words).dbsfSum());
+    all.add(words.mmr(0.5).using(text).raw());
+    all.add(words.sortedBy(text));
+    QueryNode examples =
+        QueryNode.recommend(List.of(text), List.of(text))
+            .using(text)
+            .ef(7)
+            .exact()
+            .lookup(text, text);
+    for (QueryNode node : List.of(examples.bestScore(), examples.sumScores())) {
+      all.addAll(List.of(node, words.rescore(node)));
+    }
     return all;
   }
 

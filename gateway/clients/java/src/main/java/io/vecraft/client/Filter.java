@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Values may be texts, numbers, booleans and times of {@code java.time}, which compare as times.
  * A field is a path: {@code a.b} is the key {@code b} in the object {@code a}, and {@link #path}
- * names keys that have dots themselves.
+ * names keys that have dots themselves. {@code a\[].b} looks into each element of the array {@code
+ * a}, and {@code a\[0]} is its first.
  */
 public final class Filter {
   /** Matches every record. */
@@ -119,6 +120,29 @@ public final class Filter {
   /** The field has the words next to each other, in their order. */
   public static Filter phrase(String field, String words) {
     return condition(field, "$phrase", words);
+  }
+
+  /**
+   * As {@link #text}, with the options of a tokenizer in place of the field's analysis, such as
+   * {@code Map.of("split", "prefix")}.
+   */
+  public static Filter text(String field, String words, Map<String, ?> tokenizer) {
+    return tokens(field, "$text", words, tokenizer);
+  }
+
+  /** As {@link #textAny}, with the options of a tokenizer. */
+  public static Filter textAny(String field, String words, Map<String, ?> tokenizer) {
+    return tokens(field, "$text_any", words, tokenizer);
+  }
+
+  /** As {@link #phrase}, with the options of a tokenizer. */
+  public static Filter phrase(String field, String words, Map<String, ?> tokenizer) {
+    return tokens(field, "$phrase", words, tokenizer);
+  }
+
+  private static Filter tokens(
+      String field, String operator, String words, Map<String, ?> tokenizer) {
+    return condition(field, operator, Fields.with(Fields.copy(tokenizer), "words", words));
   }
 
   /** The field begins with the text, in the same case. */

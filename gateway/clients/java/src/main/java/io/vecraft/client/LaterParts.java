@@ -1,5 +1,6 @@
 package io.vecraft.client;
 
+import java.math.BigDecimal;
 import java.util.AbstractList;
 import java.util.AbstractMap;
 import java.util.List;
@@ -18,8 +19,11 @@ final class LaterParts {
 
   /** What a hit has besides its record, score and distance. */
   record OfHit(
-      Map<String, Double> scores, Map<String, List<Passage>> highlights, Optional<Object> group) {
-    static final OfHit NONE = new OfHit(Map.of(), Map.of(), Optional.empty());
+      Map<String, Double> scores,
+      Map<String, List<Passage>> highlights,
+      Optional<Object> group,
+      Optional<BigDecimal> orderValue) {
+    static final OfHit NONE = new OfHit(Map.of(), Map.of(), Optional.empty(), Optional.empty());
   }
 
   /** The metadata of a record, with its named vectors and the parts of its hit. */
@@ -45,12 +49,14 @@ final class LaterParts {
     }
   }
 
-  /** The hits of a response, with its facets. */
+  /** The hits of a response, with its facets and the id of its next page. */
   private static final class Hits extends AbstractList<SearchHit> implements RandomAccess {
     private final List<SearchHit> hits;
     private final Map<String, Facet> facets;
+    private final Optional<String> nextId;
 
-    Hits(List<SearchHit> hits, Map<String, Facet> facets) {
+    Hits(List<SearchHit> hits, Map<String, Facet> facets, Optional<String> nextId) {
+      this.nextId = nextId;
       this.hits = hits;
       this.facets = facets;
     }
@@ -72,9 +78,10 @@ final class LaterParts {
     return vectors.isEmpty() && hit.equals(OfHit.NONE) ? plain : new Metadata(plain, vectors, hit);
   }
 
-  static List<SearchHit> with(List<SearchHit> hits, Map<String, Facet> facets) {
+  static List<SearchHit> with(
+      List<SearchHit> hits, Map<String, Facet> facets, Optional<String> nextId) {
     List<SearchHit> plain = hits instanceof Hits all ? all.hits : hits;
-    return facets.isEmpty() ? plain : new Hits(plain, facets);
+    return facets.isEmpty() && nextId.isEmpty() ? plain : new Hits(plain, facets, nextId);
   }
 
   static Map<String, VectorValue> vectors(StoredRecord record) {
@@ -87,5 +94,9 @@ final class LaterParts {
 
   static Map<String, Facet> facets(SearchResponse response) {
     return response.hits() instanceof Hits all ? all.facets : Map.of();
+  }
+
+  static Optional<String> nextId(SearchResponse response) {
+    return response.hits() instanceof Hits all ? all.nextId : Optional.empty();
   }
 }

@@ -1,5 +1,6 @@
 package io.vecraft.client;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,11 @@ public abstract sealed class PageOptions<T extends PageOptions<T>> permits Searc
     return withFacet(field, Map.of("limit", limit, "scope", "filter"));
   }
 
+  /** As {@link #facet(String, int)}, without numbers that are not whole. */
+  public T discreteFacet(String field, int limit) {
+    return withFacet(field, Map.of("limit", limit, "discrete", true));
+  }
+
   private T withFacet(String field, Map<String, ?> options) {
     return with("facets", Fields.with(Fields.object(body(), "facets"), field, options));
   }
@@ -55,6 +61,30 @@ public abstract sealed class PageOptions<T extends PageOptions<T>> permits Searc
     return withSortKey(field, "desc");
   }
 
+  /**
+   * Lists a record once for each number and time in a field, and leaves out the other records. This
+   * replaces any other order. A time counts as its microseconds since 1970.
+   */
+  public T orderByEachValue(String field, boolean descending) {
+    return with("order_by", eachValue(field, descending));
+  }
+
+  /** The same from a number on, such as the {@link SearchHit#orderValue} of an earlier hit. */
+  public T orderByEachValue(String field, boolean descending, Number start) {
+    return with("order_by", Fields.with(eachValue(field, descending), "start_from", start));
+  }
+
+  /** The same from a time on. */
+  public T orderByEachValue(String field, boolean descending, Instant start) {
+    return with(
+        "order_by", Fields.with(eachValue(field, descending), "start_from", start.toString()));
+  }
+
+  private static Map<String, @Nullable Object> eachValue(String field, boolean descending) {
+    return Fields.copy(
+        Map.of("field", field, "direction", descending ? "desc" : "asc", "each_value", true));
+  }
+
   private T withSortKey(String field, String direction) {
     List<@Nullable Object> keys = new ArrayList<>();
     if (body().get("order_by") instanceof List<?> earlier) {
@@ -67,6 +97,11 @@ public abstract sealed class PageOptions<T extends PageOptions<T>> permits Searc
   /** Keeps the best {@code size} hits for each value of a field; {@code k} counts groups. */
   public T groupBy(String field, int size) {
     return with("group_by", Map.of("field", field, "size", size));
+  }
+
+  /** The same without records that have a fraction, a boolean or no value in the field. */
+  public T groupByDiscrete(String field, int size) {
+    return with("group_by", Map.of("field", field, "size", size, "discrete", true));
   }
 
   /** Results have the passages in which the words occur. */

@@ -50,6 +50,16 @@ public final class Query extends PageOptions<Query> {
     return filter(Filter.of(filter));
   }
 
+  /** Of {@link #all} by id: begins at this id, such as a {@link SearchResponse#nextId}. */
+  public Query fromId(String id) {
+    return with("from_id", id);
+  }
+
+  /** Of {@link #all} by id: ids that are numbers come first, by value. */
+  public Query numericIds() {
+    return with("numeric_ids", true);
+  }
+
   /** Which state of the collection to read. */
   public Query consistency(Consistency level) {
     return new Query(body, level);

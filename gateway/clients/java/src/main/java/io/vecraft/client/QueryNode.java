@@ -65,17 +65,34 @@ public final class QueryNode {
         "recommend", Map.of("positive", List.copyOf(positive), "negative", List.copyOf(negative)));
   }
 
+  /**
+   * The first records by fields, each with the score 1. A minus before a field sorts descending;
+   * without fields they come by id, numbers first.
+   */
+  public static QueryNode sorted(String... fields) {
+    return of("sorted", Map.of("order_by", List.of(fields)));
+  }
+
   // --- steps ---
+
+  /** The candidates of this node in the order of {@link #sorted}. */
+  public QueryNode sortedBy(String... fields) {
+    return sorted(fields).within("from", json);
+  }
 
   /** One list of the candidates of some nodes, by the mean of their scores scaled to 0..1. */
   public static QueryNode fuse(QueryNode... nodes) {
     return of("fuse", Stream.of(nodes).map(QueryNode::json).toList());
   }
 
-  /** The candidates of this node with the exact scores of a {@code nearest} node. */
+  /**
+   * The candidates of this node with the exact scores of a {@code nearest} or {@code recommend}
+   * node.
+   */
   public QueryNode rescore(QueryNode nearest) {
-    if (!nearest.kind.equals("nearest") || nearest.json.size() > 1) {
-      throw Failure.invalid("nearest", "a nearest node with no other option than using is needed");
+    if (!nearest.kind.matches("nearest|recommend") || nearest.json.size() > 1) {
+      throw Failure.invalid(
+          "nearest", "a nearest or recommend node with no other option than using is needed");
     }
     return of("rescore", Fields.with(nearest.json, "from", json));
   }
@@ -119,6 +136,36 @@ public final class QueryNode {
     return within("exact", true);
   }
 
+  /** Reads the vectors of the node's ids from that collection; those records are not left out. */
+  public QueryNode lookup(String collection) {
+    return within("lookup", Map.of("collection", collection));
+  }
+
+  /** The same from the vector of that name, which is empty for the default one. */
+  public QueryNode lookup(String collection, String vector) {
+    return within("lookup", Map.of("collection", collection, "using", vector));
+  }
+
+  /** Of a recommendation: the most similar example decides the score. It compares every record. */
+  public QueryNode bestScore() {
+    return within("strategy", "best_score");
+  }
+
+  /** Of a recommendation: adds up the similarities to all examples. It compares every record. */
+  public QueryNode sumScores() {
+    return within("strategy", "sum_scores");
+  }
+
+  /** Of an mmr node: compares similarities without scaling, and hits keep their scores. */
+  public QueryNode raw() {
+    return within("raw", true);
+  }
+
+  /** Of a source or a rescore with one dense vector: leaves out records that are further away. */
+  public QueryNode maxDistance(double distance) {
+    return with("max_distance", distance);
+  }
+
   // --- options of a fusion ---
 
   /** One weight for each node. */
@@ -134,6 +181,16 @@ public final class QueryNode {
   /** Fuses by scores that are scaled by their mean and standard deviation. */
   public QueryNode dbsf() {
     return with("method", "dbsf");
+  }
+
+  /** Fuses by the sum of {@code 1 / (k + rank / weight)}. */
+  public QueryNode rrfScaled(int k) {
+    return with("method", "rrf_scaled").with("rrf_k", k);
+  }
+
+  /** As {@link #dbsf}, but the scaled scores are added up. */
+  public QueryNode dbsfSum() {
+    return with("method", "dbsf_sum");
   }
 
   // --- options of every node ---

@@ -1,6 +1,7 @@
 package io.vecraft.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.math.BigDecimal;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +26,10 @@ public record SearchHit(StoredRecord record, double score, double distance) {
       Map<String, Double> scores,
       Map<String, List<Passage>> highlights,
       Optional<Object> group) {
-    this(with(record, new LaterParts.OfHit(scores, highlights, group)), score, distance);
+    this(
+        with(record, new LaterParts.OfHit(scores, highlights, group, Optional.empty())),
+        score,
+        distance);
   }
 
   private static StoredRecord with(StoredRecord record, LaterParts.OfHit parts) {
@@ -43,7 +47,8 @@ public record SearchHit(StoredRecord record, double score, double distance) {
         hit.path("distance"),
         hit.path("scores"),
         hit.path("highlights"),
-        hit.path("group"));
+        hit.path("group"),
+        hit.path("order_value"));
   }
 
   static SearchHit of(
@@ -52,14 +57,15 @@ public record SearchHit(StoredRecord record, double score, double distance) {
       JsonNode distance,
       JsonNode scores,
       JsonNode highlights,
-      JsonNode group) {
-    return new SearchHit(
-        record,
-        number(score),
-        number(distance),
-        bySource(scores),
-        Passage.byField(highlights),
-        Optional.ofNullable(Json.plain(group)));
+      JsonNode group,
+      JsonNode orderValue) {
+    var parts =
+        new LaterParts.OfHit(
+            bySource(scores),
+            Passage.byField(highlights),
+            Optional.ofNullable(Json.plain(group)),
+            Optional.of(orderValue).filter(JsonNode::isNumber).map(JsonNode::decimalValue));
+    return new SearchHit(with(record, parts), number(score), number(distance));
   }
 
   private static double number(JsonNode value) {
@@ -101,6 +107,11 @@ public record SearchHit(StoredRecord record, double score, double distance) {
   /** Its value of the field that the results are grouped by. */
   public Optional<Object> group() {
     return LaterParts.of(this).group();
+  }
+
+  /** Its number in an {@link PageOptions#orderByEachValue order by each value}. */
+  public Optional<BigDecimal> orderValue() {
+    return LaterParts.of(this).orderValue();
   }
 
   @Override

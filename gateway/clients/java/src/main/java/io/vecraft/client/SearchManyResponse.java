@@ -76,7 +76,8 @@ public record SearchManyResponse(
               row.path("distances").path(i),
               row.path("source_scores").path(i),
               row.path("highlights").path(i),
-              row.path("groups").path(i)));
+              row.path("groups").path(i),
+              row.path("order_values").path(i)));
     }
     return Collections.unmodifiableList(hits);
   }

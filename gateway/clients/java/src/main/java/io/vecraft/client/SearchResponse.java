@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,12 +36,23 @@ public record SearchResponse(
       List<ResponseWarning> warnings,
       String sessionToken,
       Map<String, Facet> facets) {
-    this(LaterParts.with(hits, facets), consistency, isExact, took, warnings, sessionToken);
+    this(
+        LaterParts.with(hits, facets, Optional.empty()),
+        consistency,
+        isExact,
+        took,
+        warnings,
+        sessionToken);
   }
 
   /** The facets, by field. */
   public Map<String, Facet> facets() {
     return LaterParts.facets(this);
+  }
+
+  /** Of {@link Query#all} by id: the {@link Query#fromId} of the next page, if there is one. */
+  public Optional<String> nextId() {
+    return LaterParts.nextId(this);
   }
 
   static SearchResponse of(Answer answer) {
@@ -54,13 +66,15 @@ public record SearchResponse(
 
   private static SearchResponse of(Answer answer, JsonNode page) {
     return new SearchResponse(
-        new Answer(answer.response(), page, answer.sentId()).list("results", SearchHit::of),
+        LaterParts.with(
+            new Answer(answer.response(), page, answer.sentId()).list("results", SearchHit::of),
+            Facet.of(page),
+            Optional.ofNullable(page.path("next_id").textValue())),
         ConsistencyInfo.of(answer.body().path("consistency_info")),
         answer.body().path("search_info").path("exact").asBoolean(),
         Duration.ofNanos(answer.body().path("search_info").path("took_us").asLong() * 1_000),
         ResponseWarning.of(answer.body()),
-        answer.token().orElse(""),
-        Facet.of(page));
+        answer.token().orElse(""));
   }
 
   @Override
@@ -79,6 +93,7 @@ public record SearchResponse(
   }
 
   private List<Object> parts() {
-    return Arrays.asList(hits, consistency, isExact, took, warnings, sessionToken, facets());
+    return Arrays.asList(
+        hits, consistency, isExact, took, warnings, sessionToken, facets(), nextId());
   }
 }

@@ -2,7 +2,6 @@ package io.vecraft.edge.body;
 
 import static io.vecraft.coordinator.query.QueryLimits.CANDIDATES_MAX;
 import static io.vecraft.coordinator.query.QueryLimits.DIVERSITY_DEFAULT;
-import static io.vecraft.coordinator.query.QueryLimits.EXAMPLES_MAX;
 import static io.vecraft.coordinator.query.QueryLimits.FIELDS_MAX;
 import static io.vecraft.coordinator.query.QueryLimits.LEVELS_MAX;
 import static io.vecraft.coordinator.query.QueryLimits.NODES_MAX;
@@ -28,7 +27,8 @@ import io.vecraft.edge.limits.Limit;
 import io.vecraft.proto.query.Fuse;
 import io.vecraft.proto.query.NearestSource;
 import io.vecraft.proto.query.QueryNode;
-import io.vecraft.proto.query.Recommend;
+import io.vecraft.proto.query.Rescore;
+import io.vecraft.proto.query.Sorted;
 import io.vecraft.storage.read.WireFilters;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,12 +41,12 @@ import java.util.Map;
  */
 final class NodeFields {
   private static final List<String> KINDS =
-      List.of("text", "nearest", "fuse", "rescore", "mmr", "recommend");
+      List.of("text", "nearest", "fuse", "rescore", "mmr", "recommend", "sorted");
 
   /** By name, because the table of a node refers to itself. */
   private static final Map<String, Object> CHILD = ref("QueryNode");
 
-  private static final String ABOUT_USING = "The name of a vector; when absent, the default one";
+  static final String ABOUT_USING = "The name of a vector; when absent, the default one";
   private static final int NAME_CHARS = 128;
 
   private static final Type<String> NAME =
@@ -59,12 +59,6 @@ final class NodeFields {
             return name;
           });
 
-  private static final Type<List<Recommend.Example>> EXAMPLES =
-      Shapes.list(
-          Type.of(Schemas.of("description", "An id, or a vector as numbers"), NodeFields::example),
-          EXAMPLES_MAX,
-          "examples");
-
   private static final Table<Target> NEAREST =
       new Table<Target>("Nearest")
           .about("Exactly one of vector, text and id")
@@ -73,7 +67,7 @@ final class NodeFields {
               "vector",
               VectorValues.ONE,
               (t, v) -> t.given("vector").setVector(v),
-              "A dense or sparse vector; in a rescore also a multivector")
+              "A dense or sparse vector; in a rescore, or with exact, also a multivector")
           .field("text", TEXT, Target::text, "A text for the collection's embedding")
           .field(
               "id",
@@ -82,10 +76,14 @@ final class NodeFields {
               "The record whose vector is the query; it is left out of the results")
           .field("using", STRING, (t, v) -> t.message.setUsing(v), ABOUT_USING)
           .field("ef", upTo(Limit.EF), (t, v) -> t.message.setEf(v), "Candidates kept in the graph")
-          .field("exact", BOOL, (t, v) -> t.message.setExact(v), "Compares all vectors");
+          .field("exact", BOOL, (t, v) -> t.message.setExact(v), "Compares all vectors")
+          .custom(
+              "lookup", LookupFields.TABLE, (in, b, t) -> t.lookup.read(in, b), LookupFields.ABOUT);
 
   private static final Table<Node> RESCORE =
       new Table<Node>("Rescore")
+          .about("Exactly one of nearest and recommend")
+          .oneOf("nearest", "recommend")
           .custom(
               "from",
               CHILD,
@@ -95,9 +93,15 @@ final class NodeFields {
           .custom(
               "nearest",
               NEAREST,
-              (in, b, n) -> n.target(in, b, n.message.getRescoreBuilder().getByBuilder()),
+              (in, b, n) -> n.target(in, b, n.rescoreBy("nearest").getByBuilder()),
               "What they are compared with, exactly")
-          .needs("nearest");
+          .custom(
+              "recommend",
+              RecommendFields.TABLE,
+              (in, b, n) ->
+                  RecommendFields.read(
+                      in, b, n.rescoreBy("recommend").getRecommendBuilder(), n.tree.params),
+              "The examples that they are compared with");
 
   private static final Table<Node> MMR =
       new Table<Node>("Mmr")
@@ -112,15 +116,25 @@ final class NodeFields {
               number("diversity").documentedDefault(DIVERSITY_DEFAULT),
               (n, v) -> n.message.getMmrBuilder().setDiversity(v),
               "From 0, relevance alone, to 1, difference alone")
-          .field("using", STRING, (n, v) -> n.message.getMmrBuilder().setUsing(v), ABOUT_USING);
-
-  private static final Table<Recommend.Builder> RECOMMEND =
-      new Table<Recommend.Builder>("Recommend")
-          .field("positive", EXAMPLES, Recommend.Builder::addAllPositive, "Results are like these")
-          .needs("positive")
+          .field("using", STRING, (n, v) -> n.message.getMmrBuilder().setUsing(v), ABOUT_USING)
           .field(
-              "negative", EXAMPLES, Recommend.Builder::addAllNegative, "Results are unlike these")
-          .field("using", STRING, Recommend.Builder::setUsing, ABOUT_USING);
+              "raw",
+              BOOL,
+              (n, v) -> n.message.getMmrBuilder().setRaw(v),
+              "Compares similarities without scaling, and hits keep their scores");
+
+  private static final Table<Node> SORTED =
+      new Table<Node>("Sorted")
+          .custom(
+              "from",
+              CHILD,
+              (in, b, n) -> n.child(in, b, n.message.getSortedBuilder().getFromBuilder()),
+              "The node whose candidates are sorted; when absent, all matching records are")
+          .field(
+              "order_by",
+              PageFields.ORDER,
+              (n, v) -> n.message.getSortedBuilder().addAllOrderBy(v),
+              "When absent, by id, numbers first");
 
   static final Table<Node> TABLE =
       new Table<Node>("QueryNode")
@@ -157,7 +171,7 @@ final class NodeFields {
               "Nodes whose candidates become one list")
           .field(
               "method",
-              choice("score", "rrf", "dbsf").documentedDefault("score"),
+              choice("score", "rrf", "dbsf", "rrf_scaled", "dbsf_sum").documentedDefault("score"),
               (n, v) ->
                   n.as("fuse", "method")
                       .getFuseBuilder()
@@ -172,11 +186,11 @@ final class NodeFields {
               "rrf_k",
               whole(0, 1_000_000).documentedDefault(RRF_K_DEFAULT),
               (n, v) -> n.as("fuse", "rrf_k").getFuseBuilder().setRrfK(v),
-              "With the method rrf: what is added to each rank")
+              "With the methods rrf and rrf_scaled: what is added to each rank")
           .custom(
               "rescore",
               RESCORE,
-              (in, b, n) -> RESCORE.read(in, b, n.claimed("rescore", "rescore")),
+              NodeFields::rescore,
               "Scores the candidates of a node by another vector")
           .custom(
               "mmr",
@@ -185,10 +199,12 @@ final class NodeFields {
               "Reorders the candidates of a node so that they differ")
           .custom(
               "recommend",
-              RECOMMEND,
+              RecommendFields.TABLE,
               (in, b, n) ->
-                  RECOMMEND.read(in, b, n.as("recommend", "recommend").getRecommendBuilder()),
+                  RecommendFields.read(
+                      in, b, n.as("recommend", "recommend").getRecommendBuilder(), n.tree.params),
               "The records that are like some examples")
+          .custom("sorted", SORTED, NodeFields::sorted, "The first records in the order of fields")
           .field(
               "filters",
               FILTER,
@@ -204,7 +220,12 @@ final class NodeFields {
               "min_score",
               number("score"),
               (n, v) -> n.message.setMinScore(v),
-              "Of a source or a rescore: leaves out records with a lower score");
+              "Of a source, a rescore, rrf_scaled or dbsf_sum: leaves out records with a lower score")
+          .field(
+              "max_distance",
+              number("distance"),
+              (n, v) -> n.message.setMaxDistance(v),
+              "Of a source or a rescore with one dense vector: leaves out records that are further away");
 
   private NodeFields() {}
 
@@ -274,6 +295,15 @@ final class NodeFields {
       return claimed(wanted, field).message;
     }
 
+    private Rescore.Builder rescoreBy(String field) {
+      Rescore.Builder rescore = message.getRescoreBuilder();
+      if (rescore.hasBy() || rescore.hasRecommend()) {
+        throw Checks.invalid(
+            "nearest and recommend exclude each other", path + ".rescore." + field);
+      }
+      return rescore;
+    }
+
     private void child(JsonIn in, Bodies bodies, QueryNode.Builder child) {
       new Node(child, tree, level + 1, in.path()).read(in, bodies);
     }
@@ -283,6 +313,7 @@ final class NodeFields {
       if (!NEAREST.read(in, bodies, target).found) {
         throw Checks.invalid("vector, text or id is needed", target.path);
       }
+      target.lookup.applyTo(source);
     }
   }
 
@@ -291,12 +322,14 @@ final class NodeFields {
     private final NearestSource.Builder message;
     private final QueryParams params;
     private final String path;
+    private final LookupFields lookup;
     private boolean found;
 
     Target(NearestSource.Builder message, QueryParams params, String path) {
       this.message = message;
       this.params = params;
       this.path = path;
+      this.lookup = new LookupFields(params, path);
     }
 
     NearestSource.Builder given(String field) {
@@ -310,6 +343,20 @@ final class NodeFields {
     void text(String text) {
       params.embed(text, given("text"), path);
     }
+  }
+
+  private static void rescore(JsonIn in, Bodies bodies, Node node) {
+    RESCORE.read(in, bodies, node.claimed("rescore", "rescore"));
+    Rescore.Builder rescore = node.message.getRescoreBuilder();
+    if (!rescore.hasBy() && !rescore.hasRecommend()) {
+      throw Checks.invalid("needed, or recommend in its place", node.path + ".rescore.nearest");
+    }
+  }
+
+  private static void sorted(JsonIn in, Bodies bodies, Node node) {
+    // The object may be empty.
+    node.as("sorted", "sorted").setSorted(Sorted.getDefaultInstance());
+    SORTED.read(in, bodies, node);
   }
 
   private static void fuse(JsonIn in, Bodies bodies, Node node) {
@@ -347,14 +394,5 @@ final class NodeFields {
       throw in.error(ErrorCode.INVALID_ARGUMENT, "at least one field is needed");
     }
     return weights;
-  }
-
-  /** A text is an id here, so a vector cannot be in base64. */
-  private static Recommend.Example example(JsonIn in, Bodies bodies) {
-    var example = Recommend.Example.newBuilder();
-    if (in.isText() || in.isNumber()) {
-      return example.setId(ID.json().read(in, bodies)).build();
-    }
-    return example.setVector(VectorValues.ONE.json().read(in, bodies)).build();
   }
 }

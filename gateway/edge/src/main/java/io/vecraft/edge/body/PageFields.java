@@ -12,21 +12,27 @@ import static io.vecraft.edge.body.Schemas.ref;
 import static io.vecraft.edge.body.Shapes.anyForm;
 import static io.vecraft.edge.body.Types.choice;
 import static io.vecraft.edge.body.Types.whole;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.coordinator.query.QueryLimits;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.json.JsonIn;
 import io.vecraft.index.filter.FieldPath;
+import io.vecraft.index.filter.Filter;
+import io.vecraft.index.filter.FilterTime;
+import io.vecraft.index.filter.JsonNumbers;
 import io.vecraft.proto.query.FacetRequest;
 import io.vecraft.proto.query.GroupBy;
 import io.vecraft.proto.query.Highlight;
 import io.vecraft.proto.query.QueryTree;
 import io.vecraft.proto.storage.SortKey;
+import io.vecraft.storage.read.WireFilters;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** The fields that shape a page of results; searches and queries share them. */
 public final class PageFields {
@@ -35,6 +41,10 @@ public final class PageFields {
   /** A path in the metadata, in its text form. */
   static final Type<String> PATH =
       Type.ofText(Schemas.text(PATH_CHARS), (text, checks, at) -> path(text, at));
+
+  /** The same where it may lead through arrays. */
+  private static final Type<String> WITH_STEPS =
+      Type.ofText(Schemas.text(PATH_CHARS), (text, checks, at) -> withSteps(text, at));
 
   private static final Type<List<String>> PATHS = Shapes.list(PATH, FIELDS_MAX, "fields");
 
@@ -53,27 +63,57 @@ public final class PageFields {
                       scope.equals("filter")
                           ? FacetRequest.Scope.FILTER
                           : FacetRequest.Scope.MATCHES),
-              "Counts what the query matches, or all records that pass the filter");
+              "Counts what the query matches, or all records that pass the filter")
+          .field(
+              "discrete",
+              Types.BOOL,
+              FacetRequest.Builder::setDiscrete,
+              "Leaves out numbers that are not whole");
 
   private static final Table<SortKey.Builder> SORT_KEY =
       new Table<SortKey.Builder>("SortKey")
-          .field("field", PATH, PageFields::sortBy, "A path in the metadata")
+          .field("field", WITH_STEPS, PageFields::sortBy, "A path in the metadata")
           .needs("field")
           .field(
               "direction",
               choice("asc", "desc").documentedDefault("asc"),
               (key, direction) -> key.setDescending(direction.equals("desc")),
-              "Records without a value come last in both");
+              "Records without a value come last in both")
+          .field(
+              "each_value",
+              Types.BOOL,
+              SortKey.Builder::setEachValue,
+              "Lists a record once for each of its numbers and times, and leaves out the others")
+          .field(
+              "start_from",
+              Type.of(
+                  anyForm(Schemas.of("type", "number"), Schemas.of("type", "string")),
+                  PageFields::start),
+              (key, start) -> key.setStartFrom(WireFilters.toWire(start)),
+              "With each_value: the number or time at which the order begins");
+
+  static final Type<List<SortKey>> ORDER =
+      Type.of(
+          anyForm(
+              PATH.schema(),
+              ref(SORT_KEY),
+              Shapes.array(anyForm(PATH.schema(), ref(SORT_KEY)), SORT_KEYS_MAX)),
+          PageFields::order);
 
   private static final Table<GroupBy.Builder> GROUP_BY =
       new Table<GroupBy.Builder>("GroupBy")
-          .field("field", PATH, GroupBy.Builder::setField, "A path in the metadata")
+          .field("field", WITH_STEPS, GroupBy.Builder::setField, "A path in the metadata")
           .needs("field")
           .field(
               "size",
               whole(1, GROUP_SIZE_MAX).orElse(1),
               GroupBy.Builder::setSize,
-              "Hits of each group");
+              "Hits of each group")
+          .field(
+              "discrete",
+              Types.BOOL,
+              GroupBy.Builder::setDiscrete,
+              "Leaves out records with a fraction, a boolean or no value in the field");
 
   private static final Table<Highlight.Builder> HIGHLIGHT =
       new Table<Highlight.Builder>("Highlight")
@@ -116,12 +156,7 @@ public final class PageFields {
               "Fields whose values are counted")
           .field(
               "order_by",
-              Type.of(
-                  anyForm(
-                      PATH.schema(),
-                      ref(SORT_KEY),
-                      Shapes.array(anyForm(PATH.schema(), ref(SORT_KEY)), SORT_KEYS_MAX)),
-                  PageFields::order),
+              ORDER,
               QueryTree.Builder::addAllOrderBy,
               "Sorts by fields in place of the score; a minus before a name sorts descending")
           .field(
@@ -151,11 +186,19 @@ public final class PageFields {
 
   /** The text of a path, if it is one. */
   static String path(String text, String at) {
+    return checked(text, at, FieldPath::inFilter);
+  }
+
+  private static String withSteps(String text, String at) {
+    return checked(text, at, FieldPath::withSteps);
+  }
+
+  private static String checked(String text, String at, Function<String, FieldPath> parser) {
     if (text.isEmpty() || text.length() > PATH_CHARS) {
       throw Checks.invalid("a field's name has 1 to " + PATH_CHARS + " characters", at);
     }
     try {
-      var unused = FieldPath.inFilter(text);
+      var unused = parser.apply(text);
     } catch (IllegalArgumentException e) {
       throw Checks.invalid(String.valueOf(e.getMessage()), at);
     }
@@ -179,7 +222,7 @@ public final class PageFields {
         () -> {
           String at = in.path();
           var facet = FacetRequest.newBuilder();
-          facet.setField(path(withOptions ? in.currentName() : in.text(), at));
+          facet.setField(withSteps(withOptions ? in.currentName() : in.text(), at));
           if (withOptions) {
             FACET.read(in, bodies, facet);
           } else {
@@ -211,7 +254,8 @@ public final class PageFields {
     if (in.isText()) {
       String text = in.text();
       boolean descending = text.startsWith("-");
-      sortBy(key.setDescending(descending), path(text.substring(descending ? 1 : 0), in.path()));
+      sortBy(
+          key.setDescending(descending), withSteps(text.substring(descending ? 1 : 0), in.path()));
     } else {
       SORT_KEY.read(in, bodies, key);
     }
@@ -219,14 +263,25 @@ public final class PageFields {
   }
 
   private static void sortBy(SortKey.Builder key, String path) {
-    key.addAllField(FieldPath.inFilter(path).keys());
+    key.mergeFrom(WireFilters.sortKey(FieldPath.withSteps(path)).build());
+  }
+
+  private static Filter.Value start(JsonIn in, Bodies bodies) {
+    Optional<Filter.Value> start =
+        in.isNumber()
+            ? JsonNumbers.parse(new String(in.raw(), US_ASCII)).map(Filter.Value.Num::new)
+            : FilterTime.parse(in.text()).map(Filter.Value.Moment::new);
+    return start.orElseThrow(() ->
+        in.error(
+            ErrorCode.INVALID_ARGUMENT,
+            "a number, or a time such as 2026-03-01T12:00:00Z, is needed"));
   }
 
   private static GroupBy groupBy(JsonIn in, Bodies bodies) {
     var groups = GroupBy.newBuilder();
     if (in.isText()) {
       GROUP_BY.setDefaults(groups);
-      return groups.setField(PATH.json().read(in, bodies)).build();
+      return groups.setField(WITH_STEPS.json().read(in, bodies)).build();
     }
     return GROUP_BY.read(in, bodies, groups).build();
   }

@@ -46,7 +46,17 @@ public final class TreeBody {
                 INCLUDE.documentedDefault(List.of("metadata")),
                 (p, v) -> p.tree().setInclude(v.message()),
                 "What each result carries")
-            .take(PageFields.TABLE, Parts::tree);
+            .take(PageFields.TABLE, Parts::tree)
+            .field(
+                "from_id",
+                Types.ID,
+                (p, v) -> p.tree().setFromId(v),
+                "Without query and order_by: the id at which the page begins, such as a next_id")
+            .field(
+                "numeric_ids",
+                Types.BOOL,
+                (p, v) -> p.tree().setNumericIds(v),
+                "Without query and order_by: ids that are numbers come first, by value");
 
     static final Table<Parts> TABLE =
         QUERY

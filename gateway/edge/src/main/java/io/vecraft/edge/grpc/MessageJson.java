@@ -5,6 +5,7 @@ import com.google.protobuf.MapEntry;
 import com.google.protobuf.Message;
 import io.vecraft.edge.json.JsonOut;
 import io.vecraft.proto.api.DenseVector;
+import io.vecraft.proto.api.FieldValue;
 import io.vecraft.proto.api.MultiVector;
 import io.vecraft.proto.api.Query;
 import io.vecraft.proto.api.Recommend;
@@ -56,6 +57,8 @@ final class MessageJson {
       case String text -> out.text(text);
       case Boolean flag -> out.bool(flag);
       case Integer whole -> out.number(whole.longValue());
+      case Long whole -> out.number(whole.longValue());
+      case Double number -> out.number(number.doubleValue());
       case Float number -> out.number(number.floatValue());
       case List<?> list -> {
         out.array();
@@ -72,6 +75,7 @@ final class MessageJson {
       }
       case VectorValue vector -> chosen(out, vector);
       case Recommend.Example example -> chosen(out, example);
+      case FieldValue start -> chosen(out, start);
       case Query query -> query(out, query);
       case Message message -> {
         fields(out.object(), message, name -> true);

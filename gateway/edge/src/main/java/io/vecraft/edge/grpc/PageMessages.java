@@ -37,6 +37,9 @@ final class PageMessages {
     if (hit.hasGroup()) {
       scored.setGroup(value(hit.getGroup()));
     }
+    if (hit.hasOrderValue()) {
+      scored.setOrderValue(value(hit.getOrderValue()));
+    }
     return scored.build();
   }
 

@@ -61,7 +61,8 @@ final class QueryGrpc extends QueryServiceGrpc.QueryServiceImplBase {
       response
           .addQueriesBuilder()
           .addAllResults(PageMessages.hits(page, params.include(i), request.getMetadataAsJson()))
-          .putAllFacets(PageMessages.facets(page));
+          .putAllFacets(PageMessages.facets(page))
+          .setNextId(page.getNextId());
     }
     for (Warning warning : call.warnings().and(answer.warnings())) {
       response

@@ -44,7 +44,7 @@ final class PageJson {
   }
 
   /**
-   * The fields {@code results} and {@code facets}.
+   * The fields {@code results}, {@code facets} and {@code next_id}.
    *
    * @param distances whether each hit has the field {@code distance}, as those of a search have
    */
@@ -64,6 +64,9 @@ final class PageJson {
       if (hit.hasGroup()) {
         value(out.name("group"), hit.getGroup());
       }
+      if (hit.hasOrderValue()) {
+        value(out.name("order_value"), hit.getOrderValue());
+      }
       if (include.metadata()) {
         out.raw("metadata", record.getMetadata().toByteArray());
       }
@@ -80,6 +83,9 @@ final class PageJson {
     }
     out.endArray();
     facets(out, page);
+    if (page.hasNextId()) {
+      out.text("next_id", page.getNextId());
+    }
   }
 
   /** The page as an object with a list for each field of its hits, as a batch has it. */
@@ -97,6 +103,9 @@ final class PageJson {
         hit -> out.text(Long.toUnsignedString(hit.getRecord().getVersion())));
     if (hits.stream().anyMatch(QueryHit::hasGroup)) {
       column(out, "groups", hits, hit -> value(out, hit.getGroup()));
+    }
+    if (hits.stream().anyMatch(QueryHit::hasOrderValue)) {
+      column(out, "order_values", hits, hit -> value(out, hit.getOrderValue()));
     }
     if (include.metadata()) {
       column(out, "metadata", hits, hit -> out.raw(hit.getRecord().getMetadata().toByteArray()));

@@ -57,7 +57,9 @@ class FilterApiTest {
       """
       x emntyz yz xyz xz emnty ty t
       xy xyz x x y x y
+      x xy
       etxyz emn nz yz txyz z xz
+      y z
       xy x y x tx emnyz x
       x yz xz
       """;
@@ -138,6 +140,9 @@ class FilterApiTest {
     try (VecraftClient client = VecraftClient.connect("localhost:" + server.port())) {
       for (Map.Entry<Filter, Integer> built :
           List.of(
+              Map.entry(Filter.text("title", "Red", Map.of("lowercase", false)), 1),
+              Map.entry(Filter.textAny("title", "ha sh", Map.of("split", "prefix")), 3),
+              Map.entry(Filter.phrase("title", "shoes red", Map.of("min_length", 3)), 1),
               Map.entry(Filter.except("a", List.of(1, 2)), 2),
               Map.entry(Filter.isEmpty("a"), 3),
               Map.entry(Filter.isNull("a"), 2),

@@ -182,6 +182,13 @@ class RoleFiltersTest {
         "query | 'query':{'nearest':{'vector':{'indices':[1],'values':[1]},'using':'terms'}}",
         "query | 'query':{'recommend':{'positive':['r0'],'negative':['r1']}}",
         "query | 'query':{'fuse':[{'text':'red'},{'nearest':{'id':'r1'},'filters':'price > 9'}]}",
+        "query | 'from_id':'r2','numeric_ids':true,'k':3",
+        "query | 'order_by':{'field':'price','each_value':true,'start_from':20},'k':30",
+        "query | 'query':{'sorted':{'order_by':'-price'},'candidates':30},'k':30",
+        "query | 'query':{'recommend':{'negative':['r1'],'strategy':'best_score'}},'k':30",
+        "query | 'query':{'nearest':{'vector':[[1,0,1]],'using':'tokens','exact':true}},'k':30",
+        "query | 'query':{'rescore':{'from':{'sorted':{}},"
+            + "'recommend':{'positive':['r0'],'strategy':'sum_scores'}}},'k':30",
         "query | 'query':{'mmr':{'from':{'nearest':{'vector':[1,0,1]}}}},'include':['vector']",
         "query | 'query':{'rescore':{'from':{'text':'road','candidates':20},"
             + "'nearest':{'vector':[[1,0,1]],'using':'tokens'}}}",
@@ -230,6 +237,8 @@ class RoleFiltersTest {
             "vectors/get {'id':'%s'}",
             "query {'query':{'nearest':{'id':'%s'}}}",
             "query {'query':{'recommend':{'positive':['r0'],'negative':['%s']}}}",
+            "query {'query':{'recommend':{'negative':['%s'],'strategy':'best_score'}}}",
+            "query {'query':{'nearest':{'id':'%s','lookup':{'collection':'docs-1'}}}}",
             "query {'query':{'rescore':{'from':{'text':'red'},'nearest':{'id':'%s'}}}}")) {
       String route = "POST " + DOCS + "/" + request.split(" ")[0];
       String body = request.split(" ")[1];
@@ -242,6 +251,24 @@ class RoleFiltersTest {
       assertThat(json(hidden).at("/error/message").asText().replace("r2", "none"))
           .isEqualTo(json(send(ana, route, body.formatted("none"))).at("/error/message").asText());
     }
+  }
+
+  @Test
+  void aLookupHasTheRightsOfTheCallerOnItsOwnCollection() {
+    String route = "POST " + DOCS + "/query";
+    String body = "{'query':{'nearest':{'id':'%s','lookup':{'collection':'%s'}}},'k':200}";
+    ok(
+        admin,
+        "PUT /v1/roles/of-bo",
+        "{'permissions':['records.read'],'read_filter':{'owner':'bo'}}");
+    String cy = login("cy", "['search:docs','of-bo:docs-1']");
+    assertThat(ok(cy, route, body.formatted("r2", "docs")).path("results")).hasSize(RECORDS);
+    assertThat(send(cy, route, body.formatted("r2", "docs-1")).status()).isEqualTo(404);
+    assertThat(send(cy, route, body.formatted("r0", "docs-of-tenants")).status()).isEqualTo(403);
+    assertThat(send(cy, route, body.formatted("r0", "absent")).status()).isEqualTo(403);
+    assertThat(
+            ok(ana, route, body.formatted("r0", "docs-1")).path("results").findValuesAsText("id"))
+        .containsExactlyInAnyOrderElementsOf(visibleIds());
   }
 
   @Test
