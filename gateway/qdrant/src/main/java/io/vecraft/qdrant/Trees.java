@@ -325,7 +325,7 @@ final class Trees {
     NearestSource.Builder source;
     if (stage.getPrefetchCount() > 0) {
       union(stage, node.getRescoreBuilder().getFromBuilder(), path, level);
-      source = node.getRescoreBuilder().getByBuilder();
+      source = node.getRescoreBuilder().setOverlapping(true).getByBuilder();
     } else {
       source = node.getNearestBuilder().setExact(isExact(stage, vector));
       source.setEf(hasGraph(stage, vector) ? ef : 0);
@@ -391,7 +391,7 @@ final class Trees {
           .setExact(isExact(stage, shape.requireVector(stage.getUsing())));
     }
     union(stage, node.getRescoreBuilder().getFromBuilder(), path, level);
-    return node.getRescoreBuilder().getRecommendBuilder().setUsing(using);
+    return node.getRescoreBuilder().setOverlapping(true).getRecommendBuilder().setUsing(using);
   }
 
   private Recommend.Example example(PrefetchQuery stage, VectorInput input, String field) {

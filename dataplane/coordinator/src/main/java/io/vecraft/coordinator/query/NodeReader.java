@@ -292,7 +292,11 @@ final class NodeReader {
     if (rescore.getBy().getEf() != 0 || rescore.getRecommend().getEf() != 0) {
       throw own.at("ef").invalid("rescore compares every candidate exactly; leave ef out");
     }
-    return new RescoreNode(over(node, options, List.of(from)).named(names.of(node, by)), from, by);
+    return new RescoreNode(
+        over(node, options, List.of(from)).named(names.of(node, by)),
+        from,
+        by,
+        rescore.getOverlapping());
   }
 
   private Node mmr(QueryNode node, Place place, Node.Options options, boolean root) {

@@ -132,7 +132,7 @@ final class PageHits {
       }
     }
     List<String> others = ids.stream().filter(id -> !distances.containsKey(id)).toList();
-    vector.score(others, "", scored -> scored.forEach(hit -> takeDistance(hit, "")));
+    vector.score(others, "", false, scored -> scored.forEach(hit -> takeDistance(hit, "")));
   }
 
   private void takeDistance(Candidate hit, String source) {

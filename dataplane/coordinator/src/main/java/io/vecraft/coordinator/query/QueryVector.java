@@ -307,15 +307,23 @@ final class QueryVector {
     return sum.build();
   }
 
-  /** Scores those of the records that have the vector, exactly; the best comes first. */
-  void score(List<String> ids, String source, Consumer<List<Candidate>> then) {
+  /**
+   * Scores those of the records that have the vector, exactly; the best comes first.
+   *
+   * @param overlapping whether one sparse vector leaves out records that share no index with it
+   */
+  void score(List<String> ids, String source, boolean overlapping, Consumer<List<Candidate>> then) {
     resolve(query ->
         tree.rounds()
             .askOwners(
                 ids,
                 own ->
                     ShardTask.newBuilder()
-                        .setScore(ScoreTask.newBuilder().setQuery(query).addAllIds(own)),
+                        .setScore(
+                            ScoreTask.newBuilder()
+                                .setQuery(query)
+                                .addAllIds(own)
+                                .setOverlapping(overlapping)),
                 results -> then.accept(Candidate.merged(results, source))));
   }
 }

@@ -11,12 +11,18 @@ import java.util.function.Consumer;
  * @param options as of every node
  * @param from gives the candidates
  * @param by dense, sparse or a multivector
+ * @param overlapping whether a sparse one drops records that share no index with it
  */
-record RescoreNode(Options options, Node from, QueryVector by) implements Node {
+record RescoreNode(Options options, Node from, QueryVector by, boolean overlapping)
+    implements Node {
   @Override
   public void rank(Consumer<Ranking> then) {
     from.rank(list ->
-        by.score(list.ids(), options.name(), scored -> then.accept(rescored(list, scored))));
+        by.score(
+            list.ids(),
+            options.name(),
+            overlapping,
+            scored -> then.accept(rescored(list, scored))));
   }
 
   private Ranking rescored(Ranking list, List<Candidate> scored) {

@@ -44,6 +44,20 @@ public record SparseEntries(int[] indices, float[] values) {
     return true;
   }
 
+  /** Whether it has one of some ascending indices. */
+  public boolean overlaps(int[] queried) {
+    int q = 0;
+    for (int index : indices) {
+      while (q < queried.length && Integer.compareUnsigned(queried[q], index) < 0) {
+        q++;
+      }
+      if (q < queried.length && queried[q] == index) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /**
    * The dot product with a query, bit by bit as {@link SparsePostings#score} computes it.
    *

@@ -160,7 +160,12 @@ final class VectorTasks {
     return switch (column.values()) {
       case DenseValues dense ->
           compareAll(dense.vectors(), query, Arrays.stream(rows), rows.length);
-      case SparseValues sparse -> scored(rows, each(dot(column, sparse, query)), rows.length);
+      case SparseValues sparse -> {
+        int[] indices = sparse(query).indices();
+        IntPredicate overlaps = row -> sparse.entries(column.slots().slot(row)).overlaps(indices);
+        int[] kept = task.getOverlapping() ? Arrays.stream(rows).filter(overlaps).toArray() : rows;
+        yield scored(kept, each(dot(column, sparse, query)), rows.length);
+      }
       case MultiValues multi ->
           scored(rows, each(maxSim(column, multi, query, VectorTasks::score)), rows.length);
     };

@@ -74,7 +74,7 @@ final class JavaCalls {
             .map(node -> node.using(text).ef(7).exact().lookup(text, text))
             .toList();
     List<QueryNode> all = new ArrayList<>(nearest);
-    nearest.forEach(node -> all.add(words.rescore(node)));
+    nearest.forEach(node -> all.add(words.rescore(node).overlapping()));
     all.add(
         words.filter(Filter.eq("a", 1)).candidates(7).name(text).minScore(0.5).maxDistance(0.5));
     all.add(QueryNode.fuse(words).weights(0.5).rrf(7));

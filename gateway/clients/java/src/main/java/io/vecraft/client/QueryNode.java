@@ -156,6 +156,11 @@ public final class QueryNode {
     return within("strategy", "sum_scores");
   }
 
+  /** Of a rescore by one sparse vector: drops candidates that share no index with it. */
+  public QueryNode overlapping() {
+    return within("overlapping", true);
+  }
+
   /** Of an mmr node: compares similarities without scaling, and hits keep their scores. */
   public QueryNode raw() {
     return within("raw", true);

@@ -101,7 +101,12 @@ final class NodeFields {
               (in, b, n) ->
                   RecommendFields.read(
                       in, b, n.rescoreBy("recommend").getRecommendBuilder(), n.tree.params),
-              "The examples that they are compared with");
+              "The examples that they are compared with")
+          .field(
+              "overlapping",
+              BOOL,
+              (n, v) -> n.message.getRescoreBuilder().setOverlapping(v),
+              "With one sparse vector: drops candidates that share no index with it");
 
   private static final Table<Node> MMR =
       new Table<Node>("Mmr")

@@ -121,6 +121,8 @@ class QueryOptionsApiTest {
             + "'using':'terms','strategy':'sum_scores'} | a 0.18232 b -0.3285",
         "'rescore':{'from':{'sorted':{'order_by':'-n'},'candidates':3},"
             + "'recommend':{'positive':[[2]],'strategy':'sum_scores'}} | c 0 a -4 d -9",
+        "'rescore':{'from':{'sorted':{}},'overlapping':true,"
+            + "'nearest':{'vector':{'indices':[0,2],'values':[1,1]},'using':'terms'}} | b 0.69315",
         "'nearest':{'vector':[[1],[-1]],'using':'rows','exact':true} | a 4 b 0",
         "'recommend':{'positive':[[[2]]],'negative':[[[1]]],'using':'rows','exact':true} | a 5 b 2",
         "'recommend':{'positive':['a'],'using':'rows','strategy':'sum_scores'} | b -4",
