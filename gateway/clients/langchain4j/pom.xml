@@ -14,6 +14,8 @@
   <properties>
     <!-- Programs that use the store may be older than the server. -->
     <maven.compiler.release>17</maven.compiler.release>
+    <!-- The tests start a server. -->
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <compiler.modules>java.net.http</compiler.modules>
   </properties>
   <dependencies>
@@ -22,4 +24,28 @@
     <dependency><groupId>dev.langchain4j</groupId><artifactId>langchain4j-core</artifactId><version>${langchain4j.version}</version><classifier>tests</classifier><scope>test</scope></dependency>
     <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-program</artifactId><scope>test</scope></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <!-- The installed POM has no parent, as that of the client. The plugins run in this order. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.7.3</version>
+        <configuration>
+          <flattenMode>ossrh</flattenMode>
+          <outputDirectory>${project.build.directory}</outputDirectory>
+        </configuration>
+        <executions><execution><id>pom</id><phase>install</phase><goals><goal>flatten</goal></goals></execution></executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-install-plugin</artifactId>
+        <executions>
+          <execution><id>default-install</id><phase>none</phase></execution>
+          <execution><id>flattened</id><phase>install</phase><goals><goal>install</goal></goals></execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>
