@@ -69,6 +69,7 @@ spec:
         - "--embedding-key-dir=/etc/vecraft/embedding"
         - "--model=Xenova/all-MiniLM-L6-v2"
         - "--no-console"
+        - "--qdrant"
         env:
         - name: "POD_NAME"
           valueFrom:
@@ -106,6 +107,12 @@ spec:
         ports:
         - containerPort: 8750
           name: "http"
+          protocol: "TCP"
+        - containerPort: 6333
+          name: "qdrant-http"
+          protocol: "TCP"
+        - containerPort: 6334
+          name: "qdrant-grpc"
           protocol: "TCP"
         - containerPort: 9002
           name: "ops"

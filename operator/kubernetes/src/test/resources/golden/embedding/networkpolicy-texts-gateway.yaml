@@ -21,6 +21,10 @@ spec:
   - ports:
     - port: 8750
       protocol: "TCP"
+    - port: 6333
+      protocol: "TCP"
+    - port: 6334
+      protocol: "TCP"
     - port: 9002
       protocol: "TCP"
   podSelector:

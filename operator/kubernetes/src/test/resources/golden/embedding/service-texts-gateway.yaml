@@ -22,6 +22,14 @@ spec:
     port: 8750
     protocol: "TCP"
     targetPort: 8750
+  - name: "qdrant-http"
+    port: 6333
+    protocol: "TCP"
+    targetPort: 6333
+  - name: "qdrant-grpc"
+    port: 6334
+    protocol: "TCP"
+    targetPort: 6334
   selector:
     app.kubernetes.io/component: "gateway"
     app.kubernetes.io/instance: "texts"

@@ -58,13 +58,14 @@ public final class CollectionCalls {
 
   public CollectionInfo get(QdrantCall call, String name) {
     Shape shape = database.newest(call, database.permitted(call, name));
+    CollectionDefinition definition = shape.definition();
+    Permit permit = call.call().permit();
+    permit.implyTenant(definition);
     CollectionDescription description = services.reads().describe(call.call(), name);
     if (!description.state().getDefinition().getName().equals(shape.name())) {
       throw new VecraftException(
           ErrorCode.UNAVAILABLE, "alias " + name + " has just moved; try again");
     }
-    CollectionDefinition definition = shape.definition();
-    Permit permit = call.call().permit();
     boolean counts =
         definition.getTenancy() ? permit.seesItsTenantOf(definition) : permit.seesAllOf(definition);
     CollectionInfo.Builder info = CollectionInfos.of(shape, description);

@@ -243,6 +243,18 @@ public final class Permit {
     return tenant.isPresent() && !held.on(collection.getName(), tenant.get()).isEmpty();
   }
 
+  /** Makes a description that of a tenant, if the caller names none and may be only that one. */
+  public synchronized void implyTenant(CollectionDefinition collection) {
+    expect(Scope.DEFINITION);
+    Rights held = held(endpoint.permission());
+    Decision own =
+        Decision.of(held, Extent.TENANT, collection.getName(), Optional.of(collection), tenant);
+    if (own.allowed()) {
+      tenant = own.tenant();
+      scope = null;
+    }
+  }
+
   /** What the passed checks of collections have decided, in their order. */
   public synchronized List<Decision> decisions() {
     return passed.stream().map(Passed::decision).toList();

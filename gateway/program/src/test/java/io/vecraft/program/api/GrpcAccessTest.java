@@ -157,7 +157,7 @@ class GrpcAccessTest {
     }
   }
 
-  private static Message parse(String text, Message prototype) {
+  static Message parse(String text, Message prototype) {
     try {
       return TextFormat.parse(text, prototype.getClass());
     } catch (TextFormat.ParseException e) {
@@ -165,7 +165,7 @@ class GrpcAccessTest {
     }
   }
 
-  private static <Q, A> AccessMatrix.Outcome firstAnswer(
+  static <Q, A> AccessMatrix.Outcome firstAnswer(
       Channel channel, MethodDescriptor<Q, A> method, Q request) {
     ClientCall<Q, A> call =
         channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS));
@@ -228,7 +228,7 @@ class GrpcAccessTest {
     return with(channel, "x-api-key", key);
   }
 
-  private static Channel with(Channel channel, String header, String value) {
+  static Channel with(Channel channel, String header, String value) {
     var headers = new Metadata();
     headers.put(Metadata.Key.of(header, Metadata.ASCII_STRING_MARSHALLER), value);
     return ClientInterceptors.intercept(

@@ -1,0 +1,69 @@
+"""The flags that switch Qdrant's API on, for a single node and a local cluster."""
+
+from __future__ import annotations
+
+import os
+import re
+from pathlib import Path
+from typing import Any
+
+import httpx
+import pytest
+
+from program import TIMEOUT_S, Program, until
+
+pytestmark = pytest.mark.long
+
+ANNOUNCED = re.compile(r"^Qdrant's API: (\S+)$", re.MULTILINE)
+
+
+def test_no_class_of_the_api_is_loaded_unless_it_is_asked_for(
+    program: Program, tmp_path: Path
+) -> None:
+    def loaded(*flags: str) -> str:
+        log = tmp_path / f"classes-{len(flags)}.log"
+        options = f"{os.environ.get('VECRAFT_JAVA_OPTS', '')} -Xlog:class+load:file={log}"
+        server = program.serve("--data", "data", *flags, env={"VECRAFT_JAVA_OPTS": options})
+        until(lambda: "Data: " in server.log(), "the last line of the start")
+        assert bool(ANNOUNCED.search(server.log())) == bool(flags)
+        server.stop()
+        return log.read_text()
+
+    packages = re.compile(r"\] (io\.qdrant|io\.vecraft\.qdrant)\.")
+    assert not packages.search(loaded())
+    assert packages.search(loaded("--qdrant-port", "0"))
+    assert "not in 0..65535" in program.run("standalone", "--qdrant-port", 70_000, code=2).stderr
+
+
+def test_a_cluster_serves_it_and_a_client_reads_its_own_writes(program: Program) -> None:
+    place = ("--directory", "cluster")
+    shape = ("--journal", 1, "--storage", 2, "--query", 1, "--gateways", 1, "--port", 0)
+    try:
+        found = ANNOUNCED.search(
+            program.run("cluster", "up", *place, *shape, "--qdrant-port", 0).stdout
+        )
+        assert found
+        with httpx.Client(base_url=found[1], timeout=TIMEOUT_S, trust_env=False) as http:
+
+            def call(method: str, path: str, body: object = None) -> Any:
+                answer = http.request(method, "/collections/points" + path, json=body)
+                assert answer.status_code == 200, answer.text
+                return answer.json()["result"]
+
+            vectors = {"size": 2, "distance": "Manhattan"}
+            call("PUT", "", {"vectors": vectors, "shard_number": 3})
+            call("PUT", "/index", {"field_name": "n", "field_schema": "integer"})
+            for n in range(1, 13):
+                point = {"id": n, "vector": [n, 0], "payload": {"n": n, "t": f"Point {n}"}}
+                assert call("PUT", "/points", {"points": [point]})["status"] == "acknowledged"
+                nearest = call("POST", "/points/query", {"query": [20, 0], "limit": 1})["points"]
+                assert [(p["id"], p["score"]) for p in nearest] == [(n, 20 - n)]
+            words = {"must": [{"key": "t", "match": {"text": "point 10"}}]}
+            call("POST", "/points/delete", {"filter": words})
+            page = call("POST", "/points/scroll", {"offset": 9, "limit": 2})
+            assert ([p["id"] for p in page["points"]], page["next_page_offset"]) == ([9, 11], 12)
+            assert call("GET", "")["payload_schema"]["n"]["points"] == 11
+        refusal = program.run("cluster", "up", *place, "--qdrant", code=2).stderr
+        assert "was created with Qdrant's API on the ports" in refusal
+    finally:
+        program.run("cluster", "down", *place, code=None)
