@@ -342,14 +342,14 @@ class QueryResultsTest {
   }
 
   @Test
-  void aMultivectorIsRefusedAsASourceWhateverTheValue() {
+  void withoutExactAMultivectorIsRefusedAsASourceWhateverTheValue() {
     String multi =
         QueryModel.definition("docs1", 1).getVectorsMap().entrySet().stream()
             .filter(vector -> VectorKind.of(vector.getValue()) == VectorKind.MULTI)
             .findFirst()
             .orElseThrow()
             .getKey();
-    assertThatThrownBy(() -> answer(tree(nearest(by(multi, dense(1, 0))))))
+    assertThatThrownBy(() -> answer(tree(nearest(by(multi, dense(1, 0)).clearExact()))))
         .hasMessageContaining("rank them with rescore");
   }
 
