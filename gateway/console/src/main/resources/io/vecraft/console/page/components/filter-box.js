@@ -1,4 +1,4 @@
-import { isCountable } from "../lib/fields.js";
+import { categoriesOf, isCountable } from "../lib/fields.js";
 import { contextAt, nameText, placeOfError, valueText } from "../lib/filter-text.js";
 import { count, cut } from "../lib/format.js";
 import { useLoad } from "../lib/load.js";
@@ -159,7 +159,7 @@ export function FilterBox({ scope, value, onInput, onClear, error }) {
 
 /** @param {import("../lib/fields.js").Field[]} fields */
 function exampleOf(fields) {
-  const field = fields.find(({ longest, values, type }) => longest > 0 && longest <= 16 && values.length > 0 && type !== "object");
+  const field = [...categoriesOf(fields), ...fields].find(({ longest, values, type }) => longest > 0 && longest <= 16 && values.length > 0 && type !== "object");
   return field ? cut(`Filter, such as ${nameText(field.keys)} = ${valueText(field.values[0])}`, 64) : "Filter";
 }
 

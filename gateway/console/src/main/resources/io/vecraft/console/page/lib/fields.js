@@ -160,3 +160,12 @@ export function layoutOf(fields) {
     .sort((a, b) => b.longest - a.longest);
   return { title, body };
 }
+
+/**
+ * A number by which the heading sorts first, then the text, then all other fields.
+ * @param {ReturnType<typeof layoutOf>} layout
+ * @param {string} path
+ */
+export function placeIn({ title, body }, path) {
+  return path === title?.path ? 0 : path === body?.path ? 1 : 2;
+}

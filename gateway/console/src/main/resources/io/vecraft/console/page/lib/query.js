@@ -73,8 +73,9 @@ export function planOf(collection, { q = "", like, using, mode }) {
   const vector = vectors.length > 0 ? pastedVector(text) : undefined;
   if (like || vector) {
     if (vectors.length === 0) return { sources: [], choosable: false, problem: "It has no vector to compare records by." };
-    const fitting = vectors.find(({ kind, dimension }) => (Array.isArray(vector) ? dimension === vector.length : kind === "sparse"));
-    const { name } = vectors.find((kind) => kind.name === using) ?? (like ? undefined : fitting) ?? vectors[0];
+    const fitting = vectors.filter(({ kind, dimension }) => like || (Array.isArray(vector) ? dimension === vector.length : kind === "sparse"));
+    // If none fits, the server's refusal names the length that it expects.
+    const { name } = fitting.find((kind) => kind.name === using) ?? fitting[0] ?? vectors[0];
     const node = { nearest: { ...(like ? { id: like } : { vector }), ...(name ? { using: name } : {}) } };
     return { sources: [{ kind: "vector", label: name || "Vector", node }], node, choosable: false, using: name };
   }

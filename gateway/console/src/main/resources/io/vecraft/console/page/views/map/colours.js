@@ -1,5 +1,4 @@
 // Gives each record of a map a colour by the value of a field.
-import { score } from "../../lib/format.js";
 import { isNumber, stringify, textOf } from "../../lib/json.js";
 
 /**
@@ -12,7 +11,7 @@ const SHADES = 5;
 
 /** @param {number} value */
 function bound(value) {
-  return Number.isInteger(value) ? String(value) : score(value);
+  return String(Number.isInteger(value) ? value : Number(value.toPrecision(4)));
 }
 
 /**

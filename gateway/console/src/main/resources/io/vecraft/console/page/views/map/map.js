@@ -152,8 +152,10 @@ function Atlas({ scope, params, sample, chooser }) {
       </div>
     </div>
     ${error && html`<${Failed} error=${error} />`}
+    ${colours.error && html`<${Failed} error=${colours.error} retry=${colours.reload} />`}
     <div class="atlas">
       <div class="stack tight plot-column" aria-busy=${!done && !error}>
+        ${colouring && html`<${Legend} groups=${colouring.groups} onPoint=${setLit} />`}
         <${Plot}
           points=${points ?? []}
           colourOf=${colourOf}
@@ -172,24 +174,25 @@ function Atlas({ scope, params, sample, chooser }) {
         ${selected && html`<${Selection} key=${params.area} scope=${scope} ids=${selected} asOf=${sample.asOf} onZoom=${() => setView(area ?? WHOLE)} />`}
         ${hits.error && html`<${Failed} error=${hits.error} retry=${hits.reload} />`}
         ${hits.value && html`<${Hits} scope=${scope} hits=${hits.value} />`}
-        ${colours.error && html`<${Failed} error=${colours.error} retry=${colours.reload} />`}
-        ${field && colouring &&
-        html`<section class="stack tight">
-          <h2 class="clip"><${Text} value=${field.label} max=${60} /></h2>
-          <ul class="plain legend small" aria-label="Colours" onPointerLeave=${() => setLit(-1)}>
-            ${colouring.groups.map(
-              ({ label, colour, records }, i) =>
-                records > 0 &&
-                html`<li tabindex="0" onPointerEnter=${() => setLit(i)} onFocus=${() => setLit(i)} onBlur=${() => setLit(-1)}>
-                  <i style=${{ background: `var(${colour})` }}></i>
-                  <span class="clip"><${Text} value=${label} max=${80} /></span> <span class="num muted">${count(records)}</span>
-                </li>`,
-            )}
-          </ul>
-        </section>`}
-        ${!selected && !hits.value && html`<p class="muted small">Select an area to list its records here, or search to mark the hits.</p>`}
+        ${!selected &&
+        !hits.value &&
+        html`<${Empty} title="Nothing is selected" icon="map"><p>Select an area to list its records here, or search to mark the hits.</p><//>`}
       </div>
     </div>`;
+}
+
+/** @param {{groups: import("./colours.js").Group[], onPoint: (group: number) => void}} props */
+function Legend({ groups, onPoint }) {
+  return html`<ul class="plain legend small" aria-label="Colours" onPointerLeave=${() => onPoint(-1)}>
+    ${groups.map(
+      ({ label, colour, records }, i) =>
+        records > 0 &&
+        html`<li tabindex="0" onPointerEnter=${() => onPoint(i)} onFocus=${() => onPoint(i)} onBlur=${() => onPoint(-1)}>
+          <i style=${{ background: `var(${colour})` }}></i>
+          <span class="clip"><${Text} value=${label} max=${40} /></span> <span class="num muted">(${count(records)})</span>
+        </li>`,
+    )}
+  </ul>`;
 }
 
 /** @param {{scope: Scope, hits: {hit: Hit, borrowed?: boolean}[]}} props */

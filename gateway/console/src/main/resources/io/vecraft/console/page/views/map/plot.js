@@ -99,7 +99,7 @@ export function Plot({ points, colourOf, isFaint, marks, view, area, onSelect, o
       }
       const [x, y] = toShare(point);
       context.fillStyle = colours.get(name) ?? "";
-      context.globalAlpha = isFaint(i) ? 0.14 : 0.85;
+      context.globalAlpha = isFaint(i) ? 0.22 : 0.85;
       context.beginPath();
       context.arc(x * width, y * height, radius, 0, 2 * Math.PI);
       context.fill();

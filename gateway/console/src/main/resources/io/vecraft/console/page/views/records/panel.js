@@ -7,7 +7,7 @@ import { brief, textIn } from "../../components/record.js";
 import { Loaded, Notice } from "../../components/states.js";
 import { LongText, Text } from "../../components/text.js";
 import { writes } from "../../lib/api.js";
-import { labelOf, leavesOf } from "../../lib/fields.js";
+import { labelOf, leavesOf, pathOf, placeIn } from "../../lib/fields.js";
 import { count, dateTime, duration, plural, stampMillis } from "../../lib/format.js";
 import { isObject, stringify } from "../../lib/json.js";
 import { useLoad } from "../../lib/load.js";
@@ -55,7 +55,7 @@ export function RecordPanel({ scope, id, at }) {
         ${!at && scope.may("records.delete") &&
         html`<button type="button" class="small danger" onClick=${() => setDoing("delete")}><${Icon} name="trash" />Delete</button>`}
       </div>
-      <${Fields} record=${record} />
+      <${Fields} scope=${scope} record=${record} />
       ${vectorsOf(scope.collection).length > 0 && html`<${Vectors} scope=${scope} id=${id} asOf=${asOf} />`}`;
   };
 
@@ -76,12 +76,12 @@ export function RecordPanel({ scope, id, at }) {
   <//>`;
 }
 
-/** @param {{record: Hit}} props */
-function Fields({ record }) {
+/** @param {{scope: Scope, record: Hit}} props */
+function Fields({ scope, record }) {
   const [shown, setShown] = useState(FIELDS_STEP);
-  const leaves = leavesOf(record.metadata ?? {});
+  const leaves = leavesOf(record.metadata ?? {}).sort(([a], [b]) => placeIn(scope.layout, pathOf(a)) - placeIn(scope.layout, pathOf(b)));
   if (leaves.length === 0) return html`<p class="muted">This record has no metadata.</p>`;
-  return html`<dl class="facts fields">
+  return html`<dl class="facts record-fields">
       ${leaves.slice(0, shown).map(
         ([keys, value]) => html`<dt><${Text} value=${labelOf(keys)} /></dt>
           <dd><${Value} value=${value} /></dd>`,

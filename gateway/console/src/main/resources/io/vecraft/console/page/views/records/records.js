@@ -6,7 +6,7 @@ import { InCollection } from "../../components/scope.js";
 import { Notice, Warnings } from "../../components/states.js";
 import { Text, Time } from "../../components/text.js";
 import { writes } from "../../lib/api.js";
-import { fieldsOf, valueAt } from "../../lib/fields.js";
+import { fieldsOf, placeIn, valueAt } from "../../lib/fields.js";
 import { count, cut, plural, stampMillis } from "../../lib/format.js";
 import { useLoad } from "../../lib/load.js";
 import { filterOf, momentOf, RESULTS_MAX } from "../../lib/query.js";
@@ -81,8 +81,8 @@ function RecordsView({ scope, params }) {
 function Table({ scope, params, page }) {
   const { records, offset, total } = page;
   const fields = useMemo(() => {
-    const leading = [scope.layout.body?.path, scope.layout.title?.path];
-    return fieldsOf(scope.collection, [...scope.sample, ...records]).sort((a, b) => leading.indexOf(b.path) - leading.indexOf(a.path));
+    const seen = fieldsOf(scope.collection, [...scope.sample, ...records]);
+    return seen.sort((a, b) => placeIn(scope.layout, a.path) - placeIn(scope.layout, b.path));
   }, [records]);
   const columns = columnsOf(scope, fields, params.columns);
   const end = offset + records.length;

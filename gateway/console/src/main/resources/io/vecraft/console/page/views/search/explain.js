@@ -65,7 +65,7 @@ export function Scores({ result, hit }) {
     parts.map(
       ({ source, rank, score: own }) =>
         html`<div class="source ${rank ? "" : "muted"}">
-          <span><i class="dot ${rank ? source.kind : ""}"></i>${source.label}</span>
+          <span><i class="source-dot ${rank ? source.kind : ""}"></i>${source.label}</span>
           ${rank ? html`<span>#${rank}</span><span class="muted">${score(own)}</span>` : html`<span class="none">not found</span>`}
         </div>`,
     )}
@@ -98,7 +98,7 @@ function Fusion({ parts, hit }) {
       const place = (value) => ({ left: percent(best > worst ? (value - worst) / (best - worst) : 1) });
       return html`<div>
         <div class="spread num">
-          <span><i class="dot ${kind}"></i>${label} <span class="muted">${rank ? `#${rank} of ${candidates.length}, with ${score(own)}` : absent}</span></span>
+          <span><i class="source-dot ${kind}"></i>${label} <span class="muted">${rank ? `#${rank} of ${candidates.length}, with ${score(own)}` : absent}</span></span>
           <strong>+${score(adds)}</strong>
         </div>
         ${rank > 0 &&

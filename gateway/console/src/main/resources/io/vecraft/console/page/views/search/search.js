@@ -150,7 +150,7 @@ function SideBySide({ scope, result, alone }) {
     ${columns.map(
       ({ label, kind, hits }) =>
         html`<section class="stack tight">
-          <h2>${kind && html`<i class="dot ${kind}"></i>`}${label}</h2>
+          <h2>${kind && html`<i class="source-dot ${kind}"></i>`}${label}</h2>
           ${hits.length === 0 && html`<p class="card muted">No record matches.</p>`}
           <ol class="plain hits" aria-label=${label} hidden=${hits.length === 0}>
             ${hits.map(
@@ -167,7 +167,7 @@ function SideBySide({ scope, result, alone }) {
                         ${partsOf(result, hit)
                           .filter((part) => part.source.kind !== kind)
                           .map(({ source, rank }) =>
-                            html`<span class="muted"><i class="dot ${rank ? source.kind : ""}"></i>${source.label} ${rank ? `#${rank}` : `not in best ${CANDIDATES}`}</span>`)}
+                            html`<span class="muted"><i class="source-dot ${rank ? source.kind : ""}"></i>${source.label} ${rank ? `#${rank}` : `not in best ${CANDIDATES}`}</span>`)}
                         ${!kind && html`<${ScoreBar} result=${result} hit=${hit} />`}
                       </p>
                     </div>

@@ -1,0 +1,69 @@
+"""The view that compares a search, or a table, with its past."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+from playwright.sync_api import expect
+
+from shop import Collection, address, hits, items, shop
+from tab import Site, Tab
+
+pytestmark = pytest.mark.long
+
+
+def test_a_search_is_compared_with_its_past(site: Site, tab: Tab) -> None:
+    notes = Collection(site)
+    notes.write(*({"id": name, "text": "apple" + " pear" * i} for i, name in enumerate("abcd", 1)))
+    moment = notes.now()
+    notes.delete("a")
+    notes.patch("d", {"text": "apple apple"})
+    notes.write({"id": "e", "text": "apple"})
+
+    page = tab.open(site, "search", c=notes.name, q="apple", at=moment)
+    expect(hits(page).get_by_role("heading")).to_have_text(list("abcd"))
+    expect(page.get_by_text("This is the past")).to_be_visible()
+    page.get_by_role("link", name="Compare with the past").click()
+    expect(items(page, "Then").locator(".id")).to_have_text(list("abcd"))
+    expect(items(page, "Now").locator(".id")).to_have_text(list("debc"))
+    expect(items(page, "Then").locator(".badge")).to_have_text(["left"])
+    badges = ["changed", "up 3", "entered", "down 1", "down 1"]
+    expect(items(page, "Now").locator(".badge")).to_have_text(badges)
+    summary = page.get_by_role("status", name="Changes")
+    expect(summary).to_have_text("Since then 1 entered 1 left 3 moved 1 changed")
+    tab.check()
+
+    tab.button("Before the latest write").click()
+    expect(summary).to_have_text("Since then 1 entered 2 moved")
+    page.get_by_role("slider", name="Moment").press("End")
+    expect(summary).to_have_text("No difference since then")
+    assert re.fullmatch(r"\d{4}-.*Z", address(page)["at"])
+    page.get_by_role("slider", name="Moment").press("Home")
+    expect(summary).to_have_text("Since then 4 entered")
+
+
+def test_a_table_lists_what_entered_left_and_changed(open_site: Site, tab: Tab) -> None:
+    products = shop(open_site)
+    moment = products.now()
+    products.delete("coat")
+    products.patch("road", {"price": 99})
+    products.patch("boots", {"price": 140})
+    products.patch("trail", {"tag": "sale"})
+
+    page = tab.open(open_site, "time", c=products.name, filter="price < 100", at=moment)
+    changes = items(page, "Changed records")
+    expected = ["left.*Red coat.*deleted", "changed.*Trail shoes.*tag", "entered.*Road shoes.*price"]
+    expect(changes).to_have_text([re.compile(each) for each in expected])
+    tab.check()
+    page.get_by_role("link", name="Open the table at that moment").click()
+    expect(tab.rows("Table of records").locator("th")).to_have_text(["beanie", "coat", "trail"])
+
+
+def test_a_moment_that_cannot_be_read_leaves_the_slider_usable(open_site: Site, tab: Tab) -> None:
+    tab.allow_failure(404)
+    tab.allow_failure(410)
+    page = tab.open(open_site, "time", c=shop(open_site).name, at="2020-01-01T00:00:00Z")
+    expect(page.get_by_role("alert")).to_be_visible()
+    page.get_by_role("slider", name="Moment").press("End")
+    expect(page.get_by_role("status", name="Changes")).to_have_text("No difference since then")
