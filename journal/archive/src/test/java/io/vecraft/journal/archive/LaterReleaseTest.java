@@ -6,6 +6,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
+import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.ApiKey;
 import io.vecraft.proto.journal.Delete;
@@ -55,7 +56,7 @@ class LaterReleaseTest {
             write().setDelete(Delete.newBuilder().setId("r").setPrecondition(precondition))),
         arguments(Partitions.SYSTEM, "field 99 of ApiKey", Operation.newBuilder().setPutKey(key)),
         arguments(
-            DATA, "an operation of feature level 5", write().setUpsert(upsert().setExpiresAtMs(1))),
+            DATA, "an operation of feature level " + (FeatureLevels.SUPPORTED + 1), write().setUpsert(upsert().setExpiresAtMs(1))),
         arguments(
             DATA,
             "an operation of feature level 9",
