@@ -10,6 +10,7 @@ import io.vecraft.index.filter.Filter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /** Batches of several operations on one collection. */
@@ -74,10 +75,7 @@ public final class BatchBody {
                 """)
             .field(
                 "operations",
-                Shapes.list(
-                    Type.of(Schemas.ref(OPERATION), BatchBody::change),
-                    Writes.CHANGES_MAX,
-                    "operations"),
+                Type.of(Shapes.array(Schemas.ref(OPERATION), Writes.CHANGES_MAX), BatchBody::changes),
                 (p, v) -> p.changes = v,
                 "Applied in order; each sees the effects of those before it")
             .needsByLaterCheck("operations")
@@ -118,17 +116,29 @@ public final class BatchBody {
 
   /** Refuses a batch without operations, or with too many items in all. */
   public static List<Change> counted(List<Change> changes, Checks checks) {
-    int items = 0;
-    for (Change change : changes) {
-      items +=
-          switch (change) {
-            case Change.Upsert upsert -> upsert.records().size();
-            case Change.Patch patch -> patch.patches().size();
-            case Change.Delete delete -> delete.items().size();
-            case Change.PatchMatching _, Change.DeleteMatching _ -> 1;
-          };
-    }
-    checks.items(items, "operations");
+    checks.items(changes.stream().mapToInt(BatchBody::itemsOf).sum(), "operations");
+    return changes;
+  }
+
+  private static int itemsOf(Change change) {
+    return switch (change) {
+      case Change.Upsert upsert -> upsert.records().size();
+      case Change.Patch patch -> patch.patches().size();
+      case Change.Delete delete -> delete.items().size();
+      case Change.PatchMatching _, Change.DeleteMatching _ -> 1;
+    };
+  }
+
+  /** Counts after each operation: all of them, each within its limit, would fill the memory. */
+  private static List<Change> changes(JsonIn in, Bodies bodies) {
+    var changes = new ArrayList<Change>();
+    var items = new AtomicInteger();
+    Runnable one =
+        () -> {
+          changes.add(change(in, bodies));
+          bodies.checks().items(items.addAndGet(itemsOf(changes.getLast())), "operations");
+        };
+    Shapes.each(in, Writes.CHANGES_MAX, "operations", one);
     return changes;
   }
 

@@ -155,4 +155,12 @@ class TableTest {
         .isEqualTo(
             "invalid_argument operations[1].patch.metadata: metadata, remove, vector or vectors is needed");
   }
+
+  @Test
+  void aBatchWithTooManyItemsIsRefusedBeforeItsRestIsRead() {
+    String full = "{'upsert': [" + "{},".repeat(9_999) + "{}]},";
+    byte[] body = json("{'operations': [" + full + full + " no JSON");
+    assertThat(error(() -> new BatchBody(BODIES).read(body)))
+        .startsWith("limit_exceeded operations: ");
+  }
 }
