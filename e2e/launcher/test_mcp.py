@@ -11,6 +11,7 @@ import subprocess
 from pathlib import Path
 from typing import Any
 
+import httpx
 import pytest
 import vecraft
 from mcp import Client, StdioServerParameters
@@ -73,6 +74,21 @@ def test_every_tool(shared_server: Server, program: Program, transport: str, mod
         async with Client(server, mode=mode) as client:
             assert client.protocol_version == ("2025-11-25" if mode == "legacy" else mode)
             await use_every_tool(client, f"mcp-{transport}-{mode}")
+
+    asyncio.run(work())
+
+
+def test_the_options_bind_the_model(shared_server: Server, program: Program) -> None:
+    agent = command(program, shared_server.endpoint, "--tenant", "acme", "--max-chars", "4000")
+
+    async def work() -> None:
+        async with Client(agent) as client:
+            assert (await call(client, "create_collection", collection="mcp-own"))["tenancy"]
+            documents = [{"text": "word " * 1_000}]
+            await call(client, "add_documents", collection="mcp-own", documents=documents)
+            assert "4000 characters" in (await call(client, "search", collection="mcp-own"))["cut"]
+            other = await client.call_tool("search", {"collection": "mcp-own", "tenant": "globex"})
+            assert other.is_error
 
     asyncio.run(work())
 
@@ -157,6 +173,13 @@ def test_the_server_of_a_folder_is_started_again(program: Program) -> None:
             os.kill(killed, signal.SIGKILL)
             until(lambda: not is_running(killed), "the end of the server")
             assert (await call(client, "describe_collection", collection="notes"))["records"] == 0
+            endpoint = json.loads((folder / "endpoint.json").read_text())["endpoint"]
+            admin = {"X-Api-Key": (folder / "admin.key").read_text().strip()}
+            reader = {"name": "reader", "grants": ["read"]}
+            made = httpx.post(f"{endpoint}/v1/keys", json=reader, headers=admin, timeout=TIMEOUT_S)
+            key = made.json()["key"]
+            async with Client(command(program, "data", "--api-key", key)) as second:
+                assert await names(second) == READING
 
     asyncio.run(work())
     until(lambda: not (folder / "endpoint.json").exists(), "the end of the unused server")

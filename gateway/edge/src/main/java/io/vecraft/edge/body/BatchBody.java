@@ -75,7 +75,8 @@ public final class BatchBody {
                 """)
             .field(
                 "operations",
-                Type.of(Shapes.array(Schemas.ref(OPERATION), Writes.CHANGES_MAX), BatchBody::changes),
+                Type.of(
+                    Shapes.array(Schemas.ref(OPERATION), Writes.CHANGES_MAX), BatchBody::changes),
                 (p, v) -> p.changes = v,
                 "Applied in order; each sees the effects of those before it")
             .needsByLaterCheck("operations")

@@ -56,7 +56,9 @@ class LaterReleaseTest {
             write().setDelete(Delete.newBuilder().setId("r").setPrecondition(precondition))),
         arguments(Partitions.SYSTEM, "field 99 of ApiKey", Operation.newBuilder().setPutKey(key)),
         arguments(
-            DATA, "an operation of feature level " + (FeatureLevels.SUPPORTED + 1), write().setUpsert(upsert().setExpiresAtMs(1))),
+            DATA,
+            "an operation of feature level " + (FeatureLevels.SUPPORTED + 1),
+            write().setUpsert(upsert().setExpiresAtMs(1))),
         arguments(
             DATA,
             "an operation of feature level 9",
