@@ -15,6 +15,7 @@
     <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-edge</artifactId></dependency>
     <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-log</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>io.qdrant</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
   </dependencies>
 </project>

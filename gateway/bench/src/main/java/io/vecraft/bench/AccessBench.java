@@ -3,26 +3,20 @@ package io.vecraft.bench;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.math.Quantiles;
-import com.google.common.math.Stats;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
-import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 
 /**
  * What credentials and the audit log add to the processor time of a search.
  *
- * <p>Differences of a few percent are below those between two processes. So one server answers all
- * cases, in short rounds of a shuffled order, and each case is compared with another of its round.
- * The time is that of the whole process, with the threads that write the audit log.
+ * <p>The time is that of the whole process, with the threads that write the audit log.
  */
 public final class AccessBench {
   private static final String COLLECTION = "/v1/collections/bench";
@@ -31,16 +25,10 @@ public final class AccessBench {
   private static final String UNAUDITED = "access";
   private static final int EF = 64;
 
-  /** Of each case in each round. */
-  private static final int SEARCHES = 1_000;
-
-  /** They come before those, and fill the processor's caches after a pause. */
-  private static final int FIRST_SEARCHES = 30;
-
   /** Longer than a gateway collects events, so that a case pays for all of its own. */
   private static final Duration SETTLE = Duration.ofMillis(120);
 
-  private final Plan plan;
+  private final RoundsPlan plan;
   private final MeasuredServer server;
   private final SetupCalls calls;
   private final Report report;
@@ -49,23 +37,13 @@ public final class AccessBench {
   private long auditedSearches;
 
   /**
-   * What to measure.
-   *
-   * @param seconds of the rounds that count; for half as long before them the server compiles its
-   *     code
-   */
-  public record Plan(int vectors, int dimension, int seconds, long seed) {}
-
-  /**
    * One way to search.
    *
    * @param base the name of the case that it is compared with
-   * @param micros processor time of a search, by round
    */
-  private record Case(
-      String name, String audit, String base, byte[][] requests, List<Double> micros) {}
+  private record Case(String name, String audit, String base, byte[][] requests) {}
 
-  private AccessBench(Plan plan, MeasuredServer server, SetupCalls calls, Report report) {
+  private AccessBench(RoundsPlan plan, MeasuredServer server, SetupCalls calls, Report report) {
     this.plan = plan;
     this.server = server;
     this.calls = calls;
@@ -78,8 +56,8 @@ public final class AccessBench {
    * @param work where the server's data is meanwhile
    * @param serverClass whose main method takes a data directory and a file of issuers
    */
-  public static ObjectNode run(Plan plan, Path work, Class<?> serverClass, ReportOutput screen)
-      throws IOException {
+  public static ObjectNode run(
+      RoundsPlan plan, Path work, Class<?> serverClass, ReportOutput screen) throws IOException {
     Report report = new Report(screen);
     report.root().set("machine", Report.JSON.valueToTree(Machine.describe()));
     report.root().set("plan", Report.JSON.valueToTree(plan));
@@ -118,13 +96,12 @@ public final class AccessBench {
             of(set, "signed token", signedToken, UNAUDITED, "no credential"),
             of(set, "key, audit reads", key, "reads", "key"),
             of(set, "key, audit results", key, "results", "key"));
-    var random = new Random(plan.seed());
-    rounds(cases, random, Duration.ofSeconds(plan.seconds()).dividedBy(2), "warming up");
-    cases.forEach(one -> one.micros().clear());
-    rounds(cases, random, Duration.ofSeconds(plan.seconds()), "measuring");
+    var rounds = new Rounds(plan, report);
+    cases.forEach(one -> rounds.add(one.name(), one.base(), () -> measure(one)));
+    rounds.run();
     // The figures count only if every audited search has its event.
     Await.until(this::areAllRecorded, "the audit events");
-    show(cases);
+    rounds.show("access");
     double direct = 100.0 * metric("vecraft_gateway_direct_searches_total") / searches;
     report.root().put("audited_searches", auditedSearches).put("direct_percent", direct);
     report
@@ -147,20 +124,6 @@ public final class AccessBench {
     return calls.post(path, body, "strong").required(field).asText();
   }
 
-  /** At least two rounds, so that their spread is known. */
-  private void rounds(List<Case> cases, Random random, Duration time, String what)
-      throws IOException {
-    var order = new ArrayList<>(cases);
-    report.screen().working("%s for %d s".formatted(what, time.toSeconds()));
-    long began = System.nanoTime();
-    for (int round = 1; round <= 2 || System.nanoTime() - began < time.toNanos(); round++) {
-      Collections.shuffle(order, random);
-      for (Case one : order) {
-        one.micros().add(measure(one));
-      }
-    }
-  }
-
   private void load(Mixture set) {
     report.screen().working("loading %,d vectors".formatted(plan.vectors()));
     calls.put(COLLECTION, "{\"dimension\":%d}".formatted(plan.dimension()));
@@ -178,7 +141,7 @@ public final class AccessBench {
             .map(request -> new String(request, ISO_8859_1).replace("Host:", header + "Host:"))
             .map(request -> request.getBytes(ISO_8859_1))
             .toArray(byte[][]::new);
-    return new Case(name, audit, base, requests, new ArrayList<>());
+    return new Case(name, audit, base, requests);
   }
 
   /** Microseconds of the server for one search. */
@@ -190,12 +153,12 @@ public final class AccessBench {
       LockSupport.parkNanos(SETTLE.toNanos());
     }
     try (var connection = new RestConnection(server.port(), 0, one.requests())) {
-      search(connection, FIRST_SEARCHES);
+      search(connection, Rounds.FIRST_SEARCHES);
       long before = ProcessorClock.nanos(server);
-      search(connection, SEARCHES);
+      search(connection, Rounds.SEARCHES);
       // Every case waits, or only the audited ones would pay for what an idle server does.
       LockSupport.parkNanos(SETTLE.toNanos());
-      return (ProcessorClock.nanos(server) - before) / 1e3 / SEARCHES;
+      return (ProcessorClock.nanos(server) - before) / 1e3 / Rounds.SEARCHES;
     }
   }
 
@@ -231,32 +194,5 @@ public final class AccessBench {
     } catch (IOException e) {
       throw new IllegalStateException("the server's metrics cannot be read", e);
     }
-  }
-
-  private void show(List<Case> cases) {
-    int rounds = cases.getFirst().micros().size();
-    Report.Table table =
-        report.part(
-            "access",
-            "Processor time of a search in %,d x %d, %d rounds of %,d searches each"
-                .formatted(plan.vectors(), plan.dimension(), rounds, SEARCHES));
-    for (Case one : cases) {
-      Case base = cases.stream().filter(c -> c.name().equals(one.base())).findFirst().orElseThrow();
-      var added = new ArrayList<Double>();
-      for (int round = 0; round < rounds; round++) {
-        added.add(100 * (one.micros().get(round) / base.micros().get(round) - 1));
-      }
-      // The mean has the rare costs too, such as a collection of garbage or a full segment.
-      double mean = Stats.meanOf(one.micros());
-      table
-          .row()
-          .put("case", one.name())
-          .put("cpu us", mean)
-          .put("compared with", one.base())
-          .put("added %", 100 * (mean / Stats.meanOf(base.micros()) - 1))
-          .put("standard error %", Stats.of(added).sampleStandardDeviation() / Math.sqrt(rounds))
-          .put("median of rounds %", Quantiles.median().compute(added));
-    }
-    table.show();
   }
 }

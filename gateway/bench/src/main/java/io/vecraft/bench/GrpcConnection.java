@@ -15,9 +15,7 @@ import java.io.UncheckedIOException;
 
 /** One gRPC connection that sends requests serialised beforehand. */
 final class GrpcConnection implements ClosedLoop.Connection {
-  private static final MethodDescriptor<byte[], byte[]> SEARCH =
-      VectorSearchServiceGrpc.getSearchMethod().toBuilder(new Bytes(), new Bytes()).build();
-
+  private final MethodDescriptor<byte[], byte[]> method;
   private final byte[][] requests;
   private final ManagedChannel channel;
   private byte[] last = {};
@@ -26,6 +24,12 @@ final class GrpcConnection implements ClosedLoop.Connection {
    * @param requests serialised
    */
   GrpcConnection(int port, byte[][] requests) {
+    this(port, VectorSearchServiceGrpc.getSearchMethod(), requests);
+  }
+
+  /** The same for another method than the native search. */
+  GrpcConnection(int port, MethodDescriptor<?, ?> method, byte[][] requests) {
+    this.method = method.toBuilder(new Bytes(), new Bytes()).build();
     this.requests = requests;
     channel =
         NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().directExecutor().build();
@@ -33,13 +37,17 @@ final class GrpcConnection implements ClosedLoop.Connection {
 
   @Override
   public void ask(int query) {
-    last = ClientCalls.blockingUnaryCall(channel, SEARCH, CallOptions.DEFAULT, requests[query]);
+    last = ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT, requests[query]);
     if (last.length == 0) {
       throw new IllegalStateException("query " + query + " had no results");
     }
   }
 
-  /** The last answer. */
+  byte[] lastBytes() {
+    return last;
+  }
+
+  /** The last answer of a native search. */
   SearchResponse lastAnswer() {
     try {
       return SearchResponse.parseFrom(last);

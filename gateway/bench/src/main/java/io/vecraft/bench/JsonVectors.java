@@ -43,17 +43,22 @@ final class JsonVectors {
   }
 
   /**
-   * A search for ids and scores. The first number of the vector is written with eight digits after
-   * the point, so that {@link #vary} can change the last of them.
+   * A vector whose first number has eight digits after the point, so that {@link #vary} can change
+   * the last of them.
    */
-  static byte[] search(float[] query, int ef) {
-    var out = new StringBuilder(query.length * 12 + 64);
-    out.append("{\"vector\":[");
+  static String varied(float[] query) {
+    var out = new StringBuilder(query.length * 12).append('[');
     out.append(String.format(java.util.Locale.ROOT, "%." + VARIED_DIGITS + "f", query[0]));
     for (int i = 1; i < query.length; i++) {
       out.append(',').append(query[i]);
     }
-    out.append("],\"k\":").append(DataSet.K).append(",\"ef\":").append(ef);
+    return out.append(']').toString();
+  }
+
+  /** A search for ids and scores, with a {@link #varied} vector. */
+  static byte[] search(float[] query, int ef) {
+    var out = new StringBuilder("{\"vector\":").append(varied(query));
+    out.append(",\"k\":").append(DataSet.K).append(",\"ef\":").append(ef);
     out.append(",\"include\":[]}");
     return out.toString().getBytes(StandardCharsets.ISO_8859_1);
   }

@@ -104,6 +104,28 @@ class BenchCommandTest {
 
   @Test
   @Tag("long")
+  void measuresQdrantsApiAgainstTheNativeOne() throws Exception {
+    Path json = directory.resolve("report.json");
+    Path work = directory.resolve("work");
+    assertThat(
+            Vecraft.run(
+                "bench",
+                "qdrant",
+                "--vectors=100",
+                "--dimension=8",
+                "--seconds=1",
+                "--json=" + json,
+                "--work=" + work))
+        .isZero();
+    JsonNode cases = RestClient.JSON.readTree(Files.readAllBytes(json)).path("qdrant");
+    assertThat(cases.findValuesAsText("case"))
+        .contains("native REST", "Qdrant REST query", "native gRPC", "Qdrant gRPC Query");
+    assertThat(cases.findValues("cpu us")).allMatch(micros -> micros.asDouble() > 0);
+    assertThat(work).isEmptyDirectory();
+  }
+
+  @Test
+  @Tag("long")
   void measuresAGrowingCollection() throws Exception {
     Path json = directory.resolve("report.json");
     assertThat(

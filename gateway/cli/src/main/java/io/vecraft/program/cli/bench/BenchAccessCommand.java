@@ -2,13 +2,10 @@ package io.vecraft.program.cli.bench;
 
 import io.vecraft.bench.AccessBench;
 import io.vecraft.program.cli.output.ExitCodes;
-import io.vecraft.program.failure.UsageException;
-import java.nio.file.Path;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** Measures what credentials and the audit log cost. */
@@ -21,64 +18,14 @@ import picocli.CommandLine.Spec;
             + " a signed token, and with auditing of reads, on one server.")
 final class BenchAccessCommand implements Callable<Integer> {
   @Spec CommandSpec spec = CommandSpec.create();
-
-  @Option(
-      names = "--vectors",
-      defaultValue = "20000",
-      paramLabel = "N",
-      description = "100 to 200,000. Default: ${DEFAULT-VALUE}.")
-  int vectors = 20_000;
-
-  @Option(
-      names = "--dimension",
-      defaultValue = "384",
-      paramLabel = "N",
-      description = "2 to 1,024. Default: ${DEFAULT-VALUE}.")
-  int dimension = 384;
-
-  @Option(
-      names = "--seconds",
-      defaultValue = "90",
-      paramLabel = "N",
-      description =
-          "Of the rounds that count, 1 to 3,600; half as many warm the server up before them."
-              + " Default: ${DEFAULT-VALUE}.")
-  int seconds = 90;
-
-  @Option(
-      names = "--seed",
-      defaultValue = "1",
-      paramLabel = "N",
-      description = "Of the vectors and the order of cases. Default: ${DEFAULT-VALUE}.")
-  long seed = 1;
-
-  @Option(names = "--json", paramLabel = "FILE", description = "Write all figures to a file.")
-  Optional<Path> json = Optional.empty();
-
-  @Option(
-      names = "--work",
-      paramLabel = "DIR",
-      description = "Where to write meanwhile. Default: .vecraft/bench.")
-  Optional<Path> work = Optional.empty();
+  @Mixin RoundsOptions options = new RoundsOptions();
 
   @Override
   public Integer call() throws Exception {
-    require("--vectors", vectors, 100, 200_000);
-    require("--dimension", dimension, 2, 1_024);
-    require("--seconds", seconds, 1, 3_600);
     var report =
         AccessBench.run(
-            new AccessBench.Plan(vectors, dimension, seconds, seed),
-            work.orElseGet(BenchCommand::usualWork),
-            BenchAccessServer.class,
-            BenchCommand.screen(spec));
-    BenchCommand.save(report, json);
+            options.plan(), options.work(), BenchAccessServer.class, BenchCommand.screen(spec));
+    BenchCommand.save(report, options.json);
     return ExitCodes.OK;
-  }
-
-  private static void require(String option, int value, int least, int most) {
-    if (value < least || value > most) {
-      throw new UsageException("%s %d is not in %d..%d".formatted(option, value, least, most));
-    }
   }
 }

@@ -38,7 +38,8 @@ import picocli.CommandLine.Spec;
       BenchTextCommand.class,
       BenchHybridCommand.class,
       BenchRelevanceCommand.class,
-      BenchAccessCommand.class
+      BenchAccessCommand.class,
+      BenchQdrantCommand.class
     })
 public final class BenchCommand implements Callable<Integer> {
   @Spec CommandSpec spec = CommandSpec.create();
