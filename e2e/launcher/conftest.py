@@ -8,7 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from program import Program, Server
+from program import Program, Server, free_port
+
+pytest.register_assert_rewrite("qdrant_face")
 
 
 @pytest.fixture
@@ -19,7 +21,18 @@ def program(tmp_path: Path) -> Iterator[Program]:
 
 
 @pytest.fixture(scope="session")
-def shared_server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
+def _qdrant_port() -> int:
+    return free_port()
+
+
+@pytest.fixture(scope="session")
+def shared_server(tmp_path_factory: pytest.TempPathFactory, _qdrant_port: int) -> Iterator[Server]:
     """One server for all tests that neither stop nor damage it; they name their collections."""
     with contextlib.closing(Program(tmp_path_factory.mktemp("shared"))) as made:
-        yield made.serve("--data", "data")
+        yield made.serve("--data", "data", "--qdrant-port", _qdrant_port)
+
+
+@pytest.fixture(scope="session")
+def qdrant_port(shared_server: Server, _qdrant_port: int) -> int:
+    """Where the shared server answers Qdrant's REST and gRPC API."""
+    return _qdrant_port
