@@ -81,14 +81,14 @@ class Tab:
         return self.page.get_by_role("region", name=table, exact=True).locator("tbody tr")
 
     def allow_failure(self, status: int | str) -> None:
-        """Chromium logs each failed request: this status, or network error, is the test's intent."""
+        """Chromium logs each failed request; the test intends this status or network error."""
         self._expected.add(str(status))
 
     def api_calls(self) -> list[Request]:
         return [request for request in self.requests if "/v1/" in request.url]
 
     def check(self) -> None:
-        """Asserts that nothing is wider than the window, and that axe-core finds nothing serious."""
+        """Asserts that the page fits its window, and that axe-core finds nothing serious."""
         wider = "document.documentElement.scrollWidth - document.documentElement.clientWidth"
         assert self.page.evaluate(wider) <= 0, "the page scrolls sideways"
         if not self.page.evaluate("'axe' in window"):

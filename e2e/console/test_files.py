@@ -129,6 +129,14 @@ def test_a_damaged_or_unclear_file_names_the_cause(read: Reader, content: str, c
     assert cause in str(answer := read(content)) and isinstance(answer, str)
 
 
+def test_only_some_lines_may_have_blanks_after_separators(read: Reader) -> None:
+    assert read('id, text\na, one\nb,"two, three"\nc, "four, five"\n') == [
+        {"id": "a", "text": "one"},
+        {"id": "b", "text": "two, three"},
+        {"id": "c", "text": "four, five"},
+    ]
+
+
 def test_codes_stay_texts_and_missing_values_stay_missing(read: Reader) -> None:
     text = "zip,phone,n,big\n01067,+4930123,NA,123456789012345678\n10115,+4940123,2,\n"
     assert read(text) == [

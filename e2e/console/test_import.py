@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 from playwright.sync_api import Route, expect
 
+from program import until
 from tab import Site, Tab
 
 BOOKS = """id,title,genre,year,summary
@@ -20,7 +21,8 @@ solaris,Solaris,science fiction,1961,An ocean on a far planet answers the people
 DROP = """([name, text]) => {
   const dataTransfer = new DataTransfer();
   dataTransfer.items.add(new File([text], name));
-  document.body.dispatchEvent(new DragEvent("drop", {dataTransfer, bubbles: true, cancelable: true}));
+  const event = new DragEvent("drop", {dataTransfer, bubbles: true, cancelable: true});
+  document.body.dispatchEvent(event);
 }"""
 
 
@@ -32,7 +34,7 @@ def drop(tab: Tab, name: str, text: str) -> None:
 def stored(site: Site, name: str, **headers: str) -> dict[str, Any]:
     path = f"/v1/collections/{name}/vectors/scroll"
     page = site.call("POST", path, {"limit": 10_000}, **headers)
-    return {record["id"]: record["metadata"] for record in page["records"]}
+    return {record["id"]: record["metadata"] for record in page["vectors"]}
 
 
 def finish(tab: Tab, records: str) -> None:
@@ -68,7 +70,7 @@ def test_the_same_with_keys(keyed_site: Site, tab: Tab) -> None:
 @pytest.mark.long
 def test_an_empty_database_shows_how_to_get_data_in(serve: Callable[..., Site], tab: Tab) -> None:
     site = serve()
-    assert f"Console: {site.endpoint}/\n" in site.server.log()
+    until(lambda: f"Console: {site.endpoint}/\n" in site.server.log(), "the address")
     page = tab.open(site)
     expect(page.get_by_text(f'vecraft.connect("{site.endpoint}")')).to_be_visible()
     tab.check()
@@ -82,7 +84,12 @@ def test_an_empty_database_shows_how_to_get_data_in(serve: Callable[..., Site], 
 
 @pytest.mark.long
 def test_json_lines_keep_their_vectors_numbers_and_names(open_site: Site, tab: Tab) -> None:
-    odd = {"a.b": "x y z", "$cost": 9007199254740993, "__proto__": {"k": [1]}, "<b>": ["p", "q"]}
+    odd = {
+        "a.b": "x y z",
+        "$cost [eur]": 9007199254740993,
+        "__proto__": {"k": [1]},
+        "<b>[]": ["p", "q"],
+    }
     lines = [
         {"_id": 7, "embedding": [1, 0], **odd},
         {"_id": 8, "metadata": {"a.b": "found me too"}},

@@ -103,8 +103,8 @@ def test_python_opens_the_console_of_a_folder(tab: Tab, tmp_path: Path) -> None:
 
 def test_clients_say_that_the_console_is_off(serve: Callable[..., Site], open_site: Site) -> None:
     off = serve("--no-console")
-    assert "Console:" not in off.server.log()
     assert "--no-console" in off.server.run("console", "--no-browser", code=3).stderr
+    assert "Console:" not in off.server.log()
     with (
         vecraft.connect(off.endpoint) as db,
         pytest.raises(vecraft.VecraftError, match="no console"),

@@ -83,6 +83,8 @@ def _interfaces() -> Iterator[Suite]:
     yield Suite("kubernetes", Tier.ALL, engine | {Need.MINIO}, long=True)
     yield from _by_tags(Suite("launcher", Tier.DEFAULT), _sources("e2e/launcher/test_*.py"))
     yield from _by_tags(Suite("python", Tier.QUICK), _sources("gateway/*/python/tests/test_*.py"))
+    console = Suite("console", Tier.DEFAULT, frozenset([Need.CHROMIUM, Need.NPM]))
+    yield from _by_tags(console, _sources("e2e/console/test_*.py"))
     yield Suite("compat", Tier.DEFAULT)
     yield Suite("api", Tier.ALL)
     yield Suite("examples", Tier.DEFAULT, frozenset([Need.CURL]))

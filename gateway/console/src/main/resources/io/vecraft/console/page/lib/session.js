@@ -7,7 +7,9 @@ const CODE = /^#code=(.*)$/s;
 /** Databases below different paths of one proxy share the tab's storage. */
 const ENTRY = `vecraft-token:${location.pathname}`;
 
-/** @type {{token: string, id?: string} | null} With an id, the token is the page's own to revoke. */
+/** @typedef {{token: string, id?: string}} Held With an id, the token is the page's own to revoke. */
+
+/** @type {Held | null} */
 let current = stored();
 
 /** Why the code in the address was refused. */
@@ -24,7 +26,7 @@ function stored() {
   }
 }
 
-/** @param {typeof current} credential */
+/** @param {Held | null} credential */
 function keep(credential) {
   current = credential && { token: credential.token, id: credential.id };
   codeProblem = "";

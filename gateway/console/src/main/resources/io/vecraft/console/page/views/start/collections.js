@@ -12,6 +12,7 @@ import { html, useState } from "../../lib/ui.js";
 
 /** Replicas confirm their state about once a second, so less than this is no lag. */
 const FRESH_MS = 3000;
+const BY_NAME = new Intl.Collator("en", { numeric: true });
 
 /**
  * Whether the caller is shown the counts; a filtered role and a tenant are not.
@@ -35,7 +36,10 @@ export function sum(numbers) {
   return numbers.reduce((total, number) => total + number, 0);
 }
 
-/** @param {any} collection */
+/**
+ * What one replica of each shard has allocated outside the heap. It grows in large steps.
+ * @param {any} collection
+ */
 export function sizeOf(collection) {
   return sum(ofShards(collection, "off_heap_bytes"));
 }
@@ -49,7 +53,7 @@ export function Collections({ collections, caller }) {
     { title: "Name", class: "collection-name", cell: (collection) => html`<${Name} collection=${collection} caller=${caller} />` },
     { title: "Searched by", class: "roomy", cell: (collection) => html`<${Sources} collection=${collection} />` },
     { title: "Records", class: "num", cell: (collection) => (hasCounts(collection) ? count(collection.records) : hidden) },
-    { title: "Size", class: "num roomy", cell: (collection) => (hasCounts(collection) ? bytes(sizeOf(collection)) : hidden) },
+    { title: "Allocated", class: "num roomy", cell: (collection) => (hasCounts(collection) ? bytes(sizeOf(collection)) : hidden) },
     { title: "State", cell: (collection) => (hasCounts(collection) ? html`<${State} collection=${collection} />` : hidden) },
     {
       title: "Actions",
@@ -62,7 +66,7 @@ export function Collections({ collections, caller }) {
         </button>`,
     },
   ];
-  return html`<${Listing} label="Collections" rows=${collections} columns=${columns} words=${(/** @type {any} */ c) => [c.name, ...(c.aliases ?? [])].join(" ")} />
+  return html`<${Listing} label="Collections" rows=${collections.toSorted((a, b) => BY_NAME.compare(a.name, b.name))} columns=${columns} words=${(/** @type {any} */ c) => [c.name, ...(c.aliases ?? [])].join(" ")} />
     ${dropped && html`<${Drop} collection=${dropped} onClose=${() => setDropped(null)} />`}`;
 }
 

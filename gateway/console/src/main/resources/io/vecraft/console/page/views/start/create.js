@@ -36,7 +36,7 @@ export function CreateDialog({ collections, onClose }) {
       <${Segmented} label="What its records have" options=${CONTENTS} value=${content} onChange=${setContent} />
       ${content === "texts"
         ? html`<${EmbeddingChoice} value=${meaning} collections=${collections} of="text" onChange=${setMeaning} />`
-        : html`<div class="fields">
+        : html`<div class="form-grid">
             <${Field} label="Dimension"><input name="dimension" type="number" min="1" required placeholder="384" /><//>
             <${Field} label="Metric">
               <select name="metric">

@@ -142,7 +142,7 @@ function Summary({ collections, caller }) {
   return html`<dl class="tiles">
     ${counted &&
     html`<div><dt>Records</dt><dd class="num">${count(sum(collections.map(({ records }) => Number(records))))}</dd></div>
-      <div><dt>Size</dt><dd class="num">${bytes(sum(collections.map(sizeOf)))}</dd></div>`}
+      <div><dt>Allocated</dt><dd class="num">${bytes(sum(collections.map(sizeOf)))}</dd></div>`}
     <div><dt>Server</dt><${Health} /></div>
     ${may(caller, "cluster.manage") && html`<div><dt>Archive</dt><${Archive} /></div>`}
   </dl>`;
@@ -150,9 +150,9 @@ function Summary({ collections, caller }) {
 
 function Health() {
   const { value, error } = useLoad((signal) => api("GET", "readyz", { signal }), [], { everyMs: POLL_MS });
-  if (!error) return html`<dd>${value ? html`<span class="dot success"></span>Ready` : "…"}</dd>`;
+  if (!error) return html`<dd>${value ? html`<span class="lamp success"></span>Ready` : "…"}</dd>`;
   const answers = error instanceof ApiError && error.code === "not_ready";
-  return html`<dd><span class="dot danger"></span>${answers ? "Not ready" : "No answer"}</dd>
+  return html`<dd><span class="lamp danger"></span>${answers ? "Not ready" : "No answer"}</dd>
     <dd class="detail"><${Text} value=${error.message} /></dd>`;
 }
 
@@ -160,9 +160,9 @@ function Archive() {
   const { value, error } = useLoad((signal) => api("GET", "v1/archive", { signal }), [], { everyMs: 6 * POLL_MS });
   const problem = error?.message ?? value?.problem;
   let state = html`…`;
-  if (problem) state = html`<span class="dot danger"></span>Failing`;
-  else if (value?.newest) state = html`<span class="dot success"></span><${Time} value=${value.newest.time} />`;
-  else if (value) state = html`<span class="dot"></span>${value.configured ? "Starting" : "None"}`;
+  if (problem) state = html`<span class="lamp danger"></span>Failing`;
+  else if (value?.newest) state = html`<span class="lamp success"></span><${Time} value=${value.newest.time} />`;
+  else if (value) state = html`<span class="lamp"></span>${value.configured ? "Starting" : "None"}`;
   return html`<dd><a href=${href("system", { tab: "archive" })}>${state}</a></dd>
     ${problem && html`<dd class="detail"><${Text} value=${problem} /></dd>`}`;
 }

@@ -17,7 +17,7 @@ const DAY_S = 86_400;
 const COLUMNS = [
   { title: "Name", cell: ({ name }) => html`<${Text} value=${name} />` },
   { title: "Moment", class: "nowrap", cell: ({ time }) => dateTime(Date.parse(time)) },
-  { title: "Deleted", class: "nowrap", cell: ({ expires }) => (expires ? html`<${Time} value=${expires} />` : "never") },
+  { title: "Expires", class: "nowrap roomy", cell: ({ expires }) => (expires ? html`<${Time} value=${expires} />` : "never") },
   {
     title: "State",
     cell: ({ problem }) => (problem ? html`<span class="problem"><${Text} value=${problem} /></span>` : html`<span class="badge success">Restorable</span>`),

@@ -61,10 +61,10 @@ export function Audit({ route, caller }) {
 }
 
 /** @param {any} event */
-function summaryOf({ subject, details, operation, collection, count, reason, repeated, lost }) {
+function summaryOf({ kind, subject, details, operation, collection, count, reason, repeated, lost }) {
   return [
     subject && [details?.action, subject].filter(Boolean).join(" "),
-    !subject && operation,
+    !subject && operation !== kind && operation,
     collection,
     count !== undefined && plural(count, "result"),
     reason,

@@ -68,12 +68,13 @@ function StorageNode({ node, cluster }) {
 
 /** @param {{node: any, cluster: any}} props */
 function JournalNode({ node, cluster }) {
-  const led = cluster.partitions.filter((/** @type {any} */ { leader }) => leader === node.name).length;
+  // The journal of a single server has no name, and all partitions.
+  const led = cluster.partitions.filter((/** @type {any} */ { leader }) => !node.name || leader === node.name).length;
   // The journal stops at its limit or at the end of the disk, whichever comes first.
   const room = Math.min(node.disk_limit_bytes, node.disk_used_bytes + node.disk_free_bytes);
   return html`<section class="card stack node">
     <div>
-      <div class="spread"><h2><${Text} value=${node.name} /></h2><span class="badge">journal</span></div>
+      <div class="spread"><h2><${Text} value=${node.name || "This server"} /></h2><span class="badge">journal</span></div>
       <p class="muted small">
         Leads ${plural(led, "partition")}${node.archive_lag_ms !== undefined && html` · archive lag ${duration(node.archive_lag_ms)}`}
       </p>
@@ -127,12 +128,12 @@ export function Partitions() {
     const columns = [
       { title: "Partition", class: "nowrap", cell: ({ id, role }) => html`${id} <span class="muted">${role}</span>` },
       { title: "State", cell: stateOf },
-      { title: "Leader", class: "nowrap", cell: ({ leader }) => leader },
-      { title: "Replicas", class: "num", cell: ({ replicas }) => html`<span title=${replicas.join(", ")}>${replicas.length}</span>` },
-      { title: "Entries", class: "num", cell: (p) => count(p.last_offset ? p.last_offset - p.first_offset + 1 : 0) },
+      { title: "Leader", class: "nowrap roomy", cell: ({ leader }) => leader },
+      { title: "Replicas", class: "num roomy", cell: ({ replicas }) => html`<span title=${replicas.join(", ")}>${replicas.length}</span>` },
+      { title: "Entries", class: "num roomy", cell: (p) => count(p.last_offset ? p.last_offset - p.first_offset + 1 : 0) },
       { title: "Size", class: "num", cell: (p) => bytes(p.bytes) },
       { title: "Lag", class: "num", cell: (p) => (p.closed_stamp === "0" ? "–" : lag(Math.max(0, stampMillis(clock.latest) - stampMillis(p.closed_stamp)))) },
-      { title: "Last entry", class: "num", cell: (p) => (p.last_stamp === "0" ? "–" : html`<${Time} value=${stampMillis(p.last_stamp)} />`) },
+      { title: "Last entry", class: "num roomy", cell: (p) => (p.last_stamp === "0" ? "–" : html`<${Time} value=${stampMillis(p.last_stamp)} />`) },
     ];
     return html`<${Listing} label="Partitions" rows=${partitions} columns=${columns} words=${(/** @type {any} */ p) => `${p.id} ${p.role} ${p.leader}`} />
       <p class="muted small">The lag of a partition is the time from its closed timestamp to the cluster's clock.</p>`;

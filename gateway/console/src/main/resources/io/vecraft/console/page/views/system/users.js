@@ -13,7 +13,7 @@ const COLUMNS = [
     class: "key-name",
     cell: ({ name, disabled }) => html`<${Text} value=${name} /> ${disabled && html`<span class="badge warning">Disabled</span>`}`,
   },
-  { title: "Kind", class: "nowrap", cell: ({ kind, has_password }) => (kind === "user" && !has_password ? "user without a password" : kind) },
+  { title: "Kind", class: "nowrap roomy", cell: ({ kind, has_password }) => (kind === "user" && !has_password ? "user without a password" : kind) },
   { title: "Grants", cell: ({ grants }) => html`<${Badges} names=${grants} />` },
   { title: "Groups or members", cell: ({ groups, members }) => html`<${Badges} names=${groups ?? members} />` },
   { title: "Created", class: "num roomy", cell: ({ created }) => html`<${Time} value=${created} />` },

@@ -2,19 +2,22 @@ import { plural } from "../../../lib/format.js";
 import Papa from "../../../vendor/papaparse.js";
 import { FileError, lineEnds, RECORD_CHARS_MAX } from "./text.js";
 
-/** A separator with a blank comes first, so that it wins where it fits as well. */
-const SEPARATORS = [", ", ",", "; ", ";", "\t", "|"];
+const SEPARATORS = [",", ";", "\t", "|"];
 const SAMPLE_ROWS = 100;
 
 /**
  * @typedef {{line: number, cells: string[], end: number, broken: boolean}} Line `end` is the offset after it
- * @typedef {{separator: string, headerLine: number}} Layout `headerLine` is 0 if no line names the columns
+ *
+ * @typedef {object} Layout
+ * @property {string} separator with a blank after it, if the header has one after each
+ * @property {number} headerLine 0 if no line names the columns
  */
 
 /**
  * @param {string} text
  * @param {string} separator
  * @param {number} line the number of the text's first line
+ * @returns {Line[]}
  */
 function split(text, separator, line, preview = 0) {
   /** @type {Line[]} */
@@ -26,8 +29,12 @@ function split(text, separator, line, preview = 0) {
     preview,
     fastMode: false,
     step({ data, errors, meta }) {
-      lines.push({ line, cells: data, end: meta.cursor, broken: errors.length > 0 });
-      line += lineEnds(text.slice(start, meta.cursor));
+      const raw = text.slice(start, meta.cursor);
+      // A line may lack the blanks. They matter only before a quotation mark, which the parser would take for text.
+      const again = separator.length > 1 && raw.includes(separator[0]) && !raw.includes(`${separator}"`);
+      const cells = again ? split(raw, separator[0], line)[0].cells.map((cell) => cell.trim()) : data;
+      lines.push({ line, cells, end: meta.cursor, broken: errors.length > 0 });
+      line += lineEnds(raw);
       start = meta.cursor;
     },
   });
@@ -70,7 +77,8 @@ export function layoutOf(sample, chosen) {
     const below = lines.filter(({ line }) => line >= header.line);
     const even = below.filter(({ cells, broken }) => cells.length === width && !broken).length / lines.length;
     const score = (width > 1 ? even : even / 2) + Math.min(width, 100) / 1000;
-    if (score > best.score) best = { separator, headerLine: header.line, score };
+    const padded = width > 1 && header.cells.slice(1).every((cell) => cell.startsWith(" "));
+    if (score > best.score) best = { separator: padded ? `${separator} ` : separator, headerLine: header.line, score };
   }
   return { separator: best.separator, headerLine: best.headerLine };
 }

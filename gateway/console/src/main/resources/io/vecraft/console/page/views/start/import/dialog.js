@@ -61,11 +61,12 @@ export function ImportDialog({ file, caller, collections, onClose }) {
  * @param {Scan} found
  * @param {Choices} choices
  */
-function notices({ source, guessedEncoding, columns }, choices) {
+function notices({ source, guessedEncoding, columns, totalLine }, choices) {
   const guessedLine = choices.headerLine === undefined ? (source.layout?.headerLine ?? 0) : 0;
   return [
     guessedEncoding && "The file is not UTF-8, and is read as Windows-1252. If letters below look wrong, choose its encoding.",
     guessedLine > 1 && `Line ${guessedLine} names the columns. What stands above it is left out.`,
+    totalLine && `Line ${totalLine} looks like a total, and would become a record too.`,
     guessedLine > 0 &&
       columns.some(({ name }) => /^[-\d.,]+$/.test(name) || name.length > 60) &&
       "The names of the columns look like values. If the file has no names, set “Names in line” to 0.",
@@ -97,7 +98,7 @@ function Reading({ file, found, failed, locked, choices, onChange }) {
   const facts = found ? [plural(found.rows, "record"), plural(found.columns.length, "column"), layout ? "CSV" : "JSON"] : [];
   return html`<details class="import-reading" open=${failed || found?.guessedEncoding}>
     <summary class="muted">${[...facts, bytes(file.size)].join(" · ")}</summary>
-    <div class="fields">
+    <div class="form-grid">
       <${Field} label="Encoding">${select("encoding", ENCODINGS, found?.source.encoding)}<//>
       ${(layout || !found) &&
       html`<${Field} label="Separator">${select("separator", SEPARATORS, layout?.separator[0])}<//>

@@ -69,11 +69,15 @@ export function ImportForm({ scan, caller, collections: listed, onRunning, onClo
   const { progress, start, stop } = useImport(scan, plan, target, existing ? undefined : definitionOf(columns, embedding), onRunning);
   const allowed = rightsOn(caller, "records.write", existing?.name ?? name).length > 0 && (existing || may(caller, "collection.manage", name));
 
+  const nameInput = useRef(/** @type {HTMLInputElement | null} */ (null));
+  // The dialog opened before the file was read, when only its close button could take the focus.
+  useEffect(() => void (document.activeElement?.matches("button") && nameInput.current?.focus()), []);
+
   if (progress.phase !== "editing") return html`<${Running} progress=${progress} rows=${scan.rows} name=${name} onContinue=${start} onStop=${stop} onClose=${onClose} />`;
   return html`<form class="stack" onSubmit=${start}>
-    <div class="fields">
+    <div class="form-grid">
       <${Field} label="Collection" hint=${existing ? "It exists. Records with the same id are replaced." : "A new one. Name an existing one to add to it."}>
-        <input required list="import-targets" autocomplete="off" value=${typed} onInput=${(/** @type {any} */ event) => setTyped(event.target.value)} />
+        <input required ref=${nameInput} list="import-targets" autocomplete="off" value=${typed} onInput=${(/** @type {any} */ event) => setTyped(event.target.value)} />
       <//>
       <datalist id="import-targets">${writable.map((collection) => html`<option value=${collection.name}></option>`)}</datalist>
       ${existing?.tenancy &&
@@ -121,7 +125,9 @@ function useImport({ source, rows }, plan, target, definition, onRunning) {
     try {
       if (!begun) {
         await check(source, plan, { signal, onProgress: (share) => setProgress({ phase: "checking", share, written }) });
-        if (definition) await api("PUT", collectionPath(target.collection), { body: definition });
+        const created = definition && (await api("PUT", collectionPath(target.collection), { body: definition }));
+        // The API accepts a repeated creation, and the rows would replace what another caller has written.
+        if (created?.records > 0) throw new Error("A collection of this name has been filled meanwhile. Choose another name.");
         begun = true;
       }
       const onWritten = (/** @type {number} */ done) => setProgress({ phase: "writing", share: done / rows, written: (written = done) });

@@ -47,7 +47,7 @@ export const TYPES = {
  * @param {string} name
  */
 function pathOf(name) {
-  return name.replace(/[\\.]|^\$/g, "\\$&");
+  return name.replace(/[\\.]/g, "\\$&");
 }
 
 /**

@@ -7,6 +7,7 @@ import { encodingOf, FileError, NotUnicode, textOf } from "./text.js";
 
 const SAMPLE_CHARS = 1 << 17;
 const COLUMNS_MAX = 500;
+const TOTAL = /^\s*((grand )?totals?|sum|summe|gesamt):?\s*$/i;
 
 /** The ids of all rows are kept, to find those that repeat. */
 const ROWS_MAX = 5_000_000;
@@ -16,7 +17,7 @@ const ROWS_MAX = 5_000_000;
  * @typedef {{encoding?: string, separator?: string, headerLine?: number}} Choices what the user has overruled
  * @typedef {{file: File, encoding: string, layout?: import("./csv.js").Layout}} Source without a layout, it is JSON
  * @typedef {{signal: AbortSignal, onProgress: (share: number) => void}} Watch
- * @typedef {{source: Source, rows: number, columns: ColumnProfile[], guessedEncoding: boolean}} Scan
+ * @typedef {{source: Source, rows: number, columns: ColumnProfile[], guessedEncoding: boolean, totalLine?: number}} Scan
  */
 
 /**
@@ -76,10 +77,10 @@ async function profile(source, watch, guessedEncoding) {
   const columns = new Map();
   let rows = 0;
   /** @type {Row | undefined} */
-  let first;
+  let last;
   for await (const some of rowsOf(source, watch)) {
     for (const row of some) {
-      first ??= row;
+      last = row;
       for (const [name, value] of row.values) {
         const column = columns.get(name) ?? new ColumnProfile(name, source.layout !== undefined);
         columns.set(name, column);
@@ -89,12 +90,13 @@ async function profile(source, watch, guessedEncoding) {
       if (++rows > ROWS_MAX) throw tooLarge("more than 5 million records");
     }
   }
-  if (!first) throw new FileError("The file has no records.");
-  if (rows === 1) refuseWrapper(first);
+  if (!last) throw new FileError("The file has no records.");
+  if (rows === 1) refuseWrapper(last);
   const used = [...columns.values()].filter((column) => column.values > 0);
   if (used.length === 0) throw new FileError("The records of the file have no values.");
   settleDecimalMarks(used, source.layout?.separator);
-  return { source, rows, columns: used, guessedEncoding };
+  const totalLine = source.layout && TOTAL.test(String([...last.values.values()].find(Boolean))) ? last.line : undefined;
+  return { source, rows, columns: used, guessedEncoding, totalLine };
 }
 
 /** @param {string} what */
