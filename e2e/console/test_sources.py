@@ -7,12 +7,13 @@ import subprocess
 
 import pytest
 
-from node import MODULE, installed
+from node import MODULE, TOOLS, installed
 
 COMPRESSED_BYTES_MAX = 500_000
+ESLINT = ["eslint", "--config", str(TOOLS / "eslint.config.js"), "--max-warnings=0", "src"]
 
 
-@pytest.mark.parametrize("command", [["tsc"], ["eslint", "--max-warnings=0", "src"]], ids=str)
+@pytest.mark.parametrize("command", [["tsc"], ESLINT], ids=["tsc", "eslint"])
 def test_the_sources_pass(command: list[str]) -> None:
     program = installed() / ".bin" / command[0]
     done = subprocess.run([program, *command[1:]], cwd=MODULE, capture_output=True, text=True)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from playwright.sync_api import expect
@@ -118,8 +119,9 @@ def test_views_and_buttons_follow_the_rights(keyed_site: Site, new_tab: Callable
 
 def test_a_thousand_collections_need_few_requests(serve: Callable[..., Site], tab: Tab) -> None:
     site = serve()
-    for number in range(1000):
-        site.call("PUT", f"/v1/collections/c{number:03}", {"dimension": 2})
+    names = [f"/v1/collections/c{number:03}" for number in range(1000)]
+    with ThreadPoolExecutor(16) as threads:
+        list(threads.map(lambda path: site.call("PUT", path, {"dimension": 2}), names))
     page = tab.page
     tab.open(site)
     expect(tab.rows("Collections")).to_have_count(25)

@@ -87,6 +87,7 @@ def _interfaces() -> Iterator[Suite]:
     yield from _by_tags(console, _sources("e2e/console/test_*.py"))
     yield Suite("compat", Tier.DEFAULT)
     yield Suite("api", Tier.ALL)
+    yield Suite("integrations", Tier.ALL, frozenset([Need.NPM]))
     yield Suite("examples", Tier.DEFAULT, frozenset([Need.CURL]))
     yield Suite("package", Tier.ALL)
     yield Suite("cluster", Tier.ALL, etcd)

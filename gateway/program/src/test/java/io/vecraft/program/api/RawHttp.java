@@ -100,7 +100,8 @@ final class RawHttp {
           .computeIfAbsent(lower(line.substring(0, colon)), n -> new ArrayList<>())
           .add(line.substring(colon + 1).strip());
     }
-    return new Response(status, headers, head || status < 200 ? NO_BODY : body(in, headers));
+    return new Response(
+        status, headers, head || status < 200 || status == 304 ? NO_BODY : body(in, headers));
   }
 
   private static byte[] body(InputStream in, Map<String, List<String>> headers) throws IOException {

@@ -68,17 +68,19 @@ export function layoutOf(sample, chosen) {
   const hint = /^"?sep=(.)"?\s*$/im.exec(sample.split("\n", 1)[0])?.[1];
   const given = chosen ?? hint;
   let best = { separator: given ?? ",", headerLine: 1, score: -1 };
-  for (const separator of given ? [given] : SEPARATORS) {
+  for (const separator of (given ? [given] : SEPARATORS).flatMap((mark) => [`${mark} `, mark])) {
     const lines = split(sample, separator, 1, SAMPLE_ROWS).slice(hint ? 1 : 0).filter(filled);
     if (lines.length === 0) continue;
     const header = headerOf(lines);
     const width = header.cells.length;
     if (width === 1 && separator !== "," && !given) continue;
+    const names = sample.split("\n", header.line).at(-1) ?? "";
+    // With a blank, the separator wins where it fits as well, but only if the header has that blank everywhere.
+    if (separator.length > 1 && (width === 1 || names.split(separator).length !== names.split(separator[0]).length)) continue;
     const below = lines.filter(({ line }) => line >= header.line);
     const even = below.filter(({ cells, broken }) => cells.length === width && !broken).length / lines.length;
     const score = (width > 1 ? even : even / 2) + Math.min(width, 100) / 1000;
-    const padded = width > 1 && header.cells.slice(1).every((cell) => cell.startsWith(" "));
-    if (score > best.score) best = { separator: padded ? `${separator} ` : separator, headerLine: header.line, score };
+    if (score > best.score) best = { separator, headerLine: header.line, score };
   }
   return { separator: best.separator, headerLine: best.headerLine };
 }
