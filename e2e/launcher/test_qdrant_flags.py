@@ -37,7 +37,7 @@ def test_no_class_of_the_api_is_loaded_unless_it_is_asked_for(
 
 def test_a_cluster_serves_it_and_a_client_reads_its_own_writes(program: Program) -> None:
     place = ("--directory", "cluster")
-    shape = ("--journal", 1, "--storage", 2, "--query", 1, "--gateways", 1, "--port", 0)
+    shape = ["--journal=1", "--storage=1", "--query=1", "--gateways=1", "--control=0", "--port=0"]
     try:
         found = ANNOUNCED.search(
             program.run("cluster", "up", *place, *shape, "--qdrant-port", 0).stdout

@@ -47,11 +47,13 @@ final class Listeners implements AutoCloseable {
   /** Opens all ports, or none. */
   void open(Face.Separate own, List<Face> faces) {
     try {
-      open(own, config.port(), faces);
       for (Face face : faces) {
         face.separate(shared)
             .ifPresent(api -> api.ports().forEach(port -> open(api, port, List.of())));
       }
+      // It comes last, because its /readyz must mean that all ports answer.
+      open(own, config.port(), faces);
+      ports.addFirst(ports.removeLast());
     } catch (RuntimeException e) {
       close();
       throw e;
