@@ -139,8 +139,6 @@
         <exclusion><groupId>com.aayushatharva.brotli4j</groupId><artifactId>brotli4j</artifactId></exclusion>
       </exclusions></dependency>
       <dependency><groupId>com.linecorp.armeria</groupId><artifactId>armeria-grpc</artifactId><version>${armeria.version}</version><exclusions>
-        <!-- It generates the code for gRPC messages in JSON, which the server does not offer. -->
-        <exclusion><groupId>net.bytebuddy</groupId><artifactId>byte-buddy</artifactId></exclusion>
         <exclusion><groupId>io.netty</groupId><artifactId>netty-transport-native-unix-common</artifactId></exclusion>
         <exclusion><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId></exclusion>
         <exclusion><groupId>io.netty</groupId><artifactId>netty-transport-native-kqueue</artifactId></exclusion>

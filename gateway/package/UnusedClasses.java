@@ -32,6 +32,7 @@ final class UnusedClasses {
           "io/qdrant/",
           "io/vertx/",
           "kotlin/",
+          "net/bytebuddy/",
           "org/apache/commons/",
           "org/apache/ratis/thirdparty/com/",
           "org/apache/ratis/thirdparty/io/grpc/",
