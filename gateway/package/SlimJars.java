@@ -54,6 +54,10 @@ final class SlimJars {
       Pattern.compile(
           "ai/djl/(?!huggingface/tokenizers/jni/(TokenizersLibrary|CharSpan)\\.).*|META-INF/services/ai\\.djl.*|(nlp|cv)/.*");
 
+  /** The messages between the nodes of a Qdrant cluster. Their outer classes stay, because descriptors import them. */
+  private static final Pattern BETWEEN_QDRANT_NODES =
+      Pattern.compile("io/qdrant/client/grpc/(\\w*Internal\\w*|RaftService|ShardSnapshotsService|StorageReadService)\\$.*");
+
   /** Annotations for tools that check sources, and an empty jar. */
   private static final List<String> UNUSED_JARS =
       List.of("animal-sniffer-annotations-", "j2objc-annotations-", "listenablefuture-9999.0-empty-");
@@ -126,6 +130,7 @@ final class SlimJars {
         String name = entry.getName();
         if (UNUSED.stream().anyMatch(name::startsWith)
             || REST_OF_DJL.matcher(name).matches()
+            || BETWEEN_QDRANT_NODES.matcher(name).matches()
             || unused.contains(name)
             || UnusedClasses.isOmitted(jar.toString(), name)
             || (NATIVE.matcher(name).matches() && names(name, foreign))

@@ -32,7 +32,6 @@ final class UnusedClasses {
           "io/qdrant/",
           "io/vertx/",
           "kotlin/",
-          "net/bytebuddy/",
           "org/apache/commons/",
           "org/apache/ratis/thirdparty/com/",
           "org/apache/ratis/thirdparty/io/grpc/",
@@ -60,7 +59,7 @@ final class UnusedClasses {
    */
   static boolean isOmitted(String jar, String entry) {
     return Path.of(jar).getFileName().toString().startsWith("bcprov-")
-        && entry.startsWith("META-INF/")
+        && (entry.startsWith("META-INF/") || entry.startsWith("org/bouncycastle/jce/provider/"))
         && !entry.startsWith("META-INF/LICENSE");
   }
 
