@@ -17,9 +17,8 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlencode
 
-from playwright.sync_api import expect, sync_playwright
-
 import vecraft
+from playwright.sync_api import expect, sync_playwright
 
 ROOT = Path(__file__).resolve().parents[2]
 MODEL = "Xenova/all-MiniLM-L6-v2"
@@ -45,7 +44,7 @@ def sections() -> Iterator[dict[str, Any]]:
         for page in pages:
             manual = (ROOT / "docs" / f"{page}.md").read_text(encoding="utf-8")
             parts = re.split(r"^#{2,3} (.+)$", manual, flags=re.MULTILINE)
-            for number, (title, body) in enumerate(zip(parts[1::2], parts[2::2]), 1):
+            for number, (title, body) in enumerate(zip(parts[1::2], parts[2::2], strict=True), 1):
                 if len(text := prose(body)) > 80:
                     yield {
                         "id": f"{page}-{number}",
@@ -73,7 +72,10 @@ def photograph(address: str, picture: Path) -> None:
 
 def main() -> None:
     picture = Path(sys.argv[1]) if len(sys.argv) > 1 else ROOT / "docs" / "console.png"
-    with tempfile.TemporaryDirectory() as folder, vecraft.connect(folder, timeout_seconds=300) as db:
+    with (
+        tempfile.TemporaryDirectory() as folder,
+        vecraft.connect(folder, timeout_seconds=300) as db,
+    ):
         manual = db.create_collection(
             "manual", embedding=MODEL, text_fields={"title": {"weight": 2}, "text": {}}
         )

@@ -39,7 +39,9 @@ class Collection:
         return str(self.post("vectors", {"vectors": records, "ack": "applied"}, **options)["hlc"])
 
     def patch(self, record: str, metadata: Mapping[str, object], **options: Any) -> None:
-        self.post("vectors/patch", {"id": record, "metadata": metadata, "ack": "applied"}, **options)
+        self.post(
+            "vectors/patch", {"id": record, "metadata": metadata, "ack": "applied"}, **options
+        )
 
     def delete(self, record: str) -> None:
         self.post("vectors/delete", {"id": record, "ack": "applied"})
@@ -63,10 +65,12 @@ def shop(site: Site) -> Collection:
         text_fields={"title": {"weight": 2}, "text": {}},
         schema={"tag": "keyword", "price": "integer"},
     )
-    made.write(*(
-        {"id": name, "text": text, "metadata": {"title": title, "tag": tag, "price": price}}
-        for name, (title, text, tag, price) in PRODUCTS.items()
-    ))
+    made.write(
+        *(
+            {"id": name, "text": text, "metadata": {"title": title, "tag": tag, "price": price}}
+            for name, (title, text, tag, price) in PRODUCTS.items()
+        )
+    )
     return made
 
 

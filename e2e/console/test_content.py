@@ -15,7 +15,7 @@ from tab import Site, Tab
 pytestmark = pytest.mark.long
 
 MARKUP = "<img src=x onerror=alert(1)><script>alert(2)</script></mark>"
-TEXTS = [MARKUP, "\u202eשלום עולם مرحبا", "👩‍👩‍👧‍👦" * 20, "W" * 400, "__proto__", "a.b\\c'\"$"]
+TEXTS = [MARKUP, "\u202eשלום עולם مرحبا", "👩‍👩‍👧‍👦" * 20, "W" * 400, "__proto__", "a.b\\c'\"$"]  # noqa: RUF001
 
 
 def settled(page: Page) -> None:
@@ -142,12 +142,14 @@ def test_each_view_makes_few_small_requests_however_many_records_there_are(
     site = serve()
     many = Collection(site, dimension=2, text_fields={"text": {}}, schema={"tag": "keyword"})
     for start in range(0, records, 10_000):
-        many.write(*(
-            {"id": f"r{i}", "text": f"word{i % 100}", "metadata": {"tag": f"t{i % 7}"}}
-            # A graph of a million vectors would take minutes, and the map reads only the first.
-            | ({"vector": [1 + i % 89, i % 97]} if i % 20 == 0 else {"vectors": {}})
-            for i in range(start, min(records, start + 10_000))
-        ))
+        many.write(
+            *(
+                {"id": f"r{i}", "text": f"word{i % 100}", "metadata": {"tag": f"t{i % 7}"}}
+                # A graph of a million vectors would take minutes, and the map reads only the first.
+                | ({"vector": [1 + i % 89, i % 97]} if i % 20 == 0 else {"vectors": {}})
+                for i in range(start, min(records, start + 10_000))
+            )
+        )
     moment = many.now()
     many.delete("r0")
 

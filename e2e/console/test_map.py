@@ -21,19 +21,21 @@ def two_groups(site: Site, using: str) -> Collection:
     kinds = {"terms": {"kind": "sparse"}, "tokens": {"kind": "multi", "dimension": 2}}
     made = Collection(site, dimension=500, vectors=kinds, text_fields={"text": {}})
     noise = random.Random(using).random
-    made.write(*(
-        {
-            "id": f"{kind}{i}",
-            "vector": [noise() + (5 if axis % 2 == side else 0) for axis in range(500)],
-            "vectors": {
-                "terms": {"indices": [side, 10 + i], "values": [5, noise()]},
-                "tokens": [[side + noise() / 9, 1 - side + noise() / 9]] * 2,
-            },
-            "metadata": {"kind": kind, "text": f"a {kind}"},
-        }
-        for side, kind in enumerate(["cat", "dog"])
-        for i in range(GROUP)
-    ))
+    made.write(
+        *(
+            {
+                "id": f"{kind}{i}",
+                "vector": [noise() + (5 if axis % 2 == side else 0) for axis in range(500)],
+                "vectors": {
+                    "terms": {"indices": [side, 10 + i], "values": [5, noise()]},
+                    "tokens": [[side + noise() / 9, 1 - side + noise() / 9]] * 2,
+                },
+                "metadata": {"kind": kind, "text": f"a {kind}"},
+            }
+            for side, kind in enumerate(["cat", "dog"])
+            for i in range(GROUP)
+        )
+    )
     return made
 
 

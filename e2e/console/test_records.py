@@ -52,7 +52,9 @@ def test_a_deleted_record_comes_back_with_all_its_vectors(open_site: Site, tab: 
     things = Collection(open_site, dimension=2, metric="l2", vectors={"terms": {"kind": "sparse"}})
     terms = {"indices": [4294967295], "values": [0.1]}
     metadata = {"big": 2**63 - 1, "whole": 1.0, "none": None}
-    things.write({"id": "../a b", "vector": [0.1, 1e-7], "vectors": {"terms": terms}, "metadata": metadata})
+    things.write(
+        {"id": "../a b", "vector": [0.1, 1e-7], "vectors": {"terms": terms}, "metadata": metadata}
+    )
     before = things.get("../a b")
 
     page = tab.open(open_site, "records", c=things.name, id="../a b")
@@ -122,10 +124,12 @@ def test_the_table_has_pages_an_order_a_filter_and_chosen_columns(
     open_site: Site, tab: Tab
 ) -> None:
     things = Collection(open_site)
-    things.write(*(
-        {"id": f"r{i:02}", "metadata": {"size": {"a.b": i * 7 % 60}, "kind": f"k{i % 2}"}}
-        for i in range(60)
-    ))
+    things.write(
+        *(
+            {"id": f"r{i:02}", "metadata": {"size": {"a.b": i * 7 % 60}, "kind": f"k{i % 2}"}}
+            for i in range(60)
+        )
+    )
     page = tab.open(open_site, "records", c=things.name)
     ids = tab.rows("Table of records").locator("th")
     tab.button("Next").click()

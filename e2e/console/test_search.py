@@ -185,7 +185,7 @@ def code(page: Page, language: str) -> str:
 
 
 def test_the_copied_programs_find_the_same_hits(keyed_site: Site, tab: Tab, tmp_path: Path) -> None:
-    words = "it's \"red\" $HOME `id` \\u0022 \\ ! שלום \u202e 😀 shoes"
+    words = 'it\'s "red" $HOME `id` \\u0022 \\ ! שלום \u202e 😀 shoes'
     condition = "tag IN ('shoes', 'men''s coats') AND \"a\\b\" IS EMPTY"
     products = shop(keyed_site)
     moment = products.now()
@@ -202,13 +202,18 @@ def test_the_copied_programs_find_the_same_hits(keyed_site: Site, tab: Tab, tmp_
         return subprocess.check_output(arguments, env=environment, cwd=tmp_path, text=True)
 
     assert not any("vt_" in program for program in programs.values())
-    assert [hit["id"] for hit in json.loads(run("sh", "-c", programs["curl"]))["results"]] == expected
+    assert [
+        hit["id"] for hit in json.loads(run("sh", "-c", programs["curl"]))["results"]
+    ] == expected
     assert run(sys.executable, "-c", programs["Python"]).split()[::2] == expected
     imports, statements = programs["Java"].split("\n", 1)
     source = f"{imports}\nvoid main() {{{statements}}}"
     (tmp_path / "Copied.java").write_text(source, encoding="utf-8")
     java = Path(run(HOME / "vecraft", "java-home").strip()) / "bin" / "java"
-    libraries = [HOME / "gateway/clients/java/target/classes", HOME / "gateway/program/target/dist/lib/*"]
+    libraries = [
+        HOME / "gateway/clients/java/target/classes",
+        HOME / "gateway/program/target/dist/lib/*",
+    ]
     path = os.pathsep.join(map(str, libraries))
     assert run(java, "-cp", path, "Copied.java").split()[::2] == expected
 

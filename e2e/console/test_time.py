@@ -53,7 +53,11 @@ def test_a_table_lists_what_entered_left_and_changed(open_site: Site, tab: Tab) 
 
     page = tab.open(open_site, "time", c=products.name, filter="price < 100", at=moment)
     changes = items(page, "Changed records")
-    expected = ["left.*Red coat.*deleted", "changed.*Trail shoes.*tag", "entered.*Road shoes.*price"]
+    expected = [
+        "left.*Red coat.*deleted",
+        "changed.*Trail shoes.*tag",
+        "entered.*Road shoes.*price",
+    ]
     expect(changes).to_have_text([re.compile(each) for each in expected])
     tab.check()
     page.get_by_role("link", name="Open the table at that moment").click()
