@@ -325,7 +325,9 @@ class Operations(AccessOperations):
         """Changes the metadata of the records that a filter matches now, as ``patch`` does."""
         edit = _writes.edit_of(replace, at, remove)
         return self._run(
-            _calls.patch_many(collection, metadata, filters=filters, edit=edit, request_id=request_id)
+            _calls.patch_many(
+                collection, metadata, filters=filters, edit=edit, request_id=request_id
+            )
         )
 
     def delete(
@@ -415,7 +417,11 @@ class Operations(AccessOperations):
     # --- transactions and lineage ---
 
     def write_batch(
-        self, collection: str, operations: Iterable[batch.Operation], *, request_id: str | None = None
+        self,
+        collection: str,
+        operations: Iterable[batch.Operation],
+        *,
+        request_id: str | None = None,
     ) -> batch.WriteBatchResult:
         """Applies operations in order: each sees the effects of those before it. Not atomic.
 
