@@ -1,9 +1,16 @@
 package io.vecraft.operator.kubernetes;
 
 import static io.vecraft.operator.kubernetes.OneNode.await;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.client.LocalPortForward;
+import io.fabric8.kubernetes.client.dsl.PodResource;
 import io.fabric8.kubernetes.client.readiness.Readiness;
 import java.io.ByteArrayInputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,7 +39,7 @@ class PlatformUserTest {
         containers:
           - name: server
             image: vecraft:dev
-            args: [standalone, --data, /data, --host, 0.0.0.0]
+            args: [standalone, --data, /data, --host, 0.0.0.0, --qdrant]
             readinessProbe: {httpGet: {path: /readyz, port: 8750}, periodSeconds: 1}
             resources:
               requests: {cpu: 50m, memory: 512Mi}
@@ -56,18 +63,34 @@ class PlatformUserTest {
   }
 
   @Test
-  void theServerBecomesReadyAsAnyUser() throws Exception {
+  void theImageServesItsInterfacesAsAnyUser() throws Exception {
     var pod = node.client().pods().inNamespace("default").withName("any-user");
     node.client()
         .load(new ByteArrayInputStream(SERVER.getBytes(StandardCharsets.UTF_8)))
         .serverSideApply();
     try {
       await("the server is ready", () -> Readiness.isPodReady(pod.get()));
+      assertThat(get(pod, 8750, "/")).contains("console/main.js");
+      assertThat(get(pod, 8750, "/console/vendor/preact.js")).contains("export");
+      assertThat(get(pod, 6333, "/")).contains("\"version\"");
     } catch (RuntimeException e) {
       System.out.println(node.exec("kubectl", "logs", "any-user", "--tail=50"));
       throw e;
     } finally {
       pod.withGracePeriod(0).delete();
+    }
+  }
+
+  /** Asks as a browser does behind {@code kubectl port-forward}. */
+  private static String get(PodResource pod, int port, String path) throws Exception {
+    try (LocalPortForward forward = pod.portForward(port);
+        HttpClient http = HttpClient.newHttpClient()) {
+      var request =
+          HttpRequest.newBuilder(URI.create("http://localhost:" + forward.getLocalPort() + path))
+              .version(HttpClient.Version.HTTP_1_1)
+              .header("Accept", "text/html,*/*")
+              .build();
+      return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
     }
   }
 }
