@@ -8,9 +8,13 @@ import ch.qos.logback.classic.encoder.JsonEncoder;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
+import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import ch.qos.logback.core.spi.FilterReply;
+import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Objects;
 
@@ -46,6 +50,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     appender.setContext(logs);
     appender.setTarget("System.err");
     appender.setEncoder(encoder);
+    appender.addFilter(new WithoutCleanupRaces());
     appender.start();
 
     Logger root = logs.getLogger(Logger.ROOT_LOGGER_NAME);
@@ -56,6 +61,23 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     // Its errors are events of the protocol; one that matters ends the process with our message.
     logs.getLogger("org.apache.ratis").setLevel(level("VECRAFT_RATIS_LOG_LEVEL", Level.OFF));
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+  }
+
+  /**
+   * SQLite's driver deletes the native libraries that killed processes have left. Of two servers
+   * that start together one may find such a file gone, which the driver logs as an error.
+   */
+  static final class WithoutCleanupRaces extends Filter<ILoggingEvent> {
+    @Override
+    public FilterReply decide(ILoggingEvent event) {
+      IThrowableProxy cause = event.getThrowableProxy();
+      boolean isRace =
+          cause != null
+              && event.getLoggerName().equals("org.sqlite.SQLiteJDBCLoader")
+              && event.getMessage().startsWith("Failed to delete")
+              && cause.getClassName().equals(NoSuchFileException.class.getName());
+      return isRace ? FilterReply.DENY : FilterReply.NEUTRAL;
+    }
   }
 
   private static Encoder<ILoggingEvent> text() {
