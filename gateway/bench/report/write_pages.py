@@ -209,8 +209,8 @@ def text(reports: list[Report]) -> str:
     )
 
 
-def access(report: Report) -> str:
-    return part("access", "case", "cpu us", "compared with", "added %", "standard error %")(report)
+def cases(name: str, report: Report) -> str:
+    return part(name, "case", "cpu us", "compared with", "added %", "standard error %")(report)
 
 
 def set_name(report: Report) -> str:
@@ -278,7 +278,8 @@ SEPARATE: dict[str, tuple[str, Callable[[list[Report]], str]]] = {
     "hybrid": ("hybrid.json", lambda reports: hybrid(reports[0])),
     "text": ("text-*.json", text),
     "relevance": ("relevance-*.json", relevance),
-    "access": ("access.json", lambda reports: access(reports[0])),
+    "access": ("access.json", lambda reports: cases("access", reports[0])),
+    "qdrant": ("qdrant.json", lambda reports: cases("qdrant", reports[0])),
 }
 
 
