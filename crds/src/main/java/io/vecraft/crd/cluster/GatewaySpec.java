@@ -78,7 +78,7 @@ public record GatewaySpec(
     this(replicas, service, tls, embedding, resources, pods, null);
   }
 
-  /** Gateways with the console. */
+  /** Gateways with the console, and without Qdrant's API. */
   public GatewaySpec(
       int replicas,
       GatewayServiceSpec service,

@@ -23,7 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class ConsoleFace implements Face {
   private static final String FILES = "/console/";
 
-  /** It tells clients that the console is on, and the page whether to ask for a credential. */
+  /** It reports that the console is on, and whether the page has to ask for a credential. */
   private static final String ABOUT = "about.json";
 
   private final Map<String, PageFile> loaded = new ConcurrentHashMap<>();

@@ -77,7 +77,7 @@ final class Methods {
         });
   }
 
-  /** A method that tells every caller with a key what to use instead. */
+  /** A method that refuses every caller with a key, and names what to use instead. */
   <Q, A> void refuse(MethodDescriptor<Q, A> method, String advice) {
     methods.blocking(
         method,
