@@ -227,6 +227,11 @@ public final class RaftLog implements PartitionLog {
     return machine.ended();
   }
 
+  /** The replica as Ratis has it. */
+  RaftServer.Division division() {
+    return division;
+  }
+
   /** The Raft group that it is a replica of. */
   RaftGroupId group() {
     return division.getMemberId().getGroupId();

@@ -323,7 +323,11 @@ final class ReplicaMachine extends BaseStateMachine {
     if (!closing) {
       log.warn("{}: Raft has ended this replica; it takes no part any more", replica.name());
     }
-    replica.store().close();
+    try {
+      replica.store().close();
+    } finally {
+      CacheEviction.stop(division());
+    }
   }
 
   /** The last entry that this replica has, and may have acknowledged; not before the true one. */
