@@ -38,7 +38,21 @@ def _failure(result: Result) -> list[str]:
     """JUnit lists its failures before its summary; other programs end with them."""
     lines = result.log.read_text(errors="replace").splitlines()
     lines = [line[:LINE_LENGTH] for line in lines if not FRAMEWORK_FRAME.match(line)]
+    if result.hung:
+        threads = _own_threads(lines)[:FAILURE_LINES] or lines[-FAILURE_LINES:]
+        return [f"It did not end within {result.seconds:.0f} s.", *threads]
     for number, line in enumerate(lines):
         if line.startswith("Failures ("):
             return lines[number : number + FAILURE_LINES]
     return lines[-FAILURE_LINES:]
+
+
+def _own_threads(lines: list[str]) -> list[str]:
+    """The threads of a dump that are in Vecraft's code, with those frames."""
+    found = []
+    for thread in "\n".join(lines).split("\n\n"):
+        name, *frames = thread.split("\n")
+        own = [frame for frame in frames if "at io.vecraft" in frame]
+        if name.startswith('"') and own:
+            found += [name, *own]
+    return found

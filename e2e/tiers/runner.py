@@ -25,6 +25,7 @@ TEST_TIMEOUT_S = 15 * 60
 LONG_TEST_TIMEOUT_S = 60 * 60
 SUITE_TIMEOUT_FACTOR = 2
 STOP_TIMEOUT_S = 20
+DUMP_S = 5
 
 
 @dataclass
@@ -32,6 +33,8 @@ class Result:
     name: str
     log: Path
     passed: bool = False
+    hung: bool = False
+    """Whether it was ended at its time limit."""
     seconds: float = 0
     left_out: list[str] = field(default_factory=list)
 
@@ -102,7 +105,8 @@ class Runner:
         try:
             result.passed = process.wait(timeout_s * SUITE_TIMEOUT_FACTOR) == 0
         except subprocess.TimeoutExpired:
-            _say(f"[{name}] did not end within {timeout_s * SUITE_TIMEOUT_FACTOR} s")
+            result.hung = True
+            _dump_threads(process)
         finally:
             _end(process)
         result.seconds = time.monotonic() - began
@@ -132,6 +136,13 @@ def _left_out(result: Result) -> list[str]:
         elif SKIPPED.search(line) or line.startswith("SKIPPED "):
             found.append(f"{result.name}: {line.strip('[] ')}")
     return list(dict.fromkeys(found))
+
+
+def _dump_threads(process: subprocess.Popen[str]) -> None:
+    """Has each JVM of the suite print its threads."""
+    with contextlib.suppress(ProcessLookupError):
+        os.killpg(process.pid, signal.SIGQUIT)
+    time.sleep(DUMP_S)
 
 
 def _end(process: subprocess.Popen[str]) -> None:
