@@ -298,7 +298,7 @@ def test_a_write_that_a_shard_has_not_answered_is_an_error() -> None:
         store = VecraftVectorStore(client, "notes", Angles())
         with pytest.raises(OutcomeUnknownError, match=r"may not be written.* is b"):
             store.add_texts(["one", "two"], ids=["a", "b"])
-        with pytest.raises(OutcomeUnknownError, match="1 documents may not be deleted"):
+        with pytest.raises(OutcomeUnknownError, match=r"1 of the records may not be deleted.* 'b'"):
             store.delete(["a", "b", "a"])
 
 

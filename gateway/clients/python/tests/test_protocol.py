@@ -128,6 +128,28 @@ def test_a_batch_with_an_undecided_record_is_repeated() -> None:
     assert len({r.headers["X-Request-Id"] for r in server.requests}) == 1
 
 
+def test_a_delete_that_a_shard_has_not_answered_is_repeated_and_then_raised() -> None:
+    def result(outcome: str) -> httpx.Response:
+        results = [{"id": "a", "outcome": "deleted"}, {"id": "b", "outcome": outcome}]
+        return ok({"accepted": 1 + (outcome == "deleted"), "results": results, "hlc": "7"})
+
+    server = Server(result("outcome_unknown"), result("unavailable"), result("deleted"))
+    assert server.client().delete_many("c", ids=["a", "b"]).deleted == 2
+    assert len({r.headers["X-Request-Id"] for r in server.requests}) == 1
+
+    server = Server(result("unavailable"))
+    with pytest.raises(OutcomeUnknownError, match=r"1 of the records .* 'b'") as raised:
+        server.client().delete_many("c", ids=["a", "b"])
+    assert [r.headers["X-Request-Id"] for r in server.requests] == [raised.value.request_id] * 4
+
+
+def test_a_later_part_of_a_delete_fails_with_the_id_that_repeats_all_parts() -> None:
+    server = Server(ok({"accepted": 2_000}), failed(503, "unavailable"))
+    with pytest.raises(UnavailableError, match="2000 records were deleted before") as raised:
+        server.client().delete_many("c", ids=range(10_001), request_id="mine")
+    assert raised.value.request_id == "mine"
+
+
 def test_a_session_sends_the_newest_token_and_reads_its_writes() -> None:
     server = Server(ok(WRITTEN, "t1"), ok(NOTHING_FOUND, "t2"))
     client = server.client()

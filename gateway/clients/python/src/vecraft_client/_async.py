@@ -351,14 +351,25 @@ class AsyncOperations(AsyncAccessOperations):
         filters: Filter | None = None,
         request_id: str | None = None,
     ) -> models.DeleteResult:
-        """Deletes records by ids, or what a filter matches now."""
+        """Deletes records by ids, or what a filter matches now.
+
+        OutcomeUnknownError when a shard has not answered, so that some records may be left.
+        """
         name = _call.request_id_of(request_id)
         parts: Sequence[list[str] | None] = [None] if ids is None else _batches.id_parts(ids)
         results: list[models.DeleteResult] = []
         for part in parts:
             part_id = _batches.request_id_of_part(name, len(results))
             call = _calls.delete_many(collection, ids=part, filters=filters, request_id=part_id)
-            results.append(await self._run(call))
+            try:
+                result = await self._run(call)
+                if isinstance(result, VecraftError):
+                    raise result
+            except VecraftError as error:
+                if results:
+                    _batches.after(error, name, sum(done.deleted for done in results), "deleted")
+                raise
+            results.append(result)
         return _batches.joined_deletes(results)
 
     async def scroll(

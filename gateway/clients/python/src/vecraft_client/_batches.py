@@ -72,6 +72,13 @@ def joined_deletes(parts: list[DeleteResult]) -> DeleteResult:
     )
 
 
+def after(error: VecraftError, request_id: str, records: int, done: str) -> None:
+    """Gives the error of a later part the id that repeats all parts, and says what they did."""
+    error.request_id = request_id
+    error.message += f"; {records} records were {done} before"
+    error.args = (error.message,)
+
+
 class _NotDescribedError(Exception):
     """A record cannot be read without the definition of its collection."""
 
@@ -190,6 +197,4 @@ class RecordParts:
             error.field = _INDEX.sub(
                 lambda m: f"{m[1]}[{int(m[2]) + self.done}]", error.field, count=1
             )
-        error.request_id = request_id
-        error.message += f"; {self.done} records were written before"
-        error.args = (error.message,)
+        after(error, request_id, self.done, "written")

@@ -17,6 +17,7 @@ from ._embedding import Embedding, settings_of
 from ._types import Filter, Json, Moment, NamedVectors, RecordId, Vector
 from ._vectors import sparse_vector
 from ._writes import changes_of, content_of, operation_json, record_json
+from .errors import OutcomeUnknownError
 from .models import ConsistencyLevel
 from .options import CollectionChanges, CollectionOptions, SearchOptions, fields_of
 
@@ -274,16 +275,30 @@ def _if_version(version: int | None) -> Json:
 
 def delete_many(
     collection: str, *, ids: list[str] | None, filters: Filter | None, request_id: str | None
-) -> Call[models.DeleteResult]:
+) -> Call[models.DeleteResult | OutcomeUnknownError]:
+    """Its result is the error to raise if a shard has not answered in any attempt."""
     if (ids is None) == (filters is None):
         raise _values.refused("give ids or filters, one of them", "ids")
     return Call(
         "POST",
         f"{_collection(collection)}/vectors/delete",
-        lambda a: models.DeleteResult.from_json(a.body, a.token),
+        _deleted,
         body=_values.encode(_given(ids=ids) | _read_fields(filters, None)),
         request_id=request_id,
         writes=True,
+        again=lambda result: isinstance(result, OutcomeUnknownError),
+    )
+
+
+def _deleted(answer: Answer) -> models.DeleteResult | OutcomeUnknownError:
+    undecided = models.BatchResult.from_json(answer.body, answer.request_id, None).undecided
+    if not undecided:
+        return models.DeleteResult.from_json(answer.body, answer.token)
+    return OutcomeUnknownError(
+        f"{len(undecided)} of the records may not be deleted, such as {undecided[0].id!r}",
+        status=503,
+        code="outcome_unknown",
+        request_id=answer.request_id,
     )
 
 

@@ -307,11 +307,6 @@ class VecraftVectorStore(VectorStore):
         if names == []:
             return True
         result = self._client(tenant).delete_many(self.collection, ids=names, filters=filter)
-        if names and result.deleted < len(names):
-            raise OutcomeUnknownError(
-                f"{len(names) - result.deleted} documents may not be deleted; repeat the call",
-                code="outcome_unknown",
-            )
         return result.skipped == 0
 
     # --- reads ---

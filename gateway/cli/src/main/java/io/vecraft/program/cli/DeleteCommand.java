@@ -10,6 +10,7 @@ import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.cli.output.TerminalText;
 import io.vecraft.program.cli.output.TextFormatter;
 import io.vecraft.program.failure.UsageException;
+import io.vecraft.program.rest.ApiException;
 import io.vecraft.program.rest.RestClient;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +50,12 @@ final class DeleteCommand extends RecordsCommand {
     JsonNode answer = ids.size() == 1 ? one(api) : several(api);
     if (connection.json) {
       out.json(answer);
-    } else if (answer.has("deleted")) {
+    }
+    requireAllDeleted(answer);
+    if (connection.json) {
+      return ExitCodes.OK;
+    }
+    if (answer.has("deleted")) {
       out.line(
           "Deleted %s; skipped %,d that changed during the call.",
           TextFormatter.records(answer.path("deleted").asLong()), answer.path("skipped").asLong());
@@ -59,6 +65,24 @@ final class DeleteCommand extends RecordsCommand {
           ids.size() == 1 ? TerminalText.printable(ids.getFirst()) : ids.size() + " records");
     }
     return ExitCodes.OK;
+  }
+
+  /** The answer to several ids has the status 200 even if a shard has not answered. */
+  private static void requireAllDeleted(JsonNode answer) {
+    List<String> left =
+        answer
+            .path("results")
+            .valueStream()
+            .filter(result -> !result.path("outcome").asText().equals("deleted"))
+            .map(result -> result.path("id").asText())
+            .toList();
+    if (!left.isEmpty()) {
+      String message =
+          "%,d of the records may not be deleted, such as %s; repeat the command"
+              .formatted(left.size(), TerminalText.printable(left.getFirst()));
+      throw new ApiException(
+          503, "outcome_unknown", message, "", answer.path("request_id").asText());
+    }
   }
 
   private JsonNode one(RestClient api) {

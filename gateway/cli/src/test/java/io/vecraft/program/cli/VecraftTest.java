@@ -180,6 +180,22 @@ class VecraftTest {
         .contains("strong, at most 0 ms old, as of 900000000000000000 (2024-");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"unavailable", "outcome_unknown"})
+  void aDeleteThatAShardHasNotAnsweredFails(String outcome) {
+    String answer =
+        """
+        {"results": [{"id": "a", "outcome": "deleted"}, {"id": "b", "outcome": "%s"}]}
+        """
+            .formatted(outcome);
+    server.answer(request -> FakeServer.ok(answer));
+    assertThat(call("delete", "docs", "a", "b")).isEqualTo(ExitCodes.UNAVAILABLE);
+    assertThat(out.toString()).isEmpty();
+    assertThat(err.toString()).contains("1 of the records may not be deleted, such as b");
+    assertThat(call("delete", "docs", "a", "b", "--json")).isEqualTo(ExitCodes.UNAVAILABLE);
+    assertThat(out.toString()).contains(outcome);
+  }
+
   @Test
   void aMissingArgumentShowsTheSynopsisAlone() {
     assertThat(run("search")).isEqualTo(ExitCodes.USAGE);

@@ -452,15 +452,25 @@ public final class AsyncOperations {
       String collection, Collection<String> ids, WriteOptions options) {
     String requestId = options.idOrNew();
     AtomicInteger number = new AtomicInteger();
+    AtomicInteger deleted = new AtomicInteger();
     return later(() ->
             InOrder.run(
                 parts(ids).iterator(),
                 part -> {
                   int n = number.incrementAndGet();
                   String id = n == 1 ? requestId : requestId + "-" + n;
-                  return delete(collection, Map.of("ids", part), options.requestId(id));
+                  return deleteIds(collection, part, options.requestId(id))
+                      .thenApply(result -> {
+                        deleted.addAndGet(part.size());
+                        return result;
+                      });
                 }))
-        .thenApply(DeleteResult::joined);
+        .handle((results, failure) -> {
+          if (failure != null) {
+            throw Failure.ofPart(failure, 0, deleted.get(), "deleted", requestId);
+          }
+          return DeleteResult.joined(results);
+        });
   }
 
   /** See {@link Operations#deleteMatching(String, Filter)}. */
@@ -471,19 +481,28 @@ public final class AsyncOperations {
   /** See {@link Operations#deleteMatching(String, Filter, WriteOptions)}. */
   public CompletableFuture<DeleteResult> deleteMatching(
       String collection, Filter filter, WriteOptions options) {
-    return delete(collection, Map.of("filters", filter), options);
+    return send(() ->
+        write(deletion(collection, Map.of("filters", filter), options), options, DeleteResult::of));
   }
 
-  private CompletableFuture<DeleteResult> delete(
+  /** One request. The answer to ids has the status 200 even if a shard has not answered. */
+  private CompletableFuture<DeleteResult> deleteIds(
+      String collection, List<String> ids, WriteOptions options) {
+    return send(() ->
+            new Call<Answer>(
+                deletion(collection, Map.of("ids", ids), options).requestId(options.idOrNew()),
+                Call.Kind.WRITE,
+                Consistency.DEFAULT,
+                answer -> answer,
+                answer -> !DeleteResult.undecided(answer).isEmpty()))
+        .thenApply(DeleteResult::ofIds);
+  }
+
+  private static RestRequest deletion(
       String collection, Map<String, ?> what, WriteOptions options) {
-    return send(() -> {
-      Map<String, Object> body = new LinkedHashMap<>(what);
-      body.putAll(options.fields());
-      return write(
-          post(collection, "/vectors/delete", body, Consistency.DEFAULT),
-          options,
-          DeleteResult::of);
-    });
+    Map<String, Object> body = new LinkedHashMap<>(what);
+    body.putAll(options.fields());
+    return post(collection, "/vectors/delete", body, Consistency.DEFAULT);
   }
 
   /** See {@link Operations#write(String, WriteBatch)}. */

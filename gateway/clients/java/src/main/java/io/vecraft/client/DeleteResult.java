@@ -1,5 +1,7 @@
 package io.vecraft.client;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -18,6 +20,28 @@ public record DeleteResult(
         answer.body().path("skipped").asLong(),
         ResponseWarning.of(answer.body()),
         answer.token().orElse(""));
+  }
+
+  /** The result of a delete by ids, all of which must be deleted. */
+  static DeleteResult ofIds(Answer answer) {
+    List<String> undecided = undecided(answer);
+    if (!undecided.isEmpty()) {
+      String reason =
+          undecided.size() + " of the records may not be deleted, such as " + undecided.get(0);
+      throw new Failure(503, "outcome_unknown", reason, "", answer.requestId(), null).exception();
+    }
+    return of(answer);
+  }
+
+  /** The ids that are not known to be deleted. */
+  static List<String> undecided(Answer answer) {
+    List<String> ids = new ArrayList<>();
+    for (JsonNode item : answer.body().path("results")) {
+      if (Outcome.of(item.path("outcome")).isUndecided()) {
+        ids.add(item.path("id").asText());
+      }
+    }
+    return ids;
   }
 
   static DeleteResult joined(List<DeleteResult> parts) {

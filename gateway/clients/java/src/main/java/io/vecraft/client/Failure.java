@@ -90,6 +90,12 @@ record Failure(
    * @param written the number of records that are written
    */
   static RuntimeException ofPart(Throwable thrown, long before, long written, String requestId) {
+    return ofPart(thrown, before, written, "written", requestId);
+  }
+
+  /** The same with another verb for what was done to the {@code records}. */
+  static RuntimeException ofPart(
+      Throwable thrown, long before, long records, String done, String requestId) {
     Throwable failure =
         thrown instanceof CompletionException && thrown.getCause() != null
             ? thrown.getCause()
@@ -103,7 +109,7 @@ record Failure(
             ? "vectors[" + (Long.parseLong(item.group(1)) + before) + "]" + item.group(2)
             : e.field().orElse("");
     String reason =
-        written == 0 ? e.reason() : e.reason() + "; " + written + " records were written before";
+        e.reason() + (records == 0 ? "" : "; " + records + " records were " + done + " before");
     return new Failure(e.status(), e.code(), reason, field, requestId, e.getCause()).exception();
   }
 

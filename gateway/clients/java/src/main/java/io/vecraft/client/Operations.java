@@ -342,12 +342,20 @@ public abstract class Operations {
     return await(async.deleteIfVersion(collection, id, version, options));
   }
 
-  /** Deletes records by their ids. */
+  /**
+   * Deletes records by their ids.
+   *
+   * @throws OutcomeUnknownException if a shard has not answered, so that some may be left
+   */
   public DeleteResult deleteMany(String collection, Collection<String> ids) {
     return await(async.deleteMany(collection, ids));
   }
 
-  /** Deletes records by their ids. */
+  /**
+   * Deletes records by their ids.
+   *
+   * @throws OutcomeUnknownException if a shard has not answered, so that some may be left
+   */
   public DeleteResult deleteMany(String collection, Collection<String> ids, WriteOptions options) {
     return await(async.deleteMany(collection, ids, options));
   }

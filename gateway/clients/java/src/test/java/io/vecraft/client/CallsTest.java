@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -188,6 +189,47 @@ class CallsTest {
       assertThat(done.undecided()).isEmpty();
       assertThat(done.items()).containsExactly(new ItemResult("a", 7, Outcome.WRITTEN));
       assertThat(server.headers("X-Request-Id")).hasSize(3).containsOnly(id(server));
+    }
+  }
+
+  @Test
+  void aDeleteThatAShardHasNotAnsweredIsRepeatedAndThenFails() {
+    String answer =
+        """
+        {"accepted": %d, "results": [{"id": "a", "outcome": "deleted"}, {"id": "b", "outcome": "%s"}]}
+        """;
+    Reply unavailable = ok(answer.formatted(1, "unavailable"));
+    try (MockServer server =
+            new MockServer(
+                ok(answer.formatted(1, "outcome_unknown")),
+                unavailable,
+                ok(answer.formatted(2, "deleted")),
+                unavailable);
+        VecraftClient client = server.client()) {
+      assertThat(client.deleteMany("c", List.of("a", "b")).deleted()).isEqualTo(2);
+      assertThat(server.headers("X-Request-Id")).hasSize(3).containsOnly(id(server));
+
+      OutcomeUnknownException failure =
+          catchThrowableOfType(
+              OutcomeUnknownException.class, () -> client.deleteMany("c", List.of("a", "b")));
+      assertThat(failure).hasMessageContaining("1 of the records may not be deleted, such as b");
+      assertThat(server.headers("X-Request-Id").stream().skip(3))
+          .hasSize(4)
+          .containsOnly(failure.requestId().orElseThrow());
+    }
+  }
+
+  @Test
+  void aLaterPartOfADeleteFailsWithTheIdThatRepeatsAllParts() {
+    List<String> ids = IntStream.range(0, 10_001).mapToObj(Integer::toString).toList();
+    try (MockServer server = new MockServer(ok("{\"accepted\":2000}"), failed(503, "unavailable"));
+        VecraftClient client = server.client()) {
+      UnavailableException failure =
+          catchThrowableOfType(
+              UnavailableException.class,
+              () -> client.deleteMany("c", ids, WriteOptions.DEFAULT.requestId("mine")));
+      assertThat(failure).hasMessageContaining("2000 records were deleted before");
+      assertThat(failure.requestId()).contains("mine");
     }
   }
 

@@ -169,11 +169,7 @@ public final class VecraftEmbeddingStore implements EmbeddingStore<TextSegment> 
 
   @Override
   public void removeAll(Collection<String> ids) {
-    var distinct = new LinkedHashSet<>(ensureNotEmpty(ids, "ids"));
-    long undecided = distinct.size() - client.deleteMany(collection, distinct).deleted();
-    if (undecided > 0) {
-      throw new LangChain4jException(undecided + " embeddings may not be removed; repeat the call");
-    }
+    client.deleteMany(collection, new LinkedHashSet<>(ensureNotEmpty(ids, "ids")));
   }
 
   /** Removes what matches now. A record that another call writes meanwhile stays. */
