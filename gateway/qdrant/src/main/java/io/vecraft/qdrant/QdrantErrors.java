@@ -18,6 +18,8 @@ public final class QdrantErrors {
       Pattern.compile("collection .+? has no (?:default vector|vector named \"(.*?)\"); .*");
   private static final Pattern DIMENSIONS =
       Pattern.compile("(?:vector|the value) has (\\d+) dimensions, .* has (\\d+)");
+  private static final Pattern RETRY =
+      Pattern.compile("; retry( it)? with the same request id[^;]*");
 
   private QdrantErrors() {}
 
@@ -30,6 +32,10 @@ public final class QdrantErrors {
 
   private static String text(VecraftException e) {
     String reason = e.reason();
+    if (e.code() == ErrorCode.OUTCOME_UNKNOWN) {
+      // Qdrant's clients have no request ids.
+      return RETRY.matcher(reason).replaceAll("") + "; the write may be incomplete, so repeat it";
+    }
     return switch (e.code().httpStatus()) {
       case 404 -> reason.startsWith("not found: ") ? reason : MISSING + missing(reason);
       case 400, 409 -> WRONG + wrong(reason, e.field().orElse(""));

@@ -104,7 +104,9 @@ public final class WriteCalls {
       answer = database.services().writes().apply(call.call(), name, changes, ack, true);
     } catch (VecraftException e) {
       database.wrote(call, shape, e.sessionStamp());
+      // Clients raise no error for this status, so all of the write must be in the journal.
       if (e.code() == ErrorCode.OUTCOME_UNKNOWN
+          && e.sessionStamp() > 0
           && options.hasTimeout()
           && call.call().deadline().passed()) {
         return Collections.nCopies(changes.size(), TIMED_OUT);

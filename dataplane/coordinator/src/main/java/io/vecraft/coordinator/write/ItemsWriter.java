@@ -275,7 +275,17 @@ record ItemsWriter(
       var write =
           new BatchWriter.Request(
               part, request.name(), chunk, request.list(), parts.digest(), request.batch().ack());
-      WriteAnswer answer = batches.write(write, collection);
+      // Otherwise further chunks or rounds may be missing, even if this chunk is in the journal.
+      boolean isAll =
+          positions.size() == results.length
+              && request.onlyIf().isEmpty()
+              && chunk.stream().noneMatch(WriteItem.Pinned.class::isInstance);
+      WriteAnswer answer;
+      try {
+        answer = batches.write(write, collection);
+      } catch (VecraftException e) {
+        throw isAll ? e : e.inSession(0);
+      }
       wrote.run();
       stamp = Math.max(stamp, answer.stamp());
       var again = new ArrayList<Integer>();
@@ -284,7 +294,9 @@ record ItemsWriter(
         if (result.outcome() == Outcome.UNAVAILABLE
             || result.outcome() == Outcome.OUTCOME_UNKNOWN) {
           throw new VecraftException(
-              ErrorCode.OUTCOME_UNKNOWN, "record %s: %s".formatted(result.id(), result.message()));
+                  ErrorCode.OUTCOME_UNKNOWN,
+                  "record %s: %s".formatted(result.id(), result.message()))
+              .inSession(isAll ? ResultList.journaled(answer) : 0);
         }
         results[positions.get(i)] = result;
         boolean pinnedHere =

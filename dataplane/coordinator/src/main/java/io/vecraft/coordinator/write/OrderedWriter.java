@@ -46,14 +46,20 @@ record OrderedWriter(
                     parts,
                     () -> wrote.set(true)));
       } catch (VecraftException e) {
-        throw wrote.get() ? partial(e, position) : e;
+        boolean isJournaled = e.sessionStamp() > 0 && position == batch.operations().size() - 1;
+        throw (wrote.get() ? partial(e, position) : e)
+            .inSession(isJournaled ? Math.max(e.sessionStamp(), stamp(results)) : 0);
       }
       if (batch.stopAtMissing() && missesRecord(operation, results.getLast())) {
         break;
       }
     }
-    long stamp = results.stream().mapToLong(BatchAnswer.Result::stamp).max().orElse(0);
+    long stamp = stamp(results);
     return new BatchAnswer(results, stamp, Math.max(stamp, context.sessionStamp()), warnings);
+  }
+
+  private static long stamp(List<BatchAnswer.Result> results) {
+    return results.stream().mapToLong(BatchAnswer.Result::stamp).max().orElse(0);
   }
 
   private static boolean missesRecord(Batch.Operation operation, BatchAnswer.Result result) {

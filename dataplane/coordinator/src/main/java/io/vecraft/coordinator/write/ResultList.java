@@ -91,16 +91,23 @@ final class ResultList {
   /** The answer; where every item has failed or is unknown, that is the request's error. */
   WriteAnswer answer(long sessionStamp) {
     List<ItemResult> all = results.stream().map(Optional::orElseThrow).toList();
+    var answer = new WriteAnswer(all, stamp, Math.max(stamp, sessionStamp));
     boolean allUnknown = all.stream().allMatch(r -> r.outcome() == Outcome.OUTCOME_UNKNOWN);
     if (allUnknown && stamp > 0) {
       String why = failure.map(VecraftException::reason).orElse("no replica knows the outcome");
       throw new VecraftException(
-          ErrorCode.OUTCOME_UNKNOWN,
-          "the write is in the journal, what became of it is not known here: " + why);
+              ErrorCode.OUTCOME_UNKNOWN,
+              "the write is in the journal, what became of it is not known here: " + why)
+          .inSession(journaled(answer));
     }
     if (stamp == 0 && failure.isPresent()) {
       throw failure.get();
     }
-    return new WriteAnswer(all, stamp, Math.max(stamp, sessionStamp));
+    return answer;
+  }
+
+  /** The stamp for the session if all items are in the log; else 0. */
+  static long journaled(WriteAnswer answer) {
+    return answer.results().stream().allMatch(r -> r.version() > 0) ? answer.sessionStamp() : 0;
   }
 }

@@ -48,7 +48,9 @@ public final class VecraftException extends RuntimeException {
 
   /**
    * The stamp that the session's next token holds; 0 when the error tells nothing of the data. A
-   * conflict does: whoever was told of it must not read what was before it.
+   * conflict does: whoever was told of it must not read what was before it. So does {@code
+   * outcome_unknown} if all of the write is in the journal, and only the replicas have not
+   * answered.
    */
   public long sessionStamp() {
     return sessionStamp;
