@@ -130,8 +130,8 @@ final class Body {
     String path = json.path();
     var items = new ArrayList<T>();
     each(() -> {
-      bodies.bounded(json, Limit.BATCH_ITEMS, items.size() + 1, path);
       items.add(reader.get());
+      bodies.bounded(json, Limit.BATCH_ITEMS, items.size(), path);
     });
     return items;
   }

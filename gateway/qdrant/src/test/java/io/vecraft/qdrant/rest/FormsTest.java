@@ -125,6 +125,7 @@ class FormsTest {
           delete | {} | "" | one of points, filter is required
           delete | {'points': [1], 'filter': {}} | "" | only one of points, filter
           delete | {'points': [1, 2, 3, 4, 5]} | points | 5 is over the limit of 3
+          upsert | {'points': [{'id': 1}, {'id': 2}, {'id': 3}, {'id': 4}, {'id': 5}]} | points | 5 is over the limit of 3
           delete | {'points': [1.5]} | points[0] | not the number 1.5
           upsert | {'points': [{'vector': [1]}]} | points[0] | missing field `id`
           upsert | {'points': [{'id': 1, 'payload': {'a': 1e999}}]} | points[0].payload.a | does not fit
