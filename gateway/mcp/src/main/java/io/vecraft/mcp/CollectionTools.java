@@ -92,7 +92,11 @@ final class CollectionTools {
     if (description.has("embedding")) {
       ways.add("meaning");
     }
-    if (hasVector || !RawValue.tree(description.path("vectors")).isEmpty()) {
+    // The tool has no argument for a sparse vector or a multivector.
+    if (hasVector
+        || RawValue.tree(description.path("vectors"))
+            .valueStream()
+            .anyMatch(named -> named.path("kind").asText("dense").equals("dense"))) {
       ways.add("vector");
     }
     return shown;

@@ -20,7 +20,7 @@ public record EndpointOptions(boolean readOnly, int charsMax, boolean stdio) {
 
   private static final String READ_ONLY = "read_only";
   private static final String MAX_CHARS = "max_chars";
-  private static final String STDIO = "stdio";
+  static final String STDIO = "stdio";
   static final List<String> NAMES = List.of(READ_ONLY, MAX_CHARS, STDIO);
 
   /**

@@ -3,6 +3,7 @@ package io.vecraft.mcp;
 import com.google.common.base.Suppliers;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.RequestHeaders;
+import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServerBuilder;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
@@ -36,7 +37,15 @@ public final class McpFace implements Face {
           return protocol.get().answer(relay, body);
         };
     for (String path : List.of(PATH, PATH + "/")) {
-      server.service(path, Relay.service(rest, "mcp", path, EndpointOptions.NAMES, handler));
+      // The command vecraft mcp reads errors as those of REST, for example to renew its token.
+      HttpService ofCommand = Relay.service(rest, "mcp", path, EndpointOptions.NAMES, handler);
+      HttpService ofClients =
+          Relay.service(rest.with(new RpcErrors()), "mcp", path, EndpointOptions.NAMES, handler);
+      server.service(
+          path,
+          (c, request) ->
+              ("true".equals(c.queryParam(EndpointOptions.STDIO)) ? ofCommand : ofClients)
+                  .serve(c, request));
     }
   }
 

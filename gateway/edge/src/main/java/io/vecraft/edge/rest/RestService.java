@@ -63,8 +63,18 @@ public final class RestService implements HttpService {
   }
 
   private RestService(List<Route> routes, Tools tools) {
-    this.router = new Router(routes, tools.dialect());
+    this(new Router(routes, tools.dialect()), tools);
+  }
+
+  private RestService(Router router, Tools tools) {
+    this.router = router;
     this.tools = tools;
+  }
+
+  /** The same routes with another form of errors. */
+  public RestService with(Dialect dialect) {
+    return new RestService(
+        router, new Tools(tools.calls, tools.traffic, tools.limits, tools.blocking, dialect));
   }
 
   @Override

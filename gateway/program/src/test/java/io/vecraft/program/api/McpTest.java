@@ -110,6 +110,30 @@ class McpTest {
         .contains("vecraft_gateway_in_flight_bytes 0.0");
   }
 
+  @Test
+  void aWrongKeyIsRefusedInTheFormThatItsClientReads() {
+    McpCalls stranger = McpCalls.of(server.http, "wrong");
+    RawHttp.Response answer = stranger.request("ping", "{}");
+    refused(answer, 401, -32600);
+    assertThat(json(answer).at("/error/message").asText()).isEqualTo("the key is not valid");
+    assertThat(answer.header("www-authenticate")).contains("Bearer");
+    assertThat(json(stranger.query("stdio=true").request("ping", "{}")).at("/error/code").asText())
+        .isEqualTo("unauthenticated");
+  }
+
+  @Test
+  void onlyADenseVectorIsOfferedForSearches() {
+    assertThat(waysToSearch("sparse", "{'kind':'sparse'}")).doesNotContain("vector");
+    assertThat(waysToSearch("dense", "{'dimension':2}")).contains("vector");
+  }
+
+  private static String waysToSearch(String collection, String vector) {
+    String definition = ("{'vectors':{'v':" + vector + "}}").replace('\'', '"');
+    server.send(server.adminKey, "PUT", "/v1/collections/" + collection, definition);
+    JsonNode described = admin.ok("describe_collection", "{'collection':'" + collection + "'}");
+    return described.path("search_by").toString();
+  }
+
   private static void refused(RawHttp.Response answer, int status, int code) {
     assertThat(answer.status()).as(answer.text()).isEqualTo(status);
     assertThat(json(answer).at("/error/code").asInt()).as(answer.text()).isEqualTo(code);
