@@ -2,15 +2,23 @@
 
 from __future__ import annotations
 
+import contextlib
+import itertools
 import os
 import re
+import ssl
+import subprocess
 from pathlib import Path
 from typing import Any
 
+import grpc
 import httpx
 import pytest
+from qdrant_client import QdrantClient
+from qdrant_client.http.exceptions import ResponseHandlingException, UnexpectedResponse
 
 from program import TIMEOUT_S, Program, until
+from qdrant_face import PROTOCOLS, options
 
 pytestmark = pytest.mark.long
 
@@ -33,6 +41,39 @@ def test_no_class_of_the_api_is_loaded_unless_it_is_asked_for(
     assert not packages.search(loaded())
     assert packages.search(loaded("--qdrant-port", "0"))
     assert "not in 0..65535" in program.run("standalone", "--qdrant-port", 70_000, code=2).stderr
+
+
+def test_each_port_has_the_certificate_and_the_keys_of_the_server(
+    program: Program, tmp_path: Path
+) -> None:
+    request = (
+        "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=test -keyout tls.key -out tls.crt"
+        " -addext subjectAltName=IP:127.0.0.1"
+    )
+    subprocess.run(request.split(), cwd=tmp_path, check=True, capture_output=True)
+    flags = "--tls-cert tls.crt --tls-key tls.key --require-keys --qdrant-port 0 --qdrant-port 0"
+    server = program.serve("--data", "data", *flags.split())
+    until(lambda: "Data: " in server.log(), "the last line of the start")
+    ports = re.search(r"^Qdrant's API: https://\S+:(\d+) https://\S+:(\d+)$", server.log(), re.M)
+    assert ports, server.log()
+    key = (tmp_path / "data/admin.key").read_text().strip()
+    certificate = tmp_path / "tls.crt"
+
+    def collections(port: int, protocol: str, scheme: str, api_key: str | None) -> object:
+        settings = options(port, protocol) | {"url": f"{scheme}://127.0.0.1:{port}"}
+        if scheme == "https":
+            settings["verify"] = ssl.create_default_context(cafile=certificate)
+            settings["grpc_options"]["root_certificates"] = certificate.read_bytes()
+        with contextlib.closing(QdrantClient(api_key=api_key, **settings)) as client:
+            return client.get_collections().collections
+
+    for port, protocol in itertools.product(map(int, ports.groups()), PROTOCOLS):
+        assert collections(port, protocol, "https", key) == []
+        with pytest.raises((UnexpectedResponse, grpc.RpcError), match="a key is needed"):
+            collections(port, protocol, "https", None)
+        with pytest.raises((ResponseHandlingException, grpc.RpcError)) as plain:
+            collections(port, protocol, "http", None)
+        assert "a key is needed" not in str(plain.value)
 
 
 def test_a_cluster_serves_it_and_a_client_reads_its_own_writes(program: Program) -> None:
