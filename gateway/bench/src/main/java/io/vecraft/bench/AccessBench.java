@@ -144,8 +144,7 @@ public final class AccessBench {
     return new Case(name, audit, base, requests);
   }
 
-  /** Microseconds of the server for one search. */
-  private double measure(Case one) throws IOException {
+  private ProcessorClock.Time measure(Case one) throws IOException {
     if (!level.equals(one.audit())) {
       level = one.audit();
       calls.patch(COLLECTION, "{\"audit\":\"%s\"}".formatted(level));
@@ -154,11 +153,11 @@ public final class AccessBench {
     }
     try (var connection = new RestConnection(server.port(), 0, one.requests())) {
       search(connection, Rounds.FIRST_SEARCHES);
-      long before = ProcessorClock.nanos(server);
+      ProcessorClock.Time before = ProcessorClock.read(server);
       search(connection, Rounds.SEARCHES);
       // Every case waits, or only the audited ones would pay for what an idle server does.
       LockSupport.parkNanos(SETTLE.toNanos());
-      return (ProcessorClock.nanos(server) - before) / 1e3 / Rounds.SEARCHES;
+      return ProcessorClock.read(server).since(before);
     }
   }
 

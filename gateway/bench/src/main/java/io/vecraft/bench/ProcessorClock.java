@@ -1,11 +1,15 @@
 package io.vecraft.bench;
 
+import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -16,6 +20,17 @@ final class ProcessorClock {
   private static final boolean IS_LINUX = System.getProperty("os.name").equals("Linux");
 
   private ProcessorClock() {}
+
+  /**
+   * Nanoseconds, user and system.
+   *
+   * @param compiling the part of the JVM's compiler threads; 0 where the system does not tell
+   */
+  record Time(long all, long compiling) {
+    Time since(Time earlier) {
+      return new Time(all - earlier.all, compiling - earlier.compiling);
+    }
+  }
 
   private static final class Libc {
     static final MethodHandle CLOCK_OF_PROCESS = function("clock_getcpuclockid");
@@ -30,11 +45,31 @@ final class ProcessorClock {
     }
   }
 
-  /** Nanoseconds so far, user and system. */
-  static long nanos(MeasuredServer server) {
-    if (!IS_LINUX) {
-      return server.cpu().toNanos();
+  static Time read(MeasuredServer server) throws IOException {
+    return IS_LINUX
+        ? new Time(nanos(server), compilingNanos(server))
+        : new Time(server.cpu().toNanos(), 0);
+  }
+
+  private static long compilingNanos(MeasuredServer server) throws IOException {
+    long nanos = 0;
+    try (DirectoryStream<Path> threads =
+        Files.newDirectoryStream(Path.of("/proc/" + server.pid() + "/task"))) {
+      for (Path thread : threads) {
+        try {
+          if (Files.readString(thread.resolve("comm")).contains("CompilerThre")) {
+            String times = Files.readString(thread.resolve("schedstat"));
+            nanos += Long.parseLong(times.substring(0, times.indexOf(' ')));
+          }
+        } catch (IOException e) {
+          // The thread has ended, or the kernel keeps no such times.
+        }
+      }
     }
+    return nanos;
+  }
+
+  private static long nanos(MeasuredServer server) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment clock = arena.allocate(ValueLayout.JAVA_INT);
       MemorySegment time = arena.allocate(ValueLayout.JAVA_LONG, 2);

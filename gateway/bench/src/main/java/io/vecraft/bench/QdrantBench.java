@@ -223,9 +223,9 @@ public final class QdrantBench {
         () -> {
           try (ClosedLoop.Connection connection = connections.get()) {
             search(connection, Rounds.FIRST_SEARCHES);
-            long before = ProcessorClock.nanos(server);
+            ProcessorClock.Time before = ProcessorClock.read(server);
             search(connection, Rounds.SEARCHES);
-            return (ProcessorClock.nanos(server) - before) / 1e3 / Rounds.SEARCHES;
+            return ProcessorClock.read(server).since(before);
           }
         });
   }

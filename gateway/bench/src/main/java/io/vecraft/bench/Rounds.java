@@ -5,9 +5,11 @@ import com.google.common.math.Stats;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.function.ToLongFunction;
 
 /**
  * Compares the processor time of several ways to search.
@@ -29,11 +31,18 @@ final class Rounds {
   /** One round of one case. */
   @FunctionalInterface
   interface Measure {
-    /** Microseconds of the server for one search. */
-    double micros() throws IOException;
+    /** What the server has spent on {@link #SEARCHES} searches. */
+    ProcessorClock.Time time() throws IOException;
   }
 
-  private record Case(String name, String base, Measure measure, List<Double> micros) {}
+  private record Case(String name, String base, Measure measure, List<ProcessorClock.Time> times) {}
+
+  /**
+   * A case beside its base, in percent.
+   *
+   * @param micros of one search
+   */
+  private record Comparison(double micros, double added, double error, double median) {}
 
   Rounds(RoundsPlan plan, Report report) {
     this.plan = plan;
@@ -52,7 +61,7 @@ final class Rounds {
   void run() throws IOException {
     var random = new Random(plan.seed());
     run(random, Duration.ofSeconds(plan.seconds()).dividedBy(2), "warming up");
-    cases.forEach(one -> one.micros().clear());
+    cases.forEach(one -> one.times().clear());
     run(random, Duration.ofSeconds(plan.seconds()), "measuring");
   }
 
@@ -64,14 +73,14 @@ final class Rounds {
     for (int round = 1; round <= 2 || System.nanoTime() - began < time.toNanos(); round++) {
       Collections.shuffle(order, random);
       for (Case one : order) {
-        one.micros().add(one.measure().micros());
+        one.times().add(one.measure().time());
       }
     }
   }
 
   /** Shows the result as that part of the report. */
   void show(String part) {
-    int rounds = cases.getFirst().micros().size();
+    int rounds = cases.getFirst().times().size();
     Report.Table table =
         report.part(
             part,
@@ -79,21 +88,33 @@ final class Rounds {
                 .formatted(plan.vectors(), plan.dimension(), rounds, SEARCHES));
     for (Case one : cases) {
       Case base = cases.stream().filter(c -> c.name().equals(one.base())).findFirst().orElseThrow();
-      var added = new ArrayList<Double>();
-      for (int round = 0; round < rounds; round++) {
-        added.add(100 * (one.micros().get(round) / base.micros().get(round) - 1));
-      }
-      // The mean has the rare costs too, such as a collection of garbage or a full segment.
-      double mean = Stats.meanOf(one.micros());
+      Comparison all = compare(one, base, ProcessorClock.Time::all);
+      Comparison steady = compare(one, base, time -> time.all() - time.compiling());
       table
           .row()
           .put("case", one.name())
-          .put("cpu us", mean)
+          .put("cpu us", all.micros())
           .put("compared with", one.base())
-          .put("added %", 100 * (mean / Stats.meanOf(base.micros()) - 1))
-          .put("standard error %", Stats.of(added).sampleStandardDeviation() / Math.sqrt(rounds))
-          .put("median of rounds %", Quantiles.median().compute(added));
+          .put("added %", all.added())
+          .put("standard error %", all.error())
+          .put("median of rounds %", all.median())
+          .put("added without JIT %", steady.added())
+          .put("its error %", steady.error());
     }
     table.show();
+  }
+
+  private static Comparison compare(Case one, Case base, ToLongFunction<ProcessorClock.Time> part) {
+    long[] nanos = one.times().stream().mapToLong(part).toArray();
+    long[] baseNanos = base.times().stream().mapToLong(part).toArray();
+    double[] added = new double[nanos.length];
+    Arrays.setAll(added, round -> 100 * ((double) nanos[round] / baseNanos[round] - 1));
+    // The mean has the rare costs too, such as a collection of garbage or a full segment.
+    double mean = Stats.meanOf(nanos);
+    return new Comparison(
+        mean / 1e3 / SEARCHES,
+        100 * (mean / Stats.meanOf(baseNanos) - 1),
+        Stats.of(added).sampleStandardDeviation() / Math.sqrt(added.length),
+        Quantiles.median().compute(added));
   }
 }
