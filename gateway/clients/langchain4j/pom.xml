@@ -22,7 +22,6 @@
     <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-client</artifactId></dependency>
     <dependency><groupId>dev.langchain4j</groupId><artifactId>langchain4j-core</artifactId></dependency>
     <dependency><groupId>dev.langchain4j</groupId><artifactId>langchain4j-core</artifactId><version>${langchain4j.version}</version><classifier>tests</classifier><scope>test</scope></dependency>
-    <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-program</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -48,4 +47,15 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Whoever only installs the store does not have to build the server. -->
+    <profile>
+      <id>tests</id>
+      <activation><property><name>!maven.test.skip</name></property></activation>
+      <dependencies>
+        <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-program</artifactId><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
