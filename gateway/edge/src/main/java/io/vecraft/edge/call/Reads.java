@@ -26,6 +26,9 @@ import java.util.function.Predicate;
 
 /** Reads of records but for searches, for REST and gRPC alike. Calls block. */
 public final class Reads {
+  /** The code of the warning that a description has in place of its counts. */
+  public static final String COUNTS_HIDDEN = "counts_hidden";
+
   private final ReadPath reads;
 
   public Reads(ReadPath reads) {
@@ -132,7 +135,7 @@ public final class Reads {
     }
     var hidden =
         new Warning(
-            "counts_hidden",
+            COUNTS_HIDDEN,
             "records",
             "the caller may read only a part of collection %s, so its counts are not shown; use count"
                 .formatted(definition.getName()));

@@ -20,7 +20,6 @@ import io.vecraft.journal.api.AutoLayout;
 import io.vecraft.journal.catalog.ShardHomes;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.ShardPlacement;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 
@@ -56,7 +55,7 @@ final class CollectionRoutes {
   List<Route> routes() {
     return List.of(
         Route.of(PUT, COLLECTION, Endpoint.CREATE_COLLECTION, this::create),
-        Route.of(GET, "/v1/collections", Endpoint.LIST_COLLECTIONS, this::list),
+        Route.of(GET, "/v1/collections", Endpoint.LIST_COLLECTIONS, this::list, "summary"),
         Route.of(GET, COLLECTION, Endpoint.GET_COLLECTION, this::get),
         Route.of(PATCH, COLLECTION, Endpoint.ALTER_COLLECTION, this::alter),
         Route.of(DELETE, COLLECTION, Endpoint.DROP_COLLECTION, this::drop),
@@ -143,11 +142,19 @@ final class CollectionRoutes {
   }
 
   private Answer list(Exchange x, byte[] body) {
+    boolean summary = AccessJson.flag(x, "summary");
     JsonOut out = new JsonOut(4_096).object().array("collections");
+    if (summary) {
+      out.endArray().array("summaries");
+    }
     List<CollectionDescription> all = reads.list(x.call());
     for (CollectionDescription description : all) {
       out.object();
-      description(out, description);
+      if (summary) {
+        SummaryWriter.write(out, description);
+      } else {
+        description(out, description);
+      }
       out.endObject();
     }
     // Clients show the warnings at the top of a response.
@@ -209,9 +216,7 @@ final class CollectionRoutes {
       List<CollectionDescription.ReplicaDescription> replicas) {
     out.object();
     home(out, placement);
-    replicas.stream()
-        .max(Comparator.comparingLong(CollectionDescription.ReplicaDescription::frontier))
-        .ifPresent(freshest -> replica(out, freshest));
+    SummaryWriter.freshest(replicas).ifPresent(freshest -> replica(out, freshest));
     out.array("replicas");
     for (CollectionDescription.ReplicaDescription replica : replicas) {
       out.object().text("node", replica.node());
