@@ -121,6 +121,9 @@ def test_a_tenant_is_chosen_unless_the_key_has_one(
 
     tab = new_tab()
     key = keyed_site.new_key(f"write:{tickets.name}/acme")
+    listing = "/v1/collections?summary=true"
+    [own] = keyed_site.call("GET", listing, key=key, x_tenant="acme")["summaries"]
+    assert own["records"] == 1 and "shard_totals" not in own
     page = tab.open(keyed_site, "records", key=key, c=tickets.name, id="1")
     tab.button("Edit").click()
     page.get_by_role("textbox").fill('{"text": "scanner of acme"}')
@@ -137,16 +140,17 @@ def test_a_tenant_is_chosen_unless_the_key_has_one(
 def test_each_view_makes_few_small_requests_however_many_records_there_are(
     serve: Callable[..., Site], tab: Tab
 ) -> None:
-    """Beyond 10,000 records, no bound of a view depends on their number."""
+    """VECRAFT_CONSOLE_RECORDS may name another number, from 51,000 on."""
     records = int(os.environ.get("VECRAFT_CONSOLE_RECORDS", "1000000"))
+    # A graph of a million vectors would take minutes, and the map lists only 50,000.
+    stride = records // 51_000
     site = serve()
     many = Collection(site, dimension=2, text_fields={"text": {}}, schema={"tag": "keyword"})
     for start in range(0, records, 10_000):
         many.write(
             *(
                 {"id": f"r{i}", "text": f"word{i % 100}", "metadata": {"tag": f"t{i % 7}"}}
-                # A graph of a million vectors would take minutes, and the map reads only the first.
-                | ({"vector": [1 + i % 89, i % 97]} if i % 20 == 0 else {"vectors": {}})
+                | ({"vector": [1 + i % 89, i % 97]} if i % stride == 0 else {"vectors": {}})
                 for i in range(start, min(records, start + 10_000))
             )
         )
@@ -159,7 +163,7 @@ def test_each_view_makes_few_small_requests_however_many_records_there_are(
         ("records", {"order": "tag", "page": "400"}, f"9,976 to 10,000 of {records - 1:,}"),
         ("search", {"q": "word7"}, "Hits 1 to 10"),
         ("time", {"at": moment}, "Only the first 9,999 records by id are compared"),
-        ("map", {"q": "word0"}, f"of {records - 1:,}: the first that the server lists"),
+        ("map", {"q": "word0"}, f"of {records - 1:,}: a random sample of the first 50,000"),
     ]
     for view, params, text in views:
         before = len(tab.api_calls())

@@ -8,7 +8,7 @@ import re
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
-from shop import Collection, address, items
+from shop import Collection, address, items, shop
 from tab import Site, Tab
 
 pytestmark = pytest.mark.long
@@ -107,3 +107,44 @@ def test_a_collection_without_vectors_says_so(open_site: Site, tab: Tab) -> None
     page = tab.open(open_site, "map", c=Collection(open_site).name)
     expect(page.get_by_role("heading", name="This collection has no vectors")).to_be_visible()
     tab.check()
+
+
+def test_the_sample_is_drawn_from_all_records_that_have_the_vector(
+    open_site: Site, tab: Tab
+) -> None:
+    """The ids are sorted by part, and so long that one filter cannot name 5,000 of them."""
+    points = Collection(open_site, vectors={"it's": {"kind": "multi", "dimension": 2}})
+    noise = random.Random(1).random
+    for part in "abc":
+        points.write(
+            *(
+                {
+                    "id": f"{part}{i:0250}",
+                    "metadata": {"part": part},
+                    "vectors": {} if part == "a" else {"it's": [[noise(), noise()]]},
+                }
+                for i in range(4000)
+            )
+        )
+    page = tab.open(open_site, "map", c=points.name, colour="part")
+    status = "5,000 records of 12,000: a random sample of the 8,000 with this vector."
+    expect(page.locator("main")).to_contain_text(status)
+    expect(items(page, "Colours")).to_have_text([re.compile(r"[bc] \(2,[45]\d\d\)")] * 2)
+
+    for condition in ["part = 'a' OR part = 'b'", '{"part": {"$ne": "c"}}']:
+        tab.go("map", c=points.name, filter="part = 'a'")
+        expect(page.get_by_role("heading", name="No record has this vector")).to_be_visible()
+        tab.go("map", c=points.name, filter=condition)
+        expect(page.locator("main")).to_contain_text("4,000 records of 8,000: the others lack")
+
+
+def test_the_map_says_that_it_lacks_a_change(open_site: Site, tab: Tab) -> None:
+    page = tab.open(open_site, "map", c=shop(open_site).name, area="0,0,1,1")
+    items(page, "Selected records").get_by_role("link", name="Parka").click()
+    tab.button("Delete").click()
+    tab.button("Delete record").click()
+    expect(page.get_by_text("There is no record with this id now")).to_be_visible()
+    page.keyboard.press("Escape")
+    tab.button("Draw it again").click()
+    expect(items(page, "Selected records")).to_have_count(5)
+    expect(tab.button("Draw it again")).to_have_count(0)

@@ -147,3 +147,29 @@ def test_the_table_has_pages_an_order_a_filter_and_chosen_columns(
     page.reload()
     expect(page.get_by_role("columnheader")).to_have_text(["id", "size.a.b", "written"])
     expect(ids).to_have_text(["r43", "r00"])
+
+
+def test_ids_that_are_numbers_are_in_their_order(open_site: Site, tab: Tab) -> None:
+    things = Collection(open_site)
+    things.write(*({"id": name, "text": "a thing"} for name in ["a", "10", "9", "100"]))
+    tab.open(open_site, "records", c=things.name)
+    expect(tab.rows("Table of records").locator("th")).to_have_text(["9", "10", "100", "a"])
+
+
+def test_a_delete_holds_only_for_the_version_that_was_shown(open_site: Site, tab: Tab) -> None:
+    things = Collection(open_site)
+    things.write({"id": "a", "text": "old"})
+    page = tab.open(open_site, "records", c=things.name, id="a")
+    tab.button("Delete").click()
+    things.patch("a", {"text": "new"})
+    tab.allow_failure(409)
+    for _ in range(2):
+        with page.expect_response("**/vectors/delete") as refused:
+            tab.button("Delete record").click()
+        assert refused.value.status == 409
+        expect(page.locator(".record-fields")).to_contain_text("new")
+    expect(page.get_by_role("alert")).to_contain_text("nothing was deleted")
+    tab.button("Cancel").click()
+    tab.button("Delete").click()
+    tab.button("Delete record").click()
+    expect(page.get_by_text("There is no record with this id now")).to_be_visible()

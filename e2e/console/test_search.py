@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Page, expect
+from playwright.sync_api import Page, Route, expect
 
 from program import HOME
 from shop import Collection, address, hits, hybrid, items, shop, titles
@@ -229,3 +230,37 @@ def test_a_failed_search_can_be_repeated(open_site: Site, tab: Tab) -> None:
     page.context.set_offline(False)
     tab.button("Try again").click()
     expect(hits(page).first).to_contain_text("Beanie")
+
+
+def test_an_ellipsis_stands_only_where_text_is_left_out(open_site: Site, tab: Tab) -> None:
+    far = "other words " * 40
+    texts = {
+        "adjacent": "😀 " + "a needle in the hay " * 13 + "ends here",
+        "apart": f"{far}needle {far}needle {far}",
+        "list": [f"{far}needle", "needle too"],
+    }
+    notes = Collection(open_site, text_fields={"text": {}})
+    notes.write(*({"id": name, "metadata": {"text": text}} for name, text in texts.items()))
+    page = tab.open(open_site, "search", c=notes.name, q="needle")
+    shown = {name: hits(page).filter(has_text=name).locator(".excerpt") for name in texts}
+    expect(shown["adjacent"]).to_have_text(str(texts["adjacent"]))
+    expect(shown["apart"]).to_have_text(re.compile(r"^\s*(… [^…]*needle[^…]* ){2}…\s*$"))
+    expect(shown["list"]).to_have_text(re.compile(r"^\s*… [^…]*needle · needle too$"))
+
+
+def test_a_click_on_a_facet_during_a_search_keeps_the_click_before(
+    open_site: Site, tab: Tab
+) -> None:
+    page = tab.open(open_site, "search", c=shop(open_site).name, facet="price")
+    expect(hits(page)).to_have_count(6)
+    held: list[Route] = []
+    page.route("**/query", lambda route: held.append(route))
+    tab.button("shoes 3").click()
+    tab.button("90 1").click()
+    assert address(page)["filter"] == "tag = 'shoes' AND price = 90"
+
+
+def test_the_metric_l1_has_its_own_name(open_site: Site, tab: Tab) -> None:
+    points = Collection(open_site, dimension=2, metric="l1")
+    page = tab.open(open_site, "search", c=points.name)
+    expect(page.get_by_text("2 dimensions, l1")).to_be_visible()

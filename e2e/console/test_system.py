@@ -8,7 +8,10 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from playwright.sync_api import expect
 
+from program import until
+from shop import Collection, hits, shop
 from tab import Site, Tab
+from test_import import drop, finish
 
 pytestmark = pytest.mark.long
 
@@ -117,23 +120,67 @@ def test_views_and_buttons_follow_the_rights(keyed_site: Site, new_tab: Callable
     expect(page.get_by_role("link", name="System")).to_have_count(0)
 
 
+def test_the_list_of_collections_adds_up_their_shards(open_site: Site, tab: Tab) -> None:
+    points = Collection(open_site, dimension=2, metric="l1", shards=3, text_fields={"text": {}})
+    points.write(*({"id": str(i), "vector": [1, i]} for i in range(20)))
+    alias = f"{points.name}-alias"
+    open_site.call("POST", "/v1/aliases", {"actions": [{"set": alias, "collection": points.name}]})
+
+    def agree() -> bool:
+        shards = open_site.call("GET", points.path)["shard_states"]
+        summaries = open_site.call("GET", "/v1/collections?summary=true")["summaries"]
+        [totals] = [each["shard_totals"] for each in summaries if each["name"] == points.name]
+        added = ["indexed_vectors", "not_indexed_vectors", "off_heap_bytes"]
+        return all(totals[name] == sum(shard[name] for shard in shards) for name in added)
+
+    until(agree, "the same numbers in the description and the summary")
+    page = tab.open(open_site)
+    expect(tab.rows("Collections").first).to_be_visible()
+    if page.get_by_label("Find collections").count():
+        page.get_by_label("Find collections").fill(alias)
+    cells = tab.rows("Collections").filter(has_text=alias).get_by_role("cell")
+    expect(cells).to_contain_text(["words of text · l1 vectors (2)", "20", "iB"])
+
+
 def test_a_thousand_collections_need_few_requests(serve: Callable[..., Site], tab: Tab) -> None:
     site = serve()
-    names = [f"/v1/collections/c{number:03}" for number in range(1000)]
+    # Whole descriptions of these would have 3 MB.
+    definition = {"dimension": 2, "annotations": {"note": "x" * 2000}}
+    names = [f"/v1/collections/c{number:03}" for number in range(999)]
     with ThreadPoolExecutor(16) as threads:
-        list(threads.map(lambda path: site.call("PUT", path, {"dimension": 2}), names))
+        list(threads.map(lambda path: site.call("PUT", path, definition), names))
+    products = shop(site)
     page = tab.page
     tab.open(site)
     expect(tab.rows("Collections")).to_have_count(25)
     tab.button("Next").click()
     expect(tab.rows("Collections").first).to_contain_text("c025")
     page.get_by_label("Find collections").fill("c99")
-    expect(tab.rows("Collections")).to_have_count(10)
+    expect(tab.rows("Collections")).to_have_count(9)
     tab.go("system", tab="shards")
     expect(page.get_by_text("of 1,000")).to_be_visible()
     expect(tab.rows("Replicas")).to_have_count(25)
-    calls = tab.api_calls()
     # The views repeat these calls as time passes, but make none for each collection.
-    paths = {call.url.partition("/v1/")[2] for call in calls}
-    assert paths == {"whoami", "collections", "archive", "cluster"}
-    assert max(call.sizes()["responseBodySize"] for call in calls) < 2 << 20
+    paths = {call.url.partition("/v1/")[2] for call in tab.api_calls()}
+    assert paths == {"whoami", "collections?summary=true", "archive", "cluster"}
+
+    tab.go("records")
+    picker = page.get_by_role("combobox", name="Collection")
+    expect(picker.get_by_role("option")).to_have_count(1000)
+    picker.select_option(products.name)
+    expect(tab.rows("Table of records")).to_have_count(6)
+    for view, shown in [("Search", "Beanie"), ("Map", "6 records"), ("Time", "6 now")]:
+        before = len(tab.api_calls())
+        page.get_by_role("link", name=view, exact=True).click()
+        expect(page.get_by_role("heading", level=1)).to_have_text(view)
+        expect(page.locator("main")).to_contain_text(shown)
+        calls = [call.url for call in tab.api_calls()[before:]]
+        assert len(calls) <= 12 and all(products.path in url for url in calls), calls
+
+    tab.go("start")
+    drop(tab, "more.csv", "id,vector\na,[1 2]\n")
+    page.get_by_label("Collection", exact=True).fill("c500")
+    finish(tab, "1 record")
+    expect(hits(page)).to_have_count(1)
+    answers = [answer for call in tab.api_calls() if (answer := call.response())]
+    assert max(int(answer.headers["content-length"]) for answer in answers) < 400_000

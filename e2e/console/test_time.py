@@ -71,3 +71,29 @@ def test_a_moment_that_cannot_be_read_leaves_the_slider_usable(open_site: Site, 
     expect(page.get_by_role("alert")).to_be_visible()
     page.get_by_role("slider", name="Moment").press("End")
     expect(page.get_by_role("status", name="Changes")).to_have_text("No difference since then")
+
+
+def test_a_hit_that_left_by_its_own_change_is_marked(open_site: Site, tab: Tab) -> None:
+    notes = Collection(open_site)
+    notes.write(*({"id": f"n{i}", "text": "apple" + " pear" * i} for i in range(20)))
+    moment = notes.now()
+    notes.patch("n0", {"text": "apple" + " pear" * 30})
+    page = tab.open(open_site, "time", c=notes.name, q="apple", at=moment)
+    expect(items(page, "Then").locator(".badge")).to_have_text(["changed", "left to #20"])
+    tab.button("Before the latest write").click()
+    assert int(address(page)["at"]) == int(notes.get("n0")["version"]) - 1
+
+
+def test_other_views_stay_at_the_moment_of_a_search(open_site: Site, tab: Tab) -> None:
+    products = shop(open_site)
+    moment = products.now()
+    products.delete("coat")
+    page = tab.open(open_site, "search", c=products.name, at=moment)
+    expect(hits(page)).to_have_count(6)
+    for view, shown in [("Records", "6 records"), ("Map", "6 records"), ("Time", "1 left")]:
+        page.get_by_role("link", name=view, exact=True).click()
+        expect(page.get_by_role("heading", level=1)).to_have_text(view)
+        assert address(page)["at"] == moment
+        expect(page.get_by_text(shown, exact=True)).to_be_visible()
+    page.get_by_role("link", name="Search", exact=True).click()
+    expect(hits(page)).to_have_count(5)

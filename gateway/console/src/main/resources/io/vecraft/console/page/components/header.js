@@ -26,6 +26,8 @@ const OF_THE_SYSTEM = ["cluster.read", "cluster.manage", "journal.read", "access
 /** @param {{route: Route, caller: Caller, onSignOut: () => void}} props */
 export function Header({ route, caller, onSignOut }) {
   const isDark = dark.use();
+  // The moment of Time is only what it compares the present with.
+  const kept = { ...carried(route.params), at: route.view === "time" ? null : route.params.at };
   /** @param {string} view */
   const allowed = (view) =>
     VIEWS[view].ofCollection
@@ -40,7 +42,7 @@ export function Header({ route, caller, onSignOut }) {
         .filter(allowed)
         .map(
           (view) =>
-            html`<a href=${href(view, carried(route.params))} aria-current=${view === route.view ? "page" : undefined}>
+            html`<a href=${href(view, kept)} aria-current=${view === route.view ? "page" : undefined}>
               <${Icon} name=${VIEWS[view].icon} />${VIEWS[view].title}
             </a>`,
         )}

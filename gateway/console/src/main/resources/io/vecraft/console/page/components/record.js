@@ -1,5 +1,5 @@
 // A record in a form that people read.
-import { labelOf, leavesOf, pathOf, valueAt } from "../lib/fields.js";
+import { keysOf, labelOf, leavesOf, pathOf, valueAt } from "../lib/fields.js";
 import { isObject, textOf } from "../lib/json.js";
 import { hrefWith } from "../lib/router.js";
 import { html } from "../lib/ui.js";
@@ -7,11 +7,15 @@ import { Marked, Text } from "./text.js";
 
 /**
  * @typedef {import("../lib/types.js").Hit} Hit
+ * @typedef {import("../lib/types.js").Passage} Passage
  * @typedef {import("./scope.js").Scope} Scope
  */
 
 const FACTS_MAX = 6;
 const PASSAGE_MAX = 1000;
+
+/** So many characters beside a passage are shown, because an ellipsis would save nothing. */
+const GAP_MAX = 12;
 
 /**
  * A list of plain values without brackets and quotes, and any other value as it is.
@@ -74,15 +78,32 @@ export function Excerpt({ scope, hit }) {
   const path = [body?.path, ...Object.keys(hit.highlights ?? {})].find(
     (each) => each !== title?.path && passagesIn(hit, each).length > 0,
   );
-  const passages = passagesIn(hit, path).toSorted((a, b) => a.start - b.start);
+  const passages = passagesIn(hit, path).toSorted((a, b) => (a.element ?? 0) - (b.element ?? 0) || a.start - b.start);
   const text = textIn(hit, body);
-  if (passages.length === 0) return text && html`<p class="excerpt text" dir="auto"><${Text} value=${text} max=${360} /></p>`;
-  const last = passages[passages.length - 1];
-  const continues = path === body?.path && !text.endsWith(last.text.trim());
+  if (path === undefined) return text && html`<p class="excerpt text" dir="auto"><${Text} value=${text} max=${360} /></p>`;
+  const texts = [valueAt(hit.metadata, keysOf(path))].flat();
+  /** @param {Passage} passage */
+  const endOf = (passage) => passage.start + [...passage.text].length;
   return html`<p class="excerpt text" dir="auto">
-    ${passages.map((passage, i) => html`${i > 0 ? " … " : passage.start > 0 ? "… " : ""}<${Marked} ...${passage} />`)}
-    ${continues && " …"}
+    ${passages.map((passage, i) => {
+      const whole = textOf(texts[passage.element ?? 0]);
+      const [previous, next] = [passages[i - 1], passages[i + 1]].map((other) => (other?.element === passage.element ? other : undefined));
+      const before = previous ? "" : `${i > 0 ? " · " : ""}${gapIn(whole, 0, passage.start)}`;
+      return html`${before}<${Marked} ...${passage} />${gapIn(whole, endOf(passage), next?.start)}`;
+    })}
   </p>`;
+}
+
+/**
+ * A short part of a text, or an ellipsis for a longer one. The offsets count code points.
+ * @param {string} text
+ * @param {number} from
+ * @param {number} [to]
+ */
+function gapIn(text, from, to = Infinity) {
+  const end = Math.min(to, from + GAP_MAX + 1);
+  const gap = [...text.slice(0, 2 * end)].slice(from, end);
+  return gap.length > GAP_MAX ? " … " : gap.join("");
 }
 
 /** @param {{scope: Scope, hit: Hit}} props the id, and the first fields that are neither heading nor text */

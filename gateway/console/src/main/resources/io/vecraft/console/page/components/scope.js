@@ -120,14 +120,14 @@ function Opened({ name, route, caller, view }) {
 }
 
 /** @param {Collection} collection */
-function summaryOf({ dimension, metric, embedding, text_fields = {}, vectors = {} }) {
+function summaryOf({ dimension, metric, actual_metric = metric, embedding, text_fields = {}, vectors = {} }) {
   const model = /** @type {{model?: string, provider?: string} | undefined} */ (embedding);
   const texts = Object.keys(text_fields).length;
   const named = Object.keys(vectors).length;
   const parts = [
     texts > 0 && plural(texts, "text field"),
     model && cut(model.model ?? `${model.provider} embedding`, 48),
-    dimension > 0 && `${plural(dimension, "dimension")}, ${metric}`,
+    dimension > 0 && `${plural(dimension, "dimension")}, ${actual_metric}`,
     named > 0 && plural(named, "named vector"),
   ];
   return parts.filter(Boolean).join(" · ");

@@ -3,7 +3,9 @@ import { api } from "./api.js";
 import { store } from "./store.js";
 import { useEffect } from "./ui.js";
 
-/** @type {{value: any[] | undefined, error: Error | undefined, loading: boolean}} */
+/** @typedef {import("./types.js").Summary} Summary */
+
+/** @type {{value: Summary[] | undefined, error: Error | undefined, loading: boolean}} */
 const UNREAD = { value: undefined, error: undefined, loading: true };
 const state = store(UNREAD);
 let latest = /** @type {object | null} */ (null);
@@ -11,8 +13,8 @@ let latest = /** @type {object | null} */ (null);
 export async function refreshCollections() {
   const run = (latest = {});
   try {
-    const { collections } = await api("GET", "v1/collections");
-    if (run === latest) state.set({ value: collections, error: undefined, loading: false });
+    const { summaries } = await api("GET", "v1/collections?summary=true");
+    if (run === latest) state.set({ value: summaries, error: undefined, loading: false });
   } catch (error) {
     if (run === latest) state.set({ value: undefined, error: /** @type {Error} */ (error), loading: false });
   }
@@ -24,7 +26,7 @@ export function forgetCollections() {
   state.set(UNREAD);
 }
 
-/** @returns {import("./load.js").Load<any[]>} */
+/** @returns {import("./load.js").Load<Summary[]>} */
 export function useCollections() {
   useEffect(() => {
     if (!latest) void refreshCollections();

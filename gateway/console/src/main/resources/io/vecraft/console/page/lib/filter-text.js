@@ -74,6 +74,16 @@ export function withValue(filter, path, value) {
 }
 
 /**
+ * A valid filter, narrowed to the records that have a vector.
+ * @param {string} filter
+ * @param {string} name of the vector; empty for the default one
+ */
+export function withVector(filter, name) {
+  if (isObjectForm(filter)) return `{"$and":[${filter},${stringify({ $has_vector: name || true })}]}`;
+  return [...conjuncts(filter), `HAS_VECTOR(${name && valueText(name)})`].join(" AND ");
+}
+
+/**
  * @param {string} filter
  * @returns {string[] | undefined} undefined unless the filter is an object in JSON
  */

@@ -31,7 +31,7 @@ export function vectorsOf(collection) {
     dimension: dimension ?? 0,
     metric: metric ?? "cosine",
   }));
-  const { dimension, metric } = collection;
+  const { dimension, actual_metric: metric = collection.metric } = collection;
   return dimension ? [{ name: "", kind: "dense", dimension, metric }, ...named] : named;
 }
 

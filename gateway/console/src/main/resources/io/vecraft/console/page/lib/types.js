@@ -3,7 +3,7 @@
 /**
  * @typedef {Record<string, unknown>} Metadata
  * @typedef {number[] | number[][] | {indices: number[], values: number[]}} Vector
- * @typedef {{text: string, ranges: number[][], start: number}} Passage
+ * @typedef {{text: string, ranges: number[][], start: number, element?: number}} Passage
  * @typedef {{values: {value: unknown, count: number}[], scope: string, exact: boolean}} Facet
  *
  * @typedef {object} Hit a record in an answer
@@ -27,6 +27,7 @@
  * @property {string} name
  * @property {number} dimension
  * @property {string} metric
+ * @property {string} [actual_metric]
  * @property {number} records
  * @property {string} created
  * @property {number} time_travel_window_s
@@ -37,6 +38,19 @@
  * @property {{field: string}} [ttl]
  * @property {boolean} [tenancy]
  * @property {{code: string, message: string}[]} [warnings]
+ *
+ * @typedef {object} Summary a collection in the list; it has the numbers that the caller may see
+ * @property {string} name
+ * @property {string[]} aliases
+ * @property {boolean} tenancy
+ * @property {string[]} text_fields
+ * @property {number} dimension
+ * @property {string} metric
+ * @property {{provider: string, model?: string}} [embedding]
+ * @property {number} named_vectors
+ * @property {number} [records]
+ * @property {{unserved: number, staleness_ms: number, indexed_vectors: number, not_indexed_vectors: number, off_heap_bytes: number}} [shard_totals]
+ * @property {{message: string}[]} [warnings]
  */
 
 export {};

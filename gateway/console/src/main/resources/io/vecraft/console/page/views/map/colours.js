@@ -11,6 +11,7 @@ const SHADES = 5;
 
 /** @param {number} value */
 function bound(value) {
+  if (Math.abs(value) > Number.MAX_SAFE_INTEGER) return value.toExponential(3);
   return String(Number.isInteger(value) ? value : Number(value.toPrecision(4)));
 }
 

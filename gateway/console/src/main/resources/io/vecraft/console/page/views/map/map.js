@@ -4,6 +4,7 @@ import { Excerpt, Facts, RecordLink, textIn } from "../../components/record.js";
 import { InCollection } from "../../components/scope.js";
 import { Empty, Failed, Loaded, Loading, Notice } from "../../components/states.js";
 import { Text } from "../../components/text.js";
+import { writes } from "../../lib/api.js";
 import { categoriesOf, isShort } from "../../lib/fields.js";
 import { count, cut, plural } from "../../lib/format.js";
 import { useLoad } from "../../lib/load.js";
@@ -40,13 +41,16 @@ function MapView({ scope, params }) {
   if (kind) return html`<${Sampled} scope=${scope} params=${params} kind=${kind} />`;
   return html`<${Empty} title="This collection has no vectors" icon="map">
     <p>A map places records by their vectors. A collection with an embedding makes them from its texts.</p>
-    <a class="button" href=${href("search", carried(params))}>Search its words</a>
+    <a class="button" href=${href("search", { ...carried(params), at: params.at })}>Search its words</a>
   <//>`;
 }
 
 /** @param {ViewProps & {kind: import("../../lib/query.js").VectorKind}} props */
 function Sampled({ scope, params, kind }) {
-  const state = useLoad((signal) => readSample(scope, params, kind, signal), [params.filter, params.at, kind.name]);
+  const written = writes.use();
+  // A layout takes seconds and moves every point, so a write does not repeat it unasked.
+  const state = useLoad(async (signal) => ({ ...(await readSample(scope, params, kind, signal)), written }), [params.filter, params.at, kind.name]);
+  const outdated = !params.at && !state.loading && state.value && state.value.written !== written;
   const kinds = vectorsOf(scope.collection);
   const chooser =
     kinds.length > 1 &&
@@ -61,10 +65,14 @@ function Sampled({ scope, params, kind }) {
     if (state.loading) return html`<${Loading} label="Reading vectors" />`;
     if (sample.total === 0) return html`<${NoRecords} params=${params} />`;
     if (sample.ids.length > 0) return html`<${Atlas} scope=${scope} params=${params} sample=${sample} chooser=${chooser} />`;
-    return html`${chooser}<${Empty} title=${`None of the first ${plural(sample.read, "record")} has this vector`} icon="map" />`;
+    return html`${chooser}<${Empty} title="No record has this vector" icon="map" />`;
   };
   return html`<${QueryBar} scope=${scope} params=${params} state=${state} purpose="Search, to mark its hits on the map" />
     ${params.at && state.value && html`<${PastNotice} asOf=${state.value.asOf} />`}
+    ${outdated &&
+    html`<${Notice} kind="warning">
+      The map shows the records before your change. <button type="button" class="link" onClick=${state.reload}>Draw it again</button>
+    <//>`}
     <${Answer} state=${state} params=${params} label="Reading vectors">${content}<//>`;
 }
 
@@ -111,6 +119,16 @@ function areaIn(text) {
   return area?.length === 4 && area[0] < area[2] && area[1] < area[3] ? area : undefined;
 }
 
+/**
+ * How the records were chosen, where they are not all.
+ * @param {Sample} sample
+ */
+function choiceOf({ ids, listed, cut, total }) {
+  if (cut && listed < total) return `a random sample of the first ${count(listed)} that the server lists. A filter chooses others.`;
+  if (ids.length === listed) return "the others lack this vector.";
+  return listed < total ? `a random sample of the ${count(listed)} with this vector.` : "a random sample.";
+}
+
 /** @param {ViewProps & {sample: Sample, chooser: unknown}} props */
 function Atlas({ scope, params, sample, chooser }) {
   const { points, progress, error } = useLayout(sample);
@@ -136,7 +154,7 @@ function Atlas({ scope, params, sample, chooser }) {
   return html`<div class="spread">
       <p role="status">
         <strong>${plural(sample.ids.length, "record")}</strong>
-        ${!whole && html` <span class="muted">of ${count(sample.total)}: ${sample.read < sample.total ? "the first that the server lists. A filter chooses others." : "the others lack this vector."}</span>`}
+        ${!whole && html` <span class="muted">of ${count(sample.total)}: ${choiceOf(sample)}</span>`}
       </p>
       <div class="row">
         ${view !== WHOLE && html`<button type="button" class="small" onClick=${() => setView(WHOLE)}>Show the whole map</button>`}

@@ -6,7 +6,7 @@ import { PastNotice } from "../../components/query-bar.js";
 import { brief, textIn } from "../../components/record.js";
 import { Loaded, Notice } from "../../components/states.js";
 import { LongText, Text } from "../../components/text.js";
-import { writes } from "../../lib/api.js";
+import { ApiError, writes } from "../../lib/api.js";
 import { labelOf, leavesOf, pathOf, placeIn } from "../../lib/fields.js";
 import { count, dateTime, duration, plural, stampMillis } from "../../lib/format.js";
 import { isObject, stringify } from "../../lib/json.js";
@@ -27,7 +27,9 @@ const FIELDS_STEP = 100;
 
 /** @param {{scope: Scope, id: string, at?: string}} props */
 export function RecordPanel({ scope, id, at }) {
-  const [doing, setDoing] = useState(/** @type {"" | "edit" | "delete"} */ (""));
+  const [editing, setEditing] = useState(false);
+  // A delete holds for the version that was shown when it was asked for.
+  const [deleting, setDeleting] = useState(/** @type {Hit | null} */ (null));
   const [leaving, setLeaving] = useState(false);
   const state = useLoad(
     async (signal) => {
@@ -40,35 +42,34 @@ export function RecordPanel({ scope, id, at }) {
   const record = state.value?.record;
   const title = (record && textIn(record, scope.layout.title)) || id;
   const close = () => update({ id: null });
-  const done = () => setDoing("");
 
   /** @param {NonNullable<typeof state.value>} value */
   const content = ({ asOf }) => {
     if (!record) return html`<${Notice} kind="warning">${at ? "There was no record with this id at that moment." : "There is no record with this id now."}<//>`;
-    if (doing === "edit") return html`<${Editor} scope=${scope} record=${record} onDone=${done} />`;
+    if (editing) return html`<${Editor} scope=${scope} record=${record} onDone=${() => setEditing(false)} />`;
     return html`<div class="row">
         ${!at && scope.may("records.write") &&
-        html`<button type="button" class="small" onClick=${() => setDoing("edit")}><${Icon} name="edit" />Edit</button>`}
+        html`<button type="button" class="small" onClick=${() => setEditing(true)}><${Icon} name="edit" />Edit</button>`}
         ${searchableVectors(scope.collection).length > 0 &&
         html`<a class="button small" href=${href("search", { ...carried(currentRoute.get().params), q: null, like: id, at })}><${Icon} name="like" />More like this</a>`}
         <${CopyButton} label="Copy JSON" text=${stringify({ id, version: record.version, metadata: record.metadata }, 2)} />
         ${!at && scope.may("records.delete") &&
-        html`<button type="button" class="small danger" onClick=${() => setDoing("delete")}><${Icon} name="trash" />Delete</button>`}
+        html`<button type="button" class="small danger" onClick=${() => setDeleting(record)}><${Icon} name="trash" />Delete</button>`}
       </div>
       <${Fields} scope=${scope} record=${record} />
       ${vectorsOf(scope.collection).length > 0 && html`<${Vectors} scope=${scope} id=${id} asOf=${asOf} />`}`;
   };
 
-  return html`<${Dialog} side title=${html`<${Text} value=${title} max=${140} />`} onClose=${doing === "edit" ? () => setLeaving(true) : close}>
+  return html`<${Dialog} side title=${html`<${Text} value=${title} max=${140} />`} onClose=${editing ? () => setLeaving(true) : close}>
     <p class="muted small record-id">
       id <span class="mono"><${Text} value=${id} max=${512} /></span>
       ${record && html` · version <span class="mono">${record.version}</span> of ${dateTime(stampMillis(record.version))}`}
     </p>
     ${at && state.value && html`<${PastNotice} asOf=${state.value.asOf} />`}
     <${Loaded} state=${state} label="Reading the record">${content}<//>
-    ${doing !== "edit" && !state.error && scope.may("records.history") &&
+    ${!editing && !state.error && scope.may("records.history") &&
     html`<section class="stack history"><h3>History</h3><${History} scope=${scope} id=${id} /></section>`}
-    ${doing === "delete" && record && html`<${Delete} scope=${scope} record=${record} onClose=${done} />`}
+    ${deleting && html`<${Delete} scope=${scope} record=${deleting} onClose=${() => setDeleting(null)} />`}
     ${leaving &&
     html`<${Confirm} title="Close without saving?" action="Discard" onConfirm=${async () => close()} onClose=${() => setLeaving(false)}>
       <p>What you have changed in the editor is lost.</p>
@@ -103,7 +104,13 @@ function Value({ value }) {
 /** @param {{scope: Scope, record: Hit, onClose: () => void}} props */
 function Delete({ scope, record, onClose }) {
   const remove = async () => {
-    await scope.write("vectors/delete", { id: record.id, if_version: record.version });
+    try {
+      await scope.write("vectors/delete", { id: record.id, if_version: record.version });
+    } catch (error) {
+      if (!(error instanceof ApiError && error.code === "conflict")) throw error;
+      writes.set(writes.get() + 1);
+      throw new Error("The record has changed meanwhile, so nothing was deleted. Cancel, and look at it again.", { cause: error });
+    }
     toast("Deleted");
   };
   const fields = plural(Object.keys(record.metadata ?? {}).length, "field");

@@ -37,7 +37,9 @@ export function Records(props) {
 async function readPage(scope, params, signal) {
   const page = pageOf(params, RESULTS_MAX / PAGE);
   const offset = (page - 1) * PAGE;
-  const order = params.order ? { order_by: [{ field: params.order, direction: params.desc ? "desc" : "asc" }] } : {};
+  // The order by number takes memory in the server, so only collections with such ids ask for it.
+  const byId = scope.sample.some(({ id }) => /^\d+$/.test(id)) ? { numeric_ids: true } : {};
+  const order = params.order ? { order_by: [{ field: params.order, direction: params.desc ? "desc" : "asc" }] } : byId;
   const answer = await scope.read("query", { k: PAGE, offset, ...order, ...filterOf(params), ...momentOf(params) }, signal);
   /** @type {string} */
   const asOf = answer.consistency_info.as_of;

@@ -25,7 +25,7 @@ const WORDS_MAX = 16;
 const FIELDS_MAX = 4;
 
 /** @type {Record<string, string>} */
-const MEASURES = { cosine: "the cosine similarity", dot: "the dot product", l2: "1 / (1 + distance)" };
+const MEASURES = { cosine: "the cosine similarity", dot: "the dot product", l1: "1 / (1 + distance)", l2: "1 / (1 + distance)" };
 
 /**
  * Repeats the server's default fusion: each source is scaled from its worst candidate to its best, then averaged.

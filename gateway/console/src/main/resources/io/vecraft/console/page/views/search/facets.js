@@ -6,14 +6,17 @@ import { stringify } from "../../lib/json.js";
 import { update } from "../../lib/router.js";
 import { html } from "../../lib/ui.js";
 
-/** @param {{scope: import("../../components/scope.js").Scope, result: import("./request.js").Result}} props */
-export function Facets({ scope, result }) {
+/**
+ * The filter is that of the address, so that a click during a search keeps what the click before it has added.
+ * @param {{scope: import("../../components/scope.js").Scope, result: import("./request.js").Result, filter: string}} props
+ */
+export function Facets({ scope, result, filter }) {
   const facets = Object.entries(result.facets).filter(([, facet]) => facet.values.length > 0);
   const others = scope.fields.filter((field) => isCountable(field, scope.collection) && !Object.hasOwn(result.facets, field.path));
   if (facets.length === 0) return null;
   const ofCandidates = facets[0][1].scope === "candidates";
   return html`<aside class="facets" aria-label="Facets">
-    ${facets.map(([path, facet]) => html`<${Facet} key=${path} path=${path} facet=${facet} filter=${result.params.filter ?? ""} />`)}
+    ${facets.map(([path, facet]) => html`<${Facet} key=${path} path=${path} facet=${facet} filter=${filter} />`)}
     <div class="stack tight facets-foot">
       ${others.length > 0 &&
       html`<select class="small" aria-label="Count another field" value=""

@@ -56,7 +56,7 @@ export async function search(scope, params, pinned, signal) {
     ...sources.map(({ node }) => ({ query: node, ...filterOf(params), k: CANDIDATES, include: [] })),
     ...(sideBySide ? sources.map(({ node }) => pageQuery(node)) : []),
   ];
-  const answer = await scope.read("query", { queries, ...momentOf({ at: params.at ?? pinned }) }, signal);
+  const answer = await scope.read("query", { queries, ...momentOf({ at: pinned ?? params.at }) }, signal);
   /** @type {{results: Hit[], facets?: Record<string, import("../../lib/types.js").Facet>}[]} */
   const pages = answer.queries;
   const hits = pages[0].results;

@@ -60,7 +60,7 @@ function SearchView({ scope, params }) {
           : html`${result.params.at && html`<${PastNotice} asOf=${result.consistency.as_of} />`}
               <${Toolbar} scope=${scope} params=${params} result=${result} />
               <${Warnings} warnings=${result.warnings} />
-              <${Results} scope=${scope} result=${result} />`}
+              <${Results} scope=${scope} result=${result} filter=${params.filter ?? ""} />`}
     <//>`;
 }
 
@@ -94,8 +94,8 @@ function Toolbar({ scope, params, result }) {
   </div>`;
 }
 
-/** @param {{scope: Scope, result: Result}} props */
-function Results({ scope, result }) {
+/** @param {{scope: Scope, result: Result, filter: string}} props */
+function Results({ scope, result, filter }) {
   const { hits, offset, plan } = result;
   if (hits.length === 0) return html`<${NoRecords} params=${result.params} searched=${Boolean(plan.node)} />`;
   const pager = html`<${Pager} page=${result.page} hasNext=${result.hasNext}
@@ -111,7 +111,7 @@ function Results({ scope, result }) {
       </ol>
       ${pager}
     </div>
-    <${Facets} scope=${scope} result=${result} />
+    <${Facets} scope=${scope} result=${result} filter=${filter} />
   </div>`;
 }
 

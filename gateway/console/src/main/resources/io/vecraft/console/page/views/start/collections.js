@@ -14,47 +14,19 @@ import { html, useState } from "../../lib/ui.js";
 const FRESH_MS = 3000;
 const BY_NAME = new Intl.Collator("en", { numeric: true });
 
-/**
- * Whether the caller is shown the counts; a filtered role and a tenant are not.
- * @param {any} collection
- */
-export function hasCounts(collection) {
-  return !collection.warnings?.some((/** @type {any} */ { code }) => code === "counts_hidden");
-}
+/** @typedef {import("../../lib/types.js").Summary} Summary */
 
-/**
- * @param {any} collection
- * @param {string} field of the state of a shard
- * @returns {number[]}
- */
-function ofShards(collection, field) {
-  return (collection.shard_states ?? []).map((/** @type {any} */ shard) => Number(shard[field] ?? 0));
-}
-
-/** @param {number[]} numbers */
-export function sum(numbers) {
-  return numbers.reduce((total, number) => total + number, 0);
-}
-
-/**
- * What one replica of each shard has allocated outside the heap. It grows in large steps.
- * @param {any} collection
- */
-export function sizeOf(collection) {
-  return sum(ofShards(collection, "off_heap_bytes"));
-}
-
-/** @param {{collections: any[], caller: import("../../lib/caller.js").Caller}} props */
+/** @param {{collections: Summary[], caller: import("../../lib/caller.js").Caller}} props */
 export function Collections({ collections, caller }) {
-  const [dropped, setDropped] = useState(/** @type {any} */ (null));
+  const [dropped, setDropped] = useState(/** @type {Summary | null} */ (null));
   const hidden = html`<span class="muted" title="Your rights cover a part of this collection">–</span>`;
-  /** @type {import("../../components/listing.js").Column<any>[]} */
+  /** @type {import("../../components/listing.js").Column<Summary>[]} */
   const columns = [
     { title: "Name", class: "collection-name", cell: (collection) => html`<${Name} collection=${collection} caller=${caller} />` },
     { title: "Searched by", class: "roomy", cell: (collection) => html`<${Sources} collection=${collection} />` },
-    { title: "Records", class: "num", cell: (collection) => (hasCounts(collection) ? count(collection.records) : hidden) },
-    { title: "Allocated", class: "num roomy", cell: (collection) => (hasCounts(collection) ? bytes(sizeOf(collection)) : hidden) },
-    { title: "State", cell: (collection) => (hasCounts(collection) ? html`<${State} collection=${collection} />` : hidden) },
+    { title: "Records", class: "num", cell: ({ records }) => (records === undefined ? hidden : count(records)) },
+    { title: "Allocated", class: "num roomy", cell: ({ shard_totals: totals }) => (totals ? bytes(totals.off_heap_bytes) : hidden) },
+    { title: "State", cell: ({ shard_totals: totals, warnings }) => (totals ? html`<${State} totals=${totals} warnings=${warnings} />` : hidden) },
     {
       title: "Actions",
       unnamed: true,
@@ -66,12 +38,12 @@ export function Collections({ collections, caller }) {
         </button>`,
     },
   ];
-  return html`<${Listing} label="Collections" rows=${collections.toSorted((a, b) => BY_NAME.compare(a.name, b.name))} columns=${columns} words=${(/** @type {any} */ c) => [c.name, ...(c.aliases ?? [])].join(" ")} />
+  return html`<${Listing} label="Collections" rows=${collections.toSorted((a, b) => BY_NAME.compare(a.name, b.name))} columns=${columns} words=${(/** @type {Summary} */ c) => [c.name, ...c.aliases].join(" ")} />
     ${dropped && html`<${Drop} collection=${dropped} onClose=${() => setDropped(null)} />`}`;
 }
 
-/** @param {{collection: any, caller: import("../../lib/caller.js").Caller}} props */
-function Name({ collection: { name, aliases = [], tenancy }, caller }) {
+/** @param {{collection: Summary, caller: import("../../lib/caller.js").Caller}} props */
+function Name({ collection: { name, aliases, tenancy }, caller }) {
   const text = html`<${Text} value=${name} max=${80} />`;
   return html`<div class="row">
     ${may(caller, "records.read", name) ? html`<a href=${href("search", { c: name })}>${text}</a>` : text}
@@ -80,24 +52,21 @@ function Name({ collection: { name, aliases = [], tenancy }, caller }) {
   </div>`;
 }
 
-/** @param {{collection: any}} props */
-function Sources({ collection: { text_fields: texts = {}, vectors = {}, dimension, metric, embedding } }) {
-  const named = Object.keys(vectors).length;
+/** @param {{collection: Summary}} props */
+function Sources({ collection: { text_fields: texts, named_vectors: named, dimension, metric, embedding } }) {
   const sources = [
-    Object.keys(texts).length > 0 && `words of ${Object.keys(texts).join(", ")}`,
+    texts.length > 0 && `words of ${texts.join(", ")}`,
     dimension > 0 && `${embedding ? (embedding.model ?? embedding.provider) : metric} vectors (${dimension})`,
     named > 0 && plural(named, "named vector"),
   ];
   return html`<span class="muted"><${Text} value=${sources.filter(Boolean).join(" · ")} max=${120} /></span>`;
 }
 
-/** @param {{collection: any}} props */
-function State({ collection }) {
-  const [indexed, waiting] = ["indexed_vectors", "not_indexed_vectors"].map((field) => sum(ofShards(collection, field)));
-  const staleness = Math.max(0, ...ofShards(collection, "staleness_ms"));
-  const unserved = collection.shard_states.filter((/** @type {any} */ shard) => shard.replicas.length === 0).length;
+/** @param {{totals: NonNullable<Summary["shard_totals"]>, warnings: Summary["warnings"]}} props */
+function State({ totals, warnings }) {
+  const { unserved, staleness_ms: staleness, indexed_vectors: indexed, not_indexed_vectors: waiting } = totals;
   if (unserved > 0) return html`<span class="badge danger">${plural(unserved, "shard")} without a replica</span>`;
-  if (collection.warnings?.length) return html`<span class="problem"><${Text} value=${collection.warnings[0].message} /></span>`;
+  if (warnings?.length) return html`<span class="problem"><${Text} value=${warnings[0].message} /></span>`;
   if (staleness > FRESH_MS) return html`<span class="badge warning">${duration(staleness)} behind</span>`;
   if (waiting === 0) return html`<span class="badge success">Current</span>`;
   return html`<div class="indexing" title="All records are searchable; searches become faster as the index grows.">
@@ -106,7 +75,7 @@ function State({ collection }) {
   </div>`;
 }
 
-/** @param {{collection: any, onClose: () => void}} props */
+/** @param {{collection: Summary, onClose: () => void}} props */
 function Drop({ collection, onClose }) {
   const drop = async () => {
     await api("DELETE", collectionPath(collection.name));
@@ -115,7 +84,7 @@ function Drop({ collection, onClose }) {
   };
   return html`<${Confirm} title=${html`Drop <${Text} value=${collection.name} max=${80} />?`} action="Drop collection" onConfirm=${drop} onClose=${onClose}>
     <p>
-      This removes ${hasCounts(collection) ? `its ${plural(collection.records, "record")}` : "all its records"} with all earlier
+      This removes ${collection.shard_totals && collection.records !== undefined ? `its ${plural(collection.records, "record")}` : "all its records"} with all earlier
       versions. Only an archive can bring them back.
     </p>
   <//>`;

@@ -9,7 +9,7 @@ import { bytes, count } from "../../lib/format.js";
 import { useLoad } from "../../lib/load.js";
 import { href } from "../../lib/router.js";
 import { html, useEffect, useLayoutEffect, useRef, useState } from "../../lib/ui.js";
-import { Collections, hasCounts, sizeOf, sum } from "./collections.js";
+import { Collections } from "./collections.js";
 import { CreateDialog } from "./create.js";
 import { ImportDialog } from "./import/dialog.js";
 
@@ -136,13 +136,15 @@ function FirstSteps({ onChoose }) {
     </div>`;
 }
 
-/** @param {{collections: any[], caller: Caller}} props */
+/** @param {{collections: import("../../lib/types.js").Summary[], caller: Caller}} props */
 function Summary({ collections, caller }) {
-  const counted = collections.every(hasCounts);
+  const counted = collections.every((collection) => collection.shard_totals);
+  const records = collections.reduce((sum, collection) => sum + (collection.records ?? 0), 0);
+  const allocated = collections.reduce((sum, collection) => sum + (collection.shard_totals?.off_heap_bytes ?? 0), 0);
   return html`<dl class="tiles">
     ${counted &&
-    html`<div><dt>Records</dt><dd class="num">${count(sum(collections.map(({ records }) => Number(records))))}</dd></div>
-      <div><dt>Allocated</dt><dd class="num">${bytes(sum(collections.map(sizeOf)))}</dd></div>`}
+    html`<div><dt>Records</dt><dd class="num">${count(records)}</dd></div>
+      <div><dt>Allocated</dt><dd class="num">${bytes(allocated)}</dd></div>`}
     <div><dt>Server</dt><${Health} /></div>
     ${may(caller, "cluster.manage") && html`<div><dt>Archive</dt><${Archive} /></div>`}
   </dl>`;

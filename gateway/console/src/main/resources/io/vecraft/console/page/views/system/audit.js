@@ -23,7 +23,10 @@ const SPANS = [
   ["168", "Last 7 days"],
   ["720", "Last 30 days"],
 ];
-const KINDS = ["login", "login_failed", "unauthenticated", "denied", "change", "read", "bootstrap", "journal_read", "audit_read", "gap"];
+const KINDS = [
+  ...["login", "login_failed", "unauthenticated", "denied", "change", "read", "bootstrap"],
+  ...["tail_opened", "tail_closed", "journal_read", "audit_read", "started", "head", "stopped", "gap"],
+];
 const REFUSALS = ["login_failed", "unauthenticated", "denied", "gap"];
 
 /** @typedef {import("../../lib/caller.js").Caller} Caller */

@@ -51,7 +51,7 @@ export function Keys({ caller }) {
   const show = ({ keys }) =>
     keys.length === 0
       ? html`<${Empty} title="No keys yet" icon="key"><p>Give each program a key with only the rights that it needs.</p>${create}<//>`
-      : html`<div class="spread"><p class="muted">The first key, in the server's file, is not listed.</p>${create}</div>
+      : html`<div class="spread"><p class="muted">${token() && "The first key, in the server's file, is not listed."}</p>${create}</div>
           <${Listing} label="Keys" rows=${keys} columns=${columns} words=${(/** @type {any} */ key) => [key.name, key.id, ...key.grants].join(" ")} />`;
   return html`${!token() && html`<${Notice}>This server also answers calls without a key. Start it with <code>--require-keys</code> to refuse them.<//>`}
     <${Loaded} state=${state} label="Loading the keys">${show}<//>

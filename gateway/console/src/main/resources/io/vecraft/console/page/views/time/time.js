@@ -61,7 +61,7 @@ function Past({ scope, params, asked, now }) {
   // Other forms of a moment, such as "10 minutes ago", have their time only in the answer.
   const known = /^\d{4}-.*Z$/.test(at) ? Date.parse(at) : /^\d{17,19}$/.test(at) ? stampMillis(at) : NaN;
   const moment = known || (state.value ? stampMillis(state.value.past.asOf) : range.start);
-  const versions = useMemo(() => (node ? now.shown : now.all).map((record) => record.version), [now]);
+  const versions = useMemo(() => now.all.map((record) => record.version), [now]);
   return html`<${Slider} range=${range} moment=${moment} versions=${versions} />
     <${Warnings} warnings=${now.warnings} />
     <${Loaded} state=${state} label="Reading the past">
@@ -70,12 +70,12 @@ function Past({ scope, params, asked, now }) {
     <//>`;
 }
 
-/** @param {{counts: Partial<Record<keyof typeof TONES, number>>, children: unknown}} props */
-function Summary({ counts, children }) {
+/** @param {{counts: Partial<Record<keyof typeof TONES, number>>, partial?: boolean, children: unknown}} props */
+function Summary({ counts, partial, children }) {
   const found = Object.entries(counts).filter(([, records]) => records > 0);
   return html`<div class="spread">
     <p class="row" role="status" aria-label="Changes">
-      <strong>${found.length > 0 ? "Since then" : "No difference since then"}</strong>
+      <strong>${found.length > 0 ? "Since then" : "No difference since then"}${partial && ", among the compared records"}</strong>
       ${found.map(([kind, records]) => html` <span class="badge ${TONES[/** @type {keyof typeof TONES} */ (kind)]}">${count(records)} ${kind}</span>`)}
     </p>
     ${children}
@@ -92,7 +92,7 @@ function Ranks({ scope, params, then, now }) {
     entered: present.filter((row) => !row.shown).length,
     left: past.filter((row) => !row.shown).length,
     moved: present.filter((row) => row.shown && row.rank !== row.place).length,
-    changed: present.filter((row) => row.edited).length,
+    changed: [...present, ...past.filter((row) => !row.shown)].filter((row) => row.edited).length,
   };
   /** @param {(typeof present)[0]} row */
   const sinceThen = ({ place, rank, shown, edited }) =>
@@ -101,7 +101,8 @@ function Ranks({ scope, params, then, now }) {
     ${shown && rank !== place &&
     html`<span class="badge accent"><${Icon} name=${rank > place ? "up" : "down"} /><span class="sr-only">${rank > place ? "up " : "down "}</span>${Math.abs(rank - place)}</span>`}`;
   /** @param {(typeof past)[0]} row */
-  const untilNow = ({ rank, shown }) => !shown && html`<span class="badge danger">left${rank > 0 && ` to #${rank}`}</span>`;
+  const untilNow = ({ rank, shown, edited }) =>
+    !shown && html`${edited && html`<span class="badge warning">changed</span>`}<span class="badge danger">left${rank > 0 && ` to #${rank}`}</span>`;
   /**
    * @param {string} label
    * @param {typeof present} rows
@@ -174,7 +175,7 @@ function Table({ scope, params, then, now }) {
         </li>`;
       })}
     </ol>`;
-  return html`<${Summary} counts=${{ entered: counted("entered"), left: counted("left"), changed: counted("changed") }}>
+  return html`<${Summary} counts=${{ entered: counted("entered"), left: counted("left"), changed: counted("changed") }} partial=${compared !== undefined}>
       <a class="button quiet small" href=${href("records", { ...carried(params), at: params.at })}><${Icon} name="table" />Open the table at that moment</a>
     <//>
     ${compared !== undefined &&

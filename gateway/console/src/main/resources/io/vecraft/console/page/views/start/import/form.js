@@ -5,6 +5,7 @@ import { api, collectionPath } from "../../../lib/api.js";
 import { may, rightsOn } from "../../../lib/caller.js";
 import { refreshCollections } from "../../../lib/collections.js";
 import { count, plural } from "../../../lib/format.js";
+import { useLoad } from "../../../lib/load.js";
 import { go } from "../../../lib/router.js";
 import { html, useEffect, useMemo, useRef, useState } from "../../../lib/ui.js";
 import { EmbeddingChoice, embeddingOf, NO_EMBEDDING } from "../embedding.js";
@@ -51,7 +52,9 @@ export function ImportForm({ scan, caller, collections: listed, onRunning, onClo
   });
   const name = typed.trim();
   const existing = named(name, collections);
-  const suggested = useMemo(() => suggest(scan, existing), [scan, existing]);
+  const described = useLoad(async (signal) => existing && api("GET", collectionPath(existing.name), { signal }), [existing]);
+  const definition = described.loading ? undefined : described.value;
+  const suggested = useMemo(() => suggest(scan, definition), [scan, definition]);
   const [edits, setEdits] = useState(/** @type {{of?: Column[], columns?: Column[]}} */ ({}));
   const columns = (edits.of === suggested && edits.columns) || suggested;
   const [tenant, setTenant] = useState(() => caller.rights.find((right) => right.tenant)?.tenant ?? "");
@@ -63,7 +66,7 @@ export function ImportForm({ scan, caller, collections: listed, onRunning, onClo
     // Numbers alone would replace the records of an earlier file.
     idPrefix: existing ? `${scan.source.file.name}-` : "",
     embeds: Boolean(existing ? existing.embedding : embedding),
-    vectorNames: Object.keys(existing?.vectors ?? {}),
+    vectorNames: Object.keys(definition?.vectors ?? {}),
   };
   const target = { collection: name, tenant: existing?.tenancy ? tenant.trim() : undefined };
   const { progress, start, stop } = useImport(scan, plan, target, existing ? undefined : definitionOf(columns, embedding), onRunning);
@@ -93,10 +96,11 @@ export function ImportForm({ scan, caller, collections: listed, onRunning, onClo
     !(plan.embeds && embedded(columns)) &&
     html`<${Notice} kind="warning">No column is searched or is a vector, so only filters will find these records.<//>`}
     ${name && !allowed && html`<${Notice} kind="warning">You may not ${existing ? "write to" : "create and fill"} this collection.<//>`}
+    ${described.error && html`<${Failed} error=${described.error} retry=${described.reload} />`}
     ${progress.error && html`<${Failed} error=${progress.error} />`}
     <div class="actions">
       <button type="button" onClick=${onClose}>Cancel</button>
-      <button class="primary" disabled=${!allowed}>Import ${plural(scan.rows, "record")}</button>
+      <button class="primary" disabled=${!allowed || (existing && !definition)}>Import ${plural(scan.rows, "record")}</button>
     </div>
   </form>`;
 }
