@@ -3,6 +3,7 @@ package io.vecraft.journal.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.archive.format.Base;
 import io.vecraft.journal.archive.format.EmptyRecords;
@@ -122,6 +123,13 @@ class ArchiveRetentionTest {
         .as("kinds that neither RandomJournal nor AdministrativeOperations writes")
         .isEmpty();
     for (int partition : List.of(Partitions.TRANSACTION, Partitions.FIRST_DATA)) {
+      assertThat(
+              journal.logs.get(partition).stream()
+                  .flatMap(record -> record.getOperationsList().stream())
+                  .flatMap(operation -> operation.getPatch().getAllFields().keySet().stream())
+                  .map(FieldDescriptor::getName))
+          .as("fields of patches of RandomJournal in partition %d", partition)
+          .contains("replace", "at", "remove", "vectors");
       assertThat(
               journal.logs.get(partition).stream()
                   .flatMap(record -> record.getOperationsList().stream())
@@ -347,7 +355,7 @@ class ArchiveRetentionTest {
       journal.append(there, List.of(delete(0, before)));
       journal.archive(List.of(cluster(store)));
       for (int i = 0; i < 200; i++) {
-        journal.write();
+        journal.append(there, List.of(upsert(1, "another")));
       }
       journal.archive(List.of(cluster(store)));
 

@@ -1,6 +1,8 @@
 package io.vecraft.journal.archive;
 
 import com.google.protobuf.ByteString;
+import io.vecraft.journal.api.RequestParts;
+import io.vecraft.journal.api.Tenants;
 import io.vecraft.journal.archive.format.LogWriter;
 import io.vecraft.journal.archive.format.Mark;
 import io.vecraft.journal.archive.format.RecordSum;
@@ -32,6 +34,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -72,17 +75,22 @@ final class RandomJournal implements AutoCloseable {
   }
 
   void append(int partition, List<Operation> operations) {
-    append(partition, operations, operations);
+    append(partition, request(), operations, operations);
+  }
+
+  private String request() {
+    return "request-" + stamps.size();
   }
 
   /**
    * Appends what a later release wrote. The state here leaves it out, because replay refuses it.
    */
   void appendUnknown(int partition, Operation operation) {
-    append(partition, List.of(operation), List.of());
+    append(partition, request(), List.of(operation), List.of());
   }
 
-  private void append(int partition, List<Operation> operations, List<Operation> replayed) {
+  private void append(
+      int partition, String request, List<Operation> operations, List<Operation> replayed) {
     millis += random.nextInt(4) == 0 ? 0 : random.nextInt(PAUSE_MINUTES_MAX * 60_000);
     long last = stamps.isEmpty() ? 0 : stamps.getLast();
     long stamp = Stamp.above(Math.max(last, Stamp.of(millis, 0, 0)), partition);
@@ -91,7 +99,7 @@ final class RandomJournal implements AutoCloseable {
         Record.newBuilder()
             .setOffset(log.size() + 1)
             .setStamp(stamp)
-            .setRequestId("request-" + stamps.size())
+            .setRequestId(request)
             .setPrincipal("tester")
             .addAllOperations(operations)
             .setClosed(stamp)
@@ -139,8 +147,7 @@ final class RandomJournal implements AutoCloseable {
         Partitions.SYSTEM,
         List.of(
             Operation.newBuilder()
-                .setCreateCollection(
-                    CreateCollection.newBuilder().setDefinition(definition("c" + stamps.size())))
+                .setCreateCollection(CreateCollection.newBuilder().setDefinition(definition(id)))
                 .build()));
     return id;
   }
@@ -150,9 +157,10 @@ final class RandomJournal implements AutoCloseable {
     return List.copyOf(catalog.collections()).getLast().getDefinition().getName();
   }
 
-  private CollectionDefinition definition(String name) {
+  private CollectionDefinition definition(long id) {
     return CollectionDefinition.newBuilder()
-        .setName(name)
+        .setName("c" + stamps.size())
+        .setTenancy(id % 3 == 0)
         .setDimension(1)
         .setMetric("l2")
         .setShards(2)
@@ -160,8 +168,54 @@ final class RandomJournal implements AutoCloseable {
         .putVectors("terms", VectorDefinition.newBuilder().setKind("sparse").build())
         .putVectors(
             "tokens", VectorDefinition.newBuilder().setKind("multi").setDimension(1).build())
-        .setTimeTravelWindowS(List.of(1, 600, 7_200).get(random.nextInt(3)))
+        .setTimeTravelWindowS(windowS())
         .build();
+  }
+
+  private int windowS() {
+    return List.of(1, 600, 7_200).get(random.nextInt(3));
+  }
+
+  /** Chooses another window, adds or removes an index, and drops a vector or defines it again. */
+  private void alter(CollectionState collection) {
+    CollectionDefinition.Builder changed =
+        collection.getDefinition().toBuilder().setTimeTravelWindowS(windowS());
+    if (changed.containsIndexes("n")) {
+      changed.removeIndexes("n");
+    } else {
+      changed.putIndexes("n", "integer");
+    }
+    if (changed.containsVectors("image")) {
+      changed.removeVectors("image").setVectorDroppedAfter(collection.getSchemaStamp());
+    } else {
+      changed.putVectors(
+          "image",
+          VectorDefinition.newBuilder()
+              .setDimension(1)
+              .setMetric("l1")
+              .setSinceStamp(stamps.getLast())
+              .build());
+    }
+    system(
+        Operation.newBuilder()
+            .setAlterCollection(
+                AlterCollection.newBuilder()
+                    .setCollectionId(collection.getId())
+                    .setDefinition(changed)));
+  }
+
+  /** One request that writes the same record several times, each in a part of its own. */
+  private void batch(CollectionState collection) {
+    String request = request();
+    String id = id(collection, 0);
+    for (int part = 0, parts = 2 + random.nextInt(3); part < parts; part++) {
+      List<Operation> operations = List.of(operation(collection, id, part));
+      append(
+          partition(operations.getFirst()),
+          part == 0 ? request : RequestParts.id(request, part),
+          operations,
+          operations);
+    }
   }
 
   /** Writes something. */
@@ -178,17 +232,11 @@ final class RandomJournal implements AutoCloseable {
                   .build()));
     } else if (kind < 4) {
       create();
-    } else if (kind < 5) {
-      append(
-          Partitions.SYSTEM,
-          List.of(
-              Operation.newBuilder()
-                  .setAlterCollection(
-                      AlterCollection.newBuilder()
-                          .setCollectionId(any.getId())
-                          .setDefinition(definition(any.getDefinition().getName())))
-                  .build()));
-    } else if (kind < 25) {
+    } else if (kind < 7) {
+      alter(any);
+    } else if (kind < 11) {
+      batch(any);
+    } else if (kind < 30) {
       var operations = new ArrayList<Operation>();
       boolean alone = random.nextBoolean();
       for (int i = 1 + random.nextInt(3); i > 0; i--) {
@@ -216,7 +264,17 @@ final class RandomJournal implements AutoCloseable {
 
   /** An operation on a record that no other position chooses. */
   private Operation operation(CollectionState collection, int position) {
-    String id = "r" + (position + 4 * random.nextInt(IDS));
+    return operation(collection, id(collection, position), position);
+  }
+
+  private String id(CollectionState collection, int position) {
+    int which = random.nextInt(IDS);
+    return collection.getDefinition().getTenancy()
+        ? Tenants.storedId(Optional.of("t" + which % 3), "r" + (position + 4 * (which / 3)))
+        : "r" + (position + 4 * which);
+  }
+
+  private Operation operation(CollectionState collection, String id, int position) {
     var precondition = Precondition.newBuilder();
     long current = version(collection.getId(), id);
     // A sweeper may have read its version before the last writes.
@@ -236,9 +294,9 @@ final class RandomJournal implements AutoCloseable {
     ByteString metadata = ByteString.copyFromUtf8("{\"n\":" + random.nextInt(99) + "}");
     switch (random.nextInt(9)) {
       case 0, 1 -> operation.setDelete(Delete.newBuilder().setId(id).setPrecondition(precondition));
-      case 2 ->
+      case 2, 3 ->
           operation.setPatch(
-              Patch.newBuilder()
+              edit()
                   .setId(id)
                   .setPrecondition(precondition)
                   .addAllVectors(vectors(collection, true))
@@ -262,6 +320,16 @@ final class RandomJournal implements AutoCloseable {
           .setPrecondition(Precondition.newBuilder().setIfVersion(version));
     }
     return placed(operation);
+  }
+
+  /** A patch that merges or replaces, at the top or at a path, and may remove paths first. */
+  private Patch.Builder edit() {
+    Patch.Builder patch =
+        Patch.newBuilder()
+            .setReplace(random.nextInt(3) == 0)
+            .setAt(List.of("", "", "n", "o.q").get(random.nextInt(4)));
+    Stream.of("n", "o.q.p").filter(_ -> random.nextInt(4) == 0).forEach(patch::addRemove);
+    return patch;
   }
 
   /** A vector of one dimension; 0 stands for none. */
