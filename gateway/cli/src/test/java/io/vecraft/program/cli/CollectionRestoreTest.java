@@ -223,6 +223,49 @@ class CollectionRestoreTest {
   }
 
   @Test
+  @Tag("long")
+  void aCopyAndAnExportHaveIndexesAnnotationsAndTheVectorsOfTheirMoment() throws IOException {
+    create("other");
+    send(
+        "PUT",
+        "",
+        """
+        {"dimension": 2, "metric": "l1", "indexes": {"year": "integer"}, "annotations": {"of": "a program"},
+         "allow_zero_vectors": true, "vectors": {"image": {"dimension": 2}, "kept": {"dimension": 1, "metric": "l1"}}}
+        """);
+    String batch =
+        """
+        {"operations": [
+          {"upsert": [{"id": "a", "vector": [1, 2], "vectors": {"image": [0, 0], "kept": [3]}},
+                      {"id": "b", "vectors": {"image": [1, 0]}, "metadata": {"year": 1}}]},
+          {"patch": [{"id": "a", "replace": true, "metadata": {"year": "unknown", "end": null}},
+                     {"id": "b", "remove": ["year"]}]}]}
+        """;
+    name("good", send("POST", "/vectors/batch", batch).path("hlc").asText());
+    Map<String, String> before = records("docs");
+    ObjectNode definition = DefinitionFile.of(api.get(RestClient.path("docs")));
+    send("PATCH", "", "{\"vectors\": {\"image\": null}}");
+    send("PATCH", "", "{\"vectors\": {\"image\": {\"dimension\": 2}}}");
+    String file = directory.resolve("docs.jsonl").toString();
+
+    assertThat(restore("docs", "good", "--as=copy")).as(err.toString()).isZero();
+    ok("export", "docs", file, "--endpoint=" + api.endpoint());
+    ok("import", file, "--collection=imported", "--endpoint=" + api.endpoint());
+
+    assertThat(records("copy")).isEqualTo(before);
+    assertThat(records("imported")).isEqualTo(records("docs")).isNotEqualTo(before).hasSize(2);
+    for (String name : List.of("copy", "imported")) {
+      assertThat(DefinitionFile.of(api.get(RestClient.path(name))).put("name", "docs"))
+          .isEqualTo(definition.put("name", "docs"));
+    }
+  }
+
+  private JsonNode send(String method, String path, String body) throws IOException {
+    var call = RestClient.Call.of(method, RestClient.path("docs") + path);
+    return api.send(call.body(RestClient.JSON.readTree(body))).body();
+  }
+
+  @Test
   void aCollectionThatDidNotExistIsRefused() {
     create("docs");
     create("other");

@@ -114,7 +114,8 @@ class PastServerTest {
       }
     }
     var edges = new ArrayList<>(List.of(grown.opened(), grown.rehomed()));
-    for (Kind kind : List.of(Kind.COMMITTED, Kind.ABORTED, Kind.SCHEMA, Kind.DROP)) {
+    for (Kind kind :
+        List.of(Kind.COMMITTED, Kind.ABORTED, Kind.SCHEMA, Kind.DROP, Kind.VECTOR_DROPPED)) {
       edges.add(any(Set.of(kind)));
     }
     edges.forEach(edge -> LongStream.rangeClosed(edge - 1, edge + 1).forEach(this::checkPast));
