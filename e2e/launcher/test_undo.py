@@ -50,12 +50,15 @@ def delete(server: Server, name: str, *ids: str) -> None:
 
 
 def content(server: Server, name: str) -> Json:
-    """The vector and the metadata of each record, with numbers as the server writes them."""
+    """The vectors and the metadata of each record, with numbers as the server writes them."""
     body = {"limit": 10_000, "include": ["vector", "metadata"], "consistency_level": "strong"}
     response = server.http.post(f"/v1/collections/{name}/vectors/scroll", json=body)
     page = json.loads(response.text, parse_float=str)
     assert "cursor" not in page
-    return {found["id"]: (found["vector"], found["metadata"]) for found in page["vectors"]}
+    return {
+        found["id"]: (found.get("vector"), found["metadata"], found.get("vectors"))
+        for found in page["vectors"]
+    }
 
 
 def undo(server: Server, *arguments: object, code: int = 0) -> Json:
@@ -204,6 +207,55 @@ def test_a_record_that_no_longer_fits_the_schema_is_left(server: Server) -> None
         r"typed +a +leave +refused: .*integer", server.run("undo", "typed", code=4).stdout
     )
     assert {id: found[1]["n"] for id, found in content(server, "typed").items()} == {"a": 2, "b": 1}
+
+
+@pytest.mark.long
+def test_a_batch_that_writes_records_several_times_is_undone(server: Server) -> None:
+    empty = {"id": "empty", "vectors": {}}
+    upsert(server, "batch", [empty, *(record(id) for id in ("patched", "again", "matched"))])
+    expected = content(server, "batch")
+    operations = [
+        {"patch": [{"id": "patched", "replace": True, "metadata": {"o": None}}]},
+        {"upsert": [record("patched", 5)], "if_matches": "n = 99"},
+        {"delete": [{"id": "again"}, {"id": "empty"}]},
+        {"upsert": [record("again", 2), record("passing", 3), record("new", 2)]},
+        {"delete_matching": "n = 99"},
+        {"patch_matching": {"filters": "n < 3", "remove": ["n"], "at": "o", "metadata": {"p": 1}}},
+        {"delete_matching": "n = 3"},
+    ]
+    send(server, "batch", "POST", "collections/batch/vectors/batch", {"operations": operations})
+    assert undo(server, "batch") == {"restore": 3, "recreate": 1, "delete": 1, "as_before": 1}
+    assert content(server, "batch") == expected
+
+
+@pytest.mark.long
+def test_a_vector_that_was_dropped_since_does_not_come_back_from_the_archive(
+    program: Program,
+) -> None:
+    clock = program.directory / "clock"
+    clock.write_text("0")
+    server = program.serve(
+        "--data", "data", "--archive", "A", "--archive-interval-s", 1, "--clock-offset-file", clock
+    )
+    path = "/v1/collections/dropped"
+    one = {"dimension": 1, "metric": "l2"}
+    names = ("gone", "kept", "redefined")
+    server.call("PUT", path, {"dimension": 2, "vectors": dict.fromkeys(names, one)})
+    upsert(server, "dropped", [record("a", vectors={name: [-0.0] for name in names})])
+    upsert(server, "dropped", [record("a", 2)], "before-the-drop")
+    server.call("PATCH", path, {"vectors": {"gone": None, "redefined": None}})
+    server.call("PATCH", path, {"vectors": {"redefined": one}})
+    archive_everything(server)
+    then = {"ids": ["a"], "as_of": server.call("GET", f"{path}/vectors/a")["version"]}
+    clock.write_text(str(2 * 3600 * 1000))
+
+    def forgotten() -> bool:
+        upsert(server, "other", [record("tick")])
+        return "snapshot_expired" in server.http.post(f"{path}/vectors/get", json=then).text
+
+    until(forgotten, "the end of the window")
+    assert undo(server, "before-the-drop", "--from", "A") == {"restore": 1}
+    assert content(server, "dropped") == {"a": (["1.0", "0.1"], {"n": 1}, {"kept": ["-0.0"]})}
 
 
 def test_changes_of_collections_are_listed_and_explained(server: Server) -> None:

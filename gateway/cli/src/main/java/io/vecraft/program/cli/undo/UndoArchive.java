@@ -1,5 +1,7 @@
 package io.vecraft.program.cli.undo;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Maps;
 import io.vecraft.common.CloseStack;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.Tenants;
@@ -15,6 +17,7 @@ import io.vecraft.program.cli.output.Progress;
 import io.vecraft.program.cli.undo.UndoRequest.Write;
 import io.vecraft.program.recovery.Past;
 import io.vecraft.program.rest.RestClient;
+import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -95,7 +98,7 @@ final class UndoArchive implements AutoCloseable {
 
   /** Replays a collection up to a timestamp, and returns its records. */
   UndoRecords replay(UndoPlan.Target collection, long stamp) {
-    String name =
+    CollectionDefinition then =
         ArchivedJournal.at(point(), stamp)
             .catalog()
             .collection(collection.id())
@@ -105,14 +108,35 @@ final class UndoArchive implements AutoCloseable {
                 new UndoRefusal(
                     ExitCodes.FAILURE,
                     "the archive does not have collection %s of this database; check --from and --cluster"
-                        .formatted(collection.name())))
-            .getName();
+                        .formatted(collection.name())));
+    String name = then.getName();
+    Set<String> dropped = droppedSince(collection, then);
     var past = new Past(place.archive(), Long.toString(stamp), cluster, Optional.of(name));
     try {
-      return new UndoRecords(servers.add(PastServer.start(temporary, past)).api(), name);
+      return new UndoRecords(servers.add(PastServer.start(temporary, past)).api(), name, dropped);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /**
+   * The named vectors whose values the database no longer has. A name that was defined again may be
+   * that of another model, and only the archive's definitions show this.
+   */
+  private Set<String> droppedSince(UndoPlan.Target collection, CollectionDefinition then) {
+    JsonNode present = database.get(RestClient.path(collection.name())).path("vectors");
+    CollectionDefinition newest =
+        ArchivedJournal.at(point(), point().mark().stamp())
+            .catalog()
+            .collection(collection.id())
+            .map(CollectionState::getDefinition)
+            .orElse(then);
+    return Maps.filterEntries(
+            then.getVectorsMap(),
+            v ->
+                !present.has(v.getKey())
+                    || !v.getValue().equals(newest.getVectorsMap().get(v.getKey())))
+        .keySet();
   }
 
   /**

@@ -39,8 +39,7 @@ final class UndoPast {
     Target whole = collection.of(Optional.empty());
     UndoRecords archived = replayed.get(whole);
     if (archived != null) {
-      return new UndoRecords(archived.api().ofTenant(collection.tenant()), archived.collection())
-          .at(ids, stamp);
+      return archived.ofTenant(collection.tenant()).at(ids, stamp);
     }
     try {
       return collection.records(api).at(ids, stamp);

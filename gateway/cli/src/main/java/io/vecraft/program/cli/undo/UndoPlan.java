@@ -53,7 +53,7 @@ final class UndoPlan {
     }
 
     UndoRecords records(RestClient api) {
-      return new UndoRecords(api.ofTenant(tenant), name);
+      return new UndoRecords(api.ofTenant(tenant), name, Set.of());
     }
 
     /** As a grant names it. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import io.vecraft.program.cli.connection.ScrollPage;
 import io.vecraft.program.imports.engine.DefaultExpiry;
 import io.vecraft.program.rest.ApiException;
@@ -15,9 +16,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
-/** Reads records of one collection with the very digits that the server has for them. */
-record UndoRecords(RestClient api, String collection) {
+/**
+ * Reads records of one collection with the very digits that the server has for them.
+ *
+ * @param dropped names of vectors that are left out
+ */
+record UndoRecords(RestClient api, String collection, Set<String> dropped) {
+  UndoRecords ofTenant(Optional<String> tenant) {
+    return new UndoRecords(api.ofTenant(tenant), collection, dropped);
+  }
+
   /**
    * A record at one moment.
    *
@@ -35,7 +45,8 @@ record UndoRecords(RestClient api, String collection) {
 
     boolean hasContentOf(State other) {
       try {
-        return vector.equals(other.vector)
+        return exists() == other.exists()
+            && vector.equals(other.vector)
             && vectors.equals(other.vectors)
             && RestClient.JSON.readTree(metadata).equals(RestClient.JSON.readTree(other.metadata));
       } catch (JsonProcessingException e) {
@@ -116,17 +127,13 @@ record UndoRecords(RestClient api, String collection) {
     return RestClient.path(collection) + "/vectors/" + call;
   }
 
-  private static void add(JsonParser json, byte[] answer, Map<String, State> states)
-      throws IOException {
+  private void add(JsonParser json, byte[] answer, Map<String, State> states) throws IOException {
     var fields = new HashMap<String, String>();
     for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
       if (json.nextToken().isScalarValue()) {
         fields.put(field, json.getText());
       } else {
-        // A tree of JSON would turn -0.0 into 0.0.
-        int start = (int) json.currentTokenLocation().getByteOffset();
-        int end = (int) json.skipChildren().currentLocation().getByteOffset();
-        fields.put(field, new String(answer, start, end - start, StandardCharsets.UTF_8));
+        fields.put(field, field.equals("vectors") ? keptVectors(json, answer) : raw(json, answer));
       }
     }
     states.put(
@@ -136,5 +143,21 @@ record UndoRecords(RestClient api, String collection) {
             fields.getOrDefault("vector", ""),
             fields.getOrDefault("vectors", "{}"),
             fields.getOrDefault("metadata", "{}")));
+  }
+
+  private String keptVectors(JsonParser json, byte[] answer) throws IOException {
+    ObjectNode kept = RestClient.object();
+    for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+      json.nextToken();
+      kept.putRawValue(name, new RawValue(raw(json, answer)));
+    }
+    return kept.remove(dropped).toString();
+  }
+
+  /** The array or object that begins here, as text: a tree of JSON would turn -0.0 into 0.0. */
+  private static String raw(JsonParser json, byte[] answer) throws IOException {
+    int start = (int) json.currentTokenLocation().getByteOffset();
+    int end = (int) json.skipChildren().currentLocation().getByteOffset();
+    return new String(answer, start, end - start, StandardCharsets.UTF_8);
   }
 }
