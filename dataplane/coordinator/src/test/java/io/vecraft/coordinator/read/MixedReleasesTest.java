@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import io.grpc.BindableService;
 import io.grpc.CallOptions;
@@ -28,8 +30,10 @@ import io.vecraft.index.filter.FilterParser;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.proto.query.CollectionSearch;
 import io.vecraft.proto.query.Level;
+import io.vecraft.proto.query.Options;
 import io.vecraft.proto.query.QueryServiceGrpc;
 import io.vecraft.proto.query.SearchResult;
+import io.vecraft.proto.storage.FilterNode;
 import io.vecraft.proto.storage.SearchOptions;
 import io.vecraft.proto.storage.SearchParameters;
 import io.vecraft.proto.storage.SearchRequest;
@@ -75,13 +79,20 @@ class MixedReleasesTest {
   private static final SearchSpec LATER_SEARCH =
       SEARCH.with(SEARCH.options().toBuilder().setUnknownFields(LATER_FIELD).build());
 
+  private static final SearchSpec LATER_CONDITION =
+      new SearchSpec(
+          SEARCH.vector(), Optional.of(FilterParser.fromSql("items[].size = 1")), SEARCH.options());
+
   private final FakeCluster cluster = new FakeCluster();
   private final InternalChannels channels = new InternalChannels(Optional.empty());
   private final Deque<AutoCloseable> open = new ArrayDeque<>();
 
   /** Today's code plays another release when its connection drops what that does not know. */
   enum Release {
-    /** One side is 38647442, which neither sends nor reads the options and their receipt. */
+    /**
+     * One side is 38647442, which neither sends nor reads the options, their receipt and a tenant,
+     * and has the first kinds of filters.
+     */
     OLD,
     TODAY,
     /** The called process knows {@link #LATER_FIELD}. */
@@ -180,6 +191,48 @@ class MixedReleasesTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"OLD, TODAY, query processor", "TODAY, OLD, storage node a"})
+  void aLaterConditionIsRefusedInTheNameOfTheOldProcess(
+      Release query, Release storage, String old) {
+    QueryProcessor gateway = gateway(processor(storage(storage)), query);
+
+    assertThatThrownBy(() -> search(gateway, LATER_CONDITION))
+        .hasMessageContainingAll(old, "is older than its caller", "a condition of this filter")
+        .isInstanceOfSatisfying(
+            VecraftException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE));
+  }
+
+  @Test
+  void anUpgradedProcessTakesALaterCondition() {
+    QueryProcessor query = processor(storage(Release.OLD, Release.TODAY));
+    QueryProcessor gateway = gateway(query, Release.OLD, Release.TODAY);
+
+    for (int turn = 0; turn < 6; turn++) {
+      assertThat(search(gateway, LATER_CONDITION).hits()).hasSize(3);
+    }
+  }
+
+  @Test
+  void anOldQueryProcessorDoesNotGetToIgnoreATenant() {
+    QueryProcessor gateway = gateway(processor(cluster.nodes), Release.OLD);
+    ReadOptions own = strong().ofTenant(Optional.of("acme"));
+    List<ThrowingCallable> reads =
+        List.of(
+            () -> gateway.search(new SearchRequestSpec("docs", SEARCH, own)),
+            () -> gateway.get(new GetRequestSpec("docs", List.of("r1"), Include.ALL, own)),
+            () -> gateway.count(new CountRequestSpec("docs", Optional.empty(), own)),
+            () ->
+                gateway.scroll(
+                    new ScrollRequestSpec(
+                        "docs", Optional.empty(), 5, Optional.empty(), Include.ALL, own)),
+            () -> gateway.history(new HistoryRequestSpec("docs", "r1", 5, Optional.empty(), own)),
+            () -> gateway.checksums(new ChecksumRequestSpec("docs", own)));
+
+    reads.forEach(
+        read -> assertThatThrownBy(read).hasMessageContaining("was created without tenancy"));
+  }
+
   @Test
   void anUnknownMetricIsNotScored() {
     cluster.collection("bits", 2, 1, "hamming");
@@ -242,7 +295,9 @@ class MixedReleasesTest {
   private QueryProcessor gateway(QueryProcessor processor, Release... releases) {
     List<Channel> processes =
         Arrays.stream(releases).map(r -> serve(new GrpcQueryService(processor), r)).toList();
-    return closedLater(new RemoteQueryProcessor(() -> processes, Duration.ofSeconds(60)));
+    return closedLater(
+        new RemoteQueryProcessor(
+            () -> processes, cluster.access().catalogs(), Duration.ofSeconds(60)));
   }
 
   private Channel serve(BindableService service, Release release) {
@@ -261,7 +316,8 @@ class MixedReleasesTest {
       return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
         @Override
         public void sendMessage(Q request) {
-          super.sendMessage(passed(request));
+          Q passed = passed(request);
+          super.sendMessage(release == Release.OLD ? withoutTenant(passed) : passed);
         }
 
         @Override
@@ -293,9 +349,25 @@ class MixedReleasesTest {
       return (M) passed;
     }
 
+    @SuppressWarnings("unchecked")
+    private static <M> M withoutTenant(M request) {
+      Message message = (Message) request;
+      FieldDescriptor field = message.getDescriptorForType().findFieldByName("options");
+      return field != null && message.getField(field) instanceof Options options
+          ? (M)
+              message.toBuilder().setField(field, options.toBuilder().clearTenant().build()).build()
+          : request;
+    }
+
     private SearchParameters.Builder known(SearchParameters search) {
       return switch (release) {
-        case OLD -> search.toBuilder().clearOptions();
+        case OLD -> {
+          SearchParameters.Builder old = search.toBuilder().clearOptions();
+          // Today's code refuses a node without a kind as that release refuses a later kind.
+          yield search.getFilter().getKindValue() > FilterNode.Kind.EXISTS_VALUE
+              ? old.setFilter(FilterNode.getDefaultInstance())
+              : old;
+        }
         case TODAY -> search.toBuilder();
         case LATER ->
             search.toBuilder()

@@ -65,7 +65,9 @@ class RemoteQueryTest {
     for (int i = 0; i < 20; i++) {
       cluster.write("docs", "r" + i, i, i);
     }
-    query = new RemoteQueryProcessor(() -> List.copyOf(known), Duration.ofSeconds(30));
+    query =
+        new RemoteQueryProcessor(
+            () -> List.copyOf(known), cluster.access().catalogs(), Duration.ofSeconds(30));
     for (int i = 0; i < 3; i++) {
       add();
     }

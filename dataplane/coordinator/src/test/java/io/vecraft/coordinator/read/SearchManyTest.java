@@ -280,7 +280,9 @@ class SearchManyTest {
                 new HostAndPort("127.0.0.1", 0), Optional.empty(), List.of(service)));
     var channels = closedLater(new InternalChannels(Optional.empty()));
     List<Channel> processes = List.of(channels.to(new HostAndPort("127.0.0.1", server.port())));
-    return closedLater(new RemoteQueryProcessor(() -> processes, Duration.ofMinutes(1)));
+    return closedLater(
+        new RemoteQueryProcessor(
+            () -> processes, cluster.access().catalogs(), Duration.ofMinutes(1)));
   }
 
   private <T extends AutoCloseable> T closedLater(T part) {

@@ -76,7 +76,9 @@ class TreeReadsTest {
                 List.of(new GrpcQueryService(coordinator)));
         var channels = new InternalChannels(Optional.empty())) {
       List<Channel> known = List.of(channels.to(new HostAndPort("127.0.0.1", server.port())));
-      try (var remote = new RemoteQueryProcessor(() -> known, Duration.ofSeconds(30))) {
+      try (var remote =
+          new RemoteQueryProcessor(
+              () -> known, cluster.access().catalogs(), Duration.ofSeconds(30))) {
         assertThatExceptionOfType(VecraftException.class)
             .isThrownBy(() -> remote.query(query(strong())))
             .withMessage("the text index is being built");

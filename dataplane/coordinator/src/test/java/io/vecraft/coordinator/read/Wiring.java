@@ -65,7 +65,8 @@ enum Wiring {
       }
       List<Channel> processes = List.of(serve(new GrpcQueryService(processor(config, remotes))));
       RemoteQueryProcessor remote =
-          new RemoteQueryProcessor(() -> processes, Duration.ofSeconds(30));
+          new RemoteQueryProcessor(
+              () -> processes, cluster.access().catalogs(), Duration.ofSeconds(30));
       open.push(remote);
       query = remote;
     }

@@ -74,7 +74,9 @@ final class QueryWiring implements AutoCloseable {
   /** The processor behind a socket, without the methods of those names. */
   QueryProcessor remote(QueryProcessor processor, String... lacking) {
     List<Channel> processes = List.of(serve(new GrpcQueryService(processor), lacking));
-    var remote = new RemoteQueryProcessor(() -> processes, Duration.ofSeconds(30));
+    var remote =
+        new RemoteQueryProcessor(
+            () -> processes, cluster.access.catalogs(), Duration.ofSeconds(30));
     open.push(remote);
     return remote;
   }

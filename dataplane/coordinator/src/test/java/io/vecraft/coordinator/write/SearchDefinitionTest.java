@@ -12,7 +12,9 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.write.CollectionAdmin.Alteration;
 import io.vecraft.coordinator.write.LossyJournal.Fate;
+import io.vecraft.index.filter.Filter;
 import io.vecraft.index.metadata.MetadataEdit;
+import io.vecraft.index.metadata.MetadataPath;
 import io.vecraft.index.text.Analysis;
 import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.catalog.Partitions;
@@ -248,7 +250,7 @@ class SearchDefinitionTest {
   void whatOtherClientsNeedWaitsForTheFifthLevel(@TempDir Path directory) {
     try (RealCluster cluster = cluster(directory)) {
       cluster.admin.create(
-          request("c"), parsed("name: 'c' vectors {key: 'v' value {dimension: 2}}"));
+          request("c"), parsed("name: 'c' dimension: 2 vectors {key: 'v' value {dimension: 2}}"));
       String older = "storage node s2 supports level 4";
       cluster.levels =
           (level, catalog) -> level > FeatureLevels.ACCESS ? List.of(older) : List.of();
@@ -266,9 +268,16 @@ class SearchDefinitionTest {
       }
       uses.add(
           () -> cluster.admin.create(request("l1"), parsed("name: 'm' dimension: 2 metric: 'l1'")));
-      var replace =
-          new WriteItem.Patch("a", new byte[0], Condition.NONE, List.of(), MetadataEdit.REPLACE);
-      uses.add(() -> cluster.writes.patch(request("replace"), "c", replace, Ack.JOURNAL));
+      var record = WritesFixture.record("a", "{}");
+      cluster.writes.upsert(request("record"), "c", List.of(record), Ack.APPLIED);
+      MetadataPath path = MetadataPath.parse("o");
+      for (MetadataEdit edit :
+          List.of(
+              MetadataEdit.REPLACE,
+              MetadataEdit.mergeAt(path),
+              MetadataEdit.removing(List.of(path)))) {
+        uses.addAll(patches(cluster, edit, "patch-" + uses.size()));
+      }
 
       uses.forEach(use -> assertRefused(ErrorCode.CONFLICT, older, use));
       assertThat(levels(cluster)).containsOnly(3);
@@ -276,6 +285,71 @@ class SearchDefinitionTest {
       cluster.levels = NodeLevels.ONE_PROCESS;
       uses.forEach(use -> assertThatCode(use).doesNotThrowAnyException());
       assertThat(levels(cluster)).containsOnly(5);
+    }
+  }
+
+  /** Every way to patch the record a. */
+  private static List<ThrowingCallable> patches(RealCluster cluster, MetadataEdit edit, String id) {
+    var patch = new WriteItem.Patch("a", new byte[0], Condition.NONE, List.of(), edit);
+    FilterPatch.Texts texts = (_, patches) -> List.copyOf(patches);
+    // A batch whose first operation was written would end with an unknown outcome.
+    var first =
+        new Batch.Operation(
+            Batch.Kind.UPSERT, List.of(WritesFixture.record("b", "{}")), Optional.empty());
+    var byId = new Batch.Operation(Batch.Kind.PATCH, List.of(patch), Optional.empty());
+    var matching =
+        new Batch.Operation(Batch.Kind.PATCH_MATCHING, List.of(patch), Optional.of(Filter.ALL));
+    WritePath writes = cluster.writes;
+    return List.of(
+        () -> writes.patch(request(id), "c", patch, Ack.JOURNAL),
+        () ->
+            writes.transaction(
+                request(id + "t"), List.of(new TransactionOperation("c", patch)), Ack.JOURNAL),
+        () ->
+            writes.patchByFilter(
+                request(id + "f"), "c", new FilterPatch(Filter.ALL, patch, texts), Ack.JOURNAL),
+        () ->
+            writes.batch(
+                request(id + "b"), "c", new Batch(List.of(first, byId), texts, Ack.JOURNAL, false)),
+        () ->
+            writes.batch(
+                request(id + "m"),
+                "c",
+                new Batch(List.of(first, matching), texts, Ack.JOURNAL, false)));
+  }
+
+  @Test
+  void tenantsAuditAndAccessWaitForTheFourthLevel(@TempDir Path directory) {
+    try (RealCluster cluster = cluster(directory)) {
+      cluster.admin.create(request("c"), parsed("name: 'c'"));
+      String older = "query node q1 supports level 3";
+      cluster.levels =
+          (level, catalog) -> level > FeatureLevels.SEARCH ? List.of(older) : List.of();
+      var uses = new ArrayList<ThrowingCallable>();
+      uses.add(() -> cluster.admin.create(request("t"), parsed("name: 't' tenancy: true")));
+      uses.add(() -> cluster.admin.create(request("a"), parsed("name: 'a' audit: 'results'")));
+      uses.add(() ->
+          cluster.admin.alter(
+              request("r"), Optional.empty(), "c", Alteration.of(parsed("audit: 'reads'"))));
+      for (FieldDescriptor kind :
+          Operation.getDescriptor().getRealOneofs().getFirst().getFields()) {
+        // Every kind from this number on belongs to access or to the audit log.
+        if (kind.getNumber() >= Operation.PUT_ROLE_FIELD_NUMBER) {
+          Object empty = Operation.getDefaultInstance().getField(kind);
+          Append append =
+              Append.newBuilder()
+                  .addOperations(Operation.newBuilder().setField(kind, empty))
+                  .build();
+          uses.add(
+              () -> cluster.admin.levels().admit(Partitions.SYSTEM, append, RealCluster.soon()));
+        }
+      }
+
+      uses.forEach(use -> assertRefused(ErrorCode.CONFLICT, older, use));
+      assertThat(levels(cluster)).containsOnly(3);
+      cluster.levels = NodeLevels.ONE_PROCESS;
+      uses.forEach(use -> assertThatCode(use).doesNotThrowAnyException());
+      assertThat(levels(cluster)).containsOnly(4);
     }
   }
 

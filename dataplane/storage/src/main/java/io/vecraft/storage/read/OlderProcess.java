@@ -18,6 +18,9 @@ public final class OlderProcess {
   /** The subject of a refusal by code that both kinds of process run. */
   public static final String EITHER = "a query processor or storage node";
 
+  /** With these words releases up to 38647442 refuse a later condition as the client's mistake. */
+  private static final String LATER_FILTER = "the filter has a node of an unknown kind";
+
   private OlderProcess() {}
 
   /** The error of a process that was asked for something that it does not know. */
@@ -28,9 +31,12 @@ public final class OlderProcess {
             .formatted(process, what));
   }
 
-  /** The error of a failed read of another process, which may be too old to have the method. */
+  /** The error of a failed read of another process, which may be too old for it. */
   public static VecraftException ofCall(
       StatusRuntimeException failure, MethodDescriptor<?, ?> method, String process) {
+    if (LATER_FILTER.equals(failure.getStatus().getDescription())) {
+      return doesNotKnow(process, "a condition of this filter");
+    }
     return failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED
         ? doesNotKnow(process, "the call " + method.getBareMethodName())
         : WireErrors.ofRead(failure, process);

@@ -55,7 +55,7 @@ public final class GatewayProcess implements AutoCloseable {
             cluster,
             new GatewayAssembly.Identity(
                 record.getClusterId(), record.getIncarnation(), record.getAncestorsList()),
-            node.add(new RemoteQueryProcessor(queries::now, QUERY_CALL)),
+            node.add(new RemoteQueryProcessor(queries::now, catalog, QUERY_CALL)),
             RequestIdGuard.ofThisProcess(),
             new RegisteredLevels(node.registry(), record),
             journal.archive(),

@@ -23,6 +23,7 @@ import io.vecraft.coordinator.read.HistoryRequestSpec;
 import io.vecraft.coordinator.read.QueryAnswer;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.QuerySpec;
+import io.vecraft.coordinator.read.ReadOptions;
 import io.vecraft.coordinator.read.ScrollAnswer;
 import io.vecraft.coordinator.read.ScrollRequestSpec;
 import io.vecraft.coordinator.read.SearchAnswer;
@@ -32,8 +33,13 @@ import io.vecraft.coordinator.read.SearchRequestSpec;
 import io.vecraft.coordinator.read.SingleSearches;
 import io.vecraft.coordinator.read.TenantsAnswer;
 import io.vecraft.coordinator.read.TenantsSpec;
+import io.vecraft.journal.api.FeatureLevels;
+import io.vecraft.journal.api.Tenants;
 import io.vecraft.journal.api.WireErrors;
+import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.journal.catalog.CatalogSource;
 import io.vecraft.journal.client.GrpcJournalApi;
+import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.query.CollectionChecksums;
 import io.vecraft.proto.query.CollectionQuery;
 import io.vecraft.proto.query.CollectionSearch;
@@ -79,6 +85,7 @@ public final class RemoteQueryProcessor implements QueryProcessor, AutoCloseable
       Set.of(ErrorCode.UNAVAILABLE, ErrorCode.NOT_READY, ErrorCode.BACK_PRESSURE);
 
   private final QueryPeers peers;
+  private final CatalogSource catalogs;
   private final Duration callTimeout;
   private final Cache<String, QueryPeers.Peer> scrolls =
       Caffeine.newBuilder().maximumSize(SCROLLS).expireAfterAccess(Duration.ofMinutes(10)).build();
@@ -91,7 +98,9 @@ public final class RemoteQueryProcessor implements QueryProcessor, AutoCloseable
    *     quick, and the same channel for the same process
    * @param callTimeout the longest that a description of collections may take
    */
-  public RemoteQueryProcessor(Supplier<List<Channel>> channels, Duration callTimeout) {
+  public RemoteQueryProcessor(
+      Supplier<List<Channel>> channels, CatalogSource catalogs, Duration callTimeout) {
+    this.catalogs = catalogs;
     this.peers = new QueryPeers(channels);
     this.callTimeout = callTimeout;
   }
@@ -110,7 +119,7 @@ public final class RemoteQueryProcessor implements QueryProcessor, AutoCloseable
   @Override
   public SearchAnswer search(SearchRequestSpec request) {
     CollectionSearch wire = WireQueries.toWire(request);
-    Deadline deadline = request.options().deadline();
+    Deadline deadline = checked(request.collection(), request.options());
     Function<QueryPeers.Peer, SearchResult> attempt =
         peer -> {
           SearchResult result = ask(peer, QueryServiceGrpc.getSearchMethod(), wire, deadline);
@@ -124,7 +133,7 @@ public final class RemoteQueryProcessor implements QueryProcessor, AutoCloseable
   @Override
   public SearchManyAnswer searchMany(SearchManySpec request) {
     CollectionSearchMany wire = WireSearchMany.toWire(request);
-    Deadline deadline = request.options().deadline();
+    Deadline deadline = checked(request.collection(), request.options());
     Function<QueryPeers.Peer, Optional<SearchManyResult>> attempt =
         peer -> {
           try {
@@ -145,7 +154,7 @@ public final class RemoteQueryProcessor implements QueryProcessor, AutoCloseable
   @Override
   public QueryAnswer query(QuerySpec request) {
     CollectionQuery wire = WireQueries.toWire(request);
-    Deadline deadline = request.options().deadline();
+    Deadline deadline = checked(request.collection(), request.options());
     var notReady = new ArrayList<VecraftException>();
     Function<QueryPeers.Peer, QueryResult> attempt =
         peer -> {
@@ -169,7 +178,7 @@ public final class RemoteQueryProcessor implements QueryProcessor, AutoCloseable
         call(
             QueryServiceGrpc.getGetMethod(),
             WireQueries.toWire(request),
-            request.options().deadline()));
+            checked(request.collection(), request.options())));
   }
 
   @Override
@@ -187,7 +196,7 @@ public final class RemoteQueryProcessor implements QueryProcessor, AutoCloseable
             order,
             QueryServiceGrpc.getScrollMethod(),
             WireQueries.toWire(request),
-            request.options().deadline());
+            checked(request.collection(), request.options()));
     request.cursor().ifPresent(scrolls::invalidate);
     if (answer.value().hasCursor()) {
       scrolls.put(answer.value().getCursor(), answer.peer());
@@ -201,7 +210,7 @@ public final class RemoteQueryProcessor implements QueryProcessor, AutoCloseable
         call(
             QueryServiceGrpc.getCountMethod(),
             WireQueries.toWire(request),
-            request.options().deadline()));
+            checked(request.collection(), request.options())));
   }
 
   @Override
@@ -213,7 +222,7 @@ public final class RemoteQueryProcessor implements QueryProcessor, AutoCloseable
                 .setCollection(request.collection())
                 .setOptions(WireQueries.toWire(request.options()))
                 .build(),
-            request.options().deadline()));
+            checked(request.collection(), request.options())));
   }
 
   @Override
@@ -222,7 +231,7 @@ public final class RemoteQueryProcessor implements QueryProcessor, AutoCloseable
         call(
             QueryServiceGrpc.getHistoryMethod(),
             WireQueries.toWire(request),
-            request.options().deadline()));
+            checked(request.collection(), request.options())));
   }
 
   @Override
@@ -258,6 +267,22 @@ public final class RemoteQueryProcessor implements QueryProcessor, AutoCloseable
   /** Whether any process answers just now. */
   public boolean answers() {
     return peers.inTurn().stream().anyMatch(QueryPeers.Peer::answers);
+  }
+
+  /**
+   * The deadline of a read that may be sent. Below the level of tenants a process may be one that
+   * ignores them, and no collection has any.
+   */
+  private Deadline checked(String collection, ReadOptions options) {
+    if (options.tenant().isPresent() && catalogs.current().featureLevel() < FeatureLevels.ACCESS) {
+      Catalog catalog = catalogs.refresh();
+      if (catalog.featureLevel() < FeatureLevels.ACCESS) {
+        CollectionState found =
+            options.aliases().check(collection, catalog.requireResolved(collection));
+        Tenants.requireFit(options.tenant(), collection, found.getDefinition());
+      }
+    }
+    return options.deadline();
   }
 
   private Deadline callDeadline(Deadline deadline) {
