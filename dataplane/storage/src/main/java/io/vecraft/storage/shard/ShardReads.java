@@ -8,6 +8,7 @@ import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.journal.api.RequestParts;
 import io.vecraft.journal.api.Tenants;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.NamedVector;
@@ -229,7 +230,7 @@ public final class ShardReads {
             new VersionView(
                 rows.begin(row),
                 rows.kind(row).history(),
-                request.requestId(),
+                RequestParts.request(request.requestId()),
                 request.principal(),
                 payloads.metadata(payload)));
         large.add(versions.getLast().metadata());
