@@ -1,4 +1,4 @@
-"""A server with text fields, named vectors, expiry, free names and users, as released programs meet it."""
+"""A server that uses the features of all levels, as released programs meet it."""
 
 from __future__ import annotations
 
@@ -23,7 +23,28 @@ COLLECTIONS: dict[str, dict[str, Any]] = {
         "audit": "results",
     },
     "Any Name, \N{LATIN SMALL LETTER A WITH DIAERESIS}": {"dimension": 2},
+    "by-tenant": {"dimension": 2, "tenancy": True},
+    "manhattan": {
+        "dimension": 2,
+        "metric": "l1",
+        "indexes": {"year": "integer"},
+        "annotations": {"of": "a program"},
+        "allow_zero_vectors": True,
+        "vectors": {"dropped": {"dimension": 2}, "kept": {"dimension": 2, "metric": "l1"}},
+    },
 }
+BATCH = [
+    {"upsert": [{"id": "a", "vector": [1, 2], "vectors": {"dropped": [0, 0], "kept": [1, 1]}}]},
+    {"patch": [{"id": "a", "replace": True, "metadata": {"year": "unknown", "end": None}}]},
+    {
+        "patch_matching": {
+            "filters": {"$ids": ["a"]},
+            "remove": ["end"],
+            "at": "o",
+            "metadata": {"p": 1},
+        }
+    },
+]
 RECORDS = [
     {"id": "all", "vector": [1, 0], "text": "words", "vectors": {"terms": {"indices": [1], "values": [1]}}},
     {"id": "none", "vectors": {}},
@@ -33,7 +54,7 @@ PASSWORD = "a sentence of its own"
 # Runs with the released package.
 PYTHON = """
 import sys
-from vecraft_client import VecraftClient
+from vecraft_client import VecraftClient, VecraftError
 
 with VecraftClient(sys.argv[1]) as client:
     assert set(sys.argv[3:]) <= {collection.name for collection in client.list_collections()}
@@ -41,6 +62,16 @@ with VecraftClient(sys.argv[1]) as client:
     assert not client.get("with-everything", "none").vector
     assert {record.id for record in client.scroll("with-everything")} == {"all", "none"}
     assert [hit.id for hit in client.vector_search([1, 0], collection="with-everything").results] == ["all"]
+    assert client.get_collection("by-tenant").records == 1
+    assert client.get_collection("manhattan").schema == {}
+    assert [hit.id for hit in client.vector_search([0, 0], collection="manhattan").results] == ["a"]
+    assert len(client.history("manhattan", "a")) == 3
+    assert len(client.operation(client.history("manhattan", "a")[0].request_id)["operations"]) == 3
+    assert client.journal()["partitions"] and client.cluster()
+    try:
+        raise SystemExit(client.history("by-tenant", "a"))
+    except VecraftError as refusal:
+        assert refusal.code == "tenant_required"
 
 with VecraftClient(sys.argv[1], api_key=sys.argv[2]) as user:
     assert [collection.name for collection in user.list_collections()] == ["with-everything"]
@@ -52,6 +83,16 @@ def create(server: Server) -> None:
     for name, definition in COLLECTIONS.items():
         server.done("PUT", f"/v1/collections/{quote(name, safe='')}", definition)
     server.done("POST", "/v1/collections/with-everything/vectors", {"vectors": RECORDS, "ack": "applied"})
+    server.done(
+        "POST",
+        "/v1/collections/by-tenant/vectors",
+        {"vectors": [{"id": "a", "vector": [1, 0]}], "ack": "applied"},
+        X_Tenant="acme",
+    )
+    server.done(
+        "POST", "/v1/collections/manhattan/vectors/batch", {"operations": BATCH, "ack": "applied"}
+    )
+    server.done("PATCH", "/v1/collections/manhattan", {"vectors": {"dropped": None}})
     user = {"kind": "user", "password": PASSWORD, "grants": ["search:with-*"]}
     server.done("PUT", f"/v1/identities/{USER}", user)
     key = {"name": "restricted", "grants": ["search:with-*"], "owner": USER, "expires": "2099-01-01T00:00:00Z"}
