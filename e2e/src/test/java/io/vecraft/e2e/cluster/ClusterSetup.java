@@ -1,5 +1,6 @@
 package io.vecraft.e2e.cluster;
 
+import io.vecraft.common.net.FreePorts;
 import io.vecraft.e2e.program.Program;
 import io.vecraft.program.local.ClusterShape;
 import io.vecraft.program.local.LocalCluster;
@@ -30,6 +31,7 @@ public final class ClusterSetup {
   private String heap = "192m";
   private int electionTimeoutMs = 1_000;
   private boolean namespaces;
+  private List<Integer> qdrantPorts = List.of();
   private List<String> environment = List.of();
   private Step preparation = _ -> {};
 
@@ -93,6 +95,12 @@ public final class ClusterSetup {
     return this;
   }
 
+  /** Lets the first gateway serve Qdrant's API on a free port. */
+  ClusterSetup qdrant() {
+    qdrantPorts = FreePorts.next(1);
+    return this;
+  }
+
   /** Sets variables of all processes, as {@code NAME=VALUE}. */
   public ClusterSetup environment(List<String> value) {
     environment = value;
@@ -122,7 +130,7 @@ public final class ClusterSetup {
             electionTimeoutMs,
             namespaces,
             List.of(),
-            List.of());
+            qdrantPorts);
     var command = new ArrayList<String>();
     if (!environment.isEmpty()) {
       command.add("env");

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tenants equal separate collections after their shard has moved and its node was killed. */
+/**
+ * Tenants equal separate collections after their shard has moved and its node was killed. The same
+ * cluster then has to answer {@linkplain LikeOneProcess like one process}.
+ */
 @Tag("long")
 class TenantClusterTest {
   private static final List<String> TENANTS = List.of("a", "b", "c");
@@ -30,9 +33,11 @@ class TenantClusterTest {
   @TempDir Path directory;
 
   @Test
-  void tenantsStayApartInAClusterOfProcesses() throws IOException {
+  void tenantsStayApartAndRequestsAreAnsweredAsInOneProcess(@TempDir Path single)
+      throws IOException {
     new ClusterSetup()
         .dataPartitions(2)
+        .qdrant()
         .run(
             directory,
             cluster -> {
@@ -40,6 +45,7 @@ class TenantClusterTest {
                   VecraftClient client = VecraftClient.connect(cluster.endpoints().getFirst())) {
                 live(cluster, rest, client);
               }
+              LikeOneProcess.compare(cluster, single);
             });
   }
 
