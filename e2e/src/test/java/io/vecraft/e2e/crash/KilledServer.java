@@ -103,6 +103,10 @@ final class KilledServer implements AutoCloseable {
         });
   }
 
+  ProcessHandle handle() {
+    return process.toHandle();
+  }
+
   boolean alive() {
     return process.isAlive();
   }
