@@ -400,5 +400,9 @@ class Requests(Values):
 
     def diverse(self) -> Arguments:
         nearest = self.nearest(list(self.layout.dense))
-        mmr = m.Mmr(diversity=self.maybe(self.random), candidates_limit=self.choice((None, 20)))
+        diversity = self.maybe(self.random)
+        if diversity is None and self.layout.dense[nearest["using"] or ""] == m.Distance.MANHATTAN:
+            # With the default of 0.5, all candidates beyond the query tie, and rounding decides.
+            diversity = 0.4
+        mmr = m.Mmr(diversity=diversity, candidates_limit=self.choice((None, 20)))
         return {**nearest, "query": m.NearestQuery(nearest=nearest["query"], mmr=mmr)}
