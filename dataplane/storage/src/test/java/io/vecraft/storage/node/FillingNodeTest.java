@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,7 +33,10 @@ import org.junit.jupiter.api.io.TempDir;
 class FillingNodeTest {
   private static final int PER_REQUEST = 250;
   private static final int BACKLOG_MAX = 1_000;
-  private static final int QUERIES = 20;
+
+  /** The recall of fewer varies by more than its distance from the bound. */
+  private static final int QUERIES = 100;
+
   private static final Duration PATIENCE = Duration.ofMinutes(10);
 
   @TempDir private Path directory;
@@ -76,6 +80,7 @@ class FillingNodeTest {
       ShardReader reader = journal.readers(node, collection, journal.barrier()).getFirst();
       ShardVectors vectors = ((ShardReplica) reader).state().vectors();
       var records = new GeneratedRecords(journal, definition.getDimension());
+      var sampled = new AtomicInteger();
       var writer =
           CompletableFuture.runAsync(() -> {
             for (int next = 0; next < count; next += PER_REQUEST) {
@@ -84,6 +89,8 @@ class FillingNodeTest {
               records.write(collection, next, next + PER_REQUEST);
               long linked = next - BACKLOG_MAX;
               until(() -> vectors.linked() >= linked && releasable(vectors) <= releasableMax);
+              // Else the last samples would all be of the full node.
+              until(() -> linked < (sampled.get() + 2L) * count / samples);
             }
           });
       List<String> layouts = new ArrayList<>();
@@ -101,6 +108,7 @@ class FillingNodeTest {
             "%d records, %s: recall %.3f, at most %d MiB%n",
             stats.records(), layouts.getLast(), recall, peak.get() >> 20);
         assertThat(recall).as("at %d", stats.records()).isGreaterThan(0.95);
+        sampled.incrementAndGet();
       }
       writer.join();
       assertThat(layouts).startsWith("fast/lvq8").endsWith("compact/lvq8");

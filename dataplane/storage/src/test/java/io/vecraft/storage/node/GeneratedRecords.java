@@ -23,6 +23,8 @@ final class GeneratedRecords {
   private final TestJournal journal;
   private final float[][] directions;
   private final Random random = new Random(Long.getLong("vecraft.seed", 1));
+  // Searches run beside writes, so one source for both would make each run's data differ.
+  private final Random forQueries = new Random(random.nextLong());
 
   GeneratedRecords(TestJournal journal, int dimension) {
     this.journal = journal;
@@ -35,12 +37,16 @@ final class GeneratedRecords {
   }
 
   float[] next() {
+    return next(random);
+  }
+
+  private float[] next(Random source) {
     float[] vector = new float[directions[0].length];
     for (int i = 0; i < vector.length; i++) {
-      vector[i] = NOISE * (random.nextFloat() - 0.5f);
+      vector[i] = NOISE * (source.nextFloat() - 0.5f);
     }
     for (float[] direction : directions) {
-      float weight = (float) random.nextGaussian();
+      float weight = (float) source.nextGaussian();
       for (int i = 0; i < vector.length; i++) {
         vector[i] += weight * direction[i];
       }
@@ -73,7 +79,7 @@ final class GeneratedRecords {
   double recall(ShardReader reader, int queries) {
     long found = 0;
     for (int i = 0; i < queries; i++) {
-      float[] query = next();
+      float[] query = next(forQueries);
       long at = reader.frontier();
       List<SearchHits.Hit> exact = search(reader, query, true, at);
       for (SearchHits.Hit hit : search(reader, query, false, at)) {
