@@ -3,11 +3,13 @@ package io.vecraft.index.memory;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.CRC32C;
 
@@ -15,7 +17,8 @@ import java.util.zip.CRC32C;
  * One immutable file of rows: the rows from byte 0, so that they can be mapped, then a footer with
  * the CRC32C of each 16 KiB block, the shape of the rows and a CRC32C over the footer itself.
  *
- * <p>A block is verified when it is first touched. Thread-safe.
+ * <p>A block is verified when it is first touched, and then gets what later deltas have of it.
+ * Thread-safe.
  */
 final class RowFile {
   static final int BLOCK_BYTES = 16 << 10;
@@ -35,8 +38,10 @@ final class RowFile {
   private final int[] checksums;
   private final byte[] verified;
   private final AtomicInteger unverified;
+  private final List<RowDelta> deltas;
 
-  private RowFile(Path path, MemorySegment source, int[] checksums) {
+  private RowFile(Path path, MemorySegment source, int[] checksums, List<RowDelta> deltas) {
+    this.deltas = deltas;
     this.path = path;
     this.source = source;
     // The same size and scope: one segment class for all memory keeps the kernels' calls direct.
@@ -111,8 +116,13 @@ final class RowFile {
               yield copy;
             }
           };
-      return new RowFile(path, data, checksums);
+      return new RowFile(path, data, checksums, List.of());
     }
+  }
+
+  /** The same file with changes, the oldest first. Its memory must be writable and untouched. */
+  RowFile with(List<RowDelta> changes) {
+    return new RowFile(path, source, checksums, changes);
   }
 
   /**
@@ -128,7 +138,7 @@ final class RowFile {
       int[] checksums = readFooter(channel, path, stored, rowBytes, firstRow, rows);
       MemorySegment data = into.asSlice(0, rows * rowBytes);
       readFully(channel, data.asByteBuffer(), 0);
-      new RowFile(path, data, checksums).verifyAll();
+      new RowFile(path, data, checksums, List.of()).verifyAll();
     }
   }
 
@@ -223,6 +233,7 @@ final class RowFile {
         verifyBlock(block);
       }
     }
+    VarHandle.acquireFence();
   }
 
   /**
@@ -242,6 +253,7 @@ final class RowFile {
         verifyBlock(block);
       }
     }
+    VarHandle.acquireFence();
   }
 
   /** Compares every block with its checksum again; only for rows that do not change in memory. */
@@ -255,6 +267,11 @@ final class RowFile {
   private synchronized void verifyBlock(int block) {
     if (verified[block] == 0) {
       compare(block);
+      long from = (long) block << BLOCK_SHIFT;
+      for (RowDelta delta : deltas) {
+        delta.apply(data, from, from + BLOCK_BYTES);
+      }
+      VarHandle.releaseFence();
       verified[block] = 1;
       unverified.decrementAndGet();
     }

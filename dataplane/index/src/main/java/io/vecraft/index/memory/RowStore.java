@@ -27,9 +27,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * that does not exist is an {@link IndexOutOfBoundsException}, use after {@link #close} an {@link
  * IllegalStateException}; memory that is not the store's is never read.
  *
- * <p>{@link #write} stores rows in files of 16 MiB, one per chunk; only what has changed since the
- * last call for the same directory is written. {@link #open} maps them. A block of a mapped file is
- * verified when first touched: any access may throw {@link DamagedBlockException}.
+ * <p>{@link #write} stores rows in files of 16 MiB, one per chunk; later calls for the same
+ * directory add what has changed ({@link ChunkWriter}). {@link #open} maps them. A block of a
+ * mapped file is verified when first touched: any access may throw {@link DamagedBlockException}.
  */
 public final class RowStore implements AutoCloseable {
   static final ValueLayout.OfInt INT =
@@ -43,6 +43,7 @@ public final class RowStore implements AutoCloseable {
   private final int rowBytes;
   private final int shift;
   private final long mask;
+  private final int pageShift;
   private final Arena arena = Arena.ofShared();
 
   /** Chunks by number; replaced by a longer copy when a chunk is added. */
@@ -58,20 +59,17 @@ public final class RowStore implements AutoCloseable {
   private boolean hugePages;
 
   /** Whether a mapped block may be unverified; never becomes true again. */
-  private boolean unverified;
+  private volatile boolean unverified;
 
   /** The file that a chunk is mapped from, by chunk; fixed once opened. */
   private final RowFile[] mapped;
 
-  /**
-   * By chunk one byte, non-zero if it changed since it was last stored: an array of its own each,
-   * so that a mark is not lost in the copy when the store grows.
-   */
-  private volatile byte[][] dirty = {};
+  /** By chunk; as many as {@link #chunks} or, for a moment, more. */
+  private volatile PageMarks[] marks = {};
 
   // Guarded by writeLock.
   private final Object writeLock = new Object();
-  private final List<Stored> stored = new ArrayList<>();
+  private final Map<Integer, StoredChunk> stored = new HashMap<>();
   private Optional<Path> storedIn = Optional.empty();
 
   /** Checksums of the files that replaced the memory of chunks, by chunk. */
@@ -83,9 +81,6 @@ public final class RowStore implements AutoCloseable {
   private volatile boolean mayRelease;
   private volatile boolean rarelyRead;
 
-  /** What the last write stored of a chunk. */
-  private record Stored(StoredFile file, long rows) {}
-
   /** Rows that there will ever be. */
   private final long rowsMax;
 
@@ -95,6 +90,7 @@ public final class RowStore implements AutoCloseable {
     this.rowBytes = format.rowBytes();
     this.shift = format.chunkShift();
     this.mask = (1L << shift) - 1;
+    this.pageShift = format.pageShift();
     this.mapped = mapped;
     this.unverified = mapped.length > 0;
   }
@@ -123,14 +119,15 @@ public final class RowStore implements AutoCloseable {
       throws IOException {
     int shift = format.chunkShift();
     long perChunk = 1L << shift;
-    if (files.size() != (rows + perChunk - 1) >>> shift) {
+    List<List<StoredFile>> byChunk = StoredChunk.byChunk(files);
+    if (byChunk.size() != (rows + perChunk - 1) >>> shift) {
       throw new IllegalArgumentException(
           "files: %d files do not hold %d rows".formatted(files.size(), rows));
     }
     int full = (int) (rows >>> shift);
     RowStore store = new RowStore(format, new RowFile[full], Long.MAX_VALUE);
     try {
-      store.map(directory, files, rows);
+      store.map(directory, byChunk, rows);
       return store;
     } catch (IOException | RuntimeException e) {
       store.close();
@@ -140,36 +137,67 @@ public final class RowStore implements AutoCloseable {
 
   /** The rows in the files that {@link #write} returned. */
   public static long rowsIn(RowFormat format, List<StoredFile> files) {
-    return files.stream().mapToLong(f -> RowFile.dataBytes(f.length()) / format.rowBytes()).sum();
+    return StoredChunk.byChunk(files).stream().mapToLong(c -> format.rowsAt(c.getLast())).sum();
   }
 
-  private void map(Path directory, List<StoredFile> files, long rows) throws IOException {
-    long perChunk = mask + 1;
+  private void map(Path directory, List<List<StoredFile>> files, long rows) throws IOException {
     MemorySegment[] segments = new MemorySegment[files.size()];
-    RowFile.Access access =
-        format.appendOnly() ? RowFile.Access.READ_ONLY : RowFile.Access.COPY_ON_WRITE;
-    for (int chunk = 0; chunk < mapped.length; chunk++) {
-      long first = (long) chunk << shift;
-      RowFile file =
-          RowFile.open(directory, files.get(chunk), arena, access, rowBytes, first, perChunk);
-      mapped[chunk] = file;
-      segments[chunk] = AllMemory.register(arena, file.data(), rowBytes);
-      stored.add(new Stored(files.get(chunk), perChunk));
-    }
-    if (mapped.length < files.size()) {
-      long first = (long) mapped.length << shift;
-      StoredFile last = files.getLast();
-      MemorySegment memory = allocate(mapped.length);
-      RowFile.read(directory, last, memory, rowBytes, first, rows - first);
-      segments[mapped.length] = memory;
-      stored.add(new Stored(last, rows - first));
+    for (int chunk = 0; chunk < files.size(); chunk++) {
+      long count = Math.min(mask + 1, rows - ((long) chunk << shift));
+      segments[chunk] =
+          chunk < mapped.length
+              ? mapChunk(directory, chunk, files.get(chunk))
+              : readChunk(directory, chunk, files.get(chunk), count);
     }
     storedIn = Optional.of(directory.toAbsolutePath());
-    dirty = new byte[segments.length][1];
+    addMarks(segments.length);
     chunks = segments;
     starts = addressesOf(segments);
     capacity = rows;
     outgrowSmallPages(segments);
+  }
+
+  private MemorySegment mapChunk(Path directory, int chunk, List<StoredFile> files)
+      throws IOException {
+    RowFile.Access access =
+        format.appendOnly() ? RowFile.Access.READ_ONLY : RowFile.Access.COPY_ON_WRITE;
+    long first = (long) chunk << shift;
+    mapped[chunk] =
+        RowFile.open(directory, files.getFirst(), arena, access, rowBytes, first, mask + 1)
+            .with(continueFrom(directory, chunk, files, arena));
+    return AllMemory.register(arena, mapped[chunk].data(), rowBytes);
+  }
+
+  private MemorySegment readChunk(Path directory, int chunk, List<StoredFile> files, long rows)
+      throws IOException {
+    if (format.rowsAt(files.getLast()) != rows) {
+      throw new DamagedBlockException(
+          directory.resolve(files.getLast().name()),
+          DamagedBlockException.WHOLE_FILE,
+          "it does not end after %d rows".formatted(rows));
+    }
+    MemorySegment memory = allocate(chunk);
+    StoredFile base = files.getFirst();
+    RowFile.read(directory, base, memory, rowBytes, (long) chunk << shift, format.rowsAt(base));
+    try (Arena once = Arena.ofConfined()) {
+      for (RowDelta delta : continueFrom(directory, chunk, files, once)) {
+        delta.apply(memory, 0, rows * rowBytes);
+      }
+    }
+    return memory;
+  }
+
+  /** Opens the deltas of a chunk, and lets the next {@link #write} add to its files. */
+  private List<RowDelta> continueFrom(Path directory, int chunk, List<StoredFile> files, Arena in)
+      throws IOException {
+    List<RowDelta> opened = new ArrayList<>();
+    List<StoredChunk.Delta> deltas = new ArrayList<>();
+    for (StoredFile file : files.subList(1, files.size())) {
+      opened.add(RowDelta.open(format, directory, file, in));
+      deltas.add(new StoredChunk.Delta(file, opened.getLast().pages()));
+    }
+    stored.put(chunk, new StoredChunk(files.getFirst(), deltas, format.rowsAt(files.getLast())));
+    return opened;
   }
 
   /** The shape of the rows. */
@@ -224,11 +252,7 @@ public final class RowStore implements AutoCloseable {
       for (int chunk = present; chunk < needed; chunk++) {
         longer[chunk] = allocate(chunk);
       }
-      byte[][] marks = Arrays.copyOf(dirty, needed);
-      for (int chunk = present; chunk < needed; chunk++) {
-        marks[chunk] = new byte[] {1};
-      }
-      dirty = marks;
+      addMarks(needed);
       chunks = longer;
       starts = addressesOf(longer);
     }
@@ -236,12 +260,26 @@ public final class RowStore implements AutoCloseable {
     outgrowSmallPages(chunks);
   }
 
+  private void addMarks(int needed) {
+    PageMarks[] longer = Arrays.copyOf(marks, needed);
+    for (int chunk = marks.length; chunk < needed; chunk++) {
+      longer[chunk] =
+          format.appendOnly() ? PageMarks.NONE : PageMarks.of(arena, format.pages(rowsOf(chunk)));
+    }
+    marks = longer;
+  }
+
+  /** Rows that a chunk will ever have. */
+  private long rowsOf(int chunk) {
+    return Math.min(mask + 1, rowsMax - ((long) chunk << shift));
+  }
+
   private static long[] addressesOf(MemorySegment[] segments) {
     return Arrays.stream(segments).mapToLong(MemorySegment::address).toArray();
   }
 
   private MemorySegment allocate(int chunk) {
-    long rows = Math.min(mask + 1, rowsMax - ((long) chunk << shift));
+    long rows = rowsOf(chunk);
     // Not the first chunk: many small stores would use up the mappings of the process.
     Optional<MemorySegment> alone =
         mayRelease && chunk > 0
@@ -335,7 +373,7 @@ public final class RowStore implements AutoCloseable {
   /** To be called after a row was changed through its segment; the setters do it themselves. */
   public void changed(long row) {
     VarHandle.releaseFence();
-    dirty[(int) (row >>> shift)][0] = 1;
+    marks[(int) (row >>> shift)].mark((int) (row & mask) >>> pageShift);
   }
 
   private void verify(long row) {
@@ -351,6 +389,12 @@ public final class RowStore implements AutoCloseable {
     if (unverified && chunk < mapped.length) {
       mapped[chunk].verify(offset(row), count * rowBytes);
     }
+  }
+
+  /** Those rows, for a copy: without the check, damage would be stored under a fresh checksum. */
+  MemorySegment verified(long row, long count) {
+    verifyRange(row, count);
+    return chunks[(int) (row >>> shift)].asSlice(offset(row), count * rowBytes);
   }
 
   /** The int at byte {@code at} of a row. */
@@ -431,30 +475,22 @@ public final class RowStore implements AutoCloseable {
         stored.clear();
         storedIn = target;
       }
-      int files = (int) ((rows + mask) >>> shift);
-      while (stored.size() > files) {
-        stored.removeLast();
+      int count = (int) ((rows + mask) >>> shift);
+      stored.keySet().removeIf(chunk -> chunk >= count);
+      var into = new ChunkWriter.Target(format, directory, generation, editor);
+      List<StoredFile> files = new ArrayList<>();
+      for (int chunk = 0; chunk < count; chunk++) {
+        long inChunk = Math.min(mask + 1, rows - ((long) chunk << shift));
+        // Removed first, so that the chunk is written whole after a failure.
+        Optional<StoredChunk> before = Optional.ofNullable(stored.remove(chunk));
+        StoredChunk now = new ChunkWriter(into, this, marks[chunk], chunk, inChunk).write(before);
+        if (inChunk == mask + 1) {
+          release(chunk, directory, now.base());
+        }
+        stored.put(chunk, now);
+        now.files().forEach(files::add);
       }
-      for (int chunk = 0; chunk < files; chunk++) {
-        long first = (long) chunk << shift;
-        long count = Math.min(mask + 1, rows - first);
-        if (chunk < stored.size() && stored.get(chunk).rows() == count && isUnchanged(chunk)) {
-          if (count == mask + 1) {
-            release(chunk, directory, stored.get(chunk).file());
-          }
-          continue;
-        }
-        Stored now = new Stored(writeChunk(directory, generation, first, count, editor), count);
-        if (count == mask + 1) {
-          release(chunk, directory, now.file());
-        }
-        if (chunk < stored.size()) {
-          stored.set(chunk, now);
-        } else {
-          stored.add(now);
-        }
-      }
-      return stored.stream().map(Stored::file).toList();
+      return files;
     }
   }
 
@@ -466,40 +502,6 @@ public final class RowStore implements AutoCloseable {
     } else if (released.getOrDefault(chunk, file.checksum()) != file.checksum()) {
       throw new DamagedBlockException(
           path, DamagedBlockException.WHOLE_FILE, "it is a copy of a damaged file");
-    }
-  }
-
-  private boolean isUnchanged(int chunk) {
-    return format.appendOnly() || dirty[chunk][0] == 0;
-  }
-
-  private StoredFile writeChunk(
-      Path directory, long generation, long first, long count, ChunkEditor editor)
-      throws IOException {
-    int chunk = (int) (first >>> shift);
-    if (chunk < mapped.length) {
-      // Else damage would be stored under a fresh checksum.
-      mapped[chunk].verifyAll();
-    }
-    dirty[chunk][0] = 0;
-    VarHandle.fullFence();
-    MemorySegment memory = chunks[chunk].asSlice(0, count * rowBytes);
-    String name = format.fileName(chunk, generation);
-    try (Arena once = Arena.ofConfined()) {
-      MemorySegment copy = memory;
-      if (editor != ChunkEditor.NONE || !format.appendOnly()) {
-        // The checksum must be of the bytes that are written, also of rows that change meanwhile.
-        copy = NativeMemory.allocate(once, memory.byteSize());
-        copy.copyFrom(memory);
-        if (editor.edit(copy, first, count)) {
-          dirty[chunk][0] = 1;
-        }
-      }
-      return RowFile.write(directory, name, copy, rowBytes, first, count);
-    } catch (IOException | RuntimeException e) {
-      // Not stored: else the next checkpoint would take the older file for the chunk as it is.
-      dirty[chunk][0] = 1;
-      throw e;
     }
   }
 

@@ -7,6 +7,11 @@ import java.nio.file.Path;
 public final class StoredFiles {
   private StoredFiles() {}
 
+  /** Whether the file has changes to an earlier one, which earlier releases cannot read. */
+  public static boolean isDelta(StoredFile file) {
+    return file.name().endsWith(RowFormat.DELTA);
+  }
+
   /**
    * Reads a whole file and compares every block with its checksum. For a scrubber.
    *

@@ -140,15 +140,14 @@ class RowStoreTest {
   }
 
   @Test
-  void onlyChangedChunksAreWrittenAgain() throws Exception {
+  void onlyChangedRowsAreWrittenAgain() throws Exception {
     int stored = 2 * CHUNK_ROWS + 100;
     try (RowStore rows = filled(CHANGED, stored)) {
       List<StoredFile> first = rows.write(directory, 1, stored, ChunkEditor.NONE);
       rows.setInt(CHUNK_ROWS, 0, 5);
       List<StoredFile> second = rows.write(directory, 2, stored, ChunkEditor.NONE);
-      assertThat(second.get(0)).isEqualTo(first.get(0));
-      assertThat(second.get(1)).isNotEqualTo(first.get(1));
-      assertThat(second.get(2)).isEqualTo(first.get(2));
+      assertThat(second).hasSize(4).containsAll(first);
+      assertThat(second.get(2).length()).isLessThan(2 * ROW_BYTES);
       try (RowStore old = RowStore.open(CHANGED, directory, first, stored);
           RowStore young = RowStore.open(CHANGED, directory, second, stored)) {
         assertThat(old.getInt(CHUNK_ROWS, 0)).isZero();
@@ -156,8 +155,7 @@ class RowStoreTest {
 
         young.setInt(0, 0, 6);
         List<StoredFile> third = young.write(directory, 3, stored, ChunkEditor.NONE);
-        assertThat(third.get(0)).isNotEqualTo(first.get(0));
-        assertThat(third.subList(1, 3)).isEqualTo(second.subList(1, 3));
+        assertThat(third).hasSize(5).containsAll(second);
         assertThat(old.getInt(0, 0)).isZero();
       }
     }
@@ -245,7 +243,10 @@ class RowStoreTest {
           .isInstanceOfSatisfying(
               DamagedBlockException.class, e -> assertThat(e.block()).isEqualTo(3));
       assertThat(rows.getInt(16, 4)).isEqualTo(16);
-      rows.setInt(16, 0, 1);
+      // So many that the chunk is written whole.
+      for (int row = 16; row < CHUNK_ROWS; row++) {
+        rows.setInt(row, 0, 1);
+      }
       assertThatThrownBy(() -> rows.write(directory, 2, CHUNK_ROWS, ChunkEditor.NONE))
           .isInstanceOf(DamagedBlockException.class);
     }

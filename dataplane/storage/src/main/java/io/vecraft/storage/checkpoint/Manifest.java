@@ -1,6 +1,7 @@
 package io.vecraft.storage.checkpoint;
 
 import io.vecraft.index.memory.StoredFile;
+import io.vecraft.index.memory.StoredFiles;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.replay.PartitionMerge;
 import io.vecraft.storage.shard.Compacted;
@@ -43,7 +44,8 @@ import java.util.zip.CRC32C;
  * A name of a vector is percent-encoded and left out for the default vector. New kinds of parts
  * need no new format: one that is optional is ignored, and rebuilt, by a program that does not know
  * it; any other is an {@link UnsupportedFormatException} there. Format 2 had a fixed set of parts;
- * it is read ({@link ManifestFormat2}).
+ * it is read ({@link ManifestFormat2}). Format 4 is format 3 with deltas among the files; its
+ * number keeps programs that know none from opening the shard.
  *
  * @param cluster id of the cluster whose journal it was made from
  * @param incarnation the cluster's incarnation
@@ -76,6 +78,7 @@ public record Manifest(
 
   private static final String HEAD = "vecraft shard checkpoint ";
   private static final int FORMAT = 3;
+  private static final int FORMAT_WITH_DELTAS = 4;
   private static final String VECTOR = "vector=";
   private static final String REQUIRED = "required";
   private static final String OPTIONAL = "optional";
@@ -83,7 +86,9 @@ public record Manifest(
 
   /** The text, with its checksum. */
   public byte[] encode() {
-    StringBuilder text = new StringBuilder(HEAD).append(FORMAT).append('\n');
+    boolean deltas = contents.all().stream().anyMatch(StoredFiles::isDelta);
+    StringBuilder text = new StringBuilder(HEAD);
+    text.append(deltas ? FORMAT_WITH_DELTAS : FORMAT).append('\n');
     line(text, "cluster", cluster.isEmpty() ? "-" : cluster, incarnation);
     line(text, "shard", shard.collectionId(), shard.shard());
     line(text, "generation", generation);
@@ -153,13 +158,13 @@ public record Manifest(
     List<String[]> lines = text.lines().map(line -> line.split(" ")).toList();
     String head = String.join(" ", lines.getFirst());
     int format = head.matches(HEAD + "\\d{1,9}") ? Integer.parseInt(lines.getFirst()[3]) : 0;
-    if (format > FORMAT) {
+    if (format > FORMAT_WITH_DELTAS) {
       throw new UnsupportedFormatException("manifest format " + format);
     }
     List<String[]> entries = lines.subList(1, lines.size());
     var values = new ManifestValues(entries);
     return switch (format) {
-      case FORMAT -> {
+      case FORMAT, FORMAT_WITH_DELTAS -> {
         var contents = new ShardContents(values.compacted(), parts(entries));
         Optional<Part> unreadable = contents.unreadable();
         if (unreadable.isPresent()) {
