@@ -30,10 +30,10 @@ sealed interface EdgeKernel permits JavaEdgeKernel, NativeEdgeKernel {
    * Offers neighbours of the block that was estimated last to a beam, in the order of their slots.
    *
    * @param slots a bit for each that is offered, unless it is free
-   * @param marks by node, not empty: those with {@code epoch} were visited, and those beyond it
-   *     were appended during the search; neither are offered
+   * @param marks nodes that were seen are not offered, nor those beyond its room, which were
+   *     appended during the search
    */
-  void offer(long block, int slots, byte[] marks, byte epoch, Beam beam);
+  void offer(long block, int slots, Marks marks, Beam beam);
 
   /** Starts to load readable memory into the processor's cache. */
   void prefetch(long address, int bytes);

@@ -239,7 +239,7 @@ final class EdgeWalk {
     for (int block = 0; block < codes.blocks(); block++) {
       int slots = query.estimate(row, next, block, score, Math.min(reach, beam.bound()));
       scratch.scorer.prefetch(expected, query.kernel);
-      query.kernel.offer(codes.block(row, block), slots, scratch.marks(), scratch.epoch(), beam);
+      query.kernel.offer(codes.block(row, block), slots, scratch.marks(), beam);
     }
   }
 

@@ -163,7 +163,7 @@ final class GraphAccess implements AutoCloseable {
   }
 
   void giveBack(Scratch scratch) {
-    scratch.restore();
+    scratch.finish();
     scratches.giveBack(scratch);
   }
 

@@ -69,11 +69,11 @@ final class JavaEdgeKernel implements EdgeKernel {
   }
 
   @Override
-  public void offer(long block, int slots, byte[] marks, byte epoch, Beam beam) {
+  public void offer(long block, int slots, Marks marks, Beam beam) {
     for (int left = slots; left != 0; left &= left - 1) {
       int slot = Integer.numberOfTrailingZeros(left);
       int node = EdgeCodes.neighbourIn(block, slot);
-      if (node >= 0 && node < marks.length && marks[node] != epoch) {
+      if (node >= 0 && node < marks.room() && !marks.seen(node)) {
         beam.offer(estimates[slot], node);
       }
     }

@@ -78,12 +78,12 @@ final class NativeEdgeKernel implements EdgeKernel {
   }
 
   @Override
-  public void offer(long block, int slots, byte[] marks, byte epoch, Beam beam) {
-    MemorySegment marked = MemorySegment.ofArray(marks);
+  public void offer(long block, int slots, Marks marks, Beam beam) {
+    MemorySegment marked = marks.segment();
     long keys = beam.keys();
     long nodes = beam.nodes();
     int width = beam.width();
-    int mark = epoch;
+    int mark = marks.epoch();
     // The widest registers cover sixteen places.
     int beamBytes = ((width + 15) & -16) * Integer.BYTES;
     AllMemory.check(keys, 0, beamBytes);
@@ -95,10 +95,10 @@ final class NativeEdgeKernel implements EdgeKernel {
           wide
               ? (int)
                   Functions.OFFER_512.invokeExact(
-                      keys, nodes, width, block, slots, estimates, marked, marks.length, mark)
+                      keys, nodes, width, block, slots, estimates, marked, marks.room(), mark)
               : (int)
                   Functions.OFFER.invokeExact(
-                      keys, nodes, width, block, slots, estimates, marked, marks.length, mark));
+                      keys, nodes, width, block, slots, estimates, marked, marks.room(), mark));
     } catch (Throwable e) {
       throw new IllegalStateException("the native kernel failed", e);
     }

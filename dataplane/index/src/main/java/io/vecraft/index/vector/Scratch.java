@@ -1,6 +1,5 @@
 package io.vecraft.index.vector;
 
-import java.util.Arrays;
 import java.util.Optional;
 
 /** What one search or link needs and leaves behind for the next: one thread at a time. */
@@ -10,7 +9,7 @@ final class Scratch {
   /** Whether it is borrowed; see {@link ScratchPool}. */
   volatile boolean inUse;
 
-  private static final int MARKS_MIN = 1 << 10;
+  private static final Marks NO_MARKS = new Marks();
 
   /** Compares by the metric, or as {@link #invert} says. */
   Scorer scorer;
@@ -37,10 +36,8 @@ final class Scratch {
   /** Vectors compared. */
   long visited;
 
-  /** A vector was seen in this walk if its mark is the epoch. */
-  private byte[] marks = new byte[MARKS_MIN];
-
-  private byte epoch;
+  /** Borrowed by the first walk, until {@link #finish}: a scan needs none. */
+  private Marks marks = NO_MARKS;
 
   /**
    * Scratch space.
@@ -92,46 +89,35 @@ final class Scratch {
     between = plainBetween;
   }
 
-  /** Forgets what was seen. */
-  void newWalk(int size) {
-    if (marks.length < size) {
-      marks = new byte[roomFor(size)];
-      epoch = 0;
-    }
-    epoch++;
-    if (epoch == 0) {
-      Arrays.fill(marks, (byte) 0);
-      epoch = 1;
+  /** Ends a search or link. */
+  void finish() {
+    restore();
+    if (marks != NO_MARKS) {
+      marks.giveBack();
+      marks = NO_MARKS;
     }
   }
 
-  /** Marks a vector as seen: 1 if that is for the first time in this walk, else 0. */
-  int see(int ordinal) {
-    if (ordinal >= marks.length) {
-      // Appended since the walk began.
-      marks = Arrays.copyOf(marks, roomFor(ordinal + 1));
+  /** Forgets what was seen. */
+  void newWalk(int size) {
+    if (marks == NO_MARKS) {
+      marks = Marks.borrow();
     }
-    // Nobody can guess which have been seen: arithmetic instead of a branch.
-    int difference = marks[ordinal] ^ epoch;
-    marks[ordinal] = epoch;
-    return (difference | -difference) >>> (Integer.SIZE - 1);
+    marks.newWalk(size);
+  }
+
+  /** As {@link Marks#see}. */
+  int see(int ordinal) {
+    assert marks != NO_MARKS : "no walk has begun";
+    return marks.see(ordinal);
   }
 
   /** Whether a vector was seen in this walk. */
   boolean seen(int ordinal) {
-    return ordinal < marks.length && marks[ordinal] == epoch;
+    return marks.seen(ordinal);
   }
 
-  /** By ordinal; those of the vectors that were seen are the {@link #epoch}. */
-  byte[] marks() {
+  Marks marks() {
     return marks;
-  }
-
-  byte epoch() {
-    return epoch;
-  }
-
-  private static int roomFor(int size) {
-    return size + Math.max(MARKS_MIN, size >>> 3);
   }
 }

@@ -83,7 +83,7 @@ class EdgeKernelTest {
         assertRefused("out of bounds", () -> kernel.estimate(block + 1, block, 1, 0, 1));
         assertRefused("out of bounds", () -> kernel.prefetch(block, bytes + 1));
         long end = block + bytes - 1;
-        assertRefused("out of bounds", () -> kernel.offer(end, -1, new byte[1], (byte) 1, beam));
+        assertRefused("out of bounds", () -> kernel.offer(end, -1, new Marks(), beam));
       }
       assertRefused("is freed", () -> kernel.estimate(block, block, 1, 0, 1));
     }
@@ -110,23 +110,27 @@ class EdgeKernelTest {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment block = AllMemory.allocate(arena, 1, EdgeCodes.CODES);
       for (int round = 0; round < 2 + 500 / width; round++) {
-        byte epoch = (byte) (round % 2 == 0 ? 1 : -3);
-        byte[] marks = new byte[3 * width + 10];
+        int nodes = 3 * width + 10;
+        var marks = new Marks();
+        // Every second round has a negative epoch, and the first ones marks outside the heap.
+        marks.newWalk(round < 2 ? Marks.IN_HEAP_MAX : nodes);
+        for (int walk = round % 2 * 252; walk >= 0; walk--) {
+          marks.newWalk(nodes);
+        }
         List<Entry> model = new ArrayList<>();
         beam.reset(width);
         while (true) {
           int slots = random.nextInt();
           for (int slot = 0; slot < EdgeCodes.SLOTS; slot++) {
-            int node = random.nextInt(-1, marks.length + 2);
+            int node = random.nextInt(-1, nodes + 2);
+            node += node < nodes ? 0 : marks.room() - nodes;
             block.setAtIndex(JAVA_INT, slot, node + 1);
             estimates[slot] = oddOr(random.nextInt(-5, 200));
-            if ((slots >> slot & 1) != 0 && node >= 0 && node < marks.length && marks[node] == 0) {
+            if ((slots >> slot & 1) != 0 && node >= 0 && node < nodes && !marks.seen(node)) {
               offer(model, new Entry(estimates[slot] + 0f, node), width);
             }
           }
-          kernels
-              .get(random.nextInt(kernels.size()))
-              .offer(block.address(), slots, marks, epoch, beam);
+          kernels.get(random.nextInt(kernels.size())).offer(block.address(), slots, marks, beam);
           Entry next = model.stream().filter(e -> e.node >= 0).findFirst().orElse(new Entry(0, -1));
           assertThat(beam.peek()).isEqualTo(next.node);
           if (next.node < 0) {
@@ -134,7 +138,7 @@ class EdgeKernelTest {
           }
           assertThat(beam.peekEstimate() + 0f).isEqualTo(next.estimate);
           beam.expand();
-          marks[next.node] = epoch;
+          marks.see(next.node);
           model.set(model.indexOf(next), new Entry(next.estimate, -1));
         }
       }

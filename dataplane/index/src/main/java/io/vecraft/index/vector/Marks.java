@@ -1,0 +1,123 @@
+package io.vecraft.index.vector;
+
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.Deque;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The vectors that a walk has seen: those whose byte is the walk's epoch. All indexes of a process
+ * share their marks, so there are as many as walks have run at once. One thread at a time.
+ *
+ * <p>Those of small indexes are in an array, which is faster until the code is compiled. Larger
+ * ones are outside the heap, so that its size does not depend on that of the shards.
+ */
+final class Marks {
+  static final int IN_HEAP_MAX = 1 << 20;
+
+  private static final int SPARE_MIN = 1 << 10;
+  private static final byte[] NO_ARRAY = {};
+  private static final Deque<Marks> IDLE = new ConcurrentLinkedDeque<>();
+
+  /** The same memory as {@link #all}, or empty. */
+  private byte[] array = new byte[SPARE_MIN];
+
+  private MemorySegment all = MemorySegment.ofArray(array);
+  private @Nullable Arena arena;
+
+  /** Marks from here on are zero. */
+  private int used;
+
+  /** Marks that this walk may set without growing. */
+  private int room;
+
+  private byte epoch;
+
+  /** Takes one, to be given back. The last one used is the most likely to be in a cache. */
+  static Marks borrow() {
+    Marks idle = IDLE.pollFirst();
+    return idle == null ? new Marks() : idle;
+  }
+
+  void giveBack() {
+    IDLE.addFirst(this);
+  }
+
+  /** Forgets what was seen. */
+  void newWalk(int size) {
+    epoch++;
+    if (epoch == 0) {
+      all.asSlice(0, used).fill((byte) 0);
+      used = 0;
+      epoch = 1;
+    }
+    makeRoom(size);
+  }
+
+  /** Marks a vector as seen: 1 if that is for the first time in this walk, else 0. */
+  int see(int ordinal) {
+    if (ordinal >= room) {
+      // Appended since the walk began.
+      makeRoom(ordinal + 1);
+    }
+    // Nobody can guess which have been seen: arithmetic instead of a branch.
+    int difference = get(ordinal) ^ epoch;
+    if (ordinal < array.length) {
+      array[ordinal] = epoch;
+    } else {
+      all.set(JAVA_BYTE, ordinal, epoch);
+    }
+    return (difference | -difference) >>> (Integer.SIZE - 1);
+  }
+
+  /** Whether a vector was seen in this walk. */
+  boolean seen(int ordinal) {
+    return ordinal < room && get(ordinal) == epoch;
+  }
+
+  private byte get(int ordinal) {
+    return ordinal < array.length ? array[ordinal] : all.get(JAVA_BYTE, ordinal);
+  }
+
+  /** For native code: a byte for each ordinal below {@link #room}, and perhaps more. */
+  MemorySegment segment() {
+    return all;
+  }
+
+  /** Above all ordinals that existed when the walk began; at least 1. */
+  int room() {
+    return room;
+  }
+
+  byte epoch() {
+    return epoch;
+  }
+
+  private void makeRoom(int size) {
+    room = size + SPARE_MIN;
+    if (room > all.byteSize()) {
+      grow(room + (room >>> 3));
+    }
+    used = Math.max(used, room);
+  }
+
+  private void grow(int bytes) {
+    MemorySegment before = all.asSlice(0, used);
+    Arena outgrown = arena;
+    if (bytes <= IN_HEAP_MAX) {
+      array = new byte[bytes];
+      all = MemorySegment.ofArray(array);
+    } else {
+      arena = Arena.ofShared();
+      all = arena.allocate(bytes);
+      array = NO_ARRAY;
+    }
+    all.copyFrom(before);
+    if (outgrown != null) {
+      outgrown.close();
+    }
+  }
+}
