@@ -51,6 +51,12 @@ final class FloatEncoding implements VectorEncoding {
     return vectors.releasableBytes();
   }
 
+  /** Stores the first vectors, as far as they fill chunks. */
+  List<StoredFile> storeFullChunks(Path directory, long generation, int count) throws IOException {
+    long full = count - count % vectors.format().chunkRows();
+    return vectors.write(directory, generation, full, ChunkEditor.NONE);
+  }
+
   static FloatEncoding create(VectorIndexConfig config) {
     return new FloatEncoding(
         config, RowStore.create(vectorFormat(config)), RowStore.create(normFormat()));

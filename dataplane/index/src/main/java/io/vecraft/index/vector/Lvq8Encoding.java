@@ -38,6 +38,9 @@ final class Lvq8Encoding implements VectorEncoding {
   /** The standard deviation of rounding to a whole number. */
   private static final float CODE_ERROR = (float) Math.sqrt(1.0 / 12);
 
+  /** The range of a vector whose scale is too small for a normal float. */
+  private static final float UNDERFLOW = 256 * Float.MIN_NORMAL;
+
   /** Of vectors of length 1: what rounding makes of two that are multiples of each other. */
   private static final float TOLERANCE = 0x1p-20f;
 
@@ -58,6 +61,11 @@ final class Lvq8Encoding implements VectorEncoding {
   /** Where scale, offset and squared length begin in a row, after its codes. */
   private final int trailer;
 
+  private final float rootOfDimension;
+
+  /** Four times the largest relative error of a sum over all dimensions. */
+  private final float rounding;
+
   private volatile Optional<float[]> mean;
 
   private Lvq8Encoding(
@@ -67,6 +75,8 @@ final class Lvq8Encoding implements VectorEncoding {
     this.codes = codes;
     this.paddedDimension = Kernels.padded(config.dimension());
     this.trailer = paddedDimension;
+    this.rootOfDimension = (float) Math.sqrt(config.dimension());
+    this.rounding = (paddedDimension + 16) * 0x1p-22f;
     this.mean = mean;
   }
 
@@ -269,6 +279,15 @@ final class Lvq8Encoding implements VectorEncoding {
     /** Of the query, for DOT. */
     private float length;
 
+    /** Of the query's magnitudes. */
+    private float absoluteSum;
+
+    /** The largest magnitude in the mean. */
+    private float meanMax;
+
+    /** Whether those two are of the present query; walks do not need them. */
+    private boolean bounded;
+
     @Override
     public void query(float[] vector) {
       Optional<float[]> subtracted = mean;
@@ -323,6 +342,7 @@ final class Lvq8Encoding implements VectorEncoding {
     }
 
     private void prepare(float[] centre) {
+      bounded = false;
       sum = Kernels.sum(query);
       length = config.metric() == Metric.DOT ? (float) Math.sqrt(Kernels.dot(query, query)) : 0;
       constant =
@@ -385,6 +405,43 @@ final class Lvq8Encoding implements VectorEncoding {
             case L1 -> throw new IllegalStateException("l1 has no codes");
             case L2 -> 2 * (float) Math.sqrt(Math.abs(score)) + ofNumber * config.dimension();
           };
+    }
+
+    /**
+     * Each number of a code is off by half a step at most. Rounding adds a share of the largest
+     * terms, in this score and in the exact one, and underflow a few of the smallest floats.
+     */
+    @Override
+    public float errorMax(int ordinal, float score) {
+      if (!trained) {
+        return 0;
+      }
+      if (!bounded) {
+        measureQuery();
+      }
+      long row = codes.address(ordinal);
+      float scale = AllMemory.getFloat(row, trailer);
+      float largest = Math.abs(AllMemory.getFloat(row, trailer + 4)) - CODE_MIN * scale;
+      float ofNumber = scale / 2 + rounding * largest + UNDERFLOW;
+      if (config.metric() != Metric.L2) {
+        float ofOne = config.metric() == Metric.COSINE ? rounding : UNDERFLOW * query.length;
+        return absoluteSum * (ofNumber + rounding * meanMax) + ofOne;
+      }
+      float terms = AllMemory.getFloat(row, trailer + 8) + constant + 2 * absoluteSum * largest;
+      float ofSums = 2 * rounding * terms + UNDERFLOW * query.length;
+      float ofVector = rootOfDimension * ofNumber;
+      return ofVector * (2 * (float) Math.sqrt(Math.abs(score) + ofSums) + ofVector) + ofSums;
+    }
+
+    private void measureQuery() {
+      float[] centre = mean.orElseThrow();
+      absoluteSum = 0;
+      meanMax = 0;
+      for (int i = 0; i < centre.length; i++) {
+        absoluteSum += Math.abs(query[i]);
+        meanMax = Math.max(meanMax, Math.abs(centre[i]));
+      }
+      bounded = true;
     }
 
     @Override

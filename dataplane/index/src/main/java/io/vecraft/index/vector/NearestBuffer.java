@@ -41,6 +41,17 @@ final class NearestBuffer {
     }
   }
 
+  /** A score that the k-th nearest does not exceed; cheap, and not the least such one. */
+  float bound() {
+    return bound == Long.MAX_VALUE ? Float.POSITIVE_INFINITY : Scores.score(bound);
+  }
+
+  /** The score of the k-th nearest; infinite while there are fewer. */
+  float last() {
+    keepNearest();
+    return bound();
+  }
+
   /** The nearest, sorted. */
   long[] nearest() {
     keepNearest();

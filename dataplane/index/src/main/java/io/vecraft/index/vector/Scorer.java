@@ -25,6 +25,11 @@ interface Scorer {
     return 0;
   }
 
+  /** A bound of that difference, rounding included. */
+  default float errorMax(int ordinal, float score) {
+    return 0;
+  }
+
   /** Starts to load what the score of an ordinal reads. */
   void prefetch(int ordinal, EdgeKernel kernel);
 

@@ -33,8 +33,6 @@ public final class VectorIndex implements AutoCloseable {
   /** As the {@code ef} of a search: it walks as far as the query needs. */
   public static final int EF_AUTO = 0;
 
-  private static final int SCAN_BATCH = 64;
-
   private final FloatEncoding exact;
   private final Graph graph;
   private final Copies copies;
@@ -450,33 +448,26 @@ public final class VectorIndex implements AutoCloseable {
     return new SearchResult(ordinals, distances, hits.length, visited);
   }
 
-  /** The nearest accepted vectors among {@code ordinals}, exactly. */
+  /** The nearest accepted vectors among {@code ordinals}, by the exact values of all of them. */
   public SearchResult scan(float[] query, int k, IntIterator ordinals, OrdinalFilter filter) {
+    return scan(query, k, ordinals, filter, /* byCodes= */ false);
+  }
+
+  /** The same result. If the index has 8-bit codes, it reads those, and few exact values. */
+  public SearchResult scanCodes(float[] query, int k, IntIterator ordinals, OrdinalFilter filter) {
+    return scan(query, k, ordinals, filter, /* byCodes= */ true);
+  }
+
+  private SearchResult scan(
+      float[] query, int k, IntIterator ordinals, OrdinalFilter filter, boolean byCodes) {
     check(query);
     checkK(k);
     Scratch scratch = borrow();
     try {
-      scratch.exact.query(query);
-      NearestBuffer nearest = new NearestBuffer(k);
-      int[] batch = new int[SCAN_BATCH];
-      float[] scores = new float[SCAN_BATCH];
-      long visited = 0;
-      int present = size;
-      while (ordinals.hasNext()) {
-        int count = 0;
-        while (count < SCAN_BATCH && ordinals.hasNext()) {
-          int ordinal = Objects.checkIndex(ordinals.next(), present);
-          if (filter.accepts(ordinal)) {
-            batch[count++] = ordinal;
-          }
-        }
-        scratch.exact.score(batch, 0, count, scores);
-        for (int i = 0; i < count; i++) {
-          nearest.add(scores[i], batch[i]);
-        }
-        visited += count;
-      }
-      return result(nearest.nearest(), visited);
+      boolean coded = byCodes && scratch.access.encoding().approximate();
+      var scan = new Scan(coded ? scratch.scorer : scratch.exact, scratch.exact, k);
+      long[] nearest = scan.run(query, ordinals, filter, size);
+      return result(nearest, scan.visited());
     } finally {
       giveBack(scratch);
     }
@@ -514,6 +505,18 @@ public final class VectorIndex implements AutoCloseable {
   /** Bytes of exact values whose memory the next {@link #checkpoint} releases. */
   public long releasableBytes() {
     return exact.releasableBytes();
+  }
+
+  /**
+   * Releases those bytes now. The next {@link #checkpoint} in the directory uses the same files.
+   *
+   * @param generation as for a checkpoint
+   * @return files that must stay until then
+   */
+  public List<StoredFile> storeExactValues(Path directory, long generation) throws IOException {
+    synchronized (checkpointLock) {
+      return exact.storeFullChunks(directory, generation, size);
+    }
   }
 
   /**

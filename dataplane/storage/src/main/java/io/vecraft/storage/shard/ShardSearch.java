@@ -168,7 +168,10 @@ public final class ShardSearch {
       OrdinalFilter filter,
       String strategy,
       long visited) {
-    SearchResult result = index.scan(spec.vector(), options.getK(), ordinals, filter);
+    SearchResult result =
+        options.getExact()
+            ? index.scan(spec.vector(), options.getK(), ordinals, filter)
+            : index.scanCodes(spec.vector(), options.getK(), ordinals, filter);
     return new Found(result, true, strategy, visited + result.visited());
   }
 
@@ -181,7 +184,8 @@ public final class ShardSearch {
     if (unlinked.length == 0 || graph.size() == 0 && unlinked.length < index.size()) {
       return graph;
     }
-    SearchResult tail = index.scan(spec.vector(), options.getK(), IntIterator.of(unlinked), filter);
+    SearchResult tail =
+        index.scanCodes(spec.vector(), options.getK(), IntIterator.of(unlinked), filter);
     return merge(graph, tail);
   }
 
