@@ -14,6 +14,7 @@
   <dependencies>
     <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-clock</artifactId></dependency>
     <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId></dependency>
+    <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId></dependency>
     <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId></dependency>
   </dependencies>
 </project>

@@ -4,7 +4,6 @@ import static io.vecraft.common.error.ErrorCode.COLLECTION_EXISTS;
 import static io.vecraft.common.error.ErrorCode.COLLECTION_NOT_FOUND;
 import static io.vecraft.common.error.ErrorCode.NOT_FOUND;
 
-import com.google.common.collect.ImmutableMap;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.FeatureLevels;
@@ -23,8 +22,8 @@ import io.vecraft.proto.journal.SettleShard;
 import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.proto.journal.WantShardIn;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
@@ -42,9 +41,7 @@ public final class Catalog {
   private final Partitions made;
   private final long stamp;
   private final long nextId;
-  private final ImmutableMap<Long, CollectionState> byId;
-  private final ImmutableMap<String, Long> byName;
-  private final ImmutableMap<String, Long> byAlias;
+  private final CollectionIndex index;
   private final AccessState access;
   private final ClusterState cluster;
 
@@ -52,23 +49,16 @@ public final class Catalog {
       Partitions made,
       long stamp,
       long nextId,
-      ImmutableMap<Long, CollectionState> byId,
+      CollectionIndex index,
       AccessState access,
       ClusterState cluster) {
     this.made = made;
     this.stamp = stamp;
     this.nextId = nextId;
-    this.byId = byId;
+    this.index = index;
     this.access = access;
     this.cluster = cluster;
-    var names = ImmutableMap.<String, Long>builder();
-    byId.forEach((id, c) -> names.put(c.getDefinition().getName(), id));
-    this.byName = names.buildOrThrow();
-    var aliases = ImmutableMap.<String, Long>builder();
-    byId.forEach((id, c) -> c.getAliasesList().forEach(alias -> aliases.put(alias, id)));
-    this.byAlias = aliases.buildOrThrow();
-    assert byId.isEmpty() || byId.keySet().asList().getLast() < nextId
-        : "collection id " + nextId + " would be used again";
+    assert !index.hasIdFrom(nextId) : "collection id " + nextId + " would be used again";
   }
 
   /**
@@ -78,7 +68,7 @@ public final class Catalog {
    */
   public static Catalog empty(Partitions made) {
     return new Catalog(
-        made, 0, 1, ImmutableMap.of(), AccessState.EMPTY, ClusterState.getDefaultInstance());
+        made, 0, 1, CollectionIndex.EMPTY, AccessState.EMPTY, ClusterState.getDefaultInstance());
   }
 
   /**
@@ -93,10 +83,9 @@ public final class Catalog {
       Collection<CollectionState> collections,
       Collection<ApiKey> keys,
       ClusterState cluster) {
-    var byId = new TreeMap<Long, CollectionState>();
-    collections.forEach(c -> byId.put(c.getId(), c));
     AccessState access = AccessState.restore(keys, AccessSnapshot.getDefaultInstance());
-    return new Catalog(made, stamp, nextId, ImmutableMap.copyOf(byId), access, cluster);
+    return new Catalog(
+        made, stamp, nextId, CollectionIndex.EMPTY.with(collections), access, cluster);
   }
 
   /**
@@ -163,11 +152,11 @@ public final class Catalog {
 
   private Catalog create(CreateCollection create, long at) {
     CollectionDefinition definition = create.getDefinition();
-    if (byName.containsKey(definition.getName())) {
+    if (collection(definition.getName()).isPresent()) {
       throw new VecraftException(
           COLLECTION_EXISTS, "collection " + definition.getName() + " exists", "name");
     }
-    if (byAlias.containsKey(definition.getName())) {
+    if (isAlias(definition.getName())) {
       throw new VecraftException(
           COLLECTION_EXISTS,
           definition.getName() + " is an alias; aliases and collections share their names",
@@ -187,29 +176,22 @@ public final class Catalog {
               .setEpoch(1)
               .setPartition(partitions().placeShard(nextId, shard)));
     }
-    var next = new TreeMap<>(byId);
-    next.put(nextId, state.build());
-    return new Catalog(made, stamp, nextId + 1, ImmutableMap.copyOf(next), access, cluster);
+    return new Catalog(
+        made, stamp, nextId + 1, index.with(List.of(state.build())), access, cluster);
   }
 
   private Catalog alter(long id, CollectionDefinition definition, long at) {
-    CollectionState old = require(id);
-    var next = new TreeMap<>(byId);
-    next.put(id, old.toBuilder().setDefinition(definition).setSchemaStamp(at).build());
-    return new Catalog(made, stamp, nextId, ImmutableMap.copyOf(next), access, cluster);
+    return with(
+        List.of(require(id).toBuilder().setDefinition(definition).setSchemaStamp(at).build()));
   }
 
   private Catalog drop(long id) {
     require(id);
-    var next = new TreeMap<>(byId);
-    next.remove(id);
-    return new Catalog(made, stamp, nextId, ImmutableMap.copyOf(next), access, cluster);
+    return new Catalog(made, stamp, nextId, index.without(id), access, cluster);
   }
 
   private Catalog changeAliases(ChangeAliases change, long at) {
-    var next = new TreeMap<>(byId);
-    Aliases.changed(this, change, at).forEach(state -> next.put(state.getId(), state));
-    return new Catalog(made, stamp, nextId, ImmutableMap.copyOf(next), access, cluster);
+    return with(Aliases.changed(this, change, at));
   }
 
   private Catalog changeAccess(Operation operation, long at) {
@@ -220,7 +202,7 @@ public final class Catalog {
 
   /** The same with other roles, identities and keys. */
   public Catalog with(AccessState changed) {
-    return new Catalog(made, stamp, nextId, byId, changed, cluster);
+    return new Catalog(made, stamp, nextId, index, changed, cluster);
   }
 
   private Catalog raise(int level) {
@@ -228,7 +210,7 @@ public final class Catalog {
   }
 
   private Catalog at(long newStamp) {
-    return new Catalog(made, newStamp, nextId, byId, access, cluster);
+    return new Catalog(made, newStamp, nextId, index, access, cluster);
   }
 
   private Catalog placeReplicas(PlaceReplicas change, long at) {
@@ -260,9 +242,7 @@ public final class Catalog {
 
   private Catalog placed(long collection, int shard, UnaryOperator<ShardPlacement> change) {
     ShardPlacement changed = change.apply(requireShard(collection, shard));
-    var next = new TreeMap<>(byId);
-    next.put(collection, require(collection).toBuilder().setPlacements(shard, changed).build());
-    return new Catalog(made, stamp, nextId, ImmutableMap.copyOf(next), access, cluster);
+    return with(List.of(require(collection).toBuilder().setPlacements(shard, changed).build()));
   }
 
   /**
@@ -282,19 +262,23 @@ public final class Catalog {
     return state.getPlacements(shard);
   }
 
+  private Catalog with(List<CollectionState> changed) {
+    return new Catalog(made, stamp, nextId, index.with(changed), access, cluster);
+  }
+
   private Catalog with(ClusterState changed) {
     assert changed.getControlEpoch() >= cluster.getControlEpoch()
             && changed.getDataPartitions() >= cluster.getDataPartitions()
         : changed + " cannot follow " + cluster;
-    return new Catalog(made, stamp, nextId, byId, access, changed);
+    return new Catalog(made, stamp, nextId, index, access, changed);
   }
 
   private CollectionState require(long id) {
-    CollectionState c = byId.get(id);
-    if (c == null) {
-      throw new VecraftException(COLLECTION_NOT_FOUND, "no collection with id " + id, "collection");
-    }
-    return c;
+    return index
+        .byId(id)
+        .orElseThrow(() ->
+            new VecraftException(
+                COLLECTION_NOT_FOUND, "no collection with id " + id, "collection"));
   }
 
   /** The partitions that are open: those that the cluster was made with, and what it has grown. */
@@ -334,22 +318,21 @@ public final class Catalog {
   }
 
   public Optional<CollectionState> collection(long id) {
-    return Optional.ofNullable(byId.get(id));
+    return index.byId(id);
   }
 
   /** The collection whose own name it is. */
   public Optional<CollectionState> collection(String name) {
-    return Optional.ofNullable(byName.get(name)).map(byId::get);
+    return index.byName(name);
   }
 
   /** The collection of that name, or the one behind that alias. */
   public Optional<CollectionState> resolve(String name) {
-    Long id = byName.get(name);
-    return Optional.ofNullable(id != null ? id : byAlias.get(name)).map(byId::get);
+    return index.byName(name).or(() -> index.byAlias(name));
   }
 
   public boolean isAlias(String name) {
-    return byAlias.containsKey(name);
+    return index.byAlias(name).isPresent();
   }
 
   /**
@@ -377,7 +360,7 @@ public final class Catalog {
 
   /** All collections by ascending id. */
   public Collection<CollectionState> collections() {
-    return byId.values();
+    return index.all();
   }
 
   /** The keys that every release reads, by id; {@link #access} has the others too. */
