@@ -163,13 +163,19 @@ public final class ShardDirectory {
    * @param before the checkpoint that counted so far
    */
   public void commit(Manifest manifest, Optional<Manifest> before) throws IOException {
+    commit(manifest, before, Set.of());
+  }
+
+  /** The same, leaving some files that a later checkpoint will name. */
+  public void commit(Manifest manifest, Optional<Manifest> before, Set<String> spared)
+      throws IOException {
     // The names of the new files must be durable before anything names them.
     sync(path);
     if (before.isPresent()) {
       replace(Manifest.PREVIOUS, before.get());
     }
     replace(Manifest.NAME, manifest);
-    removeAllBut(Optional.of(manifest), before);
+    removeAllBut(Optional.of(manifest), before, spared);
   }
 
   private void replace(String name, Manifest manifest) throws IOException {
@@ -198,10 +204,15 @@ public final class ShardDirectory {
    */
   public void removeAllBut(Optional<Manifest> kept, Optional<Manifest> previous)
       throws IOException {
+    removeAllBut(kept, previous, Set.of());
+  }
+
+  private void removeAllBut(
+      Optional<Manifest> kept, Optional<Manifest> previous, Set<String> spared) throws IOException {
     if (!Files.isDirectory(path)) {
       return;
     }
-    Set<String> names = new HashSet<>();
+    Set<String> names = new HashSet<>(spared);
     kept.ifPresent(manifest -> {
       names.add(Manifest.NAME);
       manifest.contents().all().stream().map(StoredFile::name).forEach(names::add);
@@ -214,6 +225,18 @@ public final class ShardDirectory {
       if (!names.contains(String.valueOf(file.getFileName()))) {
         Files.deleteIfExists(file);
       }
+    }
+  }
+
+  /**
+   * Removes the checkpoint before. Files that neither names stay: the next checkpoint may use them.
+   */
+  public void removePrevious(Manifest previous, Optional<Manifest> kept) throws IOException {
+    Files.deleteIfExists(path.resolve(Manifest.PREVIOUS));
+    Set<StoredFile> files = new HashSet<>(previous.contents().all());
+    kept.ifPresent(manifest -> manifest.contents().all().forEach(files::remove));
+    for (StoredFile file : files) {
+      Files.deleteIfExists(path.resolve(file.name()));
     }
   }
 

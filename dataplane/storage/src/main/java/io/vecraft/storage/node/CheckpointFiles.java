@@ -13,7 +13,10 @@ import io.vecraft.storage.shard.ShardState;
 import io.vecraft.storage.shard.ShardVectors;
 import io.vecraft.storage.shard.TextPart;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -38,6 +41,9 @@ final class CheckpointFiles {
 
   /** Whether a checkpoint was begun: the next one reuses the files of one that failed. */
   private boolean begun;
+
+  /** Names of the files that a compaction under way has written for its first checkpoint. */
+  private final Set<String> ofCopy = new HashSet<>();
 
   CheckpointFiles(
       ShardDirectory directory,
@@ -99,12 +105,7 @@ final class CheckpointFiles {
     if (same || now.stamp() == 0) {
       return;
     }
-    directory.create();
-    if (current.isEmpty() && !begun) {
-      directory.removeAllBut(Optional.empty(), Optional.empty());
-    }
-    begun = true;
-    generation++;
+    beginGeneration();
     ShardContents contents =
         text.addTo(now.cut().write(directory.path(), generation), directory.path(), generation);
     Manifest manifest =
@@ -119,9 +120,46 @@ final class CheckpointFiles {
             now.partition(),
             now.offsets(),
             contents);
-    directory.commit(manifest, current);
+    directory.commit(manifest, current, ofCopy);
     previous = current;
     current = Optional.of(manifest);
+  }
+
+  private void beginGeneration() throws IOException {
+    directory.create();
+    if (current.isEmpty() && !begun) {
+      directory.removeAllBut(Optional.empty(), Optional.empty());
+    }
+    begun = true;
+    generation++;
+  }
+
+  /**
+   * Stores the exact values of an index that a compaction fills, until {@link #endCopy}.
+   *
+   * @param isWanted whether the state that is copied is still in use; else a repair has the files
+   */
+  synchronized void storeCopy(VectorIndex index, BooleanSupplier isWanted) throws IOException {
+    if (!removed && isWanted.getAsBoolean()) {
+      beginGeneration();
+      index.storeExactValues(directory.path(), generation).forEach(f -> ofCopy.add(f.name()));
+    }
+  }
+
+  /**
+   * A compaction has ended.
+   *
+   * @param isUsed whether its copy has replaced the state, so that each checkpoint names its files
+   */
+  synchronized void endCopy(boolean isUsed) {
+    try {
+      for (String name : isUsed ? Set.<String>of() : ofCopy) {
+        Files.deleteIfExists(directory.path().resolve(name));
+      }
+    } catch (IOException e) {
+      LOG.warn("files of a compaction stay until the next checkpoint: {}", e.toString());
+    }
+    ofCopy.clear();
   }
 
   /** What a checkpoint is made of. */
@@ -175,7 +213,7 @@ final class CheckpointFiles {
     } catch (DamagedBlockException e) {
       LOG.error("the checkpoint before is damaged and given up: {}", e.getMessage());
       previous = Optional.empty();
-      directory.removeAllBut(current, previous);
+      directory.removePrevious(manifest, current);
     }
   }
 
@@ -204,12 +242,14 @@ final class CheckpointFiles {
   /** Sets the files aside; the next checkpoint begins anew. */
   synchronized void setAside() throws IOException {
     directory.setAside();
+    ofCopy.clear();
     current = Optional.empty();
     previous = Optional.empty();
   }
 
   /** Goes on from a checkpoint that has been brought into the directory. */
   synchronized void restored(Optional<Manifest> manifest) {
+    ofCopy.clear();
     current = manifest;
     previous = Optional.empty();
     generation = Math.max(generation, manifest.map(Manifest::generation).orElse(0L));

@@ -3,12 +3,16 @@ package io.vecraft.storage.node;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.memory.DamagedBlockException;
 import io.vecraft.index.memory.WritePacing;
+import io.vecraft.index.vector.VectorIndex;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.shard.Horizon;
 import io.vecraft.storage.shard.ShardCompaction;
 import io.vecraft.storage.shard.ShardState;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -26,8 +30,8 @@ import org.slf4j.LoggerFactory;
  * gets a new one in the same way, whatever there is to remove; until it is complete the old one
  * serves, and after a restart in between the work begins again.
  *
- * <p>The thread uses a part of the cores, less while replay is late, and writes the result at a
- * limited rate. Other replicas of the shard wait for their turn.
+ * <p>With idle {@link Linkers} the thread uses a part of the cores, less while replay is late, and
+ * writes the result at a limited rate. Other replicas of the shard wait for their turn.
  */
 final class Compactor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
@@ -46,6 +50,7 @@ final class Compactor implements AutoCloseable {
 
   private final StorageConfig config;
   private final Supplier<Collection<ShardReplica>> replicas;
+  private final Linkers linkers;
   private final Consumer<ShardReplica> checkpoint;
   private final CopyBudget memory;
   private final CompactionTurns turns;
@@ -65,9 +70,11 @@ final class Compactor implements AutoCloseable {
   Compactor(
       StorageConfig config,
       Supplier<Collection<ShardReplica>> replicas,
+      Linkers linkers,
       Consumer<ShardReplica> checkpoint) {
     this.config = config;
     this.replicas = replicas;
+    this.linkers = linkers;
     this.checkpoint = checkpoint;
     this.memory = new CopyBudget(config.resources());
     this.turns = new CompactionTurns(config.others(), NOTICE);
@@ -149,6 +156,9 @@ final class Compactor implements AutoCloseable {
     } catch (VecraftException e) {
       LOG.debug("shard {} has gone meanwhile: {}", replica.shard(), e.toString());
       return false;
+    } catch (UncheckedIOException e) {
+      LOG.warn("no compaction of shard {}: {}", replica.shard(), e.getCause().toString());
+      return false;
     } finally {
       one.unlock();
     }
@@ -172,13 +182,15 @@ final class Compactor implements AutoCloseable {
     if (!memory.fits(replica.shard(), ShardCompaction.bytesOfCopy(state, horizon))) {
       return false;
     }
+    boolean done = false;
     try {
-      boolean done = turns.take(replica, stop) && compact(replica, shard, horizon, stop);
+      done = turns.take(replica, stop) && compact(replica, shard, horizon, stop);
       if (done) {
         requested.remove(replica.shard());
       }
       return done;
     } finally {
+      replica.files().endCopy(done || replica.mounted() != shard);
       replica.compacting(false);
     }
   }
@@ -194,19 +206,20 @@ final class Compactor implements AutoCloseable {
       ShardReplica replica, MountedShard shard, Horizon horizon, BooleanSupplier stop) {
     ShardState state = shard.state();
     int before = state.size();
-    try (ShardCompaction compaction = new ShardCompaction(state, horizon)) {
+    try (ShardCompaction compaction =
+        new ShardCompaction(state, horizon, index -> store(replica, index, stop))) {
       var cpu = new CpuShare(config.compaction().cpu(), replica::isLate);
       BooleanSupplier slowly =
           () -> {
             cpu.pause();
             return stop.getAsBoolean();
           };
-      if (!compaction.copy(slowly) || !compaction.link(slowly)) {
+      if (!compaction.copy(slowly) || !link(replica, compaction, cpu, slowly)) {
         return false;
       }
       // What was written meanwhile is copied at full speed, to catch up with the writers.
       for (int round = 1; compaction.behind() > BEHIND_MAX && round < ROUNDS_MAX; round++) {
-        if (!compaction.copy(stop) || !compaction.link(stop)) {
+        if (!compaction.copy(stop) || !link(replica, compaction, cpu, stop)) {
           return false;
         }
       }
@@ -223,6 +236,29 @@ final class Compactor implements AutoCloseable {
           horizon.versions());
       return true;
     }
+  }
+
+  private boolean link(
+      ShardReplica replica, ShardCompaction compaction, CpuShare cpu, BooleanSupplier stop) {
+    try (var work =
+        new SharedWork(cpu.furtherCores(), () -> !replica.isLate() && compaction.linkSome())) {
+      linkers.offer(Optional.of(work));
+      return compaction.link(stop);
+    } finally {
+      linkers.offer(Optional.empty());
+    }
+  }
+
+  private void store(ShardReplica replica, VectorIndex index, BooleanSupplier stop) {
+    WritePacing.run(
+        bytes -> pace(replica, bytes),
+        () -> {
+          try {
+            replica.files().storeCopy(index, () -> !stop.getAsBoolean());
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
   }
 
   /** Ends a compaction under way without its result. */

@@ -15,6 +15,7 @@ final class CpuShare {
 
   private final double ofOneCore;
   private final BooleanSupplier isLate;
+  private final int furtherCores;
   private long began = System.nanoTime();
 
   /**
@@ -27,7 +28,13 @@ final class CpuShare {
 
   CpuShare(double ofAllCores, int cores, BooleanSupplier isLate) {
     this.ofOneCore = Math.min(1, ofAllCores * cores);
+    this.furtherCores = Math.max(0, (int) (ofAllCores * cores) - 1);
     this.isLate = isLate;
+  }
+
+  /** The whole cores of the share that other threads may use. */
+  int furtherCores() {
+    return furtherCores;
   }
 
   /** Called between small steps of the work; sleeps when the thread has used its share. */

@@ -6,9 +6,13 @@ import io.vecraft.storage.shard.ShardVectors;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Threads that put waiting vectors of all shards into their graphs, and texts into their index. */
+/**
+ * Threads that put waiting vectors of all shards into their graphs, and texts into their index.
+ * While nothing waits, they help a compaction.
+ */
 final class Linkers implements AutoCloseable {
   private static final int VECTORS_PER_TURN = 32;
   private static final int YIELDING_BACKLOG_MAX = 256;
@@ -21,6 +25,7 @@ final class Linkers implements AutoCloseable {
   private final Object signal = new Object();
   private long announced;
 
+  private volatile Optional<SharedWork> spare = Optional.empty();
   private volatile boolean closed;
 
   Linkers(int count, Supplier<Collection<ShardReplica>> replicas) {
@@ -42,6 +47,12 @@ final class Linkers implements AutoCloseable {
     }
   }
 
+  /** Offers work for idle times, in the place of what was offered before. */
+  void offer(Optional<SharedWork> work) {
+    spare = work;
+    announce();
+  }
+
   private void run() {
     while (!closed) {
       long now;
@@ -52,7 +63,7 @@ final class Linkers implements AutoCloseable {
       for (ShardReplica replica : replicas.get()) {
         worked |= turn(replica, /* waitForText= */ false);
       }
-      if (!worked && !awaitAfter(now)) {
+      if (!worked && !spare.map(SharedWork::help).orElse(false) && !awaitAfter(now)) {
         return;
       }
     }

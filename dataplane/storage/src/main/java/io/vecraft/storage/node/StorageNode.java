@@ -92,7 +92,7 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
                 new BackgroundTasks.Task(config.checkpointInterval(), this::checkpoint),
                 new BackgroundTasks.Task(Duration.ofSeconds(1), this::checkpointUrgent),
                 new BackgroundTasks.Task(config.scrubInterval(), this::scrub)));
-    this.compactor = new Compactor(config, registry::all, this::checkpoint);
+    this.compactor = new Compactor(config, registry::all, linkers, this::checkpoint);
     this.layouts =
         new AutomaticLayouts(config, registry::all, compactor::waitsForMemory, linkers::announce);
     var opener = new ShardOpener(config, journal, journal.status());
@@ -368,6 +368,10 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
 
   ReplicaLoader loader() {
     return loader;
+  }
+
+  List<ReplicaGroup> groups() {
+    return replays.all();
   }
 
   /** The number of replays: one for each DATA partition, and the dedicated ones. */

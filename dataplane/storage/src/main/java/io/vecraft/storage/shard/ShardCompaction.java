@@ -1,8 +1,8 @@
 package io.vecraft.storage.shard;
 
-import io.vecraft.index.vector.Quantization;
-import io.vecraft.index.vector.VectorIndexConfig;
+import io.vecraft.index.vector.VectorIndex;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Removes from a shard what can no longer be read: versions that ended at or below a stamp (the
@@ -15,10 +15,11 @@ import java.util.function.BooleanSupplier;
  * <p>Answers at stamps from the horizon on do not change: rows keep their stamps, and the count of
  * operations goes on from those removed. A graph is built anew of the vectors that are left, rather
  * than mended around those that are gone, so that its quality does not depend on what has been
- * deleted. While it runs the shard takes its memory twice.
+ * deleted. While it runs the shard takes its memory twice, except for exact values that its layout
+ * leaves to files: those are stored as they are copied.
  *
- * <p>Not thread-safe: one thread drives it. {@link #copy} and {@link #link} run beside the applying
- * thread of the old state; {@link #finish} while that stands still.
+ * <p>One thread drives it; others may call {@link #linkSome}. {@link #copy} and {@link #link} run
+ * beside the applying thread of the old state; {@link #finish} while that stands still.
  */
 public final class ShardCompaction implements AutoCloseable {
   private static final int NONE = VersionTable.NONE;
@@ -29,7 +30,10 @@ public final class ShardCompaction implements AutoCloseable {
   /** Rows between two looks at whether to stop. */
   private static final int ROWS_PER_LOOK = 1024;
 
+  private static final int LINKS_PER_STEP = 32;
+
   private final ShardState from;
+  private final Consumer<VectorIndex> release;
   private final long horizon;
   private final long outcomesHorizon;
   private final ShardState to;
@@ -44,13 +48,16 @@ public final class ShardCompaction implements AutoCloseable {
   /**
    * @param horizon its versions at most at the safe point and the frontier; nothing is read below
    *     that any more
+   * @param release has an index of the copy {@linkplain VectorIndex#storeExactValues store its
+   *     exact values}
    */
-  public ShardCompaction(ShardState from, Horizon horizon) {
+  public ShardCompaction(ShardState from, Horizon horizon, Consumer<VectorIndex> release) {
     if (horizon.versions() < from.compacted().stamp()) {
       throw new IllegalArgumentException(
           "horizon " + horizon.versions() + " is below the last, " + from.compacted().stamp());
     }
     this.from = from;
+    this.release = release;
     this.horizon = horizon.versions();
     this.outcomesHorizon = Math.max(horizon.outcomes(), from.compacted().outcomes());
     this.operationsBelow = from.reads().operationsApplied(this.horizon);
@@ -92,15 +99,9 @@ public final class ShardCompaction implements AutoCloseable {
     long values = state.payloads().size() + state.named().bytes() + state.text().offHeapBytes();
     long bytes = kept * (values / Math.max(1, rows.size()) + ROW_BYTES);
     for (ShardVectors graph : state.graphs()) {
-      bytes += Math.min(graph.size(), kept) * bytesPerVector(graph.config());
+      bytes += graph.config().residentBytes(Math.min(graph.size(), kept));
     }
     return bytes;
-  }
-
-  private static long bytesPerVector(VectorIndexConfig vectors) {
-    long links = 2L * vectors.m() * Integer.BYTES;
-    long codes = vectors.quantization() == Quantization.NONE ? 0 : vectors.dimension();
-    return (long) vectors.dimension() * Float.BYTES + links + codes + vectors.layoutBytes();
   }
 
   /** The state that is being filled. */
@@ -115,6 +116,10 @@ public final class ShardCompaction implements AutoCloseable {
 
   /** Copies what there is now; ends early, and returns false, when told to stop. */
   public boolean copy(BooleanSupplier stop) {
+    return copy(stop, this::releaseExactValues);
+  }
+
+  private boolean copy(BooleanSupplier stop, Runnable nowAndThen) {
     VersionTable rows = from.rows();
     int end = rows.size();
     // After the size: the vectors of these rows are defined by now.
@@ -122,6 +127,7 @@ public final class ShardCompaction implements AutoCloseable {
     for (; next < end; next++) {
       if (next % ROWS_PER_LOOK == 0) {
         followLayout();
+        nowAndThen.run();
         if (stop.getAsBoolean()) {
           return false;
         }
@@ -145,8 +151,12 @@ public final class ShardCompaction implements AutoCloseable {
    */
   public boolean link(BooleanSupplier stop) {
     for (ShardVectors graph : to.graphs()) {
-      while (graph.linkNext()) {
+      for (int links = 0; graph.linkNext(); links++) {
         followLayout();
+        if (links % ROWS_PER_LOOK == 0) {
+          // The shard may have stepped down since its rows were copied.
+          releaseExactValues();
+        }
         if (stop.getAsBoolean()) {
           return false;
         }
@@ -168,12 +178,30 @@ public final class ShardCompaction implements AutoCloseable {
     return true;
   }
 
+  /** Takes part in {@link #link} on another thread; false if no vector waits. */
+  public boolean linkSome() {
+    boolean linked = false;
+    for (ShardVectors graph : to.graphs()) {
+      for (int i = 0; i < LINKS_PER_STEP && graph.linkNext(); i++) {
+        linked = true;
+      }
+    }
+    return linked;
+  }
+
+  private void releaseExactValues() {
+    for (ShardVectors graph : to.graphs()) {
+      graph.index().filter(index -> index.releasableBytes() > 0).ifPresent(release);
+    }
+  }
+
   /**
    * Copies the rest while nothing is applied to the old state. The new state is whole then, and the
    * caller's to close.
    */
   public ShardState finish() {
-    copy(() -> false);
+    // Writes wait meanwhile, so nothing goes to the disk.
+    copy(() -> false, () -> {});
     followLayout();
     to.define(from.shape());
     to.copied(

@@ -11,9 +11,6 @@ import io.vecraft.storage.read.ResourceUse.Resource;
 import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.ShardStats;
 import io.vecraft.storage.shard.ShardVectors;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,7 +38,7 @@ class FillingNodeTest {
 
   @TempDir private Path directory;
 
-  private final long before = storeBytes();
+  private final long before = StoreMemory.bytes();
   private final AtomicLong peak = new AtomicLong();
   private long releasableMax = Long.MAX_VALUE;
 
@@ -131,33 +128,8 @@ class FillingNodeTest {
   }
 
   private ResourceUse memory(long capacity) {
-    long used = Math.max(0, storeBytes() - before);
+    long used = Math.max(0, StoreMemory.bytes() - before);
     peak.accumulateAndGet(used, Math::max);
     return new ResourceUse(Resource.MEMORY, used, capacity / 100 * 90, capacity);
-  }
-
-  /**
-   * The anonymous memory of the stores in this process. Their mappings alone are both without a
-   * reservation of swap space and advised about huge pages.
-   */
-  private static long storeBytes() {
-    Path maps = Path.of("/proc/self/smaps");
-    long kibibytes = 0;
-    long anonymous = 0;
-    try {
-      for (String line : Files.exists(maps) ? Files.readAllLines(maps) : List.<String>of()) {
-        if (line.startsWith("Anonymous:")) {
-          anonymous =
-              Long.parseLong(line.substring("Anonymous:".length(), line.length() - 2).strip());
-        } else if (line.startsWith("VmFlags:")
-            && line.contains(" nr")
-            && (line.contains(" hg") || line.contains(" nh"))) {
-          kibibytes += anonymous;
-        }
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return kibibytes << 10;
   }
 }

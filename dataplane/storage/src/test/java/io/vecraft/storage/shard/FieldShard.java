@@ -105,7 +105,7 @@ final class FieldShard implements AutoCloseable {
 
   void compact(long horizon) {
     try (ShardState old = state;
-        var compaction = new ShardCompaction(old, new Horizon(horizon, horizon / 2))) {
+        var compaction = new ShardCompaction(old, new Horizon(horizon, horizon / 2), _ -> {})) {
       compaction.copy(() -> false);
       state = compaction.finish();
     }

@@ -279,7 +279,7 @@ class NamedVectorsModelTest {
       ShardState old = shards.get(shard);
       oldest = random.nextLong(oldest, now + 1);
       long outcomes = random.nextLong(oldest + 1);
-      try (var compaction = new ShardCompaction(old, new Horizon(oldest, outcomes))) {
+      try (var compaction = new ShardCompaction(old, new Horizon(oldest, outcomes), _ -> {})) {
         compaction.copy(() -> false);
         compaction.link(() -> false);
         assertThat(compaction.to().unlinkedVectors()).isZero();

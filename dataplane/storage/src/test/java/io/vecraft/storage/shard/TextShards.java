@@ -95,7 +95,7 @@ public final class TextShards {
   /** Closes the shard and returns its compacted copy. */
   static ShardState compact(ShardState shard, Horizon horizon) {
     try (shard;
-        var compaction = new ShardCompaction(shard, horizon)) {
+        var compaction = new ShardCompaction(shard, horizon, _ -> {})) {
       assertThat(compaction.copy(() -> false) && compaction.link(() -> false)).isTrue();
       assertThat(compaction.to().text().backlog()).isZero();
       return compaction.finish();
