@@ -32,10 +32,10 @@ final class ReplayHandover {
     try {
       return to.replay()
           .whileStill(there -> {
-            from.replay().awaitFrontier(there.frontier(), Deadline.afterMillis(STILL_MILLIS));
+            from.replay().awaitFrontier(there.continuesAfter(), Deadline.afterMillis(STILL_MILLIS));
             return from.replay()
                 .whileStill(here -> {
-                  if (!from.feeds(replica) || here.frontier() < there.frontier()) {
+                  if (!from.feeds(replica) || here.frontier() < there.continuesAfter()) {
                     return false;
                   }
                   from.release(replica);

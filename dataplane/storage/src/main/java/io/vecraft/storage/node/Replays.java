@@ -213,6 +213,9 @@ final class Replays implements AutoCloseable {
   /** Decides a transaction that one of them has met; the partitions are closed at its stamp. */
   void decide(long transactionStamp, Deadline deadline) {
     for (ReplicaGroup target : targets) {
+      if (target.fed().isEmpty()) {
+        continue;
+      }
       Optional<Undecided> held = target.replay().awaitTransaction(transactionStamp, deadline);
       if (held.isPresent()) {
         resolver.resolve(held.get(), deadline);

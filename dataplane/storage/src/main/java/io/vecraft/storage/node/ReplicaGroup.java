@@ -204,6 +204,11 @@ final class ReplicaGroup implements MergeTarget {
   }
 
   @Override
+  public synchronized boolean isIdleUpTo(long systemStamp) {
+    return takesNew && fed.isEmpty() && systemStamp <= openedStamp;
+  }
+
+  @Override
   public int[] prepare(Record record) {
     int[] ordinals = NOTHING;
     for (int i = 0; i < record.getOperationsCount(); i++) {

@@ -40,6 +40,14 @@ public interface MergeTarget {
     throw damage;
   }
 
+  /**
+   * Whether it has no shard, and gets none from the SYSTEM records up to a stamp. The records of
+   * the DATA partition are then passed over without being read.
+   */
+  default boolean isIdleUpTo(long systemStamp) {
+    return false;
+  }
+
   /** Nothing was prepared. */
   int[] NOTHING = new int[0];
 }

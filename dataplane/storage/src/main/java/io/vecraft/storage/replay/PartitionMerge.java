@@ -43,6 +43,10 @@ public final class PartitionMerge {
   private Catalog catalog;
   private volatile long frontier;
   private long appliedStamp;
+
+  /** DATA records up to here may have been passed over. */
+  private long skippedStamp;
+
   private Optional<Undecided> undecided = Optional.empty();
 
   /** One log and its records that are not applied yet. */
@@ -176,6 +180,37 @@ public final class PartitionMerge {
   void close(int partition, long stamp) {
     Source source = source(partition);
     source.closed = Math.max(source.closed, stamp);
+  }
+
+  /** Whether no shard needs the DATA records, as far as SYSTEM has come. */
+  boolean isIdle() {
+    Pending last = system.pending.peekLast();
+    return target.isIdleUpTo(last == null ? 0 : last.record().getStamp());
+  }
+
+  /**
+   * Passes over the DATA records below an offset, if it {@link #isIdle} and SYSTEM has come so far
+   * that none of them can belong to a new shard.
+   *
+   * @param closed those records are all that the partition has up to this stamp
+   * @return whether it did
+   */
+  boolean skip(long nextOffset, long closed) {
+    if (system.closed < closed || !isIdle()) {
+      return false;
+    }
+    if (nextOffset >= data.nextOffset) {
+      data.pending.clear();
+      data.nextOffset = nextOffset;
+      data.closed = Math.max(data.closed, closed);
+      skippedStamp = Math.max(skippedStamp, closed);
+    }
+    return true;
+  }
+
+  /** A shard that has everything up to this stamp misses nothing if this merge feeds it. */
+  public long continuesAfter() {
+    return Math.max(frontier, skippedStamp);
   }
 
   private void keepOutcomes(Record record) {

@@ -1,6 +1,7 @@
 package io.vecraft.storage.replay;
 
 import io.vecraft.journal.api.JournalApi;
+import io.vecraft.proto.journal.GetOffsetResponse;
 import io.vecraft.proto.journal.PullResponse;
 import io.vecraft.proto.journal.TailRequest;
 import java.time.Duration;
@@ -110,6 +111,12 @@ public final class PartitionProgress implements AutoCloseable {
     told.merge(partition, Told.of(response), Told::and);
   }
 
+  /** Takes note of a position that was asked for. */
+  void learn(int partition, GetOffsetResponse position) {
+    long last = position.getOffset();
+    told.merge(partition, new Told(last, last + 1, position.getClosedStamp()), Told::and);
+  }
+
   /** Whether the partition is known to have the record with this offset. */
   boolean has(int partition, long offset) {
     return told.getOrDefault(partition, Told.NOTHING).has(offset);
@@ -118,6 +125,11 @@ public final class PartitionProgress implements AutoCloseable {
   /** A closed stamp that holds for who has all records below an offset; 0 if none is known. */
   long closedBelow(int partition, long nextOffset) {
     return told.getOrDefault(partition, Told.NOTHING).closedBelow(nextOffset);
+  }
+
+  /** The newest of what is known of a partition. */
+  Told position(int partition) {
+    return told.getOrDefault(partition, Told.NOTHING);
   }
 
   /** Ends the tails. */

@@ -31,6 +31,8 @@ import org.slf4j.LoggerFactory;
  * thread, so that nothing is handed over. It pulls from partitions that are known to have more, or
  * not known to be closed up to the stamp. A thread that applies holds {@code lock}.
  *
+ * <p>While it feeds no shard, it follows the positions of its DATA partition and pulls no record.
+ *
  * <p>Applying is total: an unexpected throwable marks the replay as failed and is reported once.
  */
 public final class PartitionReplay implements AutoCloseable {
@@ -67,6 +69,12 @@ public final class PartitionReplay implements AutoCloseable {
   private final Thread thread;
   private final PartitionProgress partitions;
   private final PartitionProgress.Reader reader;
+
+  /**
+   * A position of the DATA partition that SYSTEM has not reached yet. It is kept, because under
+   * load the newest position is always ahead of SYSTEM. Guarded by lock.
+   */
+  private Optional<PartitionProgress.Told> toSkip = Optional.empty();
 
   private volatile boolean closed;
   private volatile Optional<Throwable> failure = Optional.empty();
@@ -275,11 +283,14 @@ public final class PartitionReplay implements AutoCloseable {
   }
 
   /** Pulls once from each partition that may have something; whether any of them has more. */
-  private boolean pullOnce(long wanted, long pullBytes) {
+  private boolean pullOnce(long wanted, long pullBytes) throws InterruptedException {
     boolean more = false;
     boolean blocked = undecided.isPresent();
     var pulls = new ArrayList<PullRequest>(sources.size());
     for (int partition : sources) {
+      if (partition == merge.dataPartition() && skipsData(wanted)) {
+        continue;
+      }
       long from = merge.nextOffset(partition);
       merge.close(partition, partitions.closedBelow(partition, from));
       if (merge.closed(partition) >= wanted && !partitions.has(partition, from)) {
@@ -314,6 +325,27 @@ public final class PartitionReplay implements AutoCloseable {
       more |= merge.nextOffset(partition) <= response.getLastOffset();
     }
     return more;
+  }
+
+  /** Passes over the DATA records that are known; false if a shard may need them. */
+  private boolean skipsData(long wanted) throws InterruptedException {
+    // No more of SYSTEM is pulled until the DATA partition lets these records be applied.
+    boolean systemWaits = merge.pendingRecords(Partitions.SYSTEM) >= settings.pendingMax();
+    if (systemWaits || !merge.isIdle()) {
+      toSkip = Optional.empty();
+      return false;
+    }
+    int partition = merge.dataPartition();
+    if (wanted != REPORTED) {
+      var request = GetOffsetRequest.newBuilder().setPartition(partition).build();
+      partitions.learn(partition, await(journal.getOffset(request)));
+    }
+    PartitionProgress.Told newest = partitions.position(partition);
+    toSkip = toSkip.filter(kept -> !merge.skip(kept.nextOffset(), kept.closed()));
+    if (toSkip.isEmpty() && !merge.skip(newest.nextOffset(), newest.closed())) {
+      toSkip = Optional.of(newest);
+    }
+    return true;
   }
 
   /** With the lock held. */

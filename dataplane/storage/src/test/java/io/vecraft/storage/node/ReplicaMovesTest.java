@@ -8,8 +8,6 @@ import io.vecraft.common.rpc.HostAndPort;
 import io.vecraft.common.rpc.InternalChannels;
 import io.vecraft.common.rpc.InternalServer;
 import io.vecraft.proto.journal.CollectionState;
-import io.vecraft.proto.journal.Operation;
-import io.vecraft.proto.journal.PlaceReplicas;
 import io.vecraft.proto.journal.Precondition;
 import io.vecraft.proto.journal.ReplicaPlacement;
 import io.vecraft.proto.journal.ReplicaStage;
@@ -78,7 +76,7 @@ class ReplicaMovesTest {
     var shard = new ShardId(c.getId(), 0);
     write(c, 200);
     journal.readers(a, c, journal.barrier());
-    place(c, 0, at("a", SERVING));
+    journal.place(c, 0, at("a", SERVING));
     a.checkpoint();
     var service = new GrpcPlacementService(a, StorageRpcSettings.defaults());
     try (var channels = new InternalChannels(Optional.empty());
@@ -93,12 +91,12 @@ class ReplicaMovesTest {
               .withPeers(() -> peers);
       StorageNode b = StorageNode.open(config, journal.api(), journal.clock);
       nodes.add(b);
-      place(c, 0, at("a", SERVING), at("b", JOINING));
+      journal.place(c, 0, at("a", SERVING), at("b", JOINING));
       await(() -> replica(b, shard).isPresent());
       assertThat(directory.resolve("b/collection-1/shard-0/MANIFEST")).exists();
       assertThat(directory.resolve("b/collection-1/shard-0.incoming")).doesNotExist();
       write(c, 50);
-      place(c, 0, at("a", SERVING), at("b", SERVING));
+      journal.place(c, 0, at("a", SERVING), at("b", SERVING));
       await(() -> b.reader(shard).isPresent());
       sameEverywhere(shard, a, b);
     }
@@ -128,22 +126,6 @@ class ReplicaMovesTest {
 
   private static ReplicaPlacement at(String node, ReplicaStage stage) {
     return ReplicaPlacement.newBuilder().setNode(node).setStage(stage).build();
-  }
-
-  private void place(CollectionState c, int shard, ReplicaPlacement... replicas) {
-    long version =
-        journal.catalog().collection(c.getId()).orElseThrow().getPlacements(shard).getMapVersion();
-    journal.append(
-        1,
-        List.of(
-            Operation.newBuilder()
-                .setPlaceReplicas(
-                    PlaceReplicas.newBuilder()
-                        .setCollectionId(c.getId())
-                        .setShard(shard)
-                        .setExpectedVersion(version)
-                        .addAllReplicas(List.of(replicas)))
-                .build()));
   }
 
   private void write(CollectionState c, int count) {
@@ -178,26 +160,26 @@ class ReplicaMovesTest {
     CollectionState c = journal.create("docs", 2, 2, Map.of());
     var shard = new ShardId(c.getId(), 0);
     write(c, 100);
-    place(c, 0, at("a", SERVING));
-    place(c, 1, at("a", SERVING));
+    journal.place(c, 0, at("a", SERVING));
+    journal.place(c, 1, at("a", SERVING));
     StorageNode b = node("b");
     write(c, 50);
     assertThat(b.replicas()).isEmpty();
 
     a.checkpoint();
-    place(c, 0, at("a", SERVING), at("b", JOINING));
+    journal.place(c, 0, at("a", SERVING), at("b", JOINING));
     await(() -> replica(b, shard).isPresent());
     assertThat(b.reader(shard)).as("it is read from while it joins").isEmpty();
     write(c, 50);
     long now = journal.barrier();
     await(() -> replica(b, shard).orElseThrow().frontier() >= now);
 
-    place(c, 0, at("a", LEAVING), at("b", SERVING));
+    journal.place(c, 0, at("a", LEAVING), at("b", SERVING));
     await(() -> b.reader(shard).isPresent());
     assertThat(a.reader(shard)).isPresent();
     sameEverywhere(shard, a, b);
 
-    place(c, 0, at("b", SERVING));
+    journal.place(c, 0, at("b", SERVING));
     await(() -> a.reader(shard).isEmpty());
     Path files = directory.resolve("a/collection-" + c.getId() + "/shard-0");
     await(() -> !Files.exists(files));
@@ -211,9 +193,9 @@ class ReplicaMovesTest {
         .isEqualTo(written);
 
     // And back to where it was.
-    place(c, 0, at("a", JOINING), at("b", SERVING));
+    journal.place(c, 0, at("a", JOINING), at("b", SERVING));
     await(() -> replica(a, shard).map(r -> r.frontier() >= end).orElse(false));
-    place(c, 0, at("a", SERVING), at("b", SERVING));
+    journal.place(c, 0, at("a", SERVING), at("b", SERVING));
     await(() -> a.reader(shard).isPresent());
     sameEverywhere(shard, a, b);
   }
@@ -224,10 +206,10 @@ class ReplicaMovesTest {
     CollectionState c = journal.create("docs", 2, 1, Map.of());
     var shard = new ShardId(c.getId(), 0);
     write(c, 50);
-    place(c, 0, at("a", SERVING));
+    journal.place(c, 0, at("a", SERVING));
     StorageNode b = node("b");
-    place(c, 0, at("a", SERVING), at("b", JOINING));
-    place(c, 0, at("a", SERVING), at("b", SERVING));
+    journal.place(c, 0, at("a", SERVING), at("b", JOINING));
+    journal.place(c, 0, at("a", SERVING), at("b", SERVING));
     await(() -> b.reader(shard).isPresent());
     await(() -> b.replays() == journal.partitions.dataPartitions());
     write(c, 50);
@@ -246,8 +228,8 @@ class ReplicaMovesTest {
     a.close();
     nodes.clear();
     StorageNode b = node("b");
-    place(c, 0, at("b", SERVING));
-    place(c, 1, at("a", SERVING));
+    journal.place(c, 0, at("b", SERVING));
+    journal.place(c, 1, at("a", SERVING));
     StorageNode again = node("a");
     assertThat(again.replicas()).extracting(r -> r.shard().shard()).containsExactly(1);
     assertThat(files.resolve("shard-0")).doesNotExist();
@@ -259,8 +241,8 @@ class ReplicaMovesTest {
     StorageNode a = node("a");
     StorageNode b = node("b");
     CollectionState c = journal.create("docs", 2, 2, Map.of());
-    place(c, 0, at("a", SERVING));
-    place(c, 1, at("b", SERVING));
+    journal.place(c, 0, at("a", SERVING));
+    journal.place(c, 1, at("b", SERVING));
     await(() -> a.replicas().size() == 1 && b.replicas().size() == 1);
     Precondition absent = Precondition.newBuilder().setIfAbsent(true).build();
     for (int i = 0; i < 10; i++) {

@@ -26,9 +26,11 @@ import io.vecraft.proto.journal.GetOffsetRequest;
 import io.vecraft.proto.journal.OpenShard;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Patch;
+import io.vecraft.proto.journal.PlaceReplicas;
 import io.vecraft.proto.journal.Precondition;
 import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.RaiseFeatureLevel;
+import io.vecraft.proto.journal.ReplicaPlacement;
 import io.vecraft.proto.journal.Upsert;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
@@ -44,7 +46,7 @@ import java.util.stream.IntStream;
 
 /** A real journal on real files, with what a gateway would do to write and to read strongly. */
 final class TestJournal implements AutoCloseable {
-  final Partitions partitions = new Partitions(2);
+  final Partitions partitions;
   final FileClockBound bound;
   final QuorumClock clock;
   final JournalServer server;
@@ -55,6 +57,11 @@ final class TestJournal implements AutoCloseable {
   }
 
   TestJournal(Path directory, UnaryOperator<JournalConfig> changes) {
+    this(directory, new Partitions(2), changes);
+  }
+
+  TestJournal(Path directory, Partitions partitions, UnaryOperator<JournalConfig> changes) {
+    this.partitions = partitions;
     bound = FileClockBound.open(directory);
     clock = QuorumClock.single(bound, MachineTime.SYSTEM);
     JournalConfig config = JournalConfig.defaults(directory).withPartitions(partitions);
@@ -131,6 +138,16 @@ final class TestJournal implements AutoCloseable {
                                 .setSchemaStamp(collection.getSchemaStamp()))
                         .build())));
     return collection;
+  }
+
+  void place(CollectionState c, int shard, ReplicaPlacement... replicas) {
+    var change =
+        PlaceReplicas.newBuilder()
+            .setCollectionId(c.getId())
+            .setShard(shard)
+            .setExpectedVersion(catalog().requireShard(c.getId(), shard).getMapVersion())
+            .addAllReplicas(List.of(replicas));
+    append(Partitions.SYSTEM, List.of(Operation.newBuilder().setPlaceReplicas(change).build()));
   }
 
   Catalog catalog() {

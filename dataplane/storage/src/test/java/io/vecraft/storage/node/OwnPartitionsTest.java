@@ -1,0 +1,188 @@
+package io.vecraft.storage.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.reflect.Reflection;
+import io.vecraft.common.Deadline;
+import io.vecraft.journal.api.JournalApi;
+import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.Operation;
+import io.vecraft.proto.journal.PullResponse;
+import io.vecraft.proto.journal.Record;
+import io.vecraft.proto.journal.ReplicaPlacement;
+import io.vecraft.proto.journal.ReplicaStage;
+import io.vecraft.storage.read.ShardId;
+import io.vecraft.storage.read.ShardReader;
+import java.lang.reflect.InvocationTargetException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A node pulls only the partitions of its shards, and misses nothing when it gets another. */
+class OwnPartitionsTest {
+  @TempDir Path directory;
+  private final List<StorageNode> nodes = new CopyOnWriteArrayList<>();
+  private final List<Throwable> failures = new CopyOnWriteArrayList<>();
+  private final AtomicLong pulled = new AtomicLong();
+  private final AtomicInteger ids = new AtomicInteger();
+  private TestJournal journal;
+
+  @AfterEach
+  void stop() {
+    nodes.forEach(StorageNode::close);
+    journal.close();
+    assertThat(failures).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 4, 6})
+  void eachWriteIsPulledOnceForEachReplica(int count) {
+    journal = new TestJournal(directory.resolve("journal"), new Partitions(count), c -> c);
+    for (int i = 0; i < count; i++) {
+      open("n" + i);
+    }
+    CollectionState c = journal.create("docs", 2, count, Map.of());
+    for (int shard = 0; shard < count; shard++) {
+      journal.place(c, shard, serving("n" + shard), serving("n" + (shard + 1) % count));
+    }
+    until(() -> nodes.stream().allMatch(node -> node.replicas().size() == 2));
+    settle();
+
+    pulled.set(0);
+    int written = 300;
+    write(c, written);
+    settle();
+    assertThat(pulled).hasValue(2L * written);
+  }
+
+  @Test
+  void aNodeThatStartsLateDoesNotPullThePast() {
+    journal = new TestJournal(directory.resolve("journal"));
+    CollectionState c = journal.create("docs", 2, 1, Map.of());
+    journal.place(c, 0, serving("elsewhere"));
+    write(c, 300);
+    journal.barrier();
+    open("late");
+    settle();
+    assertThat(pulled).hasValue(0);
+  }
+
+  @Test
+  void shardsThatComeToAnIdlePartitionMissNothing() {
+    journal = new TestJournal(directory.resolve("journal"), new Partitions(1), c -> c);
+    StorageNode a = open("a");
+    StorageNode b = open("b");
+    CollectionState busy = journal.create("busy", 2, 1, Map.of());
+    journal.place(busy, 0, serving("a"));
+    var stop = new AtomicBoolean();
+    var writer =
+        CompletableFuture.runAsync(() -> {
+          while (!stop.get()) {
+            write(busy, 1);
+          }
+        });
+    try {
+      for (int round = 0; round < 3; round++) {
+        until(() -> b.replicas().isEmpty());
+        CollectionState fresh = journal.create("fresh" + round, 2, 1, Map.of());
+        write(fresh, 20);
+        long now = journal.barrier();
+        ShardReader made = journal.readers(b, fresh, now).getFirst();
+        assertThat(made.count(Optional.empty(), now)).isEqualTo(20);
+        journal.place(fresh, 0, serving("a"));
+
+        until(() -> b.replicas().isEmpty());
+        journal.place(busy, 0, serving("a"), at("b", ReplicaStage.JOINING));
+        until(() -> b.replicas().size() == 1 && b.replays() == 1);
+        long joined = journal.barrier();
+        assertThat(checksum(b, busy, joined)).isEqualTo(checksum(a, busy, joined));
+        journal.place(busy, 0, serving("a"));
+      }
+    } finally {
+      stop.set(true);
+      writer.join();
+    }
+  }
+
+  private static long checksum(StorageNode node, CollectionState c, long stamp) {
+    ShardReader replica = node.registry().find(new ShardId(c.getId(), 0)).orElseThrow();
+    replica.awaitFrontier(stamp, Deadline.afterMillis(120_000));
+    return replica.checksum(stamp);
+  }
+
+  /** Until every replay of every node, with shards or without, has passed the present. */
+  private void settle() {
+    long now = journal.barrier();
+    until(() ->
+        nodes.stream()
+            .flatMap(node -> node.groups().stream())
+            .allMatch(group -> group.replay().frontier() >= now));
+  }
+
+  private StorageNode open(String name) {
+    StorageConfig config =
+        StorageConfig.of(name, directory.resolve(name), journal.partitions, failures::add)
+            .withIdleClose(Duration.ofMillis(100))
+            .withPeers(() -> nodes);
+    StorageNode node = StorageNode.open(config, counted(journal.api()), journal.clock);
+    nodes.add(node);
+    return node;
+  }
+
+  private JournalApi counted(JournalApi api) {
+    return Reflection.newProxy(
+        JournalApi.class,
+        (_, method, arguments) -> {
+          try {
+            Object answer = method.invoke(api, arguments);
+            (answer instanceof List<?> many ? many : Optional.ofNullable(answer).stream().toList())
+                .forEach(this::count);
+            return answer;
+          } catch (InvocationTargetException e) {
+            throw e.getCause();
+          }
+        });
+  }
+
+  private void count(Object answer) {
+    if (answer instanceof PullResponse response) {
+      for (Record record : response.getRecordsList()) {
+        pulled.addAndGet(record.getOperationsList().stream().filter(Operation::hasUpsert).count());
+      }
+    }
+  }
+
+  private void write(CollectionState c, int count) {
+    for (int i = 0; i < count; i++) {
+      String id = "r" + ids.incrementAndGet();
+      journal.write(c, journal.upsert(c, id, "{}", TestJournal.always(), i, 1), id);
+    }
+  }
+
+  private static ReplicaPlacement serving(String node) {
+    return at(node, ReplicaStage.SERVING);
+  }
+
+  private static ReplicaPlacement at(String node, ReplicaStage stage) {
+    return ReplicaPlacement.newBuilder().setNode(node).setStage(stage).build();
+  }
+
+  private static void until(Callable<Boolean> condition) {
+    await().atMost(Duration.ofMinutes(5)).until(condition);
+  }
+}
