@@ -18,16 +18,19 @@ import io.vecraft.proto.storage.ReportRequest;
 import io.vecraft.proto.storage.ReportResponse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,8 +43,9 @@ import org.slf4j.LoggerFactory;
  * was lost with the metadata store.
  *
  * <p>A replica has caught up when its frontier is within {@link #BEHIND_MILLIS} of the quorum
- * clock, or of the furthest replica that serves, whichever is less. For one thread, but for {@link
- * #registered}.
+ * clock, or of the furthest replica that serves, whichever is less. One that joins with an
+ * overloaded graph has not while a replica without one serves: its searches would scan. For one
+ * thread, but for {@link #registered}.
  */
 final class StorageObserver implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StorageObserver.class);
@@ -99,6 +103,7 @@ final class StorageObserver implements AutoCloseable {
                 .forEach(p -> p.getReplicasList().forEach(r -> names.add(r.getNode()))));
     Map<String, ReportResponse> reports = ask();
     Map<PlacedShard, Long> furthest = furthest(reports);
+    Set<PlacedShard> linked = linked(reports.values());
     var observed = new ArrayList<ObservedNode>();
     for (String name : names) {
       Optional<ReportResponse> report = Optional.ofNullable(reports.get(name));
@@ -109,7 +114,7 @@ final class StorageObserver implements AutoCloseable {
               registration.map(NodeRegistration::getZone).orElse(""),
               registration.map(NodePool::of),
               presence(name, report.isPresent(), here.containsKey(name)),
-              report.map(r -> replicas(r, now, furthest)).orElse(Map.of())));
+              report.map(r -> replicas(r, now, furthest, linked)).orElse(Map.of())));
     }
     forget(catalog, observed);
     return observed;
@@ -197,14 +202,29 @@ final class StorageObserver implements AutoCloseable {
     return furthest;
   }
 
-  private static Map<PlacedShard, ObservedReplica> replicas(
-      ReportResponse report, long nowMillis, Map<PlacedShard, Long> furthest) {
+  /** The shards with a replica that serves and whose graph is not overloaded. */
+  static Set<PlacedShard> linked(Collection<ReportResponse> reports) {
+    return reports.stream()
+        .flatMap(report -> report.getReplicasList().stream())
+        .filter(r -> r.getServes() && !r.hasDamage() && !r.getGraphOverloaded())
+        .map(StorageObserver::shard)
+        .collect(Collectors.toSet());
+  }
+
+  static Map<PlacedShard, ObservedReplica> replicas(
+      ReportResponse report,
+      long nowMillis,
+      Map<PlacedShard, Long> furthest,
+      Set<PlacedShard> linked) {
     Map<PlacedShard, ObservedReplica> replicas = new HashMap<>();
     for (ReplicaReport replica : report.getReplicasList()) {
       PlacedShard shard = shard(replica);
       long goal = Math.min(nowMillis, furthest.getOrDefault(shard, nowMillis));
       boolean near = Stamp.millis(replica.getFrontier()) >= goal - BEHIND_MILLIS;
-      replicas.put(shard, new ObservedReplica(replica.getServes(), near && !replica.hasDamage()));
+      boolean linking =
+          !replica.getServes() && replica.getGraphOverloaded() && linked.contains(shard);
+      boolean caughtUp = near && !linking && !replica.hasDamage();
+      replicas.put(shard, new ObservedReplica(replica.getServes(), caughtUp));
     }
     return replicas;
   }

@@ -188,7 +188,7 @@ final class FilterWriter {
       List<Operation> samples =
           shards().stream().map(shard -> sample.toBuilder().setShard(shard).build()).toList();
       // Only here: waiting between chunks would turn a large patch into a partial one.
-      new TextBacklogLimit(cluster).await(context, samples);
+      new BacklogLimit(cluster).await(context, samples);
       capacity.check(context, samples);
       return Math.clamp(
           CHUNK_BYTES

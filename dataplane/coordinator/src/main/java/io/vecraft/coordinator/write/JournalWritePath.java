@@ -36,7 +36,7 @@ public final class JournalWritePath implements WritePath {
         new WriteLimits(
             new VersionLimit(cluster, versionsMax),
             new CapacityLimit(cluster),
-            new TextBacklogLimit(cluster));
+            new BacklogLimit(cluster));
     var appender = new Appender(cluster.journal(), admin.levels());
     int bytesMax = Math.max(metadataBytesMax, MetadataJson.BYTES_MAX);
     var operations = new ItemOperations.Factory(cluster, admin.levels(), bytesMax);

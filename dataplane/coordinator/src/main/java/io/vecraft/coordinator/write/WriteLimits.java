@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 
 /** What a write is checked against before it is journaled. */
-record WriteLimits(VersionLimit versions, CapacityLimit capacity, TextBacklogLimit texts) {
+record WriteLimits(VersionLimit versions, CapacityLimit capacity, BacklogLimit backlog) {
 
   /**
    * Delays or refuses operations on different records.
@@ -13,7 +13,7 @@ record WriteLimits(VersionLimit versions, CapacityLimit capacity, TextBacklogLim
    * @param field of an operation in the request by its position, for the message
    */
   void check(WriteContext context, List<Operation> operations, IntFunction<String> field) {
-    texts.await(context, operations);
+    backlog.await(context, operations);
     capacity.check(context, operations);
     versions.check(context, operations, field);
   }

@@ -182,6 +182,7 @@ final class ReplicaLoader implements ReplicaGroup.Owner {
             group.replay(),
             safePoint,
             opener.files(opened),
+            config.unlinkedOverload(),
             node::damaged);
     replica.safePointState().window(ShardReplica.windowMs(opened.collection().getDefinition()));
     replica.define(group.withEarlierChanges(opened.collection()));

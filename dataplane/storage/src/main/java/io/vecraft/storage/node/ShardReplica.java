@@ -59,6 +59,7 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
   private final SafePoint safePoint;
   private final BiConsumer<ShardReplica, DamagedBlockException> onDamage;
   private final CheckpointFiles files;
+  private final long overloadedAbove;
   private volatile MountedShard mounted;
   private volatile PartitionReplay replay;
 
@@ -91,6 +92,7 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
       PartitionReplay replay,
       SafePoint safePoint,
       CheckpointFiles files,
+      long overloadedAbove,
       BiConsumer<ShardReplica, DamagedBlockException> onDamage) {
     this.id = state.id();
     this.node = node;
@@ -99,6 +101,7 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
     this.base = state.appliedStamp();
     this.safePoint = safePoint;
     this.files = files;
+    this.overloadedAbove = overloadedAbove;
     this.onDamage = onDamage;
   }
 
@@ -215,6 +218,11 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
   @Override
   public boolean isTextOverloaded() {
     return state().text().isOverloaded();
+  }
+
+  @Override
+  public boolean isGraphOverloaded() {
+    return state().unlinkedVectors() > overloadedAbove;
   }
 
   /** Whether a state is in use and whole. */

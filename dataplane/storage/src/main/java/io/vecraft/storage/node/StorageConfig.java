@@ -91,6 +91,11 @@ public record StorageConfig(
         onFailure);
   }
 
+  /** Unlinked vectors of a shard beyond which imports are slowed. Smaller imports never wait. */
+  long unlinkedOverload() {
+    return 32L * unlinkedMax;
+  }
+
   /** The same with another interval of checkpoints. */
   public StorageConfig withCheckpointInterval(Duration interval) {
     return with(c -> c.checkpointInterval = interval);

@@ -85,6 +85,11 @@ public interface ShardReader extends RecordReader {
     return false;
   }
 
+  /** Whether so many vectors wait for the graph that imports into the shard should slow down. */
+  default boolean isGraphOverloaded() {
+    return false;
+  }
+
   /** Vectors that every search scans because they wait for the graph; 0 in another process. */
   default int unlinkedVectors() {
     return 0;

@@ -156,6 +156,7 @@ public final class GrpcPlacementService extends PlacementServiceGrpc.PlacementSe
             .setShard(WireReads.toWire(replica.shard()))
             .setFrontier(frontier)
             .setServes(node.reader(replica.shard()).isPresent())
+            .setGraphOverloaded(replica.isGraphOverloaded())
             .setRecords(stats.records());
     stats.damage().ifPresent(report::setDamage);
     return report.build();

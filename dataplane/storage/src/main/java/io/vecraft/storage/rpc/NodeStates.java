@@ -80,6 +80,7 @@ final class NodeStates {
       long known = Math.max(frontier, reader.knownStamp());
       boolean compacting = reader.isCompacting();
       boolean textOverloaded = reader.isTextOverloaded();
+      boolean graphOverloaded = reader.isGraphOverloaded();
       long currentFrom = reader.currentFrom();
       boolean readable = state.hasOperationsApplied();
       if (readable
@@ -88,6 +89,7 @@ final class NodeStates {
           && state.getKnownStamp() == known
           && state.getCurrentFrom() == currentFrom
           && state.getTextOverloaded() == textOverloaded
+          && state.getGraphOverloaded() == graphOverloaded
           && state.getCompacting() == compacting) {
         return false;
       }
@@ -100,6 +102,7 @@ final class NodeStates {
               .setKnownStamp(known)
               .setCurrentFrom(currentFrom)
               .setTextOverloaded(textOverloaded)
+              .setGraphOverloaded(graphOverloaded)
               .setCompacting(compacting);
       operationsApplied(reader, frontier)
           .ifPresent(operations -> {

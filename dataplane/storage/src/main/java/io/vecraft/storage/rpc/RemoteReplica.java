@@ -25,6 +25,7 @@ final class RemoteReplica {
   private volatile long currentFrom;
   private volatile boolean compacting;
   private volatile boolean textOverloaded;
+  private volatile boolean graphOverloaded;
 
   RemoteReplica(ShardId id, long startId, ReplicaState state) {
     this.id = id;
@@ -41,6 +42,7 @@ final class RemoteReplica {
     versionsBound = state.hasVersionsBound() ? state.getVersionsBound() : Long.MAX_VALUE;
     compacting = state.getCompacting();
     textOverloaded = state.getTextOverloaded();
+    graphOverloaded = state.getGraphOverloaded();
     currentFrom = state.getCurrentFrom();
     raise(known, state.getKnownStamp());
     raise(safePoint, state.getSafePoint());
@@ -106,6 +108,10 @@ final class RemoteReplica {
 
   boolean isTextOverloaded() {
     return textOverloaded;
+  }
+
+  boolean isGraphOverloaded() {
+    return graphOverloaded;
   }
 
   OperationsMemo operations() {

@@ -130,6 +130,11 @@ final class RemoteShardReader implements ShardReader {
   }
 
   @Override
+  public boolean isGraphOverloaded() {
+    return replica.isGraphOverloaded();
+  }
+
+  @Override
   public void awaitFrontier(long stamp, Deadline deadline) {
     if (frontier() >= stamp) {
       return;

@@ -22,6 +22,7 @@ class NodeStatesTest {
   private long frontier = 10;
   private boolean compacting;
   private boolean textOverloaded;
+  private boolean graphOverloaded;
 
   /** A node with one replica, whose frontier the test moves. */
   private final class OneReplica implements StorageNodeView {
@@ -37,6 +38,7 @@ class NodeStatesTest {
                       case "currentFrom" -> 0L;
                       case "isCompacting" -> compacting;
                       case "isTextOverloaded" -> textOverloaded;
+                      case "isGraphOverloaded" -> graphOverloaded;
                       case "safePoint", "operationsApplied", "versionsBound" -> 1L;
                       default -> throw new UnsupportedOperationException(method.getName());
                     });
@@ -128,6 +130,10 @@ class NodeStatesTest {
       states.look();
       remote.told(watcher.received.getLast().getStates(0));
       assertThat(remote.isTextOverloaded()).isEqualTo(now);
+      graphOverloaded = now;
+      states.look();
+      remote.told(watcher.received.getLast().getStates(0));
+      assertThat(remote.isGraphOverloaded()).isEqualTo(now);
     }
   }
 }

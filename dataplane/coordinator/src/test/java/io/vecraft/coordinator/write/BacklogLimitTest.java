@@ -22,21 +22,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real replicas, but the test decides which of them report an overloaded text index. */
-class TextBacklogLimitTest {
+/** Real replicas, but the test decides which of them report an overloaded index. */
+class BacklogLimitTest {
   private static RealCluster cluster;
   private static WritePath writes;
   private static volatile Predicate<ShardReader> overloaded = _ -> false;
+  private static volatile Predicate<ShardReader> graphOverloaded = _ -> false;
 
   @BeforeAll
   static void start(@TempDir Path directory) {
     cluster = new RealCluster(directory, 2);
-    List<StorageNodeView> nodes = cluster.nodes.stream().map(TextBacklogLimitTest::view).toList();
+    List<StorageNodeView> nodes = cluster.nodes.stream().map(BacklogLimitTest::view).toList();
     var access =
         new ClusterAccess(cluster.journal, cluster.clock, cluster.access.catalogs(), () -> nodes);
     writes =
@@ -87,6 +89,25 @@ class TextBacklogLimitTest {
     assertThat(count("slow")).isOne();
   }
 
+  @Test
+  void anImportWaitsForTheGraphAndASmallWriteDoesNot() {
+    long id = create("graph");
+    var asked = new AtomicInteger();
+    graphOverloaded = reader -> reader.shard().collectionId() == id && asked.incrementAndGet() < 10;
+    write(request("small"), "graph", BacklogLimit.IMPORT_VECTORS_MIN - 1);
+    assertThat(asked).hasValue(0);
+    write(request("import"), "graph", BacklogLimit.IMPORT_VECTORS_MIN);
+    assertThat(asked).hasValue(10);
+  }
+
+  @Test
+  void anImportIsNeverRefusedBecauseOfTheGraph() {
+    long id = create("behind");
+    graphOverloaded = reader -> reader.shard().collectionId() == id;
+    write(new WriteContext("late", "tester", "", 0, Deadline.afterMillis(8_000)), "behind", 50);
+    assertThat(count("behind")).isEqualTo(50);
+  }
+
   private static long create(String name) {
     overloaded = _ -> false;
     var definition = CollectionDefinition.newBuilder().setName(name).setDimension(1).setShards(1);
@@ -107,6 +128,16 @@ class TextBacklogLimitTest {
     return writes.upsert(context, collection, List.of(item), Ack.JOURNAL);
   }
 
+  private static void write(WriteContext context, String collection, int count) {
+    byte[] metadata = "{}".getBytes(StandardCharsets.UTF_8);
+    List<WriteItem.Upsert> items =
+        IntStream.range(0, count)
+            .mapToObj(
+                i -> new WriteItem.Upsert("r" + i, new float[] {1}, metadata, "", Condition.NONE))
+            .toList();
+    writes.upsert(context, collection, items, Ack.JOURNAL);
+  }
+
   private static long count(String name) {
     return cluster.query.count(new CountRequestSpec(name, Optional.empty(), strong())).count();
   }
@@ -116,7 +147,7 @@ class TextBacklogLimitTest {
         StorageNodeView.class,
         (_, method, arguments) ->
             method.getName().equals("reader")
-                ? node.reader((ShardId) arguments[0]).map(TextBacklogLimitTest::reader)
+                ? node.reader((ShardId) arguments[0]).map(BacklogLimitTest::reader)
                 : method.invoke(node, arguments));
   }
 
@@ -124,8 +155,10 @@ class TextBacklogLimitTest {
     return Reflection.newProxy(
         ShardReader.class,
         (_, method, arguments) ->
-            method.getName().equals("isTextOverloaded")
-                ? overloaded.test(replica)
-                : method.invoke(replica, arguments));
+            switch (method.getName()) {
+              case "isTextOverloaded" -> overloaded.test(replica);
+              case "isGraphOverloaded" -> graphOverloaded.test(replica);
+              default -> method.invoke(replica, arguments);
+            });
   }
 }
