@@ -146,14 +146,10 @@ final class CheckpointFiles {
     }
   }
 
-  /**
-   * A compaction has ended.
-   *
-   * @param isUsed whether its copy has replaced the state, so that each checkpoint names its files
-   */
-  synchronized void endCopy(boolean isUsed) {
+  /** A compaction has ended, so that checkpoints keep its files only if they name them. */
+  synchronized void endCopy(boolean remove) {
     try {
-      for (String name : isUsed ? Set.<String>of() : ofCopy) {
+      for (String name : remove ? ofCopy : Set.<String>of()) {
         Files.deleteIfExists(directory.path().resolve(name));
       }
     } catch (IOException e) {

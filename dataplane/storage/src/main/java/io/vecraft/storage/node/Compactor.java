@@ -1,5 +1,6 @@
 package io.vecraft.storage.node;
 
+import io.vecraft.common.HeldDirectory;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.memory.DamagedBlockException;
 import io.vecraft.index.memory.WritePacing;
@@ -49,6 +50,7 @@ final class Compactor implements AutoCloseable {
   private static final long WRITE_BYTES_PER_SECOND = 64 << 20;
 
   private final StorageConfig config;
+  private final HeldDirectory directory;
   private final Supplier<Collection<ShardReplica>> replicas;
   private final Linkers linkers;
   private final Consumer<ShardReplica> checkpoint;
@@ -69,10 +71,12 @@ final class Compactor implements AutoCloseable {
    */
   Compactor(
       StorageConfig config,
+      HeldDirectory directory,
       Supplier<Collection<ShardReplica>> replicas,
       Linkers linkers,
       Consumer<ShardReplica> checkpoint) {
     this.config = config;
+    this.directory = directory;
     this.replicas = replicas;
     this.linkers = linkers;
     this.checkpoint = checkpoint;
@@ -182,16 +186,26 @@ final class Compactor implements AutoCloseable {
     if (!memory.fits(replica.shard(), ShardCompaction.bytesOfCopy(state, horizon))) {
       return false;
     }
-    boolean done = false;
     try {
-      done = turns.take(replica, stop) && compact(replica, shard, horizon, stop);
+      boolean done = turns.take(replica, stop) && compact(replica, shard, horizon, stop);
       if (done) {
         requested.remove(replica.shard());
       }
       return done;
     } finally {
-      replica.files().endCopy(done || replica.mounted() != shard);
+      // If the old state is not in use, the files belong to the copy or to a repair.
+      replica.files().endCopy(/* remove= */ replica.uses(shard) && isInPlace());
       replica.compacting(false);
+    }
+  }
+
+  /** Files are removed by name, and a directory that took the place of ours is another node's. */
+  private boolean isInPlace() {
+    try {
+      directory.requireInPlace();
+      return true;
+    } catch (IOException e) {
+      return false;
     }
   }
 
@@ -254,6 +268,7 @@ final class Compactor implements AutoCloseable {
         bytes -> pace(replica, bytes),
         () -> {
           try {
+            directory.requireInPlace();
             replica.files().storeCopy(index, () -> !stop.getAsBoolean());
           } catch (IOException e) {
             throw new UncheckedIOException(e);

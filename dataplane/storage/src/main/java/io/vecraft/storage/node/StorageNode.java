@@ -92,7 +92,7 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
                 new BackgroundTasks.Task(config.checkpointInterval(), this::checkpoint),
                 new BackgroundTasks.Task(Duration.ofSeconds(1), this::checkpointUrgent),
                 new BackgroundTasks.Task(config.scrubInterval(), this::scrub)));
-    this.compactor = new Compactor(config, registry::all, linkers, this::checkpoint);
+    this.compactor = new Compactor(config, directory, registry::all, linkers, this::checkpoint);
     this.layouts =
         new AutomaticLayouts(config, registry::all, compactor::waitsForMemory, linkers::announce);
     var opener = new ShardOpener(config, journal, journal.status());
