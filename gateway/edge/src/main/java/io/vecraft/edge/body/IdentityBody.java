@@ -32,7 +32,7 @@ public final class IdentityBody {
 
   /** The fields, and their values. It is no record, whose text would show the passwords. */
   public static final class Parts {
-    static final Type<List<String>> GRANTS =
+    private static final Type<List<String>> GRANTS =
         texts(
             Schemas.with(
                 Types.STRING.schema(),
@@ -43,13 +43,17 @@ public final class IdentityBody {
             Draft.GRANTS_MAX,
             "grants");
 
+    /** Of a key or token, which needs at least one. */
+    static final Type<List<String>> SOME_GRANTS = notEmpty(GRANTS);
+
     private static final Type<List<String>> MEMBERS =
         texts(Types.STRING.schema(), Draft.MEMBERS_MAX, "names");
     private static final Type<List<String>> PERMISSIONS =
-        texts(
-            Types.names(Arrays.stream(Permission.values()).map(Permission::text).toList()),
-            PERMISSIONS_MAX,
-            "permissions");
+        notEmpty(
+            texts(
+                Types.names(Arrays.stream(Permission.values()).map(Permission::text).toList()),
+                PERMISSIONS_MAX,
+                "permissions"));
     private static final Type<String> READ_FILTER =
         Type.of(
             Schemas.of("type", "object"),
@@ -154,7 +158,7 @@ public final class IdentityBody {
                 "Tells people what the token is for")
             .field(
                 "grants",
-                GRANTS,
+                SOME_GRANTS,
                 (p, v) -> p.grants = Optional.of(v),
                 "What it may do; all that the caller may, unless given")
             .field(
@@ -225,6 +229,11 @@ public final class IdentityBody {
       return list(items, most, noun, (in, bodies) -> in.text());
     }
 
+    /** The service that takes the list refuses an empty one. */
+    private static Type<List<String>> notEmpty(Type<List<String>> list) {
+      return list.describedAs(Schemas.with(list.schema(), "minItems", 1));
+    }
+
     private static String password(JsonIn in) {
       if (!in.isText()) {
         // The usual error would repeat a number.
@@ -265,7 +274,7 @@ public final class IdentityBody {
   private static <T> Type<List<T>> list(
       Map<String, Object> items, int most, String noun, Type.Reader<T> element) {
     return Type.of(
-        Schemas.list(items, most),
+        Schemas.of("type", "array", "items", items, "maxItems", most),
         (in, bodies) -> {
           String path = in.path();
           var all = new ArrayList<T>();

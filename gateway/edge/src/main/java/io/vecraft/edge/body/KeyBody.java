@@ -36,7 +36,7 @@ public final class KeyBody {
                 "name", NAME, (p, v) -> p.name = Optional.of(v), "Tells people what the key is for")
             .field(
                 "grants",
-                IdentityBody.Parts.GRANTS,
+                IdentityBody.Parts.SOME_GRANTS,
                 (p, v) -> p.grants = Optional.of(v),
                 "What it may do; the caller must have each of them")
             .field(
