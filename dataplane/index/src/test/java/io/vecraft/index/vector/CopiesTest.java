@@ -211,9 +211,10 @@ class CopiesTest {
       throws Exception {
     Random random = TestVectors.random("threads");
     float[][] others = TestVectors.gaussian(random, 1100, DIMENSION);
-    // Those with the largest numbers are their own nearest by dot product too.
     float[][] copied = TestVectors.gaussian(random, 2, DIMENSION);
-    Arrays.setAll(copied, i -> times(copied[i], 9));
+    // By dot product only long vectors are their own nearest. By distance those would be outliers,
+    // which keep a link that leads to them or lose it, depending on the order of the threads.
+    Arrays.setAll(copied, i -> times(copied[i], metric == Metric.DOT ? 9 : 1));
     Sample sample = sample(random, Metric.L2, others, copied, 0.5, Place.MIXED);
     float[][] vectors = sample.vectors();
     VectorIndexConfig config = config(metric, codes);

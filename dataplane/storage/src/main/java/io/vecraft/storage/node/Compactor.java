@@ -161,7 +161,7 @@ final class Compactor implements AutoCloseable {
       LOG.debug("shard {} has gone meanwhile: {}", replica.shard(), e.toString());
       return false;
     } catch (UncheckedIOException e) {
-      LOG.warn("no compaction of shard {}: {}", replica.shard(), e.getCause().toString());
+      LOG.warn("no compaction of shard {}: {}", replica.shard(), e.getMessage());
       return false;
     } finally {
       one.unlock();

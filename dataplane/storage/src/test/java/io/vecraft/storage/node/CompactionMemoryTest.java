@@ -83,16 +83,17 @@ class CompactionMemoryTest {
     // Huge pages round the chunks of a shard up, and those of its copy alike.
     long measured = StoreMemory.bytes() - before;
 
-    var stopped = CompletableFuture.supplyAsync(node::compact);
+    node.compact(collection.getId());
     await()
         .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(5))
         .until(() -> filesOfExactValues() > stored);
     node.close();
-    if (stopped.join() == 0) {
-      assertThat(filesOfExactValues()).isLessThanOrEqualTo(stored);
-    }
+    long left = filesOfExactValues();
     node = open();
+    if (replica().state().compacted().stamp() == 0) {
+      assertThat(left).as("after a compaction that was stopped").isLessThanOrEqualTo(stored);
+    }
     assertThat(checksum()).isEqualTo(checksum);
 
     long resident = Math.max(measured, replica().state().vectors().config().residentBytes(COUNT));
