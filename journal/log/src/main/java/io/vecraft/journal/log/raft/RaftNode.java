@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -54,7 +53,7 @@ public final class RaftNode implements AutoCloseable {
   private final RaftServer server;
   private final ClientId client = ClientId.randomId();
   private final Map<RaftGroupId, ReplicaMachine> machines;
-  private final Set<RaftGroupId> opened;
+  private final Map<RaftGroupId, AppendGate> opened;
   private final AtomicLong calls = new AtomicLong();
   private final Map<RaftGroupId, EntryPosition> floors;
   private final Map<Integer, RaftLog> logs;
@@ -70,7 +69,7 @@ public final class RaftNode implements AutoCloseable {
       Optional<RenewedTls> tls,
       RaftServer server,
       Map<RaftGroupId, ReplicaMachine> machines,
-      Set<RaftGroupId> opened,
+      Map<RaftGroupId, AppendGate> opened,
       Map<RaftGroupId, EntryPosition> floors,
       Map<Integer, RaftLog> logs,
       DiskRoom room) {
@@ -99,7 +98,7 @@ public final class RaftNode implements AutoCloseable {
     // Or Ratis would end the process for a port that is taken.
     ExitUtils.disableSystemExit();
     var machines = new ConcurrentHashMap<RaftGroupId, ReplicaMachine>();
-    Set<RaftGroupId> opened = ConcurrentHashMap.newKeySet();
+    var opened = new ConcurrentHashMap<RaftGroupId, AppendGate>();
     var floors = new ConcurrentHashMap<RaftGroupId, EntryPosition>();
     var logs = new ConcurrentHashMap<Integer, RaftLog>();
     var room = new DiskRoom(files, config.directory(), config.reserveBytes());
@@ -108,7 +107,7 @@ public final class RaftNode implements AutoCloseable {
         parameters,
         new VoteGuard(
             config.self().id(),
-            opened::contains,
+            opened,
             group -> hasReached(floors.getOrDefault(group, EntryPosition.NONE), group, logs),
             room,
             () -> machines.values().forEach(ReplicaMachine::syncDirectory),
@@ -211,7 +210,7 @@ public final class RaftNode implements AutoCloseable {
       startGroup(RaftGroup.valueOf(group, peers(replica.durable(), first)), machine, storage);
       machine.started();
       storage.checkGoesOn(server.getDivision(group).getRaftLog(), replica.durable());
-      opened.add(group);
+      opened.put(group, new AppendGate(server.getDivision(group)));
       var log = new RaftLog(server.getDivision(group), replica, machine, config);
       logs.put(partition.partition(), log);
       return log;

@@ -55,6 +55,9 @@ public final class RatisSettings {
     // A flush is waited for: the other ways take entries as flushed that are not.
     RaftServerConfigKeys.Log.setAsyncFlushEnabled(p, false);
     RaftServerConfigKeys.Log.setUnsafeFlushEnabled(p, false);
+    // Composed appends take a longer request for one under way that starts at the same index, and
+    // acknowledge entries that were never appended.
+    RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(p, false);
     RaftServerConfigKeys.Log.StateMachineData.setSync(p, true);
     RaftServerConfigKeys.Log.setCorruptionPolicy(p, CorruptionPolicy.EXCEPTION);
     // Else an entry that says what is committed would follow each one.

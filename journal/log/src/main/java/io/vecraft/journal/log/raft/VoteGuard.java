@@ -1,6 +1,7 @@
 package io.vecraft.journal.log.raft;
 
 import java.util.EnumSet;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -34,7 +35,7 @@ final class VoteGuard implements GrpcServices.Customizer, ServerInterceptor {
   private static final String VOTE = SERVICE + "/requestVote";
 
   private final String self;
-  private final Predicate<RaftGroupId> isOpen;
+  private final Map<RaftGroupId, AppendGate> opened;
   private final Predicate<RaftGroupId> mayVote;
   private final DiskRoom room;
   private final Runnable makeDurable;
@@ -44,7 +45,7 @@ final class VoteGuard implements GrpcServices.Customizer, ServerInterceptor {
    * A guard.
    *
    * @param self id of this replica
-   * @param isOpen whether calls for a partition's group are answered
+   * @param opened the groups whose calls are answered, as they change
    * @param mayVote whether the replica of an open one may vote
    * @param room without which no entries are accepted
    * @param makeDurable called before each answer to a request for a vote
@@ -52,13 +53,13 @@ final class VoteGuard implements GrpcServices.Customizer, ServerInterceptor {
    */
   VoteGuard(
       String self,
-      Predicate<RaftGroupId> isOpen,
+      Map<RaftGroupId, AppendGate> opened,
       Predicate<RaftGroupId> mayVote,
       DiskRoom room,
       Runnable makeDurable,
       SnapshotSender copies) {
     this.self = self;
-    this.isOpen = isOpen;
+    this.opened = opened;
     this.mayVote = mayVote;
     this.room = room;
     this.makeDurable = makeDurable;
@@ -120,11 +121,21 @@ final class VoteGuard implements GrpcServices.Customizer, ServerInterceptor {
       } else if (message instanceof RequestVoteRequestProto && !mayVote.test(group(request))) {
         refuse("the replica here has less than it has acknowledged once");
       } else if (message instanceof AppendEntriesRequestProto entries
-          && entries.getEntriesCount() > 0
-          && room.isShort()) {
-        refuse("the disk of " + self + " is full");
+          && entries.getEntriesCount() > 0) {
+        append(entries, () -> super.onMessage(message));
       } else {
         super.onMessage(message);
+      }
+    }
+
+    private void append(AppendEntriesRequestProto entries, Runnable append) {
+      AppendGate gate = opened.get(group(entries.getServerRequest()));
+      if (gate == null) {
+        refuse("the partition is not open here");
+      } else if (room.isShort()) {
+        refuse("the disk of " + self + " is full");
+      } else if (!gate.pass(entries.getEntries(0).getIndex(), append)) {
+        refuse("these entries are being written here");
       }
     }
 
@@ -157,7 +168,7 @@ final class VoteGuard implements GrpcServices.Customizer, ServerInterceptor {
   }
 
   private boolean isForOpen(RaftRpcRequestProto request) {
-    return !request.hasRaftGroupId() || isOpen.test(group(request));
+    return !request.hasRaftGroupId() || opened.containsKey(group(request));
   }
 
   private static RaftGroupId group(RaftRpcRequestProto request) {
