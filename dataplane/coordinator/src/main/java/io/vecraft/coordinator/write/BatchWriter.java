@@ -12,7 +12,6 @@ import io.vecraft.proto.journal.AppendBatchResponse;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.storage.read.OperationOutcome.Kind;
-import io.vecraft.storage.read.ShardId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -277,7 +276,14 @@ final class BatchWriter {
     try {
       var partitions = new TreeSet<Integer>();
       waiting.forEach(w -> partitions.add(w.group().partition()));
-      barrier = cluster.barriers().sync(partitions, request.context().deadline()).stamp();
+      var applied =
+          new AppliedWait(
+              cluster,
+              request.ack(),
+              waiting.stream().flatMap(w -> w.group().operations().stream()).map(ShardIds::of));
+      barrier = applied.barrier(partitions, request.context().deadline());
+      long last = waiting.stream().mapToLong(Written::stamp).max().orElseThrow();
+      applied.await(last, barrier, request.context().deadline());
     } catch (VecraftException e) {
       waiting.forEach(w -> unknown(request, w, e, results));
       return;
@@ -293,13 +299,6 @@ final class BatchWriter {
 
   private void settle(Request request, Written w, long barrier, ResultList results) {
     List<Operation> operations = w.group().operations();
-    if (request.ack() == Ack.APPLIED) {
-      cluster.replicas().awaitCatalog(barrier, request.context().deadline());
-      var shards = new TreeSet<ShardId>(ShardIds.ORDER);
-      operations.forEach(operation -> shards.add(ShardIds.of(operation)));
-      shards.forEach(
-          shard -> cluster.replicas().awaitAll(shard, w.stamp(), request.context().deadline()));
-    }
     if (operations.stream().noneMatch(OperationEffect::isConditional)) {
       return;
     }

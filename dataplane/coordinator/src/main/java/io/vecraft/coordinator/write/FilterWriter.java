@@ -304,12 +304,10 @@ final class FilterWriter {
       long changed = 0;
       var skipped = new ArrayList<String>();
       if (!written.isEmpty()) {
-        var unused = cluster.barriers().sync(partitions(), context.deadline());
+        var applied = new AppliedWait(cluster, request.ack(), written.stream().map(Written::shard));
+        applied.await(stamp, applied.barrier(partitions(), context.deadline()), context.deadline());
       }
       for (Written w : written) {
-        if (request.ack() == Ack.APPLIED) {
-          cluster.replicas().awaitAll(w.shard(), w.stamp(), context.deadline());
-        }
         Map<Integer, Kind> kinds =
             cluster
                 .replicas()

@@ -226,16 +226,12 @@ final class TransactionWriter {
       WriteContext context, Written written, boolean conditional, Ack ack) {
     var shards = new TreeSet<ShardId>(ShardIds.ORDER);
     written.operations().forEach(operation -> shards.add(ShardIds.of(operation)));
-    long barrier = cluster.barriers().sync(written.partitions(), context.deadline()).stamp();
+    var applied = new AppliedWait(cluster, ack, shards.stream());
+    long barrier = applied.barrier(written.partitions(), context.deadline());
     if (conditional && shards.size() > 1) {
       cluster.replicas().decide(written.stamp(), shards, context.deadline());
     }
-    if (ack == Ack.APPLIED) {
-      cluster.replicas().awaitCatalog(barrier, context.deadline());
-      for (ShardId shard : shards) {
-        cluster.replicas().awaitAll(shard, written.stamp(), context.deadline());
-      }
-    }
+    applied.await(written.stamp(), barrier, context.deadline());
     return conditional
         ? outcomes.read(written.operations(), written.stamp(), barrier, context.deadline())
         : Map.of();
