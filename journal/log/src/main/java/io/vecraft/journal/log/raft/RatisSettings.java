@@ -55,7 +55,7 @@ public final class RatisSettings {
     // A flush is waited for: the other ways take entries as flushed that are not.
     RaftServerConfigKeys.Log.setAsyncFlushEnabled(p, false);
     RaftServerConfigKeys.Log.setUnsafeFlushEnabled(p, false);
-    // Composed appends take a longer request for one under way that starts at the same index, and
+    // Composed appends mistake a longer request for one in flight with the same first index, and
     // acknowledge entries that were never appended.
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(p, false);
     RaftServerConfigKeys.Log.StateMachineData.setSync(p, true);
