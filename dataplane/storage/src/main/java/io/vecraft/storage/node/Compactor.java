@@ -161,7 +161,7 @@ final class Compactor implements AutoCloseable {
       LOG.debug("shard {} has gone meanwhile: {}", replica.shard(), e.toString());
       return false;
     } catch (UncheckedIOException e) {
-      LOG.warn("no compaction of shard {}: {}", replica.shard(), e.getMessage());
+      LOG.warn("no compaction of shard {}: {}", replica.shard(), String.valueOf(e.getCause()));
       return false;
     } finally {
       one.unlock();
