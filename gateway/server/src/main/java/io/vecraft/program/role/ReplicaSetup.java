@@ -133,9 +133,11 @@ final class ReplicaSetup {
           Set<Integer> behind = new TreeSet<>(journal.partitions());
           behind.removeIf(p -> reached.contains(p) || journal.admin().isCaughtUp(p));
           reached.addAll(Sets.difference(journal.partitions(), behind));
-          return behind.isEmpty()
-              ? Optional.empty()
-              : Optional.of("replicas of partitions " + behind + " have not caught up");
+          return behind.stream()
+              .findFirst()
+              .map(first ->
+                  "replicas of partitions %s have not caught up; partition %d: %s"
+                      .formatted(behind, first, journal.admin().progress(first)));
         });
   }
 }

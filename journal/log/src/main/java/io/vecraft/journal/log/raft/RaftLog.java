@@ -133,6 +133,23 @@ public final class RaftLog implements PartitionLog {
             .anyMatch(info -> applied >= info.getCommitIndex());
   }
 
+  /** How far this replica has got, for a person who asks why it is behind. */
+  public String progress() {
+    if (closed || machine.ended()) {
+      return "closed";
+    }
+    var info = division.getInfo();
+    EntryPosition last = last();
+    return "leader %s in term %d, last entry %d of term %d, committed %d, applied %d"
+        .formatted(
+            leaderHint().orElse("unknown"),
+            info.getCurrentTerm(),
+            last.index(),
+            last.term(),
+            division.getRaftLog().getLastCommittedIndex(),
+            info.getLastAppliedIndex());
+  }
+
   /** The replicas, as far as this one knows. */
   public List<RaftMember> members() {
     return membership.members();

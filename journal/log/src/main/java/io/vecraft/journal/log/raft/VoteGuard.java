@@ -120,9 +120,14 @@ final class VoteGuard implements GrpcServices.Customizer, ServerInterceptor {
         refuse("the partition is being opened here");
       } else if (message instanceof RequestVoteRequestProto && !mayVote.test(group(request))) {
         refuse("the replica here has less than it has acknowledged once");
-      } else if (message instanceof AppendEntriesRequestProto entries
-          && entries.getEntriesCount() > 0) {
-        append(entries, () -> super.onMessage(message));
+      } else if (message instanceof AppendEntriesRequestProto entries) {
+        @SuppressWarnings("unchecked") // It has the type of the message.
+        Q bounded = (Q) CommitBound.apply(entries);
+        if (entries.getEntriesCount() == 0) {
+          super.onMessage(bounded);
+        } else {
+          append(entries, () -> super.onMessage(bounded));
+        }
       } else {
         super.onMessage(message);
       }

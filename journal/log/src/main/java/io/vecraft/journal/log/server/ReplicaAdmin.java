@@ -49,6 +49,11 @@ public final class ReplicaAdmin {
     return logs.log(partition).isCaughtUp();
   }
 
+  /** How far this node's replica has got, as text. */
+  public String progress(int partition) {
+    return logs.log(partition).progress();
+  }
+
   /**
    * Lets another node lead.
    *
