@@ -1,6 +1,8 @@
 package io.vecraft.journal.log.raft;
 
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.apache.ratis.server.RaftServer;
 
 /**
@@ -12,10 +14,17 @@ import org.apache.ratis.server.RaftServer;
  */
 final class AppendGate {
   private final RaftServer.Division division;
+  private final BooleanSupplier truncating;
   private final ReentrantLock lock = new ReentrantLock();
 
-  AppendGate(RaftServer.Division division) {
+  /**
+   * A gate for one replica.
+   *
+   * @param truncating whether the log's flush index may still count entries that were replaced
+   */
+  AppendGate(RaftServer.Division division, BooleanSupplier truncating) {
     this.division = division;
+    this.truncating = truncating;
   }
 
   /**
@@ -28,9 +37,8 @@ final class AppendGate {
   boolean pass(long firstIndex, Runnable append) {
     lock.lock();
     try {
-      var log = division.getRaftLog();
-      long last = log.getNextIndex() - 1;
-      if (firstIndex <= last && log.getFlushIndex() < last) {
+      long last = division.getRaftLog().getNextIndex() - 1;
+      if (firstIndex <= last && !isFlushed(last)) {
         return false;
       }
       append.run();
@@ -38,5 +46,27 @@ final class AppendGate {
     } finally {
       lock.unlock();
     }
+  }
+
+  /**
+   * Runs {@code heartbeat} without waiting for an append.
+   *
+   * @param heartbeat is told true only if the log is flushed up to {@code index}; nothing is
+   *     appended or replaced then until it returns
+   */
+  void passHeartbeat(long index, Consumer<Boolean> heartbeat) {
+    if (!lock.tryLock()) {
+      heartbeat.accept(false);
+      return;
+    }
+    try {
+      heartbeat.accept(isFlushed(index));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private boolean isFlushed(long index) {
+    return !truncating.getAsBoolean() && division.getRaftLog().getFlushIndex() >= index;
   }
 }

@@ -62,6 +62,7 @@ final class ReplicaMachine extends BaseStateMachine {
   private volatile boolean ended;
   private volatile EntryPosition last = EntryPosition.NONE; // once it has ended
   private volatile long flushed = -1;
+  private volatile boolean truncating;
 
   /**
    * A state machine for a replica.
@@ -297,10 +298,26 @@ final class ReplicaMachine extends BaseStateMachine {
     onLeading.run();
   }
 
+  /** Called before the log's writer truncates the files and lowers its flush index. */
+  @Override
+  public CompletableFuture<Void> truncate(long index) {
+    truncating = true;
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /**
+   * Whether the log's flush index may still count entries that were replaced. {@link AppendGate}
+   * lets entries be replaced only in a flushed log, so the next flush follows the truncation.
+   */
+  boolean truncating() {
+    return truncating;
+  }
+
   /** Before the log takes what it has written as flushed. */
   @Override
   public CompletableFuture<Void> flush(long index) {
     flushed = Math.max(flushed, index);
+    truncating = false;
     directory.ifPresent(DirectorySync::syncNewNames);
     return CompletableFuture.completedFuture(null);
   }

@@ -82,8 +82,9 @@ final class VoteGuard implements GrpcServices.Customizer, ServerInterceptor {
           new Metadata());
       return new ServerCall.Listener<>() {};
     }
+    var replies = new HeartbeatReplies<>(call);
     if (!VOTE.equals(call.getMethodDescriptor().getFullMethodName())) {
-      return new ForSelf<>(call, next.startCall(call, headers));
+      return new ForSelf<>(replies, next.startCall(replies, headers));
     }
     ServerCall.Listener<Q> votes =
         next.startCall(
@@ -95,15 +96,15 @@ final class VoteGuard implements GrpcServices.Customizer, ServerInterceptor {
               }
             },
             headers);
-    return new ForSelf<>(call, votes);
+    return new ForSelf<>(replies, votes);
   }
 
   /** Lets through what is meant for this replica, and ends a call in which something is not. */
   private final class ForSelf<Q> extends SimpleForwardingServerCallListener<Q> {
-    private final ServerCall<Q, ?> call;
+    private final HeartbeatReplies<Q, ?> call;
     private boolean refused;
 
-    ForSelf(ServerCall<Q, ?> call, ServerCall.Listener<Q> listener) {
+    ForSelf(HeartbeatReplies<Q, ?> call, ServerCall.Listener<Q> listener) {
       super(listener);
       this.call = call;
     }
@@ -124,13 +125,29 @@ final class VoteGuard implements GrpcServices.Customizer, ServerInterceptor {
         @SuppressWarnings("unchecked") // It has the type of the message.
         Q bounded = (Q) CommitBound.apply(entries);
         if (entries.getEntriesCount() == 0) {
-          super.onMessage(bounded);
+          heartbeat(entries, () -> super.onMessage(bounded));
         } else {
           append(entries, () -> super.onMessage(bounded));
         }
       } else {
         super.onMessage(message);
       }
+    }
+
+    private void heartbeat(AppendEntriesRequestProto request, Runnable deliver) {
+      AppendGate gate = opened.get(group(request.getServerRequest()));
+      if (gate == null || !request.hasPreviousLog()) {
+        deliver.run();
+        return;
+      }
+      gate.passHeartbeat(
+          request.getPreviousLog().getIndex(),
+          flushed -> {
+            if (flushed) {
+              call.acknowledge(request);
+            }
+            deliver.run();
+          });
     }
 
     private void append(AppendEntriesRequestProto entries, Runnable append) {

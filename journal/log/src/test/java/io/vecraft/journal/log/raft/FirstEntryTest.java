@@ -1,12 +1,14 @@
 package io.vecraft.journal.log.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.log.partition.PartitionSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -14,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The first leader of a partition is replaced before it has committed anything. */
+/** A follower whose leaders have committed nothing yet. */
 @Tag("slow")
 final class FirstEntryTest {
   private static final int PARTITION = Partitions.FIRST_DATA;
@@ -52,6 +54,23 @@ final class FirstEntryTest {
 
       var other = leader.request("b", 2, TermIndex.valueOf(1, 1), 1, 2);
       assertThat(commitAfter(leader, other)).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void aHeartbeatAcknowledgesAnEntryWhoseAcknowledgementWasLost() {
+    try (var cluster = cluster();
+        var leader = leader(cluster)) {
+      commitAfter(leader, leader.request("a", 1, null, 2, -1));
+
+      var heartbeat = leader.request("a", 1, TermIndex.valueOf(1, 0), 0, -1);
+      await()
+          .until(
+              () -> leader.send(heartbeat, AppendEntriesReplyProto::getMatchIndex).join(),
+              Optional.of(0L)::equals);
+
+      var ofAnotherLog = leader.request("b", 2, TermIndex.valueOf(2, 1), 0, -1);
+      assertThat(leader.send(ofAnotherLog, reply -> reply).join()).isEmpty();
     }
   }
 
