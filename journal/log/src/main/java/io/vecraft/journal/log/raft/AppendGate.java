@@ -51,7 +51,7 @@ final class AppendGate {
   /**
    * Runs {@code heartbeat} without waiting for an append.
    *
-   * @param heartbeat is told true only if the log is flushed up to {@code index}; nothing is
+   * @param heartbeat receives true only if the log is flushed up to {@code index}; nothing is
    *     appended or replaced then until it returns
    */
   void passHeartbeat(long index, Consumer<Boolean> heartbeat) {
