@@ -3,6 +3,7 @@ package io.vecraft.control;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.common.rpc.HostAndPort;
+import io.vecraft.control.plan.Bytes;
 import io.vecraft.control.plan.ObservedNode;
 import io.vecraft.control.plan.ObservedNode.ObservedReplica;
 import io.vecraft.control.plan.ObservedNode.Presence;
@@ -12,6 +13,7 @@ import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.journal.clock.QuorumClock;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.NodeRegistration;
+import io.vecraft.proto.storage.MemoryAndDisk;
 import io.vecraft.proto.storage.PlacementServiceGrpc;
 import io.vecraft.proto.storage.ReplicaReport;
 import io.vecraft.proto.storage.ReportRequest;
@@ -114,6 +116,7 @@ final class StorageObserver implements AutoCloseable {
               registration.map(NodeRegistration::getZone).orElse(""),
               registration.map(NodePool::of),
               presence(name, report.isPresent(), here.containsKey(name)),
+              report.map(r -> bytes(r.getCapacity())).orElse(Bytes.UNKNOWN),
               report.map(r -> replicas(r, now, furthest, linked)).orElse(Map.of())));
     }
     forget(catalog, observed);
@@ -185,6 +188,10 @@ final class StorageObserver implements AutoCloseable {
         .report(ReportRequest.getDefaultInstance());
   }
 
+  private static Bytes bytes(MemoryAndDisk reported) {
+    return new Bytes(reported.getMemoryBytes(), reported.getDiskBytes());
+  }
+
   private static PlacedShard shard(ReplicaReport replica) {
     return new PlacedShard(replica.getShard().getCollectionId(), replica.getShard().getShard());
   }
@@ -224,7 +231,8 @@ final class StorageObserver implements AutoCloseable {
       boolean linking =
           !replica.getServes() && replica.getGraphOverloaded() && linked.contains(shard);
       boolean caughtUp = near && !linking && !replica.hasDamage();
-      replicas.put(shard, new ObservedReplica(replica.getServes(), caughtUp));
+      replicas.put(
+          shard, new ObservedReplica(replica.getServes(), caughtUp, bytes(replica.getSize())));
     }
     return replicas;
   }

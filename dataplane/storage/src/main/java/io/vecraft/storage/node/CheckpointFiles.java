@@ -1,6 +1,7 @@
 package io.vecraft.storage.node;
 
 import io.vecraft.index.memory.DamagedBlockException;
+import io.vecraft.index.memory.StoredFile;
 import io.vecraft.index.vector.VectorIndex;
 import io.vecraft.proto.journal.StatusResponse;
 import io.vecraft.storage.checkpoint.Manifest;
@@ -185,6 +186,14 @@ final class CheckpointFiles {
   long behind(ShardState state) {
     long operations = current.map(m -> m.contents().operations()).orElse(0L);
     return (state.operations() - operations) * state.bytesPerRow();
+  }
+
+  /** The size of the last checkpoint. */
+  long bytes() {
+    return current.stream()
+        .flatMap(manifest -> manifest.contents().all().stream())
+        .mapToLong(StoredFile::length)
+        .sum();
   }
 
   /** Compares every stored block with its checksum. */

@@ -26,13 +26,22 @@ public record MemoryBudget(long needed, long available) {
    * @param nodes that share the process
    */
   static MemoryBudget of(List<ResourceUse> uses, long needed, long releasable, int nodes) {
-    ResourceUse memory = find(uses, Resource.MEMORY).orElseGet(MemoryBudget::halfOfTheMachine);
+    ResourceUse memory = memory(uses);
+    long measured = memory.limit() - (memory.used() - needed - releasable);
+    return new MemoryBudget(needed, Math.clamp(measured, 0, byFormula(uses) / nodes));
+  }
+
+  /** The limit without the heap and the process, whatever is in use now. */
+  static long byFormula(List<ResourceUse> uses) {
+    long limit = memory(uses).limit();
     long process =
         find(uses, Resource.HEAP).map(heap -> heap.capacity() + PROCESS_BYTES).orElse(0L);
     // A heap that is large for its machine seldom fills; if it does, that is measured.
-    long byFormula = (memory.limit() - Math.min(process, memory.limit() / 2)) / nodes;
-    long measured = memory.limit() - (memory.used() - needed - releasable);
-    return new MemoryBudget(needed, Math.clamp(measured, 0, byFormula));
+    return limit - Math.min(process, limit / 2);
+  }
+
+  private static ResourceUse memory(List<ResourceUse> uses) {
+    return find(uses, Resource.MEMORY).orElseGet(MemoryBudget::halfOfTheMachine);
   }
 
   private static Optional<ResourceUse> find(List<ResourceUse> uses, Resource resource) {

@@ -354,6 +354,11 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
     return layouts.budget();
   }
 
+  /** What the replicas take and what the node has for them. */
+  public NodeSizes sizes() {
+    return NodeSizes.of(registry.all(), resources());
+  }
+
   AutomaticLayouts layouts() {
     return layouts;
   }

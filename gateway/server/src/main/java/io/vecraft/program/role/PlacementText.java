@@ -36,13 +36,15 @@ final class PlacementText {
   private static void nodes(ObjectNode answer, Observation observed) {
     ArrayNode nodes = answer.putArray("nodes");
     for (ObservedNode node : observed.nodes()) {
-      nodes
-          .addObject()
-          .put("name", node.name())
-          .put("zone", node.zone())
-          .put("pool", node.pool().orElse(""))
-          .put("presence", node.presence().name().toLowerCase(Locale.ROOT))
-          .put("replicas", node.replicas().size());
+      ObjectNode one =
+          nodes
+              .addObject()
+              .put("name", node.name())
+              .put("zone", node.zone())
+              .put("pool", node.pool().orElse(""))
+              .put("presence", node.presence().name().toLowerCase(Locale.ROOT))
+              .put("replicas", node.replicas().size());
+      node.fill().ifPresent(fill -> one.put("percent_full", Math.round(100 * fill)));
     }
   }
 

@@ -2,6 +2,7 @@ package io.vecraft.control.plan;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 
 /**
  * A storage node as it was observed.
@@ -10,6 +11,7 @@ import java.util.Optional;
  * @param zone what fails together with it
  * @param pool whose collections it has replicas of; empty while that is not known
  * @param presence whether it can be reached
+ * @param capacity what it has for replicas
  * @param replicas what it has said of its replicas; none when it has not answered
  */
 public record ObservedNode(
@@ -17,6 +19,7 @@ public record ObservedNode(
     String zone,
     Optional<String> pool,
     Presence presence,
+    Bytes capacity,
     Map<PlacedShard, ObservedReplica> replicas) {
   public ObservedNode {
     replicas = Map.copyOf(replicas);
@@ -41,8 +44,18 @@ public record ObservedNode(
    *
    * @param serves whether reads go to it
    * @param caughtUp whether it is whole and about as far as the others
+   * @param size in its smallest layout
    */
-  public record ObservedReplica(boolean serves, boolean caughtUp) {}
+  public record ObservedReplica(boolean serves, boolean caughtUp, Bytes size) {}
+
+  /** The fuller of its memory and its disk, where 1 is full; empty if it has not reported them. */
+  public OptionalDouble fill() {
+    Bytes used =
+        replicas.values().stream().map(ObservedReplica::size).reduce(Bytes.UNKNOWN, Bytes::plus);
+    return capacity.equals(Bytes.UNKNOWN)
+        ? OptionalDouble.empty()
+        : OptionalDouble.of(used.shareOf(capacity));
+  }
 
   boolean isHere() {
     return presence == Presence.HERE;

@@ -1,238 +1,270 @@
 package io.vecraft.control.plan;
 
-import com.google.common.collect.ImmutableSortedMap;
-import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.hash.Hashing;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
- * Places replicas of shards on storage nodes. A function of what is wanted, the nodes, and where
- * the replicas are now; the order in which any of it is given does not matter.
+ * Places replicas of shards on storage nodes. A function of a {@link PlacementTask}; the order in
+ * which any of it is given does not matter. {@link NodeLoads} says which shards are large.
  *
- * <p>What it guarantees for every shard that is not held:
+ * <p>For every shard that is not held, and as far as the nodes have room:
  *
  * <ul>
  *   <li>It has as many replicas as it wants, or one on every node if there are fewer nodes; never
  *       two on one node.
  *   <li>They are in as many zones as there can be: all zones, or one for each replica.
- *   <li>Two nodes of one zone differ by at most one replica, when no shard is held. Nodes of
- *       different zones are evened out as far as the spread over zones allows.
- *   <li>A replica is moved only for one of these reasons: where all hold, nothing moves. A node
- *       that joins a zone of even nodes takes its share, and nobody else gets anything.
+ *   <li>Two nodes of one zone differ by at most one small replica. Nodes of different zones are
+ *       evened out as far as the spread over zones allows.
+ *   <li>A large replica moves to a node that is, with it, five percentage points less full than its
+ *       own. Half its size is enough if that node has at least two large replicas less. A crowded
+ *       node gives away small replicas too.
+ *   <li>A replica is moved only for one of these reasons: where all hold, nothing moves.
  * </ul>
  *
+ * <p>Moves end. No move makes a node crowded with a small replica; every other move of a small one
+ * lowers the sum of the squares of their numbers; every move of a large one makes the fuller of its
+ * two nodes less full.
+ *
  * <p>Nodes that are as good as each other are told apart by rendezvous hashing, so that the shards
- * of one node are spread over all others when it is gone. A shard that is <em>held</em> stays where
- * it is and counts as load only.
+ * of one node are spread over all others when it is gone.
  */
-public final class Placement {
-  private final Map<String, String> zones = new TreeMap<>();
-  private final Map<String, TreeSet<PlacedShard>> onNode = new TreeMap<>();
-  private final SortedMap<PlacedShard, TreeSet<String>> placed = new TreeMap<>();
-  private final Set<PlacedShard> held;
-  private Optional<Move> firstMove = Optional.empty();
+final class Placement {
+  private static final double GAIN_MIN = 0.05;
+
+  private final PlacementTask task;
+  private final Map<String, PlacementNode> nodes = new TreeMap<>();
+  private final Map<String, SortedSet<PlacedShard>> onNode = new TreeMap<>();
+  private final SortedMap<PlacedShard, SortedSet<String>> placed = new TreeMap<>();
+  private final NodeLoads loads;
+  private final long zoneCount;
 
   /** A replica more for a shard, so that another can be given up. */
-  record Move(PlacedShard shard, String to) {}
+  record Move(PlacedShard shard, String from, String to) {}
 
-  private Placement(Collection<PlacementNode> nodes, Set<PlacedShard> held) {
-    for (PlacementNode node : nodes) {
-      if (zones.put(node.name(), node.zone()) != null) {
+  private Placement(PlacementTask task) {
+    this.task = task;
+    this.loads = new NodeLoads(task.nodes(), task.sizes());
+    this.zoneCount = task.nodes().stream().map(PlacementNode::zone).distinct().count();
+    for (PlacementNode node : task.nodes()) {
+      if (nodes.put(node.name(), node) != null) {
         throw new IllegalArgumentException("two nodes are named " + node.name());
       }
       onNode.put(node.name(), new TreeSet<>());
     }
-    this.held = Set.copyOf(held);
+    task.wanted()
+        .forEach((shard, count) -> {
+          if (count < 1) {
+            throw new IllegalArgumentException("shard " + shard + " wants no replica");
+          }
+          placed.put(shard, new TreeSet<>());
+          task.current().getOrDefault(shard, Set.of()).stream()
+              .filter(nodes::containsKey)
+              .forEach(node -> add(shard, node));
+        });
   }
 
-  /**
-   * Places the shards.
-   *
-   * @param wanted how many replicas each shard is to have, at least 1
-   * @param nodes the nodes that replicas can be on
-   * @param current where replicas are; of shards that are not wanted, and on other nodes, they are
-   *     left out
-   * @param held wanted shards that are left as they are
-   * @return the nodes of each wanted shard
-   */
-  public static ImmutableSortedMap<PlacedShard, ImmutableSortedSet<String>> place(
-      Map<PlacedShard, Integer> wanted,
-      Collection<PlacementNode> nodes,
-      Map<PlacedShard, ? extends Set<String>> current,
-      Set<PlacedShard> held) {
-    return placed(wanted, nodes, current, held).result();
-  }
-
-  /**
-   * The first replica that has to move for the placement to be as promised. One alone: what comes
-   * after it is right only once it has been made.
-   */
-  static Optional<Move> firstMove(
-      Map<PlacedShard, Integer> wanted,
-      Collection<PlacementNode> nodes,
-      Map<PlacedShard, ? extends Set<String>> current,
-      Set<PlacedShard> held) {
-    return placed(wanted, nodes, current, held).firstMove;
-  }
-
-  private static Placement placed(
-      Map<PlacedShard, Integer> wanted,
-      Collection<PlacementNode> nodes,
-      Map<PlacedShard, ? extends Set<String>> current,
-      Set<PlacedShard> held) {
-    var placement = new Placement(nodes, held);
-    for (PlacedShard shard : new TreeSet<>(wanted.keySet())) {
-      if (wanted.getOrDefault(shard, 0) < 1) {
-        throw new IllegalArgumentException("shard " + shard + " wants no replica");
-      }
-      placement.start(shard, current.containsKey(shard) ? current.get(shard) : Set.of());
+  /** The nodes of each wanted shard, with all rules applied but those that move for bytes. */
+  static SortedMap<PlacedShard, SortedSet<String>> place(PlacementTask task) {
+    var placement = new Placement(task);
+    placement.correct();
+    for (Optional<Move> move = placement.forNumbers(Set.of());
+        move.isPresent();
+        move = placement.forNumbers(Set.of())) {
+      placement.apply(move.get());
     }
-    placement.correct(wanted);
-    placement.even();
-    return placement;
+    return placement.placed;
+  }
+
+  /**
+   * Moves that can be made at the same time. No node has a part in two of them, as the target or
+   * with a replica of the shard, so each is right whichever ends first.
+   *
+   * @param busy nodes that have a part in a move already
+   */
+  static List<Move> moves(PlacementTask task, Set<String> busy, int max) {
+    var placement = new Placement(task);
+    var taken = new HashSet<>(busy);
+    var moves = new ArrayList<Move>();
+    while (moves.size() < max) {
+      Optional<Move> next =
+          placement
+              .forZones(taken)
+              .or(() -> placement.forBytes(taken))
+              .or(() -> placement.forNumbers(taken));
+      if (next.isEmpty()) {
+        break;
+      }
+      moves.add(next.get());
+      taken.add(next.get().to());
+      taken.addAll(placement.at(next.get().shard()));
+    }
+    return moves;
   }
 
   /**
    * Which replica of a shard to give up: never the only one of its zone while another zone has two,
-   * else that of the node with most replicas.
+   * else that of a crowded node, else that of the node with the most load.
    *
-   * @param of the nodes to choose from, at least one
-   * @param holders all nodes with a replica of the shard that stays or is chosen from
-   * @param load replicas on each node
+   * @param holders the nodes to choose from, at least one
    */
-  static String surplus(
-      PlacedShard shard,
-      Collection<PlacementNode> of,
-      Collection<PlacementNode> holders,
-      Map<String, Integer> load) {
+  static String surplus(PlacedShard shard, Collection<PlacementNode> holders, NodeLoads loads) {
     Map<String, Integer> perZone = new HashMap<>();
     holders.forEach(node -> perZone.merge(node.zone(), 1, Integer::sum));
-    return of.stream()
-        .max(
+    return Collections.max(
+            holders,
             Comparator.comparingInt(
                     (PlacementNode node) -> Math.min(2, perZone.getOrDefault(node.zone(), 0)))
-                .thenComparingInt(node -> load.getOrDefault(node.name(), 0))
+                .thenComparing(node -> loads.isCrowded(node.name()))
+                .thenComparingDouble(node -> loads.load(node.name(), shard))
                 .thenComparing(
                     Comparator.comparingLong((PlacementNode node) -> score(node.name(), shard))
                         .reversed())
                 .thenComparing(PlacementNode::name))
-        .orElseThrow()
         .name();
   }
 
-  private void start(PlacedShard shard, Set<String> at) {
-    placed.put(shard, new TreeSet<>());
-    for (String node : new TreeSet<>(at)) {
-      if (zones.containsKey(node)) {
-        add(shard, node);
-      }
-    }
-  }
-
   /** The right number of replicas in the right number of zones, whatever the load. */
-  private void correct(Map<PlacedShard, Integer> wanted) {
-    placed.forEach((shard, at) -> {
-      int count = Math.min(wanted.getOrDefault(shard, 0), zones.size());
-      while (!held.contains(shard) && at.size() > count) {
-        remove(shard, surplus(shard, nodes(at), nodes(at), loads()));
+  private void correct() {
+    List<PlacedShard> free = placed.keySet().stream().filter(s -> !isHeld(s)).toList();
+    for (PlacedShard shard : free) {
+      while (at(shard).size() > wanted(shard)) {
+        remove(shard, surplus(shard));
       }
-    });
+    }
     // After all that is too much has gone: what is added goes where there is least.
-    placed.forEach((shard, at) -> {
-      int count = Math.min(wanted.getOrDefault(shard, 0), zones.size());
-      while (!held.contains(shard) && at.size() < count) {
-        add(shard, best(shard).orElseThrow());
+    for (PlacedShard shard : free) {
+      for (int missing = wanted(shard) - at(shard).size(); missing > 0; missing--) {
+        best(shard, Set.of()).ifPresent(node -> add(shard, node));
       }
-      while (!held.contains(shard) && spread(shard)) {
-        // Until no zone has two while another has none.
+      for (int i = 0; i < wanted(shard); i++) {
+        spread(shard, Set.of()).ifPresent(this::apply);
       }
-    });
+    }
   }
 
-  /** Moves one replica from a zone with several to one with none; false if there are not both. */
-  private boolean spread(PlacedShard shard) {
-    TreeSet<String> at = at(shard);
-    long used = at.stream().map(this::zone).distinct().count();
-    long all = zones.values().stream().distinct().count();
-    if (used == at.size() || used == all) {
-      return false;
+  private Optional<Move> forZones(Set<String> busy) {
+    return placed.keySet().stream().flatMap(shard -> spread(shard, busy).stream()).findFirst();
+  }
+
+  /** A move from a zone with several replicas to one with none. */
+  private Optional<Move> spread(PlacedShard shard, Set<String> busy) {
+    Set<String> used = zones(at(shard));
+    if (used.size() == at(shard).size() || used.size() == zoneCount || !isFree(shard, busy)) {
+      return Optional.empty();
     }
-    String from = surplus(shard, nodes(at), nodes(at), loads());
-    String to = best(shard).orElseThrow();
-    move(shard, from, to);
-    return true;
+    return best(shard, busy)
+        .filter(to -> !used.contains(zone(to)))
+        .map(to -> new Move(shard, surplus(shard), to));
   }
 
   /** The node that the next replica goes to: of the zone with fewest, then with least load. */
-  private Optional<String> best(PlacedShard shard) {
-    TreeSet<String> at = at(shard);
+  private Optional<String> best(PlacedShard shard, Set<String> busy) {
+    Set<String> at = at(shard);
     Map<String, Integer> perZone = new HashMap<>();
     at.forEach(node -> perZone.merge(zone(node), 1, Integer::sum));
-    return zones.keySet().stream()
-        .filter(node -> !at.contains(node))
+    return nodes.keySet().stream()
+        .filter(node -> !at.contains(node) && !busy.contains(node) && loads.fits(node, shard))
         .min(
             Comparator.comparingInt((String node) -> perZone.getOrDefault(zone(node), 0))
-                .thenComparingInt(this::load)
+                .thenComparing(node -> !loads.isRoomyWith(node, shard))
+                .thenComparingDouble(node -> loads.load(node, shard))
                 .thenComparing(
                     Comparator.comparingLong((String node) -> score(node, shard)).reversed())
                 .thenComparing(Comparator.naturalOrder()));
   }
 
-  /**
-   * Moves replicas from nodes with more to nodes with at least two less. Ends: each move makes the
-   * sum of the squares of the loads smaller.
-   */
-  private void even() {
-    while (moveOne()) {
-      // Until nothing is gained.
+  /** Relieves the fullest node that can be relieved, by the move that leaves least imbalance. */
+  private Optional<Move> forBytes(Set<String> busy) {
+    List<String> byFill = sorted(busy, Comparator.comparingDouble(loads::fill));
+    for (String from : byFill.reversed()) {
+      Optional<Move> best =
+          shardsOn(from).stream()
+              .filter(shard -> loads.isLarge(shard) || loads.isCrowded(from))
+              .filter(shard -> isFree(shard, busy))
+              .flatMap(shard -> byFill.stream().map(to -> new Move(shard, from, to)))
+              .filter(move -> gainsBytes(move) && keepsZones(move))
+              .min(Comparator.comparingDouble(this::fullerAfter));
+      if (best.isPresent()) {
+        return best;
+      }
     }
+    return Optional.empty();
   }
 
-  private boolean moveOne() {
-    List<String> byLoad = new ArrayList<>(zones.keySet());
-    byLoad.sort(Comparator.comparingInt(this::load).thenComparing(Comparator.naturalOrder()));
-    for (String from : byLoad.reversed()) {
-      for (String to : byLoad) {
-        if (load(from) - load(to) < 2) {
+  private boolean gainsBytes(Move move) {
+    PlacedShard shard = move.shard();
+    double gain = loads.fill(move.from()) - loads.fillWith(move.to(), shard);
+    if (!loads.isLarge(shard)) {
+      return gain >= GAIN_MIN && !loads.isCrowdedWith(move.to(), shard);
+    }
+    boolean evensNumbers = loads.count(move.from(), shard) - loads.count(move.to(), shard) >= 2;
+    double needed =
+        evensNumbers ? Math.min(GAIN_MIN, loads.share(move.from(), shard) / 2) : GAIN_MIN;
+    return gain > 0 && gain >= needed && loads.fits(move.to(), shard);
+  }
+
+  private double fullerAfter(Move move) {
+    return Math.max(
+        loads.fill(move.from()) - loads.share(move.from(), move.shard()),
+        loads.fillWith(move.to(), move.shard()));
+  }
+
+  /** A move of a small replica to a node with at least two less. */
+  private Optional<Move> forNumbers(Set<String> busy) {
+    List<String> byCount = sorted(busy, Comparator.comparingInt(loads::smallCount));
+    for (String from : byCount.reversed()) {
+      for (String to : byCount) {
+        if (loads.smallCount(from) - loads.smallCount(to) < 2) {
           break;
         }
-        Optional<PlacedShard> moved =
+        Optional<Move> best =
             shardsOn(from).stream()
-                .filter(shard -> movable(shard, from, to))
+                .filter(shard -> loads.isRoomyWith(to, shard) && !loads.isLarge(shard))
+                .filter(shard -> isFree(shard, busy))
+                .map(shard -> new Move(shard, from, to))
+                .filter(this::keepsZones)
                 .max(
-                    Comparator.comparingLong((PlacedShard shard) -> score(to, shard))
-                        .thenComparing(Comparator.naturalOrder()));
-        if (moved.isPresent()) {
-          move(moved.get(), from, to);
-          return true;
+                    Comparator.comparingLong((Move move) -> score(to, move.shard()))
+                        .thenComparing(Move::shard));
+        if (best.isPresent()) {
+          return best;
         }
       }
     }
-    return false;
+    return Optional.empty();
   }
 
-  /** Whether a shard's replica can go there without being in fewer zones afterwards. */
-  private boolean movable(PlacedShard shard, String from, String to) {
-    TreeSet<String> at = at(shard);
-    if (held.contains(shard) || at.contains(to)) {
-      return false;
-    }
-    Set<String> after = new HashSet<>();
-    at.stream().filter(node -> !node.equals(from)).forEach(node -> after.add(zone(node)));
-    after.add(zone(to));
-    return after.size() >= at.stream().map(this::zone).distinct().count();
+  private List<String> sorted(Set<String> busy, Comparator<String> order) {
+    return nodes.keySet().stream().filter(node -> !busy.contains(node)).sorted(order).toList();
+  }
+
+  private boolean isFree(PlacedShard shard, Set<String> busy) {
+    return !isHeld(shard) && Collections.disjoint(busy, at(shard));
+  }
+
+  /** Whether the replica can go there without its shard being in fewer zones afterwards. */
+  private boolean keepsZones(Move move) {
+    Set<String> before = at(move.shard());
+    Set<String> after = new HashSet<>(before);
+    after.remove(move.from());
+    return after.add(move.to())
+        && !move.to().equals(move.from())
+        && zones(after).size() >= zones(before).size();
   }
 
   private static long score(String node, PlacedShard shard) {
@@ -245,53 +277,52 @@ public final class Placement {
         .asLong();
   }
 
-  private void move(PlacedShard shard, String from, String to) {
-    if (firstMove.isEmpty()) {
-      firstMove = Optional.of(new Move(shard, to));
-    }
-    remove(shard, from);
-    add(shard, to);
+  private String surplus(PlacedShard shard) {
+    return surplus(shard, at(shard).stream().map(this::node).toList(), loads);
+  }
+
+  private void apply(Move move) {
+    remove(move.shard(), move.from());
+    add(move.shard(), move.to());
   }
 
   private void add(PlacedShard shard, String node) {
     at(shard).add(node);
     shardsOn(node).add(shard);
+    loads.add(node, shard);
   }
 
   private void remove(PlacedShard shard, String node) {
     at(shard).remove(node);
     shardsOn(node).remove(shard);
+    loads.giveUp(node, shard);
   }
 
-  private TreeSet<String> at(PlacedShard shard) {
-    return placed.getOrDefault(shard, new TreeSet<>());
+  private boolean isHeld(PlacedShard shard) {
+    return task.held().contains(shard);
   }
 
-  private TreeSet<PlacedShard> shardsOn(String node) {
-    return onNode.getOrDefault(node, new TreeSet<>());
+  private int wanted(PlacedShard shard) {
+    return Math.min(task.wanted().getOrDefault(shard, 0), nodes.size());
   }
 
-  private int load(String node) {
-    return shardsOn(node).size();
+  private SortedSet<String> at(PlacedShard shard) {
+    return Objects.requireNonNull(placed.get(shard));
   }
 
-  private Map<String, Integer> loads() {
-    Map<String, Integer> loads = new HashMap<>();
-    zones.keySet().forEach(node -> loads.put(node, load(node)));
-    return loads;
+  private SortedSet<PlacedShard> shardsOn(String node) {
+    return Objects.requireNonNull(onNode.get(node));
+  }
+
+  private PlacementNode node(String name) {
+    return Objects.requireNonNull(nodes.get(name));
   }
 
   private String zone(String node) {
-    return zones.getOrDefault(node, "");
+    return node(node).zone();
   }
 
-  private List<PlacementNode> nodes(SortedSet<String> names) {
-    return names.stream().map(name -> new PlacementNode(name, zone(name))).toList();
-  }
-
-  private ImmutableSortedMap<PlacedShard, ImmutableSortedSet<String>> result() {
-    var result = ImmutableSortedMap.<PlacedShard, ImmutableSortedSet<String>>naturalOrder();
-    placed.forEach((shard, at) -> result.put(shard, ImmutableSortedSet.copyOf(at)));
-    return result.buildOrThrow();
+  private Set<String> zones(Set<String> names) {
+    return names.stream().map(this::zone).collect(Collectors.toSet());
   }
 }

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -47,8 +48,9 @@ import java.util.TreeSet;
  *       that stay. Of more proven replicas than are wanted one leaves.
  *   <li>A shard without a map gets one, from the replicas that are everywhere.
  *   <li>A shard with too few replicas gets one that joins, at most so many shards at a time.
- *   <li>When nothing of this is to be done, nobody is away and nothing moves, one replica is added
- *       where {@link Placement} wants it; the third rule then takes the one that is too much.
+ *   <li>When nothing is to be repaired and nobody is away, replicas are added where {@link
+ *       Placement} wants them, among the nodes that have no part in a change; the third rule then
+ *       takes those that are too many.
  * </ol>
  *
  * <p>Invariants: a change never takes out of the map, nor makes leave, a proven replica unless at
@@ -61,6 +63,7 @@ public final class ReplicaPlan {
   private final Map<String, List<PlacementNode>> here = new TreeMap<>(); // and stay, by pool
   private final Map<String, LeavingNode> leaving = new TreeMap<>();
   private final SortedMap<PlacedShard, Shard> shards = new TreeMap<>();
+  private final Map<PlacedShard, Bytes> sizes = new HashMap<>();
   private final List<ReplicaChange> changes = new ArrayList<>();
 
   /**
@@ -68,11 +71,14 @@ public final class ReplicaPlan {
    *
    * @param replicas of a shard whose collection says nothing
    * @param repairsMax shards that get a replica for one that is lost at the same time, at least 1
+   * @param movesMax shards that move at the same time to share the load, at least 1
    */
-  public record Settings(int replicas, int repairsMax) {
+  public record Settings(int replicas, int repairsMax, int movesMax) {
+    public static final int DEFAULT_MOVES = 8;
+
     public Settings {
-      if (replicas < 1 || repairsMax < 1) {
-        throw new IllegalArgumentException("replicas and repairs are at least 1");
+      if (replicas < 1 || repairsMax < 1 || movesMax < 1) {
+        throw new IllegalArgumentException("replicas, repairs and moves are at least 1");
       }
     }
   }
@@ -109,6 +115,10 @@ public final class ReplicaPlan {
       return stages.containsValue(stage);
     }
 
+    boolean isMoving() {
+      return has(ReplicaStage.JOINING) || has(ReplicaStage.LEAVING) || !reasons.isEmpty();
+    }
+
     List<String> in(ReplicaStage stage) {
       return stages.entrySet().stream()
           .filter(e -> e.getValue() == stage)
@@ -132,9 +142,10 @@ public final class ReplicaPlan {
     catalog.cluster().getLeavingList().forEach(l -> leaving.put(l.getNode(), l));
     for (ObservedNode node : observed) {
       nodes.put(node.name(), node);
+      node.replicas().forEach((shard, replica) -> sizes.merge(shard, replica.size(), Bytes::max));
       if (node.isHere() && !leaves(node.name())) {
         here.computeIfAbsent(node.pool().orElse(NodePool.SHARED), unused -> new ArrayList<>())
-            .add(new PlacementNode(node.name(), node.zone()));
+            .add(placementNode(node.name()));
       }
     }
     for (CollectionState collection : catalog.collections()) {
@@ -173,8 +184,7 @@ public final class ReplicaPlan {
     }
     Map<PlacedShard, Set<String>> target = new HashMap<>();
     for (String pool : here.keySet()) {
-      Question asked = question(pool);
-      target.putAll(Placement.place(asked.wanted(), here(pool), asked.current(), asked.held()));
+      target.putAll(Placement.place(task(pool)));
     }
     for (Shard shard : shards.values()) {
       if (shard.isUnplaced()) {
@@ -182,7 +192,7 @@ public final class ReplicaPlan {
       }
     }
     boolean repairing = repair(target);
-    if (!repairing && !moving() && nodes.values().stream().allMatch(this::isSettled)) {
+    if (!repairing && nodes.values().stream().allMatch(this::isSettled)) {
       even();
     }
     shards.values().forEach(this::collect);
@@ -272,7 +282,7 @@ public final class ReplicaPlan {
       if (proven.size() <= shard.wanted) {
         return;
       }
-      String one = Placement.surplus(shard.id, proven, proven, loads());
+      String one = Placement.surplus(shard.id, proven, task(shard.pool).loads());
       shard.set(one, ReplicaStage.LEAVING, "is more than wanted");
     }
   }
@@ -307,12 +317,7 @@ public final class ReplicaPlan {
   }
 
   /** What placement is asked: for a pool's nodes that are here, shards under way are held. */
-  private record Question(
-      Map<PlacedShard, Integer> wanted,
-      Map<PlacedShard, Set<String>> current,
-      Set<PlacedShard> held) {}
-
-  private Question question(String pool) {
+  private PlacementTask task(String pool) {
     Map<PlacedShard, Integer> wanted = new HashMap<>();
     Map<PlacedShard, Set<String>> current = new HashMap<>();
     Set<PlacedShard> held = new HashSet<>();
@@ -327,7 +332,7 @@ public final class ReplicaPlan {
         held.add(shard.id);
       }
     }
-    return new Question(wanted, current, held);
+    return new PlacementTask(wanted, sizes, here(pool), current, held);
   }
 
   /** Gives a shard that is everywhere its map; waits while no node has caught up with it. */
@@ -367,9 +372,9 @@ public final class ReplicaPlan {
       boolean few =
           !shard.isUnplaced()
               && shard.reasons.isEmpty()
-              // Where the pool has no node there is nothing to wait for either.
-              && !here(shard.pool).isEmpty()
-              && livingBut(shard, "") < shard.wanted;
+              && livingBut(shard, "") < shard.wanted
+              // Where the pool has no node with room there is nothing to wait for either.
+              && !living(shard).containsAll(at(target, shard));
       any |= few;
       if (few && underWay < settings.repairsMax() && joins(shard, target, "joins: too few")) {
         underWay++;
@@ -378,18 +383,19 @@ public final class ReplicaPlan {
     return any;
   }
 
-  /** Moves one replica to where it is wanted. */
+  /** Begins to move replicas to where they are wanted. */
   private void even() {
+    List<Shard> moving = shards.values().stream().filter(Shard::isMoving).toList();
+    Set<String> busy = new HashSet<>();
+    moving.forEach(shard -> busy.addAll(shard.stages.keySet()));
+    int left = settings.movesMax() - moving.size();
     for (String pool : here.keySet()) {
-      Question asked = question(pool);
-      Optional<Placement.Move> move =
-          Placement.firstMove(asked.wanted(), here(pool), asked.current(), asked.held());
-      if (move.isPresent()) {
-        Optional.ofNullable(shards.get(move.get().shard()))
-            .filter(shard -> shard.stages.size() < ReplicaMap.MAX_REPLICAS)
-            .ifPresent(shard ->
-                shard.set(move.get().to(), ReplicaStage.JOINING, "joins: to share the load"));
-        return;
+      for (Placement.Move move : Placement.moves(task(pool), busy, left)) {
+        Shard shard = Objects.requireNonNull(shards.get(move.shard()));
+        if (shard.stages.size() < ReplicaMap.MAX_REPLICAS) {
+          shard.set(move.to(), ReplicaStage.JOINING, "joins: to share the load");
+          left--;
+        }
       }
     }
   }
@@ -408,19 +414,6 @@ public final class ReplicaPlan {
   private static Set<String> at(Map<PlacedShard, ? extends Set<String>> target, Shard shard) {
     Set<String> at = target.get(shard.id);
     return at == null ? Set.of() : at;
-  }
-
-  private boolean moving() {
-    return shards.values().stream()
-        .anyMatch(s ->
-            s.has(ReplicaStage.JOINING) || s.has(ReplicaStage.LEAVING) || !s.reasons.isEmpty());
-  }
-
-  /** Replicas on each node that stay. */
-  private Map<String, Integer> loads() {
-    Map<String, Integer> loads = new HashMap<>();
-    shards.values().forEach(s -> living(s).forEach(name -> loads.merge(name, 1, Integer::sum)));
-    return loads;
   }
 
   private boolean isSettled(ObservedNode node) {
@@ -453,12 +446,12 @@ public final class ReplicaPlan {
   }
 
   private PlacementNode placementNode(String name) {
-    return new PlacementNode(name, node(name).zone());
+    return new PlacementNode(name, node(name).zone(), node(name).capacity());
   }
 
   /** One that nobody has told of is away: there is nothing to say that it is gone. */
   private ObservedNode node(String name) {
     return nodes.getOrDefault(
-        name, new ObservedNode(name, "", Optional.empty(), Presence.AWAY, Map.of()));
+        name, new ObservedNode(name, "", Optional.empty(), Presence.AWAY, Bytes.UNKNOWN, Map.of()));
   }
 }

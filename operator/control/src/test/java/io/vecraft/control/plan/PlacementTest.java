@@ -23,7 +23,8 @@ class PlacementTest {
       List<PlacementNode> nodes,
       Map<PlacedShard, Set<String>> current) {
     Map<PlacedShard, Set<String>> place() {
-      return new TreeMap<>(Placement.place(wanted, nodes, current, Set.of()));
+      return new TreeMap<>(
+          Placement.place(new PlacementTask(wanted, Map.of(), nodes, current, Set.of())));
     }
 
     Case with(List<PlacementNode> others, Map<PlacedShard, Set<String>> at) {
@@ -53,7 +54,7 @@ class PlacementTest {
   private static List<PlacementNode> nodes(int count, int zones, Random random) {
     var nodes = new ArrayList<PlacementNode>();
     for (int i = 0; i < count; i++) {
-      nodes.add(new PlacementNode("node-" + i, "zone-" + random.nextInt(zones)));
+      nodes.add(new PlacementNode("node-" + i, "zone-" + random.nextInt(zones), Bytes.UNKNOWN));
     }
     return nodes;
   }
@@ -134,7 +135,7 @@ class PlacementTest {
     any.wanted().replaceAll((shard, count) -> Math.min(count, nodes));
     Map<PlacedShard, Set<String>> before = any.place();
     var more = new ArrayList<>(any.nodes());
-    more.add(new PlacementNode("the-new-one", "zone-0"));
+    more.add(new PlacementNode("the-new-one", "zone-0", Bytes.UNKNOWN));
     Map<PlacedShard, Set<String>> after = any.with(more, before).place();
     int total = after.values().stream().mapToInt(Set::size).sum();
     int taken = load(after, "the-new-one");
@@ -175,7 +176,9 @@ class PlacementTest {
     var random = new Random(seed);
     any.wanted().keySet().stream().filter(s -> random.nextBoolean()).forEach(held::add);
     Map<PlacedShard, Set<String>> placed =
-        new TreeMap<>(Placement.place(any.wanted(), any.nodes(), any.current(), held));
+        new TreeMap<>(
+            Placement.place(
+                new PlacementTask(any.wanted(), Map.of(), any.nodes(), any.current(), held)));
     Set<String> names = new HashSet<>(any.nodes().stream().map(PlacementNode::name).toList());
     for (PlacedShard shard : held) {
       var there = new TreeSet<>(any.current().getOrDefault(shard, Set.of()));

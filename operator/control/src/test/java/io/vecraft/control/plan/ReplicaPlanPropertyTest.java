@@ -35,7 +35,7 @@ import net.jqwik.api.constraints.IntRange;
  * The plan carried out on nodes that come, go and lag: what it must never do, and where it ends.
  */
 class ReplicaPlanPropertyTest {
-  private static final ReplicaPlan.Settings SETTINGS = new ReplicaPlan.Settings(2, 1);
+  private static final ReplicaPlan.Settings SETTINGS = new ReplicaPlan.Settings(2, 1, 1);
   private static final int ROUNDS_MAX = 2_000;
 
   /** A cluster without time: what its nodes have, and the catalog that the changes add up to. */
@@ -153,11 +153,14 @@ class ReplicaPlanPropertyTest {
           forShards((id, p) -> {
             if (ReplicaMap.has(p, name)) {
               boolean whole = caughtUp.getOrDefault(name, Set.of()).contains(id);
-              replicas.put(id, new ObservedReplica(whole && ReplicaMap.serves(p, name), whole));
+              replicas.put(
+                  id,
+                  new ObservedReplica(whole && ReplicaMap.serves(p, name), whole, Bytes.UNKNOWN));
             }
           });
         }
-        nodes.add(new ObservedNode(name, zone, Optional.of(poolOf(name)), now, replicas));
+        nodes.add(
+            new ObservedNode(name, zone, Optional.of(poolOf(name)), now, Bytes.UNKNOWN, replicas));
       });
       return nodes;
     }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** The plan for one state after another, as text. */
 class ReplicaPlanTest {
-  private static final ReplicaPlan.Settings SETTINGS = new ReplicaPlan.Settings(2, 1);
+  private static final ReplicaPlan.Settings SETTINGS = new ReplicaPlan.Settings(2, 1, 1);
 
   /**
    * The plan of a state. Lines: {@code NAME ZONE here|away|gone [SHARD+...]}, a shard that the node
@@ -65,7 +65,7 @@ class ReplicaPlanTest {
           char how = has.charAt(has.length() - 1);
           replicas.put(
               new PlacedShard(1, Integer.parseInt(has.substring(0, has.length() - 1))),
-              new ObservedReplica(how == '+', how != '-'));
+              new ObservedReplica(how == '+', how != '-', Bytes.UNKNOWN));
         }
         nodes.add(
             new ObservedNode(
@@ -73,6 +73,7 @@ class ReplicaPlanTest {
                 words.get(1),
                 Optional.of(pools.getOrDefault(words.get(0), NodePool.SHARED)),
                 Presence.valueOf(words.get(2).toUpperCase(Locale.ROOT)),
+                Bytes.UNKNOWN,
                 replicas));
       }
     }

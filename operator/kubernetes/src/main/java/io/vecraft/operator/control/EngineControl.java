@@ -38,7 +38,8 @@ record EngineControl(String process) implements ControlStarter {
                 Optional.of(fixed.internalName())));
     var settings =
         new Control.Settings(
-            new ReplicaPlan.Settings(fixed.shardReplicas(), REPAIRS),
+            new ReplicaPlan.Settings(
+                fixed.shardReplicas(), REPAIRS, ReplicaPlan.Settings.DEFAULT_MOVES),
             fixed.grace(),
             INTERVAL,
             fixed.maxClockOffset());

@@ -60,6 +60,14 @@ public final class ControlCommand implements Callable<Integer> {
   int repairs = 1;
 
   @Option(
+      names = "--moves",
+      paramLabel = "N",
+      defaultValue = "" + ReplicaPlan.Settings.DEFAULT_MOVES,
+      description =
+          "Shards that move at the same time to share the load. Default: ${DEFAULT-VALUE}.")
+  int moves = ReplicaPlan.Settings.DEFAULT_MOVES;
+
+  @Option(
       names = "--interval-ms",
       paramLabel = "MS",
       defaultValue = "1000",
@@ -89,7 +97,7 @@ public final class ControlCommand implements Callable<Integer> {
   private Control.Settings settings(NodeSettings common) {
     try {
       return new Control.Settings(
-          new ReplicaPlan.Settings(replicas, repairs),
+          new ReplicaPlan.Settings(replicas, repairs, moves),
           Duration.ofSeconds(graceSeconds),
           Duration.ofMillis(intervalMs),
           common.maxClockOffset(),

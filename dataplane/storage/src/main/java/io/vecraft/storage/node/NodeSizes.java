@@ -1,0 +1,51 @@
+package io.vecraft.storage.node;
+
+import io.vecraft.index.vector.LayoutSteps;
+import io.vecraft.index.vector.VectorIndexConfig;
+import io.vecraft.storage.read.ResourceUse;
+import io.vecraft.storage.read.ResourceUse.Resource;
+import io.vecraft.storage.read.ShardId;
+import io.vecraft.storage.shard.ShardState;
+import io.vecraft.storage.shard.ShardVectors;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What the replicas of a node take and what it has for them, for placement. Memory is by formula
+ * and in the smallest layout that a replica may take, so a shard has one size on every node and
+ * across restarts.
+ */
+public record NodeSizes(Map<ShardId, Size> replicas, Size capacity) {
+
+  /** In bytes. */
+  public record Size(long memory, long disk) {}
+
+  static NodeSizes of(Collection<ShardReplica> replicas, List<ResourceUse> uses) {
+    Map<ShardId, Size> sizes = new HashMap<>();
+    for (ShardReplica replica : replicas) {
+      sizes.put(replica.shard(), new Size(memory(replica.state()), replica.files().bytes()));
+    }
+    long stored = sizes.values().stream().mapToLong(Size::disk).sum();
+    long disk =
+        uses.stream()
+            .filter(use -> use.resource() == Resource.DISK)
+            .mapToLong(use -> stored + use.capacity() - use.used())
+            .findFirst()
+            .orElse(Long.MAX_VALUE);
+    return new NodeSizes(sizes, new Size(MemoryBudget.byFormula(uses), disk));
+  }
+
+  private static long memory(ShardState state) {
+    return state.bytesWithoutVectors() + state.graphs().stream().mapToLong(NodeSizes::memory).sum();
+  }
+
+  private static long memory(ShardVectors vectors) {
+    VectorIndexConfig present = vectors.config();
+    int size = vectors.size();
+    VectorIndexConfig smallest =
+        vectors.isAutomatic() ? LayoutSteps.of(present, size).getLast() : present;
+    return smallest.residentBytes(size);
+  }
+}
