@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -206,6 +207,11 @@ final class ReplicaGroup implements MergeTarget {
   @Override
   public synchronized boolean isIdleUpTo(long systemStamp) {
     return takesNew && fed.isEmpty() && systemStamp <= openedStamp;
+  }
+
+  @Override
+  public Optional<Set<ShardId>> onlyShards() {
+    return Optional.of(fed.keySet());
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.vecraft.proto.journal.Record;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.shard.ShardState;
 import java.util.Optional;
+import java.util.Set;
 
 /** What a merge of partitions writes to. Called by one thread at a time. */
 public interface MergeTarget {
@@ -46,6 +47,14 @@ public interface MergeTarget {
    */
   default boolean isIdleUpTo(long systemStamp) {
     return false;
+  }
+
+  /**
+   * The shards that it feeds, if it takes no other one of the collections merged so far without
+   * asking {@link PartitionMerge#continuesAfter}. Writes of the others are then not pulled.
+   */
+  default Optional<Set<ShardId>> onlyShards() {
+    return Optional.empty();
   }
 
   /** Nothing was prepared. */

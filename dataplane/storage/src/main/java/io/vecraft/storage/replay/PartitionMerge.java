@@ -3,9 +3,11 @@ package io.vecraft.storage.replay;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.memory.DamagedBlockException;
 import io.vecraft.journal.api.FeatureLevels;
+import io.vecraft.journal.api.OmittedWrites;
 import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.proto.journal.NeededShards;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.PullResponse;
 import io.vecraft.proto.journal.Record;
@@ -44,8 +46,11 @@ public final class PartitionMerge {
   private volatile long frontier;
   private long appliedStamp;
 
-  /** DATA records up to here may have been passed over. */
+  /** DATA records up to here may have been passed over, or lack the writes of other shards. */
   private long skippedStamp;
+
+  /** Whether a write of a shard that is not fed has come. Until then pulls name no shards. */
+  private boolean othersWritten;
 
   private Optional<Undecided> undecided = Optional.empty();
 
@@ -108,6 +113,27 @@ public final class PartitionMerge {
   /** The next offset wanted from one of the three partitions. */
   public long nextOffset(int partition) {
     return source(partition).nextOffset;
+  }
+
+  /** The shards whose writes the next pull of the DATA partition needs; empty for all. */
+  Optional<NeededShards> needed() {
+    return target
+        .onlyShards()
+        .filter(_ -> othersWritten)
+        .map(shards -> {
+          // Collections that are not merged yet may still be opened here.
+          var needed = NeededShards.newBuilder().setCollectionsFrom(catalog.nextId());
+          for (ShardId shard : shards) {
+            needed.addShardsBuilder().setCollectionId(shard.collectionId()).setShard(shard.shard());
+          }
+          return needed.build();
+        });
+  }
+
+  /** As {@link #offer}, for the response to a pull with {@link #needed}. */
+  void offerNeeded(PullResponse response) {
+    offer(dataPartition, response);
+    skippedStamp = Math.max(skippedStamp, data.newestStamp);
   }
 
   /**
@@ -369,9 +395,15 @@ public final class PartitionMerge {
       }
       if (!id.get().equals(lastId)) {
         lastId = id.get();
-        last = target.shard(lastId).filter(s -> s.appliedStamp() < record.getStamp());
+        Optional<ShardState> fed = target.shard(lastId);
+        othersWritten |= !hashed && fed.isEmpty();
+        last = fed.filter(s -> s.appliedStamp() < record.getStamp());
       }
       if (last.isPresent()) {
+        if (OmittedWrites.isPlaceholder(operation)) {
+          throw new IllegalStateException(
+              "record %d lacks a write of shard %s".formatted(record.getOffset(), lastId));
+        }
         parts.computeIfAbsent(last.get(), s -> new ArrayList<>()).add(i);
       }
     }

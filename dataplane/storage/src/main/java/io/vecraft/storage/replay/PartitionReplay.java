@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
  * thread, so that nothing is handed over. It pulls from partitions that are known to have more, or
  * not known to be closed up to the stamp. A thread that applies holds {@code lock}.
  *
- * <p>While it feeds no shard, it follows the positions of its DATA partition and pulls no record.
+ * <p>Of its DATA partition it pulls the writes of the shards that it feeds. While it feeds none, it
+ * follows the positions and pulls no record.
  *
  * <p>Applying is total: an unexpected throwable marks the replay as failed and is reported once.
  */
@@ -301,13 +302,16 @@ public final class PartitionReplay implements AutoCloseable {
         more |= !blocked;
         continue;
       }
-      pulls.add(
+      var pull =
           PullRequest.newBuilder()
               .setPartition(partition)
               .setFromOffset(from)
               .setMaxRecords(settings.pullRecords())
-              .setMaxBytes(pullBytes)
-              .build());
+              .setMaxBytes(pullBytes);
+      if (partition == merge.dataPartition()) {
+        merge.needed().ifPresent(pull::setNeeded);
+      }
+      pulls.add(pull.build());
     }
     List<PullResponse> responses = journal.pullAll(pulls);
     for (int i = 0; i < responses.size(); i++) {
@@ -320,7 +324,11 @@ public final class PartitionReplay implements AutoCloseable {
             "partition %d begins at %d, %d is needed"
                 .formatted(partition, response.getFirstOffset(), from));
       }
-      merge.offer(partition, response);
+      if (pulls.get(i).hasNeeded()) {
+        merge.offerNeeded(response);
+      } else {
+        merge.offer(partition, response);
+      }
       partitions.learn(partition, response);
       more |= merge.nextOffset(partition) <= response.getLastOffset();
     }

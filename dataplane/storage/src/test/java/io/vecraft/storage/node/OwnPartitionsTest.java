@@ -9,6 +9,7 @@ import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Operation;
+import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.PullResponse;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.ReplicaPlacement;
@@ -18,6 +19,7 @@ import io.vecraft.storage.read.ShardReader;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,14 +33,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A node pulls only the partitions of its shards, and misses nothing when it gets another. */
+/** A node pulls only the writes of its shards, and misses nothing when it gets another. */
 class OwnPartitionsTest {
   @TempDir Path directory;
   private final List<StorageNode> nodes = new CopyOnWriteArrayList<>();
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
   private final AtomicLong pulled = new AtomicLong();
+  private final AtomicLong pulledBytes = new AtomicLong();
   private final AtomicInteger ids = new AtomicInteger();
   private TestJournal journal;
 
@@ -68,6 +72,86 @@ class OwnPartitionsTest {
     write(c, written);
     settle();
     assertThat(pulled).hasValue(2L * written);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 1", "4, 1", "6, 1", "2, 50", "4, 50", "6, 50"})
+  void nodesThatShareAPartitionPullEachByteOnceForEachReplica(int count, int batch) {
+    journal = new TestJournal(directory.resolve("journal"), new Partitions(1), c -> c);
+    for (int i = 0; i < count; i++) {
+      open("n" + i);
+    }
+    CollectionState c = journal.create("docs", 128, count, Map.of());
+    for (int shard = 0; shard < count; shard++) {
+      journal.place(c, shard, serving("n" + shard), serving("n" + (shard + 1) % count));
+    }
+    until(() -> nodes.stream().allMatch(node -> node.replicas().size() == 2));
+    // A replay names its shards once it has seen a write of another one.
+    writeBatch(c, 100);
+    settle();
+
+    pulledBytes.set(0);
+    long written = 0;
+    for (int i = 0; i < 200; i += batch) {
+      written += writeBatch(c, batch);
+    }
+    settle();
+
+    double ratio = (double) pulledBytes.get() / written;
+    System.out.printf("%d nodes, batches of %d: %.2f times the bytes%n", count, batch, ratio);
+    assertThat(ratio).isBetween(2.0, 2.5);
+  }
+
+  @Test
+  void aShardThatJoinsOthersOfItsPartitionMissesNothing() {
+    journal = new TestJournal(directory.resolve("journal"), new Partitions(1), c -> c);
+    StorageNode a = open("a");
+    StorageNode b = open("b");
+    CollectionState busy = journal.create("busy", 2, 2, Map.of());
+    journal.place(busy, 0, serving("a"));
+    journal.place(busy, 1, serving("b"));
+    var stop = new AtomicBoolean();
+    var writer =
+        CompletableFuture.runAsync(() -> {
+          while (!stop.get()) {
+            writeBatch(busy, 3);
+          }
+        });
+    try {
+      for (int round = 0; round < 5; round++) {
+        until(() -> b.replicas().size() == 1);
+        CollectionState fresh = journal.create("fresh" + round, 2, 1, Map.of());
+        write(fresh, 20);
+        long now = journal.barrier();
+        assertThat(journal.readers(b, fresh, now).getFirst().count(Optional.empty(), now))
+            .isEqualTo(20);
+        journal.place(fresh, 0, serving("a"));
+
+        until(() -> b.replicas().size() == 1);
+        journal.place(busy, 0, serving("a"), at("b", ReplicaStage.JOINING));
+        until(() -> b.replicas().size() == 2 && b.replays() == 1);
+        long joined = journal.barrier();
+        assertThat(checksum(b, busy, joined)).isEqualTo(checksum(a, busy, joined));
+        journal.place(busy, 0, serving("a"));
+      }
+    } finally {
+      stop.set(true);
+      writer.join();
+    }
+  }
+
+  /** Writes one record of the only DATA partition, and returns its size. */
+  private int writeBatch(CollectionState c, int count) {
+    var operations = new ArrayList<Operation>();
+    for (int i = 0; i < count; i++) {
+      float[] vector = new float[c.getDefinition().getDimension()];
+      int id = ids.incrementAndGet();
+      vector[0] = id;
+      operations.add(journal.upsert(c, "r" + id, "{}", TestJournal.always(), vector));
+    }
+    long offset = journal.append(Partitions.FIRST_DATA, operations).getOffset();
+    var pull = PullRequest.newBuilder().setPartition(Partitions.FIRST_DATA).setFromOffset(offset);
+    return journal.api().pull(pull.build()).getRecords(0).getSerializedSize();
   }
 
   @Test
@@ -162,6 +246,7 @@ class OwnPartitionsTest {
   private void count(Object answer) {
     if (answer instanceof PullResponse response) {
       for (Record record : response.getRecordsList()) {
+        pulledBytes.addAndGet(record.getSerializedSize());
         pulled.addAndGet(record.getOperationsList().stream().filter(Operation::hasUpsert).count());
       }
     }

@@ -51,6 +51,18 @@ class IdleMergeTest implements MergeTarget {
     assertThat(merge.continuesAfter()).isEqualTo(100);
   }
 
+  @Test
+  void aShardThatComesNeedsAllRecordsThatMayLackItsWrites() {
+    merge.offerNeeded(
+        PullResponse.newBuilder()
+            .addRecords(Record.newBuilder().setOffset(1).setStamp(80))
+            .setNextOffset(2)
+            .setClosedStamp(100)
+            .build());
+    assertThat(merge.frontier()).isZero();
+    assertThat(merge.continuesAfter()).isEqualTo(80);
+  }
+
   @Override
   public boolean isIdleUpTo(long systemStamp) {
     return systemStamp == 0;

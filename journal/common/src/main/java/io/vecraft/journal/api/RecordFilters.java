@@ -34,7 +34,7 @@ public final class RecordFilters {
     };
   }
 
-  private static ShardKey shard(Operation operation) {
+  static ShardKey shard(Operation operation) {
     return ShardKey.newBuilder()
         .setCollectionId(operation.getCollectionId())
         .setShard(operation.getShard())

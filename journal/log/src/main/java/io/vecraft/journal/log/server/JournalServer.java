@@ -4,6 +4,7 @@ import io.vecraft.common.BackgroundLoop;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.JournalApi;
+import io.vecraft.journal.api.OmittedWrites;
 import io.vecraft.journal.api.RecordFilters;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.MachineTime;
@@ -286,7 +287,7 @@ public final class JournalServer implements JournalApi, AutoCloseable {
                     filter));
     // This follows the read, because the level may be raised by one of these records.
     partition.requireReadableAt(request.getFeatureLevel());
-    return response;
+    return request.hasNeeded() ? OmittedWrites.omit(response, request.getNeeded()) : response;
   }
 
   /** What is read while the partition leaves this node may fail by that alone. */
