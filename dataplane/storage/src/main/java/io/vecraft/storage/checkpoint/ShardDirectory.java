@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -207,6 +208,14 @@ public final class ShardDirectory {
     removeAllBut(kept, previous, Set.of());
   }
 
+  /** Removes all other files. */
+  public void removeAllBut(Set<StoredFile> kept) throws IOException {
+    removeAllBut(
+        Optional.empty(),
+        Optional.empty(),
+        kept.stream().map(StoredFile::name).collect(Collectors.toSet()));
+  }
+
   private void removeAllBut(
       Optional<Manifest> kept, Optional<Manifest> previous, Set<String> spared) throws IOException {
     if (!Files.isDirectory(path)) {
@@ -278,12 +287,25 @@ public final class ShardDirectory {
    * @throws DamagedBlockException if another part is damaged; the directory is then to be removed
    */
   public Manifest take(Path from, Manifest manifest) throws IOException {
+    return take(from, manifest, Files::copy);
+  }
+
+  /** As {@link #take}, but it moves the files, so that the disk needs room for them only once. */
+  public Manifest takeOver(Path from, Manifest manifest) throws IOException {
+    return take(from, manifest, Files::move);
+  }
+
+  private interface Transfer {
+    void transfer(Path from, Path to) throws IOException;
+  }
+
+  private Manifest take(Path from, Manifest manifest, Transfer transfer) throws IOException {
     remove(path);
     create();
     Manifest taken = manifest;
     for (StoredFile file : manifest.contents().all()) {
       try {
-        copy(from, file);
+        copy(from, file, transfer);
       } catch (DamagedBlockException e) {
         if (!TextPart.isDamaged(manifest.contents(), e)) {
           throw e;
@@ -296,10 +318,10 @@ public final class ShardDirectory {
     return taken;
   }
 
-  private void copy(Path from, StoredFile file) throws IOException {
+  private void copy(Path from, StoredFile file, Transfer transfer) throws IOException {
     Path copy = path.resolve(file.name());
     try {
-      Files.copy(from.resolve(file.name()), copy);
+      transfer.transfer(from.resolve(file.name()), copy);
     } catch (NoSuchFileException e) {
       throw new DamagedBlockException(
           from.resolve(file.name()), DamagedBlockException.WHOLE_FILE, "is missing");
@@ -330,6 +352,7 @@ public final class ShardDirectory {
     remove(path);
     remove(aside);
     remove(staged().path);
+    remove(staged().incoming().path);
     if (Files.isDirectory(collection) && list(collection).isEmpty()) {
       Files.deleteIfExists(collection);
     }

@@ -5,7 +5,9 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.index.memory.StoredFile;
 import io.vecraft.proto.storage.CheckpointPart;
+import io.vecraft.proto.storage.CopiedFile;
 import io.vecraft.proto.storage.CopyCheckpointRequest;
 import io.vecraft.proto.storage.JournalNeed;
 import io.vecraft.proto.storage.JournalNeeds;
@@ -22,8 +24,9 @@ import io.vecraft.storage.read.ShardStats;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 
 /**
@@ -70,7 +73,7 @@ public final class GrpcPlacementService extends PlacementServiceGrpc.PlacementSe
       Optional<OpenCheckpoint> found = node.openCheckpoint(WireReads.fromWire(request.getShard()));
       if (found.isPresent()) {
         try (OpenCheckpoint checkpoint = found.get()) {
-          send(checkpoint, out);
+          send(checkpoint, Set.copyOf(request.getCopiedList()), out);
         }
       }
       out.onCompleted();
@@ -109,25 +112,32 @@ public final class GrpcPlacementService extends PlacementServiceGrpc.PlacementSe
     return copies::release;
   }
 
-  private static void send(OpenCheckpoint checkpoint, ServerCallStreamObserver<CheckpointPart> out)
+  private static void send(
+      OpenCheckpoint checkpoint,
+      Set<CopiedFile> copied,
+      ServerCallStreamObserver<CheckpointPart> out)
       throws IOException {
     out.onNext(
         CheckpointPart.newBuilder()
             .setManifest(ByteString.copyFrom(checkpoint.manifest().encode()))
             .build());
     ByteBuffer buffer = ByteBuffer.allocate(PART_BYTES);
-    for (Map.Entry<String, FileChannel> file : checkpoint.files().entrySet()) {
+    for (StoredFile file : checkpoint.manifest().contents().all()) {
+      if (copied.contains(IncomingCheckpoint.wire(file))) {
+        continue;
+      }
+      FileChannel channel = Objects.requireNonNull(checkpoint.files().get(file.name()));
       long at = 0;
       int read;
       do {
         buffer.clear();
-        read = file.getValue().read(buffer, at);
+        read = channel.read(buffer, at);
         // An empty file is a part too.
         if (read > 0 || at == 0) {
           awaitReady(out);
           out.onNext(
               CheckpointPart.newBuilder()
-                  .setFile(file.getKey())
+                  .setFile(file.name())
                   .setData(ByteString.copyFrom(buffer.flip()))
                   .build());
           at += Math.max(0, read);

@@ -1,9 +1,7 @@
 package io.vecraft.storage.rpc;
 
-import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
-import io.vecraft.index.memory.StoredFile;
 import io.vecraft.proto.storage.CheckpointPart;
 import io.vecraft.proto.storage.CopyCheckpointRequest;
 import io.vecraft.proto.storage.PlacementServiceGrpc;
@@ -12,34 +10,41 @@ import io.vecraft.storage.checkpoint.ShardDirectory;
 import io.vecraft.storage.node.CheckpointSource;
 import io.vecraft.storage.read.ShardId;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.HashSet;
+import java.io.InterruptedIOException;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The checkpoints of a storage node in another process. What comes is put into a directory beside
- * that of the shard, verified against the manifest when all of it is there, and counts only then.
- * Thread-safe.
+ * that of the shard, verified against the manifest when all of it is there, and counts only then. A
+ * copy that breaks off continues with the files that are missing. Thread-safe.
  */
 public final class RemoteCheckpoints implements CheckpointSource {
-  private static final long LONGEST_MINUTES = 60;
+  private static final Logger LOG = LoggerFactory.getLogger(RemoteCheckpoints.class);
+  private static final Duration LONGEST_CALL = Duration.ofHours(1);
+
+  /** With the pauses between them, enough for the other node to restart. */
+  private static final int CALLS_WITHOUT_PROGRESS = 30;
 
   private final String name;
   private final Channel channel;
+  private final Duration pause;
 
   /**
    * @param name of the node
    * @param channel to it; stays the caller's
    */
   public RemoteCheckpoints(String name, Channel channel) {
+    this(name, channel, Duration.ofSeconds(1));
+  }
+
+  RemoteCheckpoints(String name, Channel channel, Duration pause) {
     this.name = name;
     this.channel = channel;
+    this.pause = pause;
   }
 
   @Override
@@ -51,52 +56,61 @@ public final class RemoteCheckpoints implements CheckpointSource {
   public Optional<Manifest> copyCheckpoint(ShardId shard, ShardDirectory into) throws IOException {
     ShardDirectory incoming = into.incoming();
     try {
-      Iterator<CheckpointPart> parts =
-          PlacementServiceGrpc.newBlockingStub(channel)
-              .withDeadlineAfter(LONGEST_MINUTES, TimeUnit.MINUTES)
-              .copyCheckpoint(
-                  CopyCheckpointRequest.newBuilder().setShard(WireReads.toWire(shard)).build());
-      if (!parts.hasNext()) {
-        return Optional.empty();
-      }
-      Manifest manifest = Manifest.decode(parts.next().getManifest().toByteArray());
-      if (!manifest.shard().equals(shard)) {
-        throw new IOException("the checkpoint is of " + manifest.shard() + ", not of " + shard);
-      }
-      incoming.discard();
-      incoming.create();
-      receive(parts, manifest, incoming.path());
-      return Optional.of(into.take(incoming.path(), manifest));
-    } catch (StatusRuntimeException e) {
-      throw new IOException("storage node " + name + ": " + e.getStatus(), e);
+      Optional<Manifest> manifest = receive(shard, new IncomingCheckpoint(incoming));
+      return manifest.isEmpty()
+          ? manifest
+          : Optional.of(into.takeOver(incoming.path(), manifest.get()));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the copy from storage node " + name + " was interrupted");
     } finally {
       incoming.discard();
     }
   }
 
-  /** Files whole and in order; a name that the manifest has not is refused. */
-  private static void receive(Iterator<CheckpointPart> parts, Manifest manifest, Path directory)
-      throws IOException {
-    Set<String> expected = new HashSet<>();
-    manifest.contents().all().stream().map(StoredFile::name).forEach(expected::add);
-    while (parts.hasNext()) {
-      CheckpointPart part = parts.next();
-      if (!expected.contains(part.getFile())) {
-        throw new IOException("file " + part.getFile() + " is not in the manifest");
+  private Optional<Manifest> receive(ShardId shard, IncomingCheckpoint files)
+      throws IOException, InterruptedException {
+    int mostCopied = 0;
+    int failures = 0;
+    while (true) {
+      try {
+        return call(shard, files);
+      } catch (StatusRuntimeException e) {
+        int copied = files.copied().size();
+        if (copied > mostCopied) {
+          LOG.info(
+              "the copy of {} from {} continues after {} files: {}",
+              shard,
+              name,
+              copied,
+              e.getStatus());
+          mostCopied = copied;
+          failures = 0;
+        } else if (copied == 0 || ++failures == CALLS_WITHOUT_PROGRESS) {
+          throw new IOException("storage node " + name + ": " + e.getStatus(), e);
+        }
+        Thread.sleep(pause);
       }
-      append(directory.resolve(part.getFile()), part.getData());
     }
   }
 
-  private static void append(Path file, ByteString data) throws IOException {
-    try (FileChannel channel =
-        FileChannel.open(
-            file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.APPEND)) {
-      for (ByteBuffer bytes : data.asReadOnlyByteBufferList()) {
-        while (bytes.hasRemaining()) {
-          channel.write(bytes);
-        }
-      }
+  private Optional<Manifest> call(ShardId shard, IncomingCheckpoint files) throws IOException {
+    Iterator<CheckpointPart> parts =
+        PlacementServiceGrpc.newBlockingStub(channel)
+            .withDeadlineAfter(LONGEST_CALL)
+            .copyCheckpoint(
+                CopyCheckpointRequest.newBuilder()
+                    .setShard(WireReads.toWire(shard))
+                    .addAllCopied(files.copied())
+                    .build());
+    if (!parts.hasNext()) {
+      return Optional.empty();
     }
+    Manifest manifest = Manifest.decode(parts.next().getManifest().toByteArray());
+    if (!manifest.shard().equals(shard)) {
+      throw new IOException("the checkpoint is of " + manifest.shard() + ", not of " + shard);
+    }
+    files.receive(manifest, parts);
+    return Optional.of(manifest);
   }
 }
