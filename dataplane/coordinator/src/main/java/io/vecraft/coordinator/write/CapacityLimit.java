@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Refuses what would make a storage node run out of memory or memory maps, before it is journaled:
+ * Refuses what would make a storage node run out of memory, maps or disk, before it is journaled:
  * every replica has to apply what the journal has, also after a restart, so the journal is too
  * late. Reads, deletes and retries of what the journal has are never refused here, except that a
  * patch by filter stops between its chunks.
@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
  * for concurrent use.
  */
 final class CapacityLimit {
-  private static final Set<Resource> DATA = Set.of(Resource.MEMORY, Resource.HEAP);
+  private static final Set<Resource> DATA = Set.of(Resource.MEMORY, Resource.HEAP, Resource.DISK);
   private static final Set<Resource> SHARDS =
       Set.of(Resource.MEMORY, Resource.HEAP, Resource.MEMORY_MAPS);
 
@@ -102,8 +102,8 @@ final class CapacityLimit {
           "storage node %s uses %d of %d memory maps and takes new shards below %d only"
               .formatted(node.name(), use.used(), use.capacity(), use.limit());
       case DISK ->
-          "storage node %s uses %s of %s disk"
-              .formatted(node.name(), bytes(use.used()), bytes(use.capacity()));
+          "storage node %s uses %s of %s disk and takes new data below %s only"
+              .formatted(node.name(), bytes(use.used()), bytes(use.capacity()), bytes(use.limit()));
     };
   }
 
@@ -113,7 +113,7 @@ final class CapacityLimit {
       case HEAP -> "delete data, or give the node a larger heap (VECRAFT_HEAP)";
       case MEMORY_MAPS ->
           "drop collections, use fewer shards, or raise vm.max_map_count on its machine";
-      case DISK -> "delete data, or give the node a larger disk";
+      case DISK -> "give the node a larger disk, add a storage node, or drop a collection";
     };
   }
 

@@ -105,6 +105,20 @@ class CapacityLimitTest {
   }
 
   @Test
+  void writesAreRefusedWhenOnlyTheReserveOfADiskIsLeft() {
+    cluster.resources = List.of(new ResourceUse(Resource.DISK, 39 * GIB, 39 * GIB, 40 * GIB));
+    refused(ErrorCode.BACK_PRESSURE, "39.0 GiB of 40.0 GiB disk", () -> write("third", "c"));
+    var delete = new WriteItem.Delete("a", Condition.NONE);
+    cluster.writes.delete(request("delete"), "docs", List.of(delete), Ack.JOURNAL);
+    assertThat(count()).isOne();
+
+    // Without a reserve the journal on the same disk decides.
+    cluster.resources = List.of(new ResourceUse(Resource.DISK, 40 * GIB, 40 * GIB, 40 * GIB));
+    write("third", "c");
+    assertThat(count()).isEqualTo(2);
+  }
+
+  @Test
   void aCollectionIsRefusedBeforeMemoryMapsEndWhileWritesContinue() {
     cluster.resources = List.of(new ResourceUse(Resource.MEMORY_MAPS, 81, 80, 100));
     refused(ErrorCode.LIMIT_EXCEEDED, "81 of 100 memory maps", () -> create("more"));

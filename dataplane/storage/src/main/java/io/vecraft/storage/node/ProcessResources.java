@@ -35,10 +35,22 @@ public final class ProcessResources implements Supplier<List<ResourceUse>> {
   /** Part of all memory that is kept free at most for a heap that has not grown yet. */
   private static final int HEAP_SHARE = 4;
 
+  /** Of a disk, a twentieth stays free for checkpoints of the writes that were accepted. */
+  private static final int DISK_RESERVE_SHARE = 20;
+
+  private static final long DISK_RESERVE_MAX = 1L << 30;
+
   private final Path root;
   private final int memoryPercent;
-  private final Optional<Path> data;
+  private final Optional<Disk> data;
   private final MemoryFigures memory;
+
+  /**
+   * The disk of a directory.
+   *
+   * @param reserve whether a part of it stays free; not needed beside a journal, which has its own
+   */
+  public record Disk(Path directory, boolean reserve) {}
 
   // Guarded by this.
   private List<ResourceUse> last = List.of();
@@ -54,13 +66,13 @@ public final class ProcessResources implements Supplier<List<ResourceUse>> {
 
   /**
    * @param memoryPercent part of the memory and of the heap beyond which the node takes no more
-   * @param data directory whose disk is reported as well
+   * @param data is reported as well
    */
-  public ProcessResources(int memoryPercent, Path data) {
+  public ProcessResources(int memoryPercent, Disk data) {
     this(Path.of("/"), memoryPercent, Optional.of(data));
   }
 
-  ProcessResources(Path root, int memoryPercent, Optional<Path> data) {
+  ProcessResources(Path root, int memoryPercent, Optional<Disk> data) {
     this.root = root;
     this.memoryPercent = memoryPercent;
     this.data = data;
@@ -107,12 +119,13 @@ public final class ProcessResources implements Supplier<List<ResourceUse>> {
   }
 
   /** Blocks that only root may fill count as neither used nor free, as for df. */
-  private static Optional<ResourceUse> disk(Path directory) {
+  private static Optional<ResourceUse> disk(Disk data) {
     try {
-      FileStore disk = Files.getFileStore(directory);
+      FileStore disk = Files.getFileStore(data.directory());
       long used = disk.getTotalSpace() - disk.getUnallocatedSpace();
       long capacity = used + disk.getUsableSpace();
-      return Optional.of(new ResourceUse(Resource.DISK, used, capacity, capacity));
+      long reserve = data.reserve() ? Math.min(capacity / DISK_RESERVE_SHARE, DISK_RESERVE_MAX) : 0;
+      return Optional.of(new ResourceUse(Resource.DISK, used, capacity - reserve, capacity));
     } catch (IOException e) {
       return Optional.empty();
     }

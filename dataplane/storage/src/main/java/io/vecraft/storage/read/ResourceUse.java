@@ -32,8 +32,8 @@ public record ResourceUse(Resource resource, long used, long limit, long capacit
     }
   }
 
-  /** Whether the node takes nothing that needs more of it. */
+  /** Whether the node takes nothing that needs more of it; never for a disk without a reserve. */
   public boolean exhausted() {
-    return used >= limit;
+    return used >= limit && (resource != Resource.DISK || limit < capacity);
   }
 }

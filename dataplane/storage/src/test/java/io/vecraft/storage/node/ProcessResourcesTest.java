@@ -66,7 +66,7 @@ class ProcessResourcesTest {
 
   @Test
   void whatTheSystemDoesNotReportIsLeftOut() {
-    assertThat(new ProcessResources(root, 90, Optional.of(root.resolve("missing"))).get())
+    assertThat(new ProcessResources(root, 90, disk(root.resolve("missing"), false)).get())
         .extracting(ResourceUse::resource)
         .containsExactly(Resource.HEAP);
   }
@@ -84,7 +84,7 @@ class ProcessResourcesTest {
   @Test
   void theDiskOfTheDataIsReported() throws IOException {
     long total = Files.getFileStore(root).getTotalSpace();
-    assertThat(new ProcessResources(root, 90, Optional.of(root)).get())
+    assertThat(new ProcessResources(root, 90, disk(root, false)).get())
         .filteredOn(use -> use.resource() == Resource.DISK)
         .singleElement()
         .satisfies(disk -> {
@@ -92,5 +92,17 @@ class ProcessResourcesTest {
           assertThat(disk.capacity()).isLessThanOrEqualTo(total);
           assertThat(disk.limit()).isEqualTo(disk.capacity());
         });
+  }
+
+  @Test
+  void aReserveOfTheDiskStaysFree() {
+    assertThat(new ProcessResources(root, 90, disk(root, true)).get())
+        .filteredOn(use -> use.resource() == Resource.DISK)
+        .singleElement()
+        .satisfies(disk -> assertThat(disk.capacity() - disk.limit()).isBetween(1L, 1L << 30));
+  }
+
+  private static Optional<ProcessResources.Disk> disk(Path directory, boolean reserve) {
+    return Optional.of(new ProcessResources.Disk(directory, reserve));
   }
 }

@@ -116,7 +116,8 @@ public final class StorageProcess implements AutoCloseable {
                 () -> archive.flatMap(opener -> ExtendedJournal.of(journal.journal(), opener)))
             .withResources(
                 new ProcessResources(
-                    (int) settings.limit(EngineLimit.MEMORY_PERCENT), settings.directory()))
+                    (int) settings.limit(EngineLimit.MEMORY_PERCENT),
+                    new ProcessResources.Disk(settings.directory(), /* reserve= */ true)))
             .withLimits(
                 (int) settings.limit(EngineLimit.UNLINKED_VECTORS),
                 (int) settings.limit(EngineLimit.PINS),

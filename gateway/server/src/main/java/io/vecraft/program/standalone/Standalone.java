@@ -107,7 +107,8 @@ public final class Standalone implements AutoCloseable {
     long startStamp = Math.max(1, clock.latest());
     var resources =
         new ProcessResources(
-            (int) config.limit(EngineLimit.MEMORY_PERCENT), config.dataDirectory());
+            (int) config.limit(EngineLimit.MEMORY_PERCENT),
+            new ProcessResources.Disk(config.dataDirectory(), /* reserve= */ false));
     List<StorageNode> nodes = new CopyOnWriteArrayList<>();
     for (int n = 1; n <= config.replicas(); n++) {
       String name = "node-" + n;

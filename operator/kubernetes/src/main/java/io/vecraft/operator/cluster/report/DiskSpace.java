@@ -104,11 +104,17 @@ public record DiskSpace(Level level, String message) {
                             node.path("name").asText(),
                             use.path("used").asLong(),
                             use.path("limit").asLong(),
-                            false,
+                            refuses(use),
                             storageField(node.path("name").asText(), names))));
     return Stream.concat(journal, storage)
         .max(Comparator.comparing(Disk::level).thenComparing(Disk::node, Comparator.reverseOrder()))
         .map(Disk::report);
+  }
+
+  /** Storage nodes of earlier releases have no reserve, and refuse nothing. */
+  private static boolean refuses(JsonNode use) {
+    long limit = use.path("limit").asLong();
+    return use.path("used").asLong() >= limit && limit < use.path("capacity").asLong();
   }
 
   /** Whether writes continue without a node: a majority has space, and it leads nothing. */

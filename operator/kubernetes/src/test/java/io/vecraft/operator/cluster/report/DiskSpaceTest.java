@@ -67,6 +67,13 @@ class DiskSpaceTest {
   }
 
   @Test
+  void aStorageNodeRefusesWritesAtItsReserve() throws JsonProcessingException {
+    String full = storage("main-storage-0", 100).replace("}]}", ",\"capacity\":105}]}");
+    assertThat(of(cluster("", full)).message())
+        .startsWith("writes are refused: the storage disk of main-storage-0 is full");
+  }
+
+  @Test
   void gatewaysOfEarlierReleasesDoNotReportDisks() throws JsonProcessingException {
     String old = "{\"nodes\":[{\"name\":\"main-storage-0\",\"resources\":[]}]}";
     assertThat(DiskSpace.of(new ObjectMapper().readTree(old), NAMES)).isEmpty();
