@@ -74,6 +74,8 @@ def test_each_port_has_the_certificate_and_the_keys_of_the_server(
         with pytest.raises((ResponseHandlingException, grpc.RpcError)) as plain:
             collections(port, protocol, "http", None)
         assert "a key is needed" not in str(plain.value)
+    assert "has connected without TLS" in server.log()
+    assert "Unexpected exception" not in server.log()
 
 
 def test_a_cluster_serves_it_and_a_client_reads_its_own_writes(program: Program) -> None:

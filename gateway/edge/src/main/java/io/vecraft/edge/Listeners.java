@@ -85,6 +85,7 @@ final class Listeners implements AutoCloseable {
     TlsFiles files = config.tls().get();
     builder
         .port(address, SessionProtocol.HTTPS)
+        .childChannelPipelineCustomizer(pipeline -> pipeline.addFirst(new PlainTextRefusal()))
         .tlsProvider(TlsProvider.ofScheduled(files::read, CERTIFICATE_POLL));
   }
 
