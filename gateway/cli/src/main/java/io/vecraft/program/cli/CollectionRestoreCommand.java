@@ -18,6 +18,7 @@ import io.vecraft.program.imports.engine.ImportTarget;
 import io.vecraft.program.recovery.Past;
 import io.vecraft.program.rest.ApiException;
 import io.vecraft.program.rest.RestClient;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -45,6 +46,7 @@ final class CollectionRestoreCommand extends ClientCommand {
   private static final int KEPT_CHARS = 53;
 
   private static final String UNFINISHED = "-restoring";
+  private static final String ZERO_VECTORS = "allow_zero_vectors";
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   @Parameters(paramLabel = "COLLECTION", description = "Its name at that moment.")
@@ -128,7 +130,7 @@ final class CollectionRestoreCommand extends ClientCommand {
     copy.create(definition);
     long records;
     try {
-      records = new CollectionCopy(archived, collection).to(api, unfinished);
+      records = copyRecords(archived, api, definition, unfinished);
       long stored = copy.count();
       if (stored != records) {
         throw new ImportException(
@@ -156,6 +158,30 @@ final class CollectionRestoreCommand extends ClientCommand {
               quoted(name));
     }
     return records;
+  }
+
+  /**
+   * A collection keeps its zero vectors when it stops allowing new ones. The copy allows them only
+   * once one is refused, because that setting raises the feature level of the journal.
+   */
+  private long copyRecords(RestClient archived, RestClient api, ObjectNode definition, String name)
+      throws IOException {
+    try {
+      return new CollectionCopy(archived, collection).to(api, name);
+    } catch (ApiException e) {
+      if (!e.code().equals("invalid_vector") || definition.path(ZERO_VECTORS).asBoolean()) {
+        throw e;
+      }
+      allowZeroVectors(api, name, true);
+      long records = new CollectionCopy(archived, collection).to(api, name);
+      allowZeroVectors(api, name, false);
+      return records;
+    }
+  }
+
+  private static void allowZeroVectors(RestClient api, String name, boolean allowed) {
+    ObjectNode change = RestClient.object().put(ZERO_VECTORS, allowed);
+    api.send(RestClient.Call.of("PATCH", RestClient.path(name)).body(change));
   }
 
   private static void dropAfter(Exception failure, RestClient api, String unfinished) {

@@ -145,6 +145,26 @@ class CollectionRestoreTest {
   }
 
   @Test
+  void zeroVectorsComeBackThoughNewOnesAreNotAllowed() {
+    create("other");
+    String path = RestClient.path("docs");
+    ObjectNode definition = RestClient.object().put("dimension", 2).put("allow_zero_vectors", true);
+    api.send(RestClient.Call.of("PUT", path).body(definition));
+    ObjectNode zero = RestClient.object();
+    zero.putArray("vectors").addObject().put("id", "zero").putArray("vector").add(0).add(0);
+    api.post(path + "/vectors", zero);
+    api.send(
+        RestClient.Call.of("PATCH", path)
+            .body(RestClient.object().put("allow_zero_vectors", false)));
+    name("then", write("docs", List.of("a"), 1));
+
+    assertThat(restore("docs", "then", "--as=copy")).as(err.toString()).isZero();
+
+    assertThat(records("copy")).hasSize(2).isEqualTo(records("docs"));
+    assertThat(api.get(RestClient.path("copy")).path("allow_zero_vectors").asBoolean()).isFalse();
+  }
+
+  @Test
   void theCopyHasTheRecordsOfTheMomentAndItsNameOnceItIsComplete() {
     create("docs");
     create("other");
