@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * What the replicas of a node take and what it has for them, for placement. Memory is by formula
@@ -31,10 +32,28 @@ public record NodeSizes(Map<ShardId, Size> replicas, Size capacity) {
     long disk =
         uses.stream()
             .filter(use -> use.resource() == Resource.DISK)
-            .mapToLong(use -> stored + use.capacity() - use.used())
+            .mapToLong(use -> Math.max(1, stored + use.limit() - use.used()))
             .findFirst()
             .orElse(Long.MAX_VALUE);
     return new NodeSizes(sizes, new Size(MemoryBudget.byFormula(uses), disk));
+  }
+
+  /** The fuller of memory and disk with these of its replicas, in percent. */
+  int percentFull(Predicate<ShardId> counted) {
+    long memory = 0;
+    long disk = 0;
+    for (Map.Entry<ShardId, Size> replica : replicas.entrySet()) {
+      if (counted.test(replica.getKey())) {
+        memory += replica.getValue().memory();
+        disk += replica.getValue().disk();
+      }
+    }
+    return (int)
+        Math.round(
+            100
+                * Math.max(
+                    (double) memory / Math.max(1, capacity.memory()),
+                    (double) disk / capacity.disk()));
   }
 
   private static long memory(ShardState state) {

@@ -6,8 +6,10 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.memory.DamagedBlockException;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.journal.catalog.ReplicaMap;
 import io.vecraft.journal.clock.StampClock;
 import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.ReplicaStage;
 import io.vecraft.storage.checkpoint.Manifest;
 import io.vecraft.storage.checkpoint.OpenCheckpoint;
 import io.vecraft.storage.checkpoint.ShardDirectory;
@@ -20,6 +22,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,6 +77,7 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
   private volatile List<ReplicaGroup> prepared = List.of();
 
   private volatile boolean checkpointsAtClose;
+  private volatile OptionalInt percentFull = OptionalInt.empty();
 
   private StorageNode(StorageConfig config, JournalApi journal, StampClock clock) {
     this.config = config;
@@ -91,6 +95,7 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
             List.of(
                 new BackgroundTasks.Task(config.checkpointInterval(), this::checkpoint),
                 new BackgroundTasks.Task(Duration.ofSeconds(1), this::checkpointUrgent),
+                new BackgroundTasks.Task(Duration.ofSeconds(2), this::measure),
                 new BackgroundTasks.Task(config.scrubInterval(), this::scrub)));
     this.compactor = new Compactor(config, directory, registry::all, linkers, this::checkpoint);
     this.layouts =
@@ -357,6 +362,25 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
   /** What the replicas take and what the node has for them. */
   public NodeSizes sizes() {
     return NodeSizes.of(registry.all(), resources());
+  }
+
+  @Override
+  public OptionalInt percentFull() {
+    return percentFull;
+  }
+
+  private void measure() {
+    Catalog catalog = registry.newest();
+    percentFull = OptionalInt.of(sizes().percentFull(shard -> stays(catalog, shard)));
+  }
+
+  /** A replica that moves counts on one of its two nodes. */
+  private boolean stays(Catalog catalog, ShardId shard) {
+    return catalog
+        .collection(shard.collectionId())
+        .flatMap(c -> ReplicaMap.find(c.getPlacements(shard.shard()), config.name()))
+        .map(replica -> replica.getStage() == ReplicaStage.SERVING)
+        .orElse(true);
   }
 
   AutomaticLayouts layouts() {

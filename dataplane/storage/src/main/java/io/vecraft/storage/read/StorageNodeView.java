@@ -6,6 +6,7 @@ import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.NodePool;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** A storage node as the query processor sees it. */
 public interface StorageNodeView {
@@ -20,6 +21,14 @@ public interface StorageNodeView {
   /** What the process of the node uses of what it may have; empty where that is not known. */
   default List<ResourceUse> resources() {
     return List.of();
+  }
+
+  /**
+   * How full the node is with the replicas that serve and stay: the fuller of memory, in their
+   * smallest layouts, and disk. Empty where that is not known.
+   */
+  default OptionalInt percentFull() {
+    return OptionalInt.empty();
   }
 
   /** The reader of a shard that this node has a replica of. */

@@ -269,7 +269,9 @@ final class NodeStates {
   }
 
   private WatchResponse.Builder message() {
-    return WatchResponse.newBuilder()
+    var message = WatchResponse.newBuilder();
+    node.percentFull().ifPresent(message::setPercentFull);
+    return message
         .setNode(node.name())
         .setStartId(startId)
         .setVersion(version)

@@ -32,6 +32,7 @@ import io.vecraft.storage.read.StorageNodeView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -58,6 +59,7 @@ public final class RemoteStorageNode implements StorageNodeView, AutoCloseable {
   private final NodeWatch watch;
   private volatile Catalog catalog = Catalog.empty(new Partitions(1));
   private volatile List<ResourceUse> resources = List.of();
+  private volatile OptionalInt percentFull = OptionalInt.empty();
 
   /**
    * A view of the node behind a channel, which stays the caller's and must let messages of {@link
@@ -82,6 +84,8 @@ public final class RemoteStorageNode implements StorageNodeView, AutoCloseable {
     @Override
     public boolean told(WatchResponse state, boolean first) {
       resources = WireResources.fromWire(state.getResourcesList());
+      percentFull =
+          state.hasPercentFull() ? OptionalInt.of(state.getPercentFull()) : OptionalInt.empty();
       boolean started = replicas.told(state, first);
       if (started) {
         pins.renew();
@@ -117,6 +121,11 @@ public final class RemoteStorageNode implements StorageNodeView, AutoCloseable {
   @Override
   public List<ResourceUse> resources() {
     return replicas.serving() ? resources : List.of();
+  }
+
+  @Override
+  public OptionalInt percentFull() {
+    return replicas.serving() ? percentFull : OptionalInt.empty();
   }
 
   /** Whether the node is heard. */

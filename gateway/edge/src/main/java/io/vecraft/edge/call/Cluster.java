@@ -11,6 +11,7 @@ import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.StorageNodeView;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -80,7 +81,8 @@ public final class Cluster {
       List<String> roles,
       long catalogStamp,
       List<Replica> replicas,
-      List<ResourceUse> resources) {}
+      List<ResourceUse> resources,
+      OptionalInt percentFull) {}
 
   /**
    * One replica of a shard.
@@ -145,7 +147,8 @@ public final class Cluster {
                         .map(c -> c.getDefinition().getName())
                         .orElse("")))
             .toList(),
-        node.resources());
+        node.resources(),
+        node.percentFull());
   }
 
   private static Replica replica(ShardReader reader, String collection) {

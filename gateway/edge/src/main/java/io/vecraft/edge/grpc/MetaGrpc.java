@@ -188,6 +188,7 @@ final class MetaGrpc extends MetaServiceGrpc.MetaServiceImplBase {
                     .setUsed(use.used())
                     .setLimit(use.limit())
                     .setCapacity(use.capacity())));
+    node.percentFull().ifPresent(message::setPercentFull);
     return message.build();
   }
 

@@ -164,7 +164,9 @@ final class SystemRoutes {
           .number("capacity", use.capacity())
           .endObject();
     }
-    out.endArray().endObject();
+    out.endArray();
+    node.percentFull().ifPresent(percent -> out.number("percent_full", percent));
+    out.endObject();
   }
 
   private Answer drain(Exchange x, byte[] body) {
