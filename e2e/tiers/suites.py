@@ -80,7 +80,7 @@ def _interfaces() -> Iterator[Suite]:
     """The suites that use the program from outside."""
     engine, etcd = frozenset([Need.ENGINE]), frozenset([Need.ETCD])
     yield Suite("kubernetes", Tier.DEFAULT, engine)
-    yield Suite("kubernetes", Tier.ALL, engine | {Need.MINIO}, long=True)
+    yield Suite("kubernetes", Tier.ALL, engine | {Need.MINIO, Need.CHROMIUM}, long=True)
     yield from _by_tags(Suite("launcher", Tier.DEFAULT), _sources("e2e/launcher/test_*.py"))
     yield from _by_tags(Suite("python", Tier.QUICK), _sources("gateway/*/python/tests/test_*.py"))
     console = Suite("console", Tier.DEFAULT, frozenset([Need.CHROMIUM, Need.NPM]))

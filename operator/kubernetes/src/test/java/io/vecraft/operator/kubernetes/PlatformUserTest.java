@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 
 /**
  * The image runs as a user that the platform has chosen. OpenShift takes one with a high number
@@ -63,21 +64,49 @@ class PlatformUserTest {
   }
 
   @Test
-  void theImageServesItsInterfacesAsAnyUser() throws Exception {
+  void theImageServesItsInterfacesAsAnyUser() throws Throwable {
+    withServer(pod -> {
+      assertThat(get(pod, 8750, "/")).contains("console/main.js");
+      assertThat(get(pod, 8750, "/console/vendor/preact.js")).contains("export");
+      assertThat(get(pod, 6333, "/")).contains("\"version\"");
+    });
+  }
+
+  @Test
+  @Tag("long")
+  void aBrowserUsesTheConsoleBehindAForwardedPort() throws Throwable {
+    withServer(pod -> {
+      // The image has no program that could print its first key.
+      String volumes = "/var/lib/kubelet/pods/" + pod.get().getMetadata().getUid() + "/volumes";
+      String key = node.exec("cat", volumes + "/kubernetes.io~empty-dir/data/admin.key").strip();
+      try (LocalPortForward forward = pod.portForward(8750)) {
+        String visit =
+            "\"$(../../e2e/python-environment)/python\" ../../e2e/console/visit.py \"$@\"";
+        Process browser =
+            new ProcessBuilder(
+                    "sh", "-c", visit, "visit", "http://localhost:" + forward.getLocalPort(), key)
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(browser.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(browser.waitFor()).as(output).isZero();
+      }
+    });
+  }
+
+  private void withServer(ThrowingConsumer<PodResource> steps) throws Throwable {
     var pod = node.client().pods().inNamespace("default").withName("any-user");
     node.client()
         .load(new ByteArrayInputStream(SERVER.getBytes(StandardCharsets.UTF_8)))
         .serverSideApply();
     try {
       await("the server is ready", () -> Readiness.isPodReady(pod.get()));
-      assertThat(get(pod, 8750, "/")).contains("console/main.js");
-      assertThat(get(pod, 8750, "/console/vendor/preact.js")).contains("export");
-      assertThat(get(pod, 6333, "/")).contains("\"version\"");
+      steps.accept(pod);
     } catch (RuntimeException e) {
       System.out.println(node.exec("kubectl", "logs", "any-user", "--tail=50"));
       throw e;
     } finally {
       pod.withGracePeriod(0).delete();
+      await("the server is gone", () -> pod.get() == null);
     }
   }
 
