@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  *     elsewhere
  * @param resources of each process of the Deployment
  * @param pods settings of the controller's Pods, in addition to those of the cluster
+ * @param repairs shards that get a replica for a lost one at the same time; absent: 1
+ * @param moves shards that move at the same time to share the load; absent: 8
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ControlSpec(
@@ -51,7 +53,17 @@ public record ControlSpec(
         @Nullable ResourceRequirements resources,
     @JsonPropertyDescription(
             "Settings of the controller's Pods, in addition to spec.pods of the cluster.")
-        @Nullable PodSettings pods) {
+        @Nullable PodSettings pods,
+    @Min(1)
+        @Max(64)
+        @JsonPropertyDescription(
+            "Shards that get a replica for a lost one at the same time; 1 when absent.")
+        @Nullable Integer repairs,
+    @Min(1)
+        @Max(64)
+        @JsonPropertyDescription(
+            "Shards that move at the same time to share the load; 8 when absent.")
+        @Nullable Integer moves) {
   private static final int SHARD_REPLICAS = 2;
   private static final int GRACE_SECONDS = 300;
 
@@ -64,5 +76,16 @@ public record ControlSpec(
     replicas = replicas == 0 ? 1 : replicas;
     shardReplicas = shardReplicas == 0 ? SHARD_REPLICAS : shardReplicas;
     graceSeconds = graceSeconds == 0 ? GRACE_SECONDS : graceSeconds;
+  }
+
+  /** With the controller's own numbers of repairs and moves. */
+  public ControlSpec(
+      ControlHost host,
+      int replicas,
+      int shardReplicas,
+      int graceSeconds,
+      @Nullable ResourceRequirements resources,
+      @Nullable PodSettings pods) {
+    this(host, replicas, shardReplicas, graceSeconds, resources, pods, null, null);
   }
 }

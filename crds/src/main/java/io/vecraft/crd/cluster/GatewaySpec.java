@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param models local models that collections may name; absent: none
  * @param console whether browsers get the console; absent: they do
  * @param qdrant whether Qdrant's API is served; absent: it is not
+ * @param autoscaled whether an autoscaler may change their number; absent: no
  */
 @ValidationRule(
     value =
@@ -55,7 +56,11 @@ public record GatewaySpec(
     @JsonPropertyDescription(
             "Whether the gateways also serve Qdrant's API, at the ports 6333 and 6334 of the Service;"
                 + " false when absent.")
-        @Nullable Boolean qdrant) {
+        @Nullable Boolean qdrant,
+    @JsonPropertyDescription(
+            "Whether a HorizontalPodAutoscaler of the Deployment NAME-gateway decides their number;"
+                + " replicas then holds until it first does. False when absent.")
+        @Nullable Boolean autoscaled) {
   private static final int REPLICAS = 2;
 
   /** Two of them, reached inside the Kubernetes cluster. */
@@ -87,7 +92,12 @@ public record GatewaySpec(
       @Nullable ResourceRequirements resources,
       @Nullable PodSettings pods,
       @Nullable List<String> models) {
-    this(replicas, service, tls, embedding, resources, pods, models, null, null);
+    this(replicas, service, tls, embedding, resources, pods, models, null, null, null);
+  }
+
+  /** Whether an autoscaler may change their number. */
+  public boolean followsAutoscaler() {
+    return Boolean.TRUE.equals(autoscaled);
   }
 
   /** Whether Qdrant's API is served. */

@@ -74,6 +74,7 @@ public final class ReplicaPlan {
    * @param movesMax shards that move at the same time to share the load, at least 1
    */
   public record Settings(int replicas, int repairsMax, int movesMax) {
+    public static final int DEFAULT_REPAIRS = 1;
     public static final int DEFAULT_MOVES = 8;
 
     public Settings {

@@ -35,6 +35,10 @@ class ReplicaPlanTest {
    * POOL} of the collection.
    */
   private static String plan(String state) {
+    return plan(state, SETTINGS);
+  }
+
+  private static String plan(String state, ReplicaPlan.Settings settings) {
     var nodes = new ArrayList<ObservedNode>();
     var placements = new ArrayList<ShardPlacement>();
     var cluster = ClusterState.newBuilder().setControlEpoch(1);
@@ -89,7 +93,7 @@ class ReplicaPlanTest {
             .build();
     Catalog catalog =
         Catalog.restore(new Partitions(1), 1, 2, List.of(collection), List.of(), cluster.build());
-    return ReplicaPlan.of(catalog, nodes, SETTINGS).stream()
+    return ReplicaPlan.of(catalog, nodes, settings).stream()
         .map(change ->
             change.shard().shard()
                 + ": "
@@ -380,6 +384,31 @@ class ReplicaPlanTest {
             shard 3: a=serving b=serving
             """);
     assertThat(first).matches("\\d: a=serving b=serving c=joining");
+  }
+
+  @Test
+  void shardsWithoutACommonNodeMoveAtTheSameTime() {
+    String state =
+        """
+        a z here 0+ 1+ 2+
+        b z here 0+ 1+ 2+
+        c z here 3+ 4+ 5+
+        d z here 3+ 4+ 5+
+        e z here
+        f z here
+        g z here
+        shard 0: a=serving b=serving
+        shard 1: a=serving b=serving
+        shard 2: a=serving b=serving
+        shard 3: c=serving d=serving
+        shard 4: c=serving d=serving
+        shard 5: c=serving d=serving
+        """;
+    assertThat(plan(state).lines()).hasSize(1);
+    assertThat(plan(state, new ReplicaPlan.Settings(2, 1, 8)).lines())
+        .satisfiesExactly(
+            first -> assertThat(first).matches("[012]: a=serving b=serving [efg]=joining"),
+            second -> assertThat(second).matches("[345]: c=serving d=serving [efg]=joining"));
   }
 
   @Test

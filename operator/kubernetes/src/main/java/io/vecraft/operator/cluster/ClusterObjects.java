@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.vecraft.crd.cluster.ClusterSpec;
 import io.vecraft.crd.cluster.ControlHost;
+import io.vecraft.crd.cluster.ControlSpec;
 import io.vecraft.crd.cluster.GatewayEmbeddingSpec;
 import io.vecraft.crd.cluster.GatewaySpec;
 import io.vecraft.crd.cluster.PodSettings;
@@ -33,6 +34,7 @@ import io.vecraft.operator.cluster.pods.Monitoring;
 import io.vecraft.operator.cluster.pods.Networks;
 import io.vecraft.operator.cluster.pods.PodParts;
 import io.vecraft.operator.cluster.pods.Workloads;
+import io.vecraft.operator.cluster.storage.StorageHeap;
 import io.vecraft.operator.cluster.storage.StoragePlan;
 import io.vecraft.operator.cluster.storage.StorageSet;
 import io.vecraft.operator.engine.EmbeddingKeys;
@@ -52,7 +54,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClusterObjects {
   private static final int JOURNAL_HEAP = 55;
-  private static final int STORAGE_HEAP = 40;
   private static final int QUERY_HEAP = 65;
   private static final int GATEWAY_HEAP = 60;
   private static final int CONTROL_HEAP = 50;
@@ -267,7 +268,7 @@ final class ClusterObjects {
                     "--listen=0.0.0.0:" + Ports.INTERNAL,
                     "--advertise=" + self + ":" + Ports.INTERNAL),
                 PodParts.concat(pooled, archive.readingArguments())),
-            STORAGE_HEAP,
+            StorageHeap.percent(wanted),
             List.of(PodParts.port("internal", Ports.INTERNAL)),
             PodParts.concat(
                 List.of(PodParts.mount(PodParts.DATA_VOLUME, PodParts.DATA, false)),
@@ -377,7 +378,9 @@ final class ClusterObjects {
                 gateway.replicas(),
                 IssuerFiles.mountedIn(process.template(names, spec), names, spec.authentication())),
             Networks.policy(names, Component.GATEWAY, Networks.fromAnywhere(open))),
-        Networks.budget(names, Component.GATEWAY, gateway.replicas(), 1));
+        // An autoscaler may add Pods to a single one.
+        Networks.budget(
+            names, Component.GATEWAY, gateway.followsAutoscaler() ? 2 : gateway.replicas(), 1));
   }
 
   private static List<ServicePort> publicPorts(GatewaySpec gateway) {
@@ -446,6 +449,17 @@ final class ClusterObjects {
     return spec.gateway().embeddings().flatMap(GatewayEmbeddingSpec::keys);
   }
 
+  private static List<String> controlArguments(ControlSpec control) {
+    var all = new ArrayList<String>();
+    all.add("--listen=0.0.0.0:" + Ports.INTERNAL);
+    all.add("--advertise=$(POD_IP):" + Ports.INTERNAL);
+    all.add("--replicas=" + control.shardReplicas());
+    all.add("--grace-s=" + control.graceSeconds());
+    Optional.ofNullable(control.repairs()).ifPresent(n -> all.add("--repairs=" + n));
+    Optional.ofNullable(control.moves()).ifPresent(n -> all.add("--moves=" + n));
+    return List.copyOf(all);
+  }
+
   private Stream<HasMetadata> control() {
     var control = spec.control();
     // Also for Pods that are terminating.
@@ -457,11 +471,7 @@ final class ClusterObjects {
         new PodProcess(
             Component.CONTROL,
             List.of("control"),
-            List.of(
-                "--listen=0.0.0.0:" + Ports.INTERNAL,
-                "--advertise=$(POD_IP):" + Ports.INTERNAL,
-                "--replicas=" + control.shardReplicas(),
-                "--grace-s=" + control.graceSeconds()),
+            controlArguments(control),
             CONTROL_HEAP,
             List.of(PodParts.port("internal", Ports.INTERNAL)),
             List.of(),

@@ -94,8 +94,8 @@ import org.slf4j.LoggerFactory;
  *       roles in certificates once all have one ({@code RoleRequirement}).
  *   <li>Volumes grow to their desired size ({@link VolumesStep}).
  *   <li>etcd: a member that has lost its data is replaced ({@link EtcdStep}).
- *   <li>Storage: surplus nodes are drained ({@code StorageStep}), unused dedicated pools are
- *       removed ({@code PoolRemoval}).
+ *   <li>Storage: full sets grow ({@code StorageGrowth}), surplus nodes are drained ({@code
+ *       StorageStep}), unused dedicated pools are removed ({@code PoolRemoval}).
  *   <li>Issuers: their files, with the keys of the API server ({@link IssuersStep}).
  *   <li>Objects that differ from {@link ClusterObjects} are applied.
  *   <li>Monitoring: a ServiceMonitor where Kubernetes has that kind.
@@ -218,6 +218,7 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
           trust.set(AuthorityRotation.mark(authority));
           replacing.set(AuthorityRotation.phase(authority) != AuthorityRotation.Phase.STEADY);
         });
+    NodeReport nodes = report(resource, names, context.getClient());
     var storage =
         new StoragePass(
             context.getClient(),
@@ -225,6 +226,7 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
             names,
             sets,
             context.getSecondaryResourcesAsStream(Collection.class),
+            nodes.growth(),
             done -> events.done(resource, "StorageNode", "Storage", done));
     var controlled =
         new ControlStep(
@@ -347,7 +349,7 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
             storage.wanted().stream().map(StorageSet::part).toList(),
             control.get(),
             lostMember.get(),
-            report(resource, names, context.getClient()),
+            nodes,
             Optional.empty(),
             problems);
     if (shutdown.hasBegun()) {

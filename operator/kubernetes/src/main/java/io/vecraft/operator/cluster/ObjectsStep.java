@@ -9,6 +9,9 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.vecraft.crd.cluster.VecraftCluster;
 import io.vecraft.operator.apply.Applier;
+import io.vecraft.operator.apply.Autoscaled;
+import io.vecraft.operator.apply.Labels;
+import io.vecraft.operator.cluster.layout.Component;
 import io.vecraft.operator.cluster.rollout.ImageTrials;
 import io.vecraft.operator.cluster.secrets.ClusterSecrets;
 import io.vecraft.operator.cluster.secrets.RoleRequirement;
@@ -66,13 +69,7 @@ final class ObjectsStep {
         var same = live.getOrDefault(desired.getClass(), Map.of());
         try {
           Optional<HasMetadata> present = Optional.ofNullable(same.get(name));
-          applier
-              .apply(
-                  desired instanceof StatefulSet set
-                      ? trials.hold(set, present.map(StatefulSet.class::cast))
-                      : desired,
-                  present)
-              .ifPresent(applied::add);
+          applier.apply(adapted(desired, present), present).ifPresent(applied::add);
         } catch (KubernetesClientException e) {
           refused.add(e);
         }
@@ -82,6 +79,23 @@ final class ObjectsStep {
     if (!refused.isEmpty()) {
       throw refused.getFirst();
     }
+  }
+
+  /** The object with what it keeps of its present state. */
+  private HasMetadata adapted(HasMetadata desired, Optional<HasMetadata> present) {
+    return switch (desired) {
+      case StatefulSet set -> trials.hold(set, present.map(StatefulSet.class::cast));
+      case Deployment deployment when isAutoscaled(deployment) ->
+          Autoscaled.of(deployment, present);
+      default -> desired;
+    };
+  }
+
+  private boolean isAutoscaled(Deployment deployment) {
+    return resource.getSpec().gateway().followsAutoscaler()
+        && Component.GATEWAY
+            .text()
+            .equals(deployment.getMetadata().getLabels().get(Labels.COMPONENT));
   }
 
   /**

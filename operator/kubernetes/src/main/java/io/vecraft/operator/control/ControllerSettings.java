@@ -22,6 +22,8 @@ public record ControllerSettings(Fixed fixed, Identity internal, Optional<Identi
    * @param user of etcd, if it requires one
    * @param internalName DNS name in the certificates of all processes
    * @param shardReplicas replicas of each shard, for collections that do not set them
+   * @param repairs shards that get a replica for a lost one at the same time; empty: the default
+   * @param moves shards that move at the same time; empty: the default
    * @param grace how long a storage node may be unavailable before its replicas are recreated
    *     elsewhere
    * @param maxClockOffset larger differences between machine clocks are logged
@@ -32,6 +34,8 @@ public record ControllerSettings(Fixed fixed, Identity internal, Optional<Identi
       Optional<User> user,
       String internalName,
       int shardReplicas,
+      Optional<Integer> repairs,
+      Optional<Integer> moves,
       Duration grace,
       Duration maxClockOffset) {
     public Fixed {

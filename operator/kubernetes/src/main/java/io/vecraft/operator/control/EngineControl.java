@@ -12,9 +12,7 @@ import java.util.Optional;
 
 /** The controller of {@code vecraft control}. */
 record EngineControl(String process) implements ControlStarter {
-  /** The defaults of {@code vecraft control}, which the resource does not configure. */
-  private static final int REPAIRS = 1;
-
+  /** The default of {@code vecraft control}, which the resource does not configure. */
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   @Override
@@ -39,7 +37,9 @@ record EngineControl(String process) implements ControlStarter {
     var settings =
         new Control.Settings(
             new ReplicaPlan.Settings(
-                fixed.shardReplicas(), REPAIRS, ReplicaPlan.Settings.DEFAULT_MOVES),
+                fixed.shardReplicas(),
+                fixed.repairs().orElse(ReplicaPlan.Settings.DEFAULT_REPAIRS),
+                fixed.moves().orElse(ReplicaPlan.Settings.DEFAULT_MOVES)),
             fixed.grace(),
             INTERVAL,
             fixed.maxClockOffset());

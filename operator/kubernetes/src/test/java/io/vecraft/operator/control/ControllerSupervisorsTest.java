@@ -114,6 +114,8 @@ class ControllerSupervisorsTest {
             Optional.empty(),
             "internal.main.data.vecraft",
             replicas,
+            Optional.empty(),
+            Optional.empty(),
             Duration.ofSeconds(300),
             Duration.ofMillis(500)),
         new Identity(certificate, "key", "ca"),

@@ -53,11 +53,11 @@ public final class ControlCommand implements Callable<Integer> {
   @Option(
       names = "--repairs",
       paramLabel = "N",
-      defaultValue = "1",
+      defaultValue = "" + ReplicaPlan.Settings.DEFAULT_REPAIRS,
       description =
           "Shards that get a replica for one that is lost at the same time. Default:"
               + " ${DEFAULT-VALUE}.")
-  int repairs = 1;
+  int repairs = ReplicaPlan.Settings.DEFAULT_REPAIRS;
 
   @Option(
       names = "--moves",

@@ -112,6 +112,8 @@ public final class ControlStep {
                 .map(this::user),
             names.internal(),
             spec.control().shardReplicas(),
+            Optional.ofNullable(spec.control().repairs()),
+            Optional.ofNullable(spec.control().moves()),
             Duration.ofSeconds(spec.control().graceSeconds()),
             Duration.ofMillis(spec.clock().maxOffsetMilliseconds())),
         internal,

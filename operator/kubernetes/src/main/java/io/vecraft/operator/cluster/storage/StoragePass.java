@@ -2,6 +2,7 @@ package io.vecraft.operator.cluster.storage;
 
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.vecraft.crd.cluster.StorageSpec;
 import io.vecraft.crd.cluster.VecraftCluster;
 import io.vecraft.crd.collection.Collection;
 import io.vecraft.operator.cluster.layout.ClusterNames;
@@ -51,6 +52,7 @@ public final class StoragePass {
    *
    * @param sets from a cache, by name
    * @param collections resources of the cluster's collections
+   * @param growth how full the nodes are
    * @param report receives a description of each completed action
    */
   public StoragePass(
@@ -59,14 +61,25 @@ public final class StoragePass {
       ClusterNames names,
       Map<String, StatefulSet> sets,
       Stream<Collection> collections,
+      StorageGrowth growth,
       Consumer<String> report) {
     this.client = client;
     this.cluster = cluster;
     this.names = names;
     this.sets = sets;
     this.report = report;
-    this.wanted = StorageSet.of(cluster, collections);
+    this.wanted =
+        StorageSet.of(cluster, collections).stream().map(set -> grown(set, growth)).toList();
     this.left = StorageSet.left(sets.values().stream(), wanted);
+  }
+
+  /** The set with the nodes that it has or gets beyond its {@code replicas}. */
+  private StorageSet grown(StorageSet wanted, StorageGrowth growth) {
+    String name = names.of(wanted.part());
+    StatefulSet set = sets.get(name);
+    int there = set == null ? 0 : set.getSpec().getReplicas();
+    return new StorageSet(
+        wanted.part(), wanted.spec().withReplicas(growth.wanted(wanted.spec(), name, there)));
   }
 
   /** The desired sets, the shared one first. */
@@ -102,7 +115,8 @@ public final class StoragePass {
     }
     for (Pool pool : left) {
       StatefulSet set = Objects.requireNonNull(sets.get(names.of(pool)));
-      attempt.run(() -> waiting.add(new PoolRemoval(client, names, pool, step(pool, 0)).run(set)));
+      attempt.run(
+          () -> waiting.add(new PoolRemoval(client, names, pool, step(pool, 0, 0)).run(set)));
     }
     return List.copyOf(planned);
   }
@@ -114,7 +128,7 @@ public final class StoragePass {
   private StoragePlan plan(StorageSet wanted, Set<String> leaving, Attempt attempt) {
     String name = names.of(wanted.part());
     Optional<StatefulSet> set = Optional.ofNullable(sets.get(name));
-    StorageStep step = step(wanted.part(), wanted.spec().replicas());
+    StorageStep step = step(wanted.part(), wanted.spec());
     var plan = new AtomicReference<StoragePlan>(step.untaken(set));
     boolean taken = attempt.run(() -> plan.set(step.run(set, !leaving.contains(name))));
     if (set.isEmpty() && !taken) {
@@ -123,7 +137,11 @@ public final class StoragePass {
     return plan.get();
   }
 
-  private StorageStep step(PodGroup part, int nodes) {
-    return new StorageStep(client, cluster, names, part, nodes, report);
+  private StorageStep step(PodGroup part, StorageSpec spec) {
+    return step(part, spec.replicas(), Objects.requireNonNullElse(spec.maxReplicas(), 0));
+  }
+
+  private StorageStep step(PodGroup part, int nodes, int kept) {
+    return new StorageStep(client, cluster, names, part, nodes, kept, report);
   }
 }

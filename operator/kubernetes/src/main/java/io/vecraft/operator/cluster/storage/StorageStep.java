@@ -28,6 +28,7 @@ final class StorageStep {
   private final ClusterNames names;
   private final PodGroup part;
   private final int wanted;
+  private final int kept;
   private final Consumer<String> report;
 
   /**
@@ -35,6 +36,7 @@ final class StorageStep {
    *
    * @param part Pods of the set
    * @param wanted desired number of nodes
+   * @param kept so many existing nodes stay, even beyond that number
    * @param report receives a description of each completed action
    */
   StorageStep(
@@ -43,12 +45,14 @@ final class StorageStep {
       ClusterNames names,
       PodGroup part,
       int wanted,
+      int kept,
       Consumer<String> report) {
     this.client = client;
     this.cluster = cluster;
     this.names = names;
     this.part = part;
     this.wanted = wanted;
+    this.kept = kept;
     this.report = report;
   }
 
@@ -74,14 +78,16 @@ final class StorageStep {
   StoragePlan run(Optional<StatefulSet> set, boolean applied) {
     int there = set.map(s -> s.getSpec().getReplicas()).orElseGet(this::orphans);
     Set<String> draining = draining(set);
-    if (StoragePlan.settled(wanted, there, draining, names.of(part))) {
-      return StoragePlan.settled(wanted, draining);
+    // The size of a grown set is known only from its Pods while its StatefulSet is recreated.
+    int nodes = Math.max(wanted, Math.min(there, kept));
+    if (StoragePlan.settled(nodes, there, draining, names.of(part))) {
+      return StoragePlan.settled(nodes, draining);
     }
     if (!applied) {
       return StoragePlan.unchanged(
           there, draining, "storage nodes are drained after their volumes have grown");
     }
-    return new StorageOrders(new ThroughGateways(), names.of(part)).give(wanted, there, draining);
+    return new StorageOrders(new ThroughGateways(), names.of(part)).give(nodes, there, draining);
   }
 
   /** Number of Pods of a StatefulSet that was deleted to be recreated. */

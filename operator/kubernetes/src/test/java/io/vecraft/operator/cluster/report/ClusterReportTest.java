@@ -23,6 +23,7 @@ import io.vecraft.operator.cluster.layout.PodGroup;
 import io.vecraft.operator.cluster.layout.Pool;
 import io.vecraft.operator.cluster.report.ClusterReport.Observed;
 import io.vecraft.operator.cluster.report.ClusterReport.Step;
+import io.vecraft.operator.cluster.storage.StorageGrowth;
 import io.vecraft.operator.cluster.storage.StoragePass;
 import io.vecraft.operator.control.ControllerState;
 import io.vecraft.operator.roll.RollPlan;
@@ -139,7 +140,7 @@ class ClusterReportTest {
             storages,
             control,
             replaced,
-            new NodeReport(disks, archive),
+            new NodeReport(disks, archive, StorageGrowth.UNKNOWN),
             trouble,
             problems),
         Clock.fixed(now, ZoneOffset.UTC));
