@@ -223,6 +223,13 @@ spec:
                   \ of this collection; those of the cluster when absent. Shards move\
                   \ without interruption when this changes."
                 properties:
+                  maxReplicas:
+                    description: "The operator adds nodes up to this number while\
+                      \ they are more than 70% full on average, and removes none below\
+                      \ it. It adds none when absent."
+                    maximum: 256.0
+                    minimum: 1.0
+                    type: "integer"
                   pods:
                     description: "Settings of the storage nodes, in addition to spec.pods\
                       \ of the cluster."
@@ -735,6 +742,10 @@ spec:
                       rule: "has(self.storageClass) == has(oldSelf.storageClass) &&\
                         \ (!has(self.storageClass) || self.storageClass == oldSelf.storageClass)"
                 type: "object"
+                x-kubernetes-validations:
+                - fieldPath: ".maxReplicas"
+                  message: "maxReplicas is at least replicas"
+                  rule: "!has(self.maxReplicas) || self.maxReplicas >= self.replicas"
               tenancy:
                 description: "Keeps records apart by tenant; cannot be changed."
                 type: "boolean"

@@ -332,6 +332,12 @@ spec:
                     - "Deployment"
                     - "Operator"
                     type: "string"
+                  moves:
+                    description: "Shards that move at the same time to share the load;\
+                      \ 8 when absent."
+                    maximum: 64.0
+                    minimum: 1.0
+                    type: "integer"
                   pods:
                     description: "Settings of the controller's Pods, in addition to\
                       \ spec.pods of the cluster."
@@ -785,6 +791,12 @@ spec:
                         \ NODE_NAME and ETCD_USER"
                       rule: "!has(self.env) || self.env.all(e, !(e.name in ['POD_NAME',\
                         \ 'POD_IP', 'NODE_NAME', 'ETCD_USER']))"
+                  repairs:
+                    description: "Shards that get a replica for a lost one at the\
+                      \ same time; 1 when absent."
+                    maximum: 64.0
+                    minimum: 1.0
+                    type: "integer"
                   replicas:
                     default: 1
                     description: "Processes of the controller's Deployment; one is\
@@ -1414,6 +1426,11 @@ spec:
                     type: "ClusterIP"
                 description: "The gateways."
                 properties:
+                  autoscaled:
+                    description: "Whether a HorizontalPodAutoscaler of the Deployment\
+                      \ NAME-gateway decides their number; replicas then holds until\
+                      \ it first does. False when absent."
+                    type: "boolean"
                   console:
                     description: "Whether the gateways serve the console to browsers;\
                       \ true when absent."
@@ -3566,6 +3583,13 @@ spec:
                     size: "10Gi"
                 description: "The storage nodes."
                 properties:
+                  maxReplicas:
+                    description: "The operator adds nodes up to this number while\
+                      \ they are more than 70% full on average, and removes none below\
+                      \ it. It adds none when absent."
+                    maximum: 256.0
+                    minimum: 1.0
+                    type: "integer"
                   pods:
                     description: "Settings of the storage nodes, in addition to spec.pods\
                       \ of the cluster."
@@ -4078,6 +4102,10 @@ spec:
                       rule: "has(self.storageClass) == has(oldSelf.storageClass) &&\
                         \ (!has(self.storageClass) || self.storageClass == oldSelf.storageClass)"
                 type: "object"
+                x-kubernetes-validations:
+                - fieldPath: ".maxReplicas"
+                  message: "maxReplicas is at least replicas"
+                  rule: "!has(self.maxReplicas) || self.maxReplicas >= self.replicas"
             required:
             - "image"
             type: "object"
