@@ -26,7 +26,8 @@ import java.util.stream.Collectors;
  * for concurrent use.
  */
 final class CapacityLimit {
-  private static final Set<Resource> DATA = Set.of(Resource.MEMORY, Resource.HEAP, Resource.DISK);
+  private static final Set<Resource> DATA = Set.of(Resource.MEMORY, Resource.HEAP);
+  private static final Set<Resource> DISK = Set.of(Resource.DISK);
   private static final Set<Resource> SHARDS =
       Set.of(Resource.MEMORY, Resource.HEAP, Resource.MEMORY_MAPS);
 
@@ -43,14 +44,14 @@ final class CapacityLimit {
    */
   void check(WriteContext context, List<Operation> operations) {
     for (StorageNodeView node : cluster.replicas().nodes()) {
-      Optional<ResourceUse> exhausted = exhausted(node, DATA);
+      Optional<ResourceUse> exhausted = exhausted(node, DATA).or(() -> exhausted(node, DISK));
       if (exhausted.isPresent()) {
         Set<ShardId> shards =
             operations.stream()
                 .filter(operation -> !operation.hasDelete())
                 .map(ShardIds::of)
                 .collect(Collectors.toSet());
-        if (shards.stream().anyMatch(shard -> node.reader(shard).isPresent())
+        if (shards.stream().anyMatch(shard -> stopsWrites(node, exhausted.get(), shard))
             && !VersionLimit.isRetry(cluster, context)) {
           throw new VecraftException(
               ErrorCode.BACK_PRESSURE,
@@ -59,6 +60,15 @@ final class CapacityLimit {
         }
       }
     }
+  }
+
+  /** A full disk ends no process, so writes continue while one replica can store checkpoints. */
+  private boolean stopsWrites(StorageNodeView node, ResourceUse use, ShardId shard) {
+    return node.reader(shard).isPresent()
+        && (use.resource() != Resource.DISK
+            || cluster.replicas().nodes().stream()
+                .filter(other -> other.reader(shard).isPresent())
+                .allMatch(other -> exhausted(other, DISK).isPresent()));
   }
 
   /**

@@ -29,7 +29,7 @@ class CapacityLimitTest {
 
   @BeforeEach
   void start() {
-    cluster = new RealCluster(directory, 1);
+    cluster = new RealCluster(directory, 2);
     create("docs");
     write("first", "a");
     write("second", "b");
@@ -105,8 +105,11 @@ class CapacityLimitTest {
   }
 
   @Test
-  void writesAreRefusedWhenOnlyTheReserveOfADiskIsLeft() {
+  void writesAreRefusedWhenNoReplicaHasRoomOnItsDisk() {
     cluster.resources = List.of(new ResourceUse(Resource.DISK, 39 * GIB, 39 * GIB, 40 * GIB));
+    cluster.resourcesOf.put("node-1", List.of());
+    write("again", "b");
+    cluster.resourcesOf.clear();
     refused(ErrorCode.BACK_PRESSURE, "39.0 GiB of 40.0 GiB disk", () -> write("third", "c"));
     var delete = new WriteItem.Delete("a", Condition.NONE);
     cluster.writes.delete(request("delete"), "docs", List.of(delete), Ack.JOURNAL);

@@ -27,6 +27,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -50,6 +52,9 @@ final class RealCluster implements AutoCloseable {
 
   /** What every storage node says that its process uses. */
   volatile List<ResourceUse> resources = List.of();
+
+  /** The same for single nodes, by name. */
+  final Map<String, List<ResourceUse>> resourcesOf = new ConcurrentHashMap<>();
 
   /** The feature levels of the processes that the gateway knows. */
   volatile NodeLevels levels = NodeLevels.ONE_PROCESS;
@@ -89,7 +94,7 @@ final class RealCluster implements AutoCloseable {
       nodes.add(
           StorageNode.open(
               StorageConfig.of(name, directory.resolve(name), partitions, failures::add)
-                  .withResources(() -> resources)
+                  .withResources(() -> resourcesOf.getOrDefault(name, resources))
                   .withGate(gates.apply(i)),
               journal,
               clock));

@@ -79,6 +79,9 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
   private volatile boolean checkpointsAtClose;
   private volatile OptionalInt percentFull = OptionalInt.empty();
 
+  /** Bytes that the next checkpoints will write, roughly. */
+  private volatile long unsaved;
+
   private StorageNode(StorageConfig config, JournalApi journal, StampClock clock) {
     this.config = config;
     this.directory = HeldDirectory.open(config.directory());
@@ -95,7 +98,7 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
             List.of(
                 new BackgroundTasks.Task(config.checkpointInterval(), this::checkpoint),
                 new BackgroundTasks.Task(Duration.ofSeconds(1), this::checkpointUrgent),
-                new BackgroundTasks.Task(Duration.ofSeconds(2), this::measure),
+                new BackgroundTasks.Task(Duration.ofSeconds(1), this::measure),
                 new BackgroundTasks.Task(config.scrubInterval(), this::scrub)));
     this.compactor = new Compactor(config, directory, registry::all, linkers, this::checkpoint);
     this.layouts =
@@ -336,7 +339,7 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
 
   @Override
   public List<ResourceUse> resources() {
-    return config.resources().get();
+    return config.resources().get().stream().map(use -> use.withDiskPromised(unsaved)).toList();
   }
 
   @Override
@@ -361,7 +364,7 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
 
   /** What the replicas take and what the node has for them. */
   public NodeSizes sizes() {
-    return NodeSizes.of(registry.all(), resources());
+    return NodeSizes.of(registry.all(), config.resources().get());
   }
 
   @Override
@@ -370,6 +373,7 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
   }
 
   private void measure() {
+    unsaved = registry.all().stream().mapToLong(r -> r.files().behind(r.state())).sum();
     Catalog catalog = registry.newest();
     percentFull = OptionalInt.of(sizes().percentFull(shard -> stays(catalog, shard)));
   }

@@ -32,6 +32,13 @@ public record ResourceUse(Resource resource, long used, long limit, long capacit
     }
   }
 
+  /** Of a disk with a reserve, the limit is lower by the bytes that are yet to be written. */
+  public ResourceUse withDiskPromised(long bytes) {
+    return resource == Resource.DISK && limit < capacity
+        ? new ResourceUse(resource, used, Math.clamp(limit - bytes, 0, limit), capacity)
+        : this;
+  }
+
   /** Whether the node takes nothing that needs more of it; never for a disk without a reserve. */
   public boolean exhausted() {
     return used >= limit && (resource != Resource.DISK || limit < capacity);

@@ -48,7 +48,8 @@ class ElasticClusterTest implements TellWhy.Teller {
       load.during("a collection outgrows its node", () -> outgrow(rest));
       assertThat(cluster.pods("storage")).hasSize(2);
       assertThat(
-              rest.send("POST", GROWING + "/vectors/count", "", "{\"consistency\":\"strong\"}")
+              rest.send(
+                      "POST", GROWING + "/vectors/count", "", "{\"consistency_level\":\"strong\"}")
                   .ok()
                   .path("count")
                   .asInt())

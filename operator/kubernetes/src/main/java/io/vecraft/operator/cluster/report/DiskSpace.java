@@ -7,6 +7,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -104,7 +106,7 @@ public record DiskSpace(Level level, String message) {
                             node.path("name").asText(),
                             use.path("used").asLong(),
                             use.path("limit").asLong(),
-                            refuses(use),
+                            isFull(node) && !othersStore(cluster, node),
                             storageField(node.path("name").asText(), names))));
     return Stream.concat(journal, storage)
         .max(Comparator.comparing(Disk::level).thenComparing(Disk::node, Comparator.reverseOrder()))
@@ -112,9 +114,32 @@ public record DiskSpace(Level level, String message) {
   }
 
   /** Storage nodes of earlier releases have no reserve, and refuse nothing. */
-  private static boolean refuses(JsonNode use) {
-    long limit = use.path("limit").asLong();
-    return use.path("used").asLong() >= limit && limit < use.path("capacity").asLong();
+  private static boolean isFull(JsonNode node) {
+    return node.path("resources")
+        .valueStream()
+        .filter(use -> use.path("resource").asText().equals("disk"))
+        .anyMatch(use -> {
+          long limit = use.path("limit").asLong();
+          return use.path("used").asLong() >= limit && limit < use.path("capacity").asLong();
+        });
+  }
+
+  /** Whether writes continue: each shard of a storage node also has a replica with space. */
+  private static boolean othersStore(JsonNode cluster, JsonNode node) {
+    Set<String> stored =
+        cluster
+            .path("nodes")
+            .valueStream()
+            .filter(other -> !isFull(other))
+            .flatMap(DiskSpace::shards)
+            .collect(Collectors.toSet());
+    return shards(node).allMatch(stored::contains);
+  }
+
+  private static Stream<String> shards(JsonNode node) {
+    return node.path("replicas")
+        .valueStream()
+        .map(replica -> replica.path("collection_id") + "/" + replica.path("shard"));
   }
 
   /** Whether writes continue without a node: a majority has space, and it leads nothing. */

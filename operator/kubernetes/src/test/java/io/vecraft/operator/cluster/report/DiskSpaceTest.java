@@ -67,10 +67,18 @@ class DiskSpaceTest {
   }
 
   @Test
-  void aStorageNodeRefusesWritesAtItsReserve() throws JsonProcessingException {
-    String full = storage("main-storage-0", 100).replace("}]}", ",\"capacity\":105}]}");
-    assertThat(of(cluster("", full)).message())
+  void aFullStorageDiskRefusesWritesUnlessItsShardsHaveOtherReplicas()
+      throws JsonProcessingException {
+    String node =
+        """
+        {"name": "main-storage-%d", "replicas": [{"collection_id": 1, "shard": %d}],
+         "resources": [{"resource": "disk", "used": %d, "limit": 100, "capacity": 105}]}
+        """;
+    String full = node.formatted(0, 0, 100);
+    assertThat(of(cluster("", full + "," + node.formatted(1, 1, 10))).message())
         .startsWith("writes are refused: the storage disk of main-storage-0 is full");
+    assertThat(of(cluster("", full + "," + node.formatted(1, 0, 10))).level())
+        .isEqualTo(Level.NEARLY_FULL);
   }
 
   @Test
