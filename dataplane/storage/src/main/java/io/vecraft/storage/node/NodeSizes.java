@@ -48,12 +48,9 @@ public record NodeSizes(Map<ShardId, Size> replicas, Size capacity) {
         disk += replica.getValue().disk();
       }
     }
-    return (int)
-        Math.round(
-            100
-                * Math.max(
-                    (double) memory / Math.max(1, capacity.memory()),
-                    (double) disk / capacity.disk()));
+    double ofMemory = (double) memory / Math.max(1, capacity.memory());
+    double ofDisk = (double) disk / capacity.disk();
+    return (int) Math.round(100 * Math.max(ofMemory, ofDisk));
   }
 
   private static long memory(ShardState state) {

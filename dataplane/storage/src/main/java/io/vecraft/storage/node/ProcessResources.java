@@ -35,7 +35,7 @@ public final class ProcessResources implements Supplier<List<ResourceUse>> {
   /** Part of all memory that is kept free at most for a heap that has not grown yet. */
   private static final int HEAP_SHARE = 4;
 
-  /** Of a disk, a twentieth stays free for checkpoints of the writes that were accepted. */
+  /** Of a disk, a twentieth stays free for writes that are accepted before gateways hear of it. */
   private static final int DISK_RESERVE_SHARE = 20;
 
   private static final long DISK_RESERVE_MAX = 1L << 30;

@@ -50,8 +50,9 @@ public interface MergeTarget {
   }
 
   /**
-   * The shards that it feeds, if it takes no other one of the collections merged so far without
-   * asking {@link PartitionMerge#continuesAfter}. Writes of the others are then not pulled.
+   * The shards that it feeds; empty to get the writes of all. A further shard of a collection that
+   * is merged already may then be fed only once it has reached {@link
+   * PartitionMerge#continuesAfter}.
    */
   default Optional<Set<ShardId>> onlyShards() {
     return Optional.empty();

@@ -25,26 +25,21 @@ import org.slf4j.LoggerFactory;
 public final class RemoteCheckpoints implements CheckpointSource {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteCheckpoints.class);
   private static final Duration LONGEST_CALL = Duration.ofHours(1);
+  private static final Duration PAUSE = Duration.ofSeconds(1);
 
   /** With the pauses between them, enough for the other node to restart. */
   private static final int CALLS_WITHOUT_PROGRESS = 30;
 
   private final String name;
   private final Channel channel;
-  private final Duration pause;
 
   /**
    * @param name of the node
    * @param channel to it; stays the caller's
    */
   public RemoteCheckpoints(String name, Channel channel) {
-    this(name, channel, Duration.ofSeconds(1));
-  }
-
-  RemoteCheckpoints(String name, Channel channel, Duration pause) {
     this.name = name;
     this.channel = channel;
-    this.pause = pause;
   }
 
   @Override
@@ -89,7 +84,7 @@ public final class RemoteCheckpoints implements CheckpointSource {
         } else if (copied == 0 || ++failures == CALLS_WITHOUT_PROGRESS) {
           throw new IOException("storage node " + name + ": " + e.getStatus(), e);
         }
-        Thread.sleep(pause);
+        Thread.sleep(PAUSE);
       }
     }
   }
