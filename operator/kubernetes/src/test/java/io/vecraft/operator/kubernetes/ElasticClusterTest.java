@@ -68,7 +68,8 @@ class ElasticClusterTest implements TellWhy.Teller {
         "two nodes share the data",
         () -> {
           List<Integer> fills = fills(rest);
-          return fills.size() == 2 && fills.stream().allMatch(percent -> percent < 50);
+          return fills.size() == 2
+              && fills.stream().allMatch(percent -> percent > 25 && percent < 50);
         });
     System.out.printf("%d records fill the nodes to %s percent%n", written, fills(rest));
   }
