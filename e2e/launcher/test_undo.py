@@ -194,7 +194,7 @@ def test_a_record_that_is_written_during_the_undo_is_left(home: Program, server:
         finally:
             running.send_signal(signal.SIGCONT)
         print(running.communicate()[0])
-    values = [metadata["n"] for _, metadata in content(server, "race").values()]
+    values = [metadata["n"] for _, metadata, _ in content(server, "race").values()]
     assert sorted(values) == [1] * 2999 + [3, 3]
 
 
