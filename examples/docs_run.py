@@ -3,49 +3,25 @@
 Blocks marked bash, python and java run; what follows "<!-- prints: TEXT -->" must print the text. The pages name the
 default ports; the server and the embedding service of the run have others.
 
-docs_run.py HOME ENDPOINT PAGE...    HOME is the checkout; the server allows embeddings at the address in EMBEDDING_URL
+docs_run.py HOME ENDPOINT PAGE...    HOME is the checkout; EMBEDDING_URL is a service that the server allows
 """
 
 from __future__ import annotations
 
 import contextlib
 import io
-import json
 import os
 import pathlib
 import re
 import subprocess
 import sys
 import tempfile
-import threading
 import traceback
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
-from urllib.parse import urlsplit
 
 BLOCK = re.compile(r"(?:<!-- prints: (.*?) -->\n+)?```(bash|python|java)\n(.*?)```", re.DOTALL)
 # An error of the server must end a block, and responses end without a line feed.
 CURL = 'curl() { command curl -sS --fail-with-body "$@" && echo; }\n'
-
-
-class Embeddings(BaseHTTPRequestHandler):
-    """The embeddings of OpenAI's API, as services on the own machine have it."""
-
-    model: Any = None
-
-    def do_POST(self) -> None:
-        request = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        vectors = self.model.encode(request["input"])
-        data = [{"index": i, "embedding": v.tolist()} for i, v in enumerate(vectors)]
-        body = json.dumps({"data": data, "model": request["model"]}).encode()
-        self.send_response(200)
-        self.send_header("Content-Type", "application/json")
-        self.send_header("Content-Length", str(len(body)))
-        self.end_headers()
-        self.wfile.write(body)
-
-    def log_message(self, format: str, *args: Any) -> None:
-        pass
 
 
 def output_of(command: list[str]) -> str:
@@ -73,12 +49,6 @@ def main() -> None:
     home, endpoint = pathlib.Path(sys.argv[1]), sys.argv[2]
     service = os.environ["EMBEDDING_URL"]
     sys.path.insert(0, str(home / "examples/model"))
-    from sentence_transformers import SentenceTransformer
-
-    Embeddings.model = SentenceTransformer("sentence-transformers/all-MiniLM-L6-v2")
-    address = urlsplit(service)
-    server = ThreadingHTTPServer((str(address.hostname), int(address.port or 80)), Embeddings)
-    threading.Thread(target=server.serve_forever, daemon=True).start()
     os.environ["VECRAFT_ENDPOINT"] = endpoint
     with tempfile.TemporaryDirectory() as folder, contextlib.chdir(folder):
         pathlib.Path("vecraft").symlink_to(home / "vecraft")

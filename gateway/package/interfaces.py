@@ -6,6 +6,7 @@ The working directory has the key issuer.pem, and a token that it has signed in 
 
 from __future__ import annotations
 
+import contextlib
 import json
 import socket
 import subprocess
@@ -60,9 +61,16 @@ def use(native: str, qdrant: str) -> None:
     assert "export" in call("GET", f"{native}/console/vendor/preact.js", accept="*/*")
 
 
+def free_port() -> int:
+    """A port below those that the kernel gives to the connections of other processes."""
+    for port in range(14_000, 15_000):
+        with contextlib.suppress(OSError), socket.create_server(("127.0.0.1", port)):
+            return port
+    raise OSError("no free port")
+
+
 def main(program: str) -> None:
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        port = free.getsockname()[1]
+    port = free_port()
     Path("issuers.json").write_text(json.dumps({"issuers": [ISSUER]}))
     with tempfile.TemporaryDirectory() as data:
         command = [program, "standalone", "--data", data, "--port", "0"]

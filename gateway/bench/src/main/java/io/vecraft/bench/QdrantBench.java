@@ -9,12 +9,12 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.qdrant.client.grpc.Points;
 import io.qdrant.client.grpc.PointsGrpc;
+import io.vecraft.common.net.FreePorts;
 import io.vecraft.proto.api.ScoredVector;
 import io.vecraft.proto.api.SearchRequest;
 import io.vecraft.proto.api.SearchResponse;
 import io.vecraft.proto.api.VectorSearchServiceGrpc;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -62,7 +62,7 @@ public final class QdrantBench {
     report.root().set("plan", Report.JSON.valueToTree(plan));
     screen.line("Machine: " + report.root().get("machine"));
     Mixture set = Mixture.of(plan.dimension(), plan.vectors(), QUERIES, plan.seed());
-    int port = freePort();
+    int port = FreePorts.next();
     var flags = new ArrayList<>(MeasuredServer.WITHOUT_CACHE);
     flags.addAll(List.of("--qdrant-port", Integer.toString(port)));
     Path scratch = Files.createTempDirectory(Files.createDirectories(work), "qdrant-");
@@ -82,12 +82,6 @@ public final class QdrantBench {
     }
     report.root().set("load_average_at_end", Report.JSON.valueToTree(Machine.loadAverage()));
     return report.root();
-  }
-
-  private static int freePort() throws IOException {
-    try (var probe = new ServerSocket(0)) {
-      return probe.getLocalPort();
-    }
   }
 
   private void load(RoundsPlan plan) {
