@@ -37,7 +37,7 @@ def until(condition: Callable[[], T | None], what: str = "the condition") -> T:
 
 
 def free_port() -> int:
-    """A port below those that the kernel gives to connections, and apart from those of FreePorts."""
+    """A port below those that the kernel gives to connections, apart from those of FreePorts."""
     while True:
         port = random.SystemRandom().randrange(15_000, 20_000)
         with contextlib.suppress(OSError), socket.create_server(("127.0.0.1", port)):
