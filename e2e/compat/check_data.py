@@ -85,6 +85,7 @@ class OldData:
         _compare("out of the journal alone", replayed, now)
         _fail("text search by a change", gains_text_search(replayed))
         _fail("a key that is rotated", _rotated(replayed, self._made["calls"]))
+        _fail("a split", _split(replayed))
         replayed.stop()
 
     def _restore(self, snapshot: str, before: Iterable[Answered]) -> None:
@@ -93,6 +94,8 @@ class OldData:
         restored = self._start(f"restored-{snapshot}", HOUR_MS)
         of_collections = [answered for answered in before if answered["path"].startswith("/v1/collections")]
         _compare(f"the snapshot {snapshot}", restored, of_collections)
+        if snapshot == "killed":
+            _fail("a split after a restore", _split(restored))
         restored.stop()
 
     def _snapshot(self, *arguments: str) -> None:
@@ -120,6 +123,31 @@ def _rotated(server: Server, calls: Iterable[Answered]) -> list[str]:
     found.append(statuses(old))
     expected = [[200, 403], [200, 403], [401, 401]]
     return [] if found == expected else [f"statuses {found}, not {expected}"]
+
+
+def _split(server: Server) -> list[str]:
+    """Gives every collection one more shard; the checksums of its shards must have the same sum."""
+
+    def checksums() -> dict[str, int]:
+        sums = {}
+        for name in wanted:
+            shards = server.done("GET", f"/v1/collections/{name}/checksums")["shards"]
+            sums[name] = sum(int(shard["replicas"][0]["checksum"], 16) for shard in shards) % 2**64
+        return sums
+
+    def shards() -> dict[str, int]:
+        return {c["name"]: len(c["shard_states"]) for c in server.done("GET", "/v1/collections")["collections"]}
+
+    wanted = {name: count + 1 for name, count in shards().items()}
+    before = checksums()
+    for name, count in wanted.items():
+        server.done("PATCH", f"/v1/collections/{name}", {"shards": count})
+    give_up = time.monotonic() + REBUILD_SECONDS
+    while shards() != wanted:
+        if time.monotonic() > give_up:
+            return [f"the shards are {shards()}, not {wanted}"]
+        time.sleep(0.2)
+    return [f"{name} has other records" for name, now in checksums().items() if now != before[name]] + server.errors()
 
 
 def _compare(what: str, server: Server, before: Iterable[Answered]) -> None:

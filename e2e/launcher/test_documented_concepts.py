@@ -11,7 +11,7 @@ from typing import Any
 
 from machine import needs
 from pages import Command, Reader, text_of
-from program import Program, Server
+from program import Program, Server, until
 
 BLOCK = re.compile(r"^```(\w*)\n(.*?)^```", re.DOTALL | re.MULTILINE)
 CURL = 'curl() { command curl -q -sS --noproxy 127.0.0.1 --fail-with-body "$@"; }\n'
@@ -100,6 +100,16 @@ def test_tenants(program: Program, shared_server: Server) -> None:
     assert list(matching(shared_server, "/v1/collections/globex")) == ["1"]
     for name in ("tickets", "globex"):
         shared_server.call("DELETE", f"/v1/collections/{name}")
+
+
+def test_shards(program: Program, shared_server: Server) -> None:
+    reader = Reader(program)
+    reader.variables["VECRAFT_ENDPOINT"] = shared_server.endpoint
+    papers = "/v1/collections/papers"
+
+    assert "split in the background" in follow("shards.md", reader)["Split on request"]
+    until(lambda: len(shared_server.call("GET", papers)["shard_states"]) == 4, "four shards")
+    shared_server.call("DELETE", papers)
 
 
 def test_filters(shared_server: Server) -> None:

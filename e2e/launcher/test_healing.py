@@ -108,6 +108,12 @@ def test_a_database_whose_journal_was_cut_gets_a_full_backup(
     program: Program, tmp_path: Path
 ) -> None:
     early = cut_journal(program)
+    # The backup reads the children of a split, and writes them as their root.
+    server = program.serve("--data", "d")
+    shards = server.call("GET", DOCS)["shards"] + 2
+    server.call("PATCH", DOCS, {"shards": shards})
+    until(lambda: len(server.call("GET", DOCS)["shard_states"]) == shards, "the split")
+    server.stop()
     server = program.serve("--data", "d", *ARCHIVE)
     done = Event()
 

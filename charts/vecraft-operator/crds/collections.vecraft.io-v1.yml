@@ -214,7 +214,7 @@ spec:
                 type: "object"
               shards:
                 default: 1
-                description: "Shards; cannot be changed."
+                description: "Shards; a change to more splits them."
                 maximum: 256.0
                 minimum: 1.0
                 type: "integer"
@@ -886,8 +886,8 @@ spec:
               rule: "!has(oldSelf.vectors) || (has(self.vectors) && oldSelf.vectors.all(v,\
                 \ v in self.vectors))"
             - fieldPath: ".shards"
-              message: "the number of shards cannot be changed"
-              rule: "self.shards == oldSelf.shards"
+              message: "the number of shards can only grow"
+              rule: "self.shards >= oldSelf.shards"
             - message: "tenancy cannot be changed"
               rule: "(has(self.tenancy) && self.tenancy) == (has(oldSelf.tenancy)\
                 \ && oldSelf.tenancy)"

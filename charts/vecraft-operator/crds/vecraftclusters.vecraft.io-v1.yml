@@ -840,6 +840,13 @@ spec:
                     maximum: 16.0
                     minimum: 1.0
                     type: "integer"
+                  splitRecords:
+                    description: "Records of a shard at which it is split, as it is\
+                      \ at a quarter of a node's memory; 10000000 when absent. With\
+                      \ 0, shards are split only on request."
+                    maximum: 1.0E9
+                    minimum: 0.0
+                    type: "integer"
                 type: "object"
               deletionPolicy:
                 default: "Retain"

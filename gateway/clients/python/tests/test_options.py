@@ -18,8 +18,8 @@ def test_unknown_keywords_are_type_errors() -> None:
         server.client().vector_search([1.0], filter=None)
     with pytest.raises(TypeError, match="'shard'"):
         server.client().create_collection("a", shard=2)
-    with pytest.raises(TypeError, match="'shards'"):
-        server.client().alter_collection("a", shards=2)
+    with pytest.raises(TypeError, match="'tenancy'"):
+        server.client().alter_collection("a", tenancy=True)
     assert server.requests == []
 
 

@@ -132,6 +132,8 @@ class SearchOptions(QueryOptions, total=False):
 class CollectionChanges(TypedDict, total=False):
     """The settings of a collection that can change, besides its schema."""
 
+    shards: Annotated[int | None, whole]
+    """Parts among which records are spread by id, or by tenant; a change to more splits them."""
     replicas: Annotated[int | None, whole]
     """Storage nodes that have each shard."""
     pool: Annotated[str | None, _unchanged]
@@ -169,8 +171,6 @@ class CollectionChanges(TypedDict, total=False):
 class CollectionOptions(CollectionChanges, total=False):
     """The settings of a new collection, besides dimension, metric, schema and embedding."""
 
-    shards: Annotated[int | None, whole]
-    """Parts among which records are spread by id, or by tenant."""
     tenancy: Annotated[bool, _flag]
     """Whether each record belongs to a tenant, which ``tenant()`` names."""
 

@@ -17,9 +17,9 @@ spec:
   storage:
     replicas: 1
     maxReplicas: 3
-    volume: {size: 2Gi}
+    volume: {size: 4Gi}
     resources:
-      limits: {memory: 1Gi}
+      limits: {memory: 1536Mi}
   query:
     replicas: 1
     resources:

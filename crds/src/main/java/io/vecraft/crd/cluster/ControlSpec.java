@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param pods settings of the controller's Pods, in addition to those of the cluster
  * @param repairs shards that get a replica for a lost one at the same time; absent: 1
  * @param moves shards that move at the same time to share the load; absent: 8
+ * @param splitRecords records of a shard at which it is split; absent: ten million
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ControlSpec(
@@ -63,7 +64,13 @@ public record ControlSpec(
         @Max(64)
         @JsonPropertyDescription(
             "Shards that move at the same time to share the load; 8 when absent.")
-        @Nullable Integer moves) {
+        @Nullable Integer moves,
+    @Min(0)
+        @Max(1_000_000_000)
+        @JsonPropertyDescription(
+            "Records of a shard at which it is split, as it is at a quarter of a node's memory;"
+                + " 10000000 when absent. With 0, shards are split only on request.")
+        @Nullable Integer splitRecords) {
   private static final int SHARD_REPLICAS = 2;
   private static final int GRACE_SECONDS = 300;
 
@@ -78,7 +85,7 @@ public record ControlSpec(
     graceSeconds = graceSeconds == 0 ? GRACE_SECONDS : graceSeconds;
   }
 
-  /** With the controller's own numbers of repairs and moves. */
+  /** With the controller's own numbers of repairs, moves and records. */
   public ControlSpec(
       ControlHost host,
       int replicas,
@@ -86,6 +93,6 @@ public record ControlSpec(
       int graceSeconds,
       @Nullable ResourceRequirements resources,
       @Nullable PodSettings pods) {
-    this(host, replicas, shardReplicas, graceSeconds, resources, pods, null, null);
+    this(host, replicas, shardReplicas, graceSeconds, resources, pods, null, null, null);
   }
 }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param vector dimension, metric and encoding; absent: records have no default vector
  * @param embedding converts texts to vectors; absent: records contain their vectors
  * @param schema declared fields of the metadata and their types
- * @param shards how many; cannot be changed
+ * @param shards how many at least; can only grow
  * @param replicas replicas of each shard; absent: {@code control.shardReplicas} of the cluster
  * @param storage dedicated nodes for its shards; absent: the cluster's
  * @param index the graph over the vectors
@@ -62,8 +62,8 @@ import org.jspecify.annotations.Nullable;
         "!has(oldSelf.vectors) || (has(self.vectors) && oldSelf.vectors.all(v, v in self.vectors))",
     message = "named vectors cannot be removed; new ones can be added")
 @ValidationRule(
-    value = "self.shards == oldSelf.shards",
-    message = "the number of shards cannot be changed",
+    value = "self.shards >= oldSelf.shards",
+    message = "the number of shards can only grow",
     fieldPath = ".shards")
 @ValidationRule(
     value = "(has(self.tenancy) && self.tenancy) == (has(oldSelf.tenancy) && oldSelf.tenancy)",
@@ -98,7 +98,10 @@ public record CollectionSpec(
         @Nullable EmbeddingSpec embedding,
     @JsonPropertyDescription("Declared fields of the metadata, with their types.")
         Map<String, FieldType> schema,
-    @Default("1") @Min(1) @Max(256) @JsonPropertyDescription("Shards; cannot be changed.")
+    @Default("1")
+        @Min(1)
+        @Max(256)
+        @JsonPropertyDescription("Shards; a change to more splits them.")
         int shards,
     @Min(1)
         @Max(100)

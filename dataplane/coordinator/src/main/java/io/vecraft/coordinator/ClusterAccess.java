@@ -1,5 +1,6 @@
 package io.vecraft.coordinator;
 
+import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.CatalogSource;
@@ -76,6 +77,22 @@ public final class ClusterAccess {
   /** No read of the present is answered from below this stamp; 0 in a cluster of processes. */
   public long startStamp() {
     return startStamp;
+  }
+
+  /** Runs a read, and again if it has failed at a replica while a split was finished. */
+  public <T> T acrossSplits(Supplier<T> read) {
+    while (true) {
+      long before = catalogs.current().stamp();
+      try {
+        return read.get();
+      } catch (VecraftException e) {
+        if (!ReplicaFailures.isOne(e)
+            || catalogs.current().collections().stream()
+                .noneMatch(c -> c.getSplitStamp() > before)) {
+          throw e;
+        }
+      }
+    }
   }
 
   /** The catalog with every SYSTEM record up to the barrier's offset. */

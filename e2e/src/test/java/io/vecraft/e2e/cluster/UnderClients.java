@@ -39,11 +39,15 @@ final class UnderClients {
   }
 
   static void run(LocalCluster cluster, Random random, Deed deed) throws IOException {
+    run(cluster, random, SHARDS, deed);
+  }
+
+  static void run(LocalCluster cluster, Random random, int shards, Deed deed) throws IOException {
     List<URI> servers = cluster.endpoints().stream().map(URI::create).toList();
     HistoryWorkload workload =
         HistoryWorkload.endless(
             random.nextLong(), servers, Optional.empty(), PACE_MS, CLIENT_PATIENCE);
-    workload.prepare(SHARDS);
+    workload.prepare(shards);
     var clients =
         new FutureTask<Void>(() -> {
           workload.run();

@@ -65,7 +65,7 @@ final class Faults implements SimNetwork.Endpoint {
     } else if ((dice -= rates.fence()) < 0) {
       logged();
     } else if ((dice -= rates.move()) < 0) {
-      world.move().start(loop.random().nextInt(SimCollection.SHARDS));
+      world.move().start(loop.random().nextInt(world.collection().roots()));
     }
   }
 
@@ -99,7 +99,7 @@ final class Faults implements SimNetwork.Endpoint {
   /** A shard moves on to another epoch, or SYSTEM gets a record. */
   private void logged() {
     if (loop.chance(0.5)) {
-      int shard = loop.random().nextInt(SimCollection.SHARDS);
+      int shard = loop.random().nextInt(world.collection().roots());
       send(world.collection().home(shard).partition(), world.collection().nextEpoch(shard));
     } else {
       var key = ApiKey.newBuilder().setId("key-" + requests);

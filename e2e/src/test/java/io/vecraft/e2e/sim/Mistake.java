@@ -37,6 +37,10 @@ enum Mistake {
   MOVE_NOT_SEALED(Scenario.MOVES),
   /** A shard's new partition is not told of the requests that the one before remembers. */
   MOVE_FORGETS_REQUESTS(Scenario.MOVES),
+  /** A child is made from a state of its parent from before the split. */
+  SPLIT_FROM_OLD_STATE(Scenario.SPLITS),
+  /** A child replays the time before its split without the records of its sibling. */
+  SPLIT_WITHOUT_SIBLINGS(Scenario.SPLITS),
   /** A client builds on a record that it saw before its acknowledgement, without a token. */
   NO_TOKEN(Scenario.SESSIONS);
 
@@ -55,9 +59,9 @@ enum Mistake {
     };
   }
 
-  /** Whether a request comes into the logs twice, or an acknowledged one to no replica. */
+  /** Whether a request comes into the logs twice or to no replica, or replicas differ. */
   boolean breaksLogs() {
-    return this == MOVE_NOT_SEALED || this == MOVE_FORGETS_REQUESTS;
+    return scenario == Scenario.MOVES || scenario == Scenario.SPLITS;
   }
 
   /** Where it shows soonest. */

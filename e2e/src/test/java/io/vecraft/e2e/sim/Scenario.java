@@ -45,6 +45,11 @@ enum Scenario {
       new Messages(0.03, 0.02, 0.15, 0.08),
       new FaultRates(20, 8, 6, 4, 2, 6, 0, 40),
       new Work(8, 3, 3, 2, 4, 2, 1, 1)),
+  /** Both records begin in one shard, which is split between them while it moves. */
+  SPLITS(
+      new Messages(0.02, 0.02, 0.05, 0.05),
+      new FaultRates(10, 4, 4, 2, 0, 20, 0, 6),
+      new Work(4, 2, 2, 8, 4, 2, 1, 0)),
   /** Clients that build on what they have seen, acknowledged or not. */
   SESSIONS(
       new Messages(0.01, 0.2, 0.05, 0.1),
@@ -123,6 +128,11 @@ enum Scenario {
 
   Work work() {
     return work;
+  }
+
+  /** The shards that the collection is created with. */
+  int roots() {
+    return this == SPLITS ? 1 : SimCollection.SHARDS;
   }
 
   /** Whether leaders and readers gather on one machine. */

@@ -15,7 +15,8 @@ import java.util.stream.IntStream;
 
 /**
  * The one collection: two shards, a record in each, made in two DATA partitions; and what clients
- * know of where the shards are.
+ * know of where the shards are. Where it is created with one root shard, the two are its children,
+ * but are numbered here as if they were roots.
  */
 final class SimCollection {
   static final Partitions PARTITIONS = new Partitions(2);
@@ -36,9 +37,10 @@ final class SimCollection {
   /** Of the one control process that moves shards. */
   static final long CONTROL_EPOCH = 1;
 
-  private final Home[] homes = new Home[SHARDS];
+  private final Home[] homes;
 
-  SimCollection() {
+  SimCollection(int roots) {
+    homes = new Home[roots];
     Arrays.setAll(homes, shard -> new Home(first(shard), 1));
   }
 
@@ -53,6 +55,15 @@ final class SimCollection {
     return new ShardId(ID, ShardHash.shardOf(key, SHARDS));
   }
 
+  int roots() {
+    return homes.length;
+  }
+
+  /** The shard that the journal has the writes of a record under. */
+  int root(String key) {
+    return ShardHash.shardOf(key, roots());
+  }
+
   /** The partition that a shard is made in. */
   static int first(int shard) {
     return PARTITIONS.placeShard(ID, shard);
@@ -65,7 +76,7 @@ final class SimCollection {
 
   /** Where clients take a record to be. */
   Home home(String key) {
-    return home(shard(key).shard());
+    return home(root(key));
   }
 
   Home home(int shard) {
@@ -91,7 +102,7 @@ final class SimCollection {
         .build();
   }
 
-  static Operation create() {
+  Operation create() {
     return Operation.newBuilder()
         .setCreateCollection(
             CreateCollection.newBuilder()
@@ -100,7 +111,7 @@ final class SimCollection {
                         .setName("c")
                         .setDimension(1)
                         .setMetric("l2")
-                        .setShards(SHARDS)))
+                        .setShards(roots())))
         .build();
   }
 

@@ -29,12 +29,13 @@ final class SimMove implements SimNetwork.Endpoint {
   private static final long LEARNT_LATE_TICKS = 200;
 
   private final SimWorld world;
-  private final SimCollection.Home[] homes = new SimCollection.Home[SimCollection.SHARDS];
+  private final SimCollection.Home[] homes;
   private boolean busy;
   private long moved;
 
   SimMove(SimWorld world) {
     this.world = world;
+    this.homes = new SimCollection.Home[world.collection().roots()];
     Arrays.setAll(homes, shard -> world.collection().home(shard));
   }
 
@@ -207,7 +208,8 @@ final class SimMove implements SimNetwork.Endpoint {
     return append(partition, append);
   }
 
-  private CompletableFuture<AppendResult> append(int partition, Append append) {
+  /** Again and again, until it is in the log. */
+  CompletableFuture<AppendResult> append(int partition, Append append) {
     return world
         .journal()
         .append(this, partition, append)

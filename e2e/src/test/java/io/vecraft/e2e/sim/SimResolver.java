@@ -39,7 +39,7 @@ final class SimResolver {
               Transactions.decide(
                   undecided.transaction(),
                   undecided.catalog(),
-                  (shard, id) -> storage.version(shard, id, stamp - 1));
+                  (_, id) -> storage.version(SimCollection.shard(id), id, stamp - 1));
           return world.journal().append(process, Partitions.TRANSACTION, append(outcome));
         });
   }

@@ -27,8 +27,9 @@ record SimResult(
    * @param retries of writes under the same request id
    * @param clockGroups that followed the first
    * @param moves of shards to another partition
+   * @param children that storage nodes have made
    */
-  record Events(long crashes, long retries, long clockGroups, long moves) {}
+  record Events(long crashes, long retries, long clockGroups, long moves, long children) {}
 
   /** A run in which somebody never got an answer although everything had healed. */
   static SimResult stuck(SimWorld world, String what) {

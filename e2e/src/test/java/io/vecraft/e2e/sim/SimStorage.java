@@ -42,9 +42,14 @@ final class SimStorage implements AutoCloseable {
   private final TreeMap<Long, Long> decideAgainAt = new TreeMap<>();
 
   /** A shard, fed from the partition that it is in at the place that has been reached. */
-  private static final class Part implements MergeTarget, AutoCloseable {
+  private final class Part implements MergeTarget, AutoCloseable {
     private final ShardId id;
+    private final ShardId root;
     private Optional<ShardState> state = Optional.empty();
+
+    /** Its state, once that is of a child. */
+    private Optional<Child> child = Optional.empty();
+
     private PartitionMerge merge;
 
     /** Feeds it once the one before has ended its step. */
@@ -52,12 +57,13 @@ final class SimStorage implements AutoCloseable {
 
     Part(ShardId id) {
       this.id = id;
+      this.root = new ShardId(SimCollection.ID, id.shard() % world.collection().roots());
       this.merge = beginning();
     }
 
     private PartitionMerge beginning() {
       return new PartitionMerge(
-          SimCollection.first(id.shard()),
+          SimCollection.first(root.shard()),
           PartitionMerge.Offsets.START,
           Catalog.empty(SimCollection.PARTITIONS),
           0,
@@ -68,6 +74,20 @@ final class SimStorage implements AutoCloseable {
     void lost() {
       close();
       merge = beginning();
+      world.split().fromNothing(id).ifPresent(this::become);
+    }
+
+    /** May replace the parent by the child. */
+    void split() {
+      if (child.isEmpty() && state.isPresent()) {
+        world.split().fromParent(id, state.get(), merge.frontier()).ifPresent(this::become);
+      }
+    }
+
+    private void become(Child made) {
+      close();
+      child = Optional.of(made);
+      state = Optional.of(made.state());
     }
 
     /** Goes on at the frontier; what had come and was not applied has to come again. */
@@ -94,7 +114,12 @@ final class SimStorage implements AutoCloseable {
 
     @Override
     public Optional<ShardState> shard(ShardId shard) {
-      return next.isEmpty() && shard.equals(id) ? state : Optional.empty();
+      return next.isEmpty() && child.isEmpty() && shard.equals(root) ? state : Optional.empty();
+    }
+
+    @Override
+    public List<Child> children() {
+      return next.isEmpty() ? child.stream().toList() : List.of();
     }
 
     @Override
@@ -105,10 +130,11 @@ final class SimStorage implements AutoCloseable {
       }
       ShardShape shape = ShardShape.of(collection.get().getDefinition());
       if (state.isEmpty()) {
-        state = Optional.of(ShardState.create(id, shape));
+        state = Optional.of(ShardState.create(root, shape));
       }
       state.get().define(shape);
-      ShardPlacement placement = collection.get().getPlacements(id.shard());
+      world.split().learn(collection.get());
+      ShardPlacement placement = collection.get().getPlacements(root.shard());
       if (placement.getPartition() != merge.dataPartition()) {
         next =
             Optional.of(
@@ -126,6 +152,7 @@ final class SimStorage implements AutoCloseable {
     public void close() {
       state.ifPresent(ShardState::close);
       state = Optional.empty();
+      child = Optional.empty();
     }
   }
 
@@ -170,6 +197,7 @@ final class SimStorage implements AutoCloseable {
       while (part.advance(2)) {
         // In small steps, as replays take them.
       }
+      part.split();
       part.merge.undecided().ifPresent(this::decide);
     }
     if (waits.isEmpty()) {

@@ -15,6 +15,7 @@ import io.vecraft.storage.read.ShardId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -39,8 +40,9 @@ final class SimWorld implements AutoCloseable {
   private final Mistake mistake;
   private final SimNetwork network;
   private final SimHistory history;
-  private final SimCollection collection = new SimCollection();
-  private final SimMove move = new SimMove(this);
+  private final SimCollection collection;
+  private final SimMove move;
+  private final SimSplit split = new SimSplit(this);
   private final SimReads reads = new SimReads(this);
   private final SimResolver resolver = new SimResolver(this);
   private final List<SimMachine> machines;
@@ -54,6 +56,8 @@ final class SimWorld implements AutoCloseable {
     this.loop = new SimLoop(seed);
     this.scenario = scenario;
     this.mistake = mistake;
+    this.collection = new SimCollection(scenario.roots());
+    this.move = new SimMove(this);
     this.network = new SimNetwork(loop, scenario.messages());
     this.history = new SimHistory(loop);
     this.machines = IntStream.range(0, MACHINES).mapToObj(i -> new SimMachine(i, loop)).toList();
@@ -70,9 +74,12 @@ final class SimWorld implements AutoCloseable {
   /** The collection and its shards, before the first tick. */
   private void createCollection() {
     long stamp = Stamp.of(SimMachine.BEGINNING_MILLIS / 2, 0, 0);
-    appendNow(Partitions.SYSTEM, stamp, SimCollection.create());
+    appendNow(Partitions.SYSTEM, stamp, collection.create());
     appendNow(Partitions.SYSTEM, stamp, SimCollection.control());
-    for (int shard = 0; shard < SimCollection.SHARDS; shard++) {
+    if (scenario == Scenario.SPLITS) {
+      appendNow(Partitions.SYSTEM, stamp, SimSplit.level());
+    }
+    for (int shard = 0; shard < collection.roots(); shard++) {
       appendNow(SimCollection.first(shard), stamp, SimCollection.open(shard, 1));
     }
     for (SimPartition partition : journal.partitions()) {
@@ -124,6 +131,9 @@ final class SimWorld implements AutoCloseable {
   /** Runs the clients amid faults, then lets everything heal, and looks at what is left. */
   SimResult run() {
     var faults = new Faults(this);
+    if (scenario == Scenario.SPLITS) {
+      split.start();
+    }
     var clients = new ArrayList<SimClient>();
     int count = (int) loop.between(3, 5);
     for (int i = 0; i < count; i++) {
@@ -214,16 +224,20 @@ final class SimWorld implements AutoCloseable {
 
   /** Replicas of a shard have the same records at one stamp. */
   private void checkReplicas(long stamp) {
-    for (int shard = 0; shard < SimCollection.SHARDS; shard++) {
-      var id = new ShardId(SimCollection.ID, shard);
-      if (storage.stream().mapToLong(s -> s.checksum(id, stamp)).distinct().count() > 1) {
+    for (String key : SimCollection.KEYS) {
+      ShardId id = SimCollection.shard(key);
+      // One node may have the parent and the other a child, whose checksums differ.
+      Function<SimStorage, Object> content =
+          scenario == Scenario.SPLITS ? s -> s.version(id, key, stamp) : s -> s.checksum(id, stamp);
+      if (storage.stream().map(content).distinct().count() > 1) {
         throw new IllegalStateException("replicas of " + id + " differ at " + stamp);
       }
     }
   }
 
   SimResult.Events events() {
-    return new SimResult.Events(crashes, retries, clockGroups.newest().epoch() - 1, move.moved());
+    return new SimResult.Events(
+        crashes, retries, clockGroups.newest().epoch() - 1, move.moved(), split.children());
   }
 
   /** Counts a retry. */
@@ -291,6 +305,10 @@ final class SimWorld implements AutoCloseable {
 
   SimMove move() {
     return move;
+  }
+
+  SimSplit split() {
+    return split;
   }
 
   SimReads reads() {

@@ -44,7 +44,7 @@ final class SimWrites {
     var operation =
         Operation.newBuilder()
             .setCollectionId(SimCollection.ID)
-            .setShard(SimCollection.shard(item.key()).shard())
+            .setShard(collection.root(item.key()))
             .setShardEpoch(collection.home(item.key()).epoch());
     Precondition precondition = precondition(item.condition(), versions);
     ByteString json = ByteString.copyFromUtf8(SimCollection.json(item.value()));

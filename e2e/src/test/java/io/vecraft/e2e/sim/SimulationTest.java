@@ -38,6 +38,7 @@ class SimulationTest {
     final LongAdder crashes = new LongAdder();
     final LongAdder groups = new LongAdder();
     final LongAdder moves = new LongAdder();
+    final LongAdder children = new LongAdder();
 
     void add(SimResult result) {
       result.ops().forEach(this::add);
@@ -45,6 +46,7 @@ class SimulationTest {
       crashes.add(result.events().crashes());
       groups.add(result.events().clockGroups());
       moves.add(result.events().moves());
+      children.add(result.events().children());
     }
 
     private void add(Op op) {
@@ -80,14 +82,15 @@ class SimulationTest {
           retried,
           crashes,
           groups,
-          moves);
+          moves,
+          children);
     }
 
     @Override
     public String toString() {
       return ("writes acknowledged %s, refused %s, never answered %s, retried %s; transactions %s,"
               + " decided by an outcome %s, aborted %s; strong reads %s, session reads %s;"
-              + " crashes %s, clock groups %s, moves %s")
+              + " crashes %s, clock groups %s, moves %s, children %s")
           .formatted(
               acknowledged,
               refused,
@@ -100,7 +103,8 @@ class SimulationTest {
               session,
               crashes,
               groups,
-              moves);
+              moves,
+              children);
     }
   }
 

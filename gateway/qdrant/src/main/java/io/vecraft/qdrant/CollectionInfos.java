@@ -14,6 +14,7 @@ import io.qdrant.client.grpc.Collections.WalConfigDiff;
 import io.vecraft.coordinator.read.CollectionDescription;
 import io.vecraft.coordinator.read.CollectionDescription.ReplicaDescription;
 import io.vecraft.coordinator.read.CollectionDescription.ShardDescription;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.VectorDefinition;
 import io.vecraft.storage.read.VectorKind;
@@ -49,7 +50,7 @@ final class CollectionInfos {
     CollectionInfo.Builder info =
         CollectionInfo.newBuilder()
             .setStatus(CollectionStatus.Green)
-            .setSegmentsCount(description.state().getPlacementsCount());
+            .setSegmentsCount(ShardSplits.serving(description.state()).size());
     info.getOptimizerStatusBuilder().setOk(true);
     long indexed = 0;
     int replicas = 1;
@@ -66,7 +67,7 @@ final class CollectionInfos {
       info.setIndexedVectorsCount(indexed);
     }
     description.warnings().forEach(w -> info.addWarningsBuilder().setMessage(w.message()));
-    return info.setConfig(config(shape, description.state().getPlacementsCount(), replicas));
+    return info.setConfig(config(shape, shape.definition().getShards(), replicas));
   }
 
   private static CollectionConfig config(Shape shape, int shards, int replicas) {

@@ -2,7 +2,10 @@ package io.vecraft.control;
 
 import io.vecraft.common.CloseStack;
 import io.vecraft.control.plan.ReplicaPlan;
+import io.vecraft.control.plan.SplitPlan;
+import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.catalog.store.LeaderElection;
+import io.vecraft.journal.catalog.store.RegisteredLevels;
 import io.vecraft.journal.client.Attempts;
 import io.vecraft.journal.client.FollowedCatalog;
 import io.vecraft.journal.client.JournalConnection;
@@ -53,25 +56,34 @@ public final class Control implements AutoCloseable {
    * @param maxClockOffset machine clocks further apart than this are warned of, and a journal node
    *     with such a clock is to lead nothing
    * @param retentionInterval between two reports to the journal nodes of what is needed of them
+   * @param splitRecords of a shard at which it is split; 0: none is split by itself
    */
   public record Settings(
       ReplicaPlan.Settings plan,
       Duration grace,
       Duration interval,
       Duration maxClockOffset,
-      Duration retentionInterval) {
+      Duration retentionInterval,
+      long splitRecords) {
     private static final Duration RETENTION_INTERVAL = Duration.ofSeconds(30);
 
     public Settings {
       if (grace.isNegative() || interval.toMillis() < 1 || retentionInterval.toMillis() < 1) {
         throw new IllegalArgumentException("grace is at least 0 and an interval at least 1 ms");
       }
+      if (splitRecords < 0) {
+        throw new IllegalArgumentException("the records of a split are at least 0");
+      }
     }
 
     /** With the usual interval between reports to the journal nodes. */
     public Settings(
-        ReplicaPlan.Settings plan, Duration grace, Duration interval, Duration maxClockOffset) {
-      this(plan, grace, interval, maxClockOffset, RETENTION_INTERVAL);
+        ReplicaPlan.Settings plan,
+        Duration grace,
+        Duration interval,
+        Duration maxClockOffset,
+        long splitRecords) {
+      this(plan, grace, interval, maxClockOffset, RETENTION_INTERVAL, splitRecords);
     }
   }
 
@@ -99,8 +111,16 @@ public final class Control implements AutoCloseable {
     var observer = parts.add(StorageObserver.follow(around, journal.clock(), settings.grace()));
     LeaderElection election = parts.add(around.registry().electControl(around.name(), LEADERSHIP));
     var writer = new ReplicaMapWriter(journal.journal(), around.name());
+    var levels = new RegisteredLevels(around.registry(), cluster);
+    var splitter =
+        new Splitter(
+            journal.journal(),
+            "control/" + around.name(),
+            new SplitPlan.Settings(settings.splitRecords(), true),
+            now -> levels.below(FeatureLevels.SPLITS, now));
     ControlLoop loop =
-        parts.add(ControlLoop.start(around, election, catalog, observer, writer, settings));
+        parts.add(
+            ControlLoop.start(around, election, catalog, observer, writer, splitter, settings));
     parts.add(JournalLoop.start(around, cluster, catalog, loop::epoch, writer, offsets, settings));
     parts.add(
         RetentionLoop.start(around, cluster, catalog, loop::epoch, settings.retentionInterval()));

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  *   <li>Whoever is elected takes over in SYSTEM with the next control epoch: what an earlier leader
  *       still sends is refused there.
  *   <li>Observe: the catalog after all that is in SYSTEM, then every storage node's own word.
- *   <li>Plan: {@link ReplicaPlan}.
+ *   <li>Plan: {@link SplitPlan} and {@link ReplicaPlan}.
  *   <li>Apply, while what was observed is fresh; a change that is refused or fails ends the pass,
  *       and the next begins with looking again.
  * </ol>
@@ -40,6 +40,7 @@ final class ControlLoop implements AutoCloseable {
   private final CatalogSource catalogs;
   private final StorageObserver observer;
   private final ReplicaMapWriter writer;
+  private final Splitter splitter;
   private final Control.Settings settings;
   private final AtomicLong changes = new AtomicLong();
   private final AtomicLong failures = new AtomicLong();
@@ -55,11 +56,13 @@ final class ControlLoop implements AutoCloseable {
       CatalogSource catalogs,
       StorageObserver observer,
       ReplicaMapWriter writer,
+      Splitter splitter,
       Control.Settings settings) {
     this.election = election;
     this.catalogs = catalogs;
     this.observer = observer;
     this.writer = writer;
+    this.splitter = splitter;
     this.settings = settings;
     this.thread = around.thread("control", this::run);
   }
@@ -70,8 +73,9 @@ final class ControlLoop implements AutoCloseable {
       CatalogSource catalogs,
       StorageObserver observer,
       ReplicaMapWriter writer,
+      Splitter splitter,
       Control.Settings settings) {
-    var loop = new ControlLoop(around, election, catalogs, observer, writer, settings);
+    var loop = new ControlLoop(around, election, catalogs, observer, writer, splitter, settings);
     loop.thread.start();
     return loop;
   }
@@ -103,6 +107,10 @@ final class ControlLoop implements AutoCloseable {
       List<ObservedNode> nodes = observer.observe(catalog);
       List<ReplicaChange> planned = ReplicaPlan.of(catalog, nodes, settings.plan());
       observed = Optional.of(new Observation(catalog, nodes, planned));
+      // The changes of replicas were planned for the shards before that step.
+      if (splitter.pass(catalog, nodes)) {
+        return;
+      }
       for (ReplicaChange change : planned) {
         if (closed || !election.leads() || System.nanoTime() - began > FRESH_NANOS) {
           return;

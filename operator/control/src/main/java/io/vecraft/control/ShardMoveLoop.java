@@ -6,6 +6,7 @@ import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.CatalogSource;
 import io.vecraft.journal.catalog.ShardHomes;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.journal.client.ShardMove;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.ShardPlacement;
@@ -81,7 +82,7 @@ final class ShardMoveLoop implements AutoCloseable {
     }
     Catalog catalog = catalogs.current();
     for (CollectionState collection : catalog.collections()) {
-      for (ShardPlacement shard : collection.getPlacementsList()) {
+      for (ShardPlacement shard : ShardSplits.roots(collection)) {
         if (ShardHomes.isMoving(shard) && control.get().equals(epoch)) {
           carryThrough(collection, shard, epoch.getAsLong());
         }

@@ -5,34 +5,27 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.common.rpc.HostAndPort;
 import io.vecraft.control.plan.Bytes;
 import io.vecraft.control.plan.ObservedNode;
-import io.vecraft.control.plan.ObservedNode.ObservedReplica;
 import io.vecraft.control.plan.ObservedNode.Presence;
-import io.vecraft.control.plan.PlacedShard;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.journal.clock.QuorumClock;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.NodeRegistration;
-import io.vecraft.proto.storage.MemoryAndDisk;
 import io.vecraft.proto.storage.PlacementServiceGrpc;
-import io.vecraft.proto.storage.ReplicaReport;
 import io.vecraft.proto.storage.ReportRequest;
 import io.vecraft.proto.storage.ReportResponse;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,14 +37,10 @@ import org.slf4j.LoggerFactory;
  * that has just begun to look gives every node the whole period, and so does a registration that
  * was lost with the metadata store.
  *
- * <p>A replica has caught up when its frontier is within {@link #BEHIND_MILLIS} of the quorum
- * clock, or of the furthest replica that serves, whichever is less. One that joins with an
- * overloaded graph has not while a replica without one serves: its searches would scan. For one
- * thread, but for {@link #registered}.
+ * <p>For one thread, but for {@link #registered}.
  */
 final class StorageObserver implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StorageObserver.class);
-  private static final long BEHIND_MILLIS = 2_000;
   private static final long ANSWER_SECONDS = 2;
 
   private final ControllerContext around;
@@ -104,8 +93,7 @@ final class StorageObserver implements AutoCloseable {
             c.getPlacementsList()
                 .forEach(p -> p.getReplicasList().forEach(r -> names.add(r.getNode()))));
     Map<String, ReportResponse> reports = ask();
-    Map<PlacedShard, Long> furthest = furthest(reports);
-    Set<PlacedShard> linked = linked(reports.values());
+    var progress = new ReplicaProgress(catalog, reports.values(), now);
     var observed = new ArrayList<ObservedNode>();
     for (String name : names) {
       Optional<ReportResponse> report = Optional.ofNullable(reports.get(name));
@@ -116,8 +104,8 @@ final class StorageObserver implements AutoCloseable {
               registration.map(NodeRegistration::getZone).orElse(""),
               registration.map(NodePool::of),
               presence(name, report.isPresent(), here.containsKey(name)),
-              report.map(r -> bytes(r.getCapacity())).orElse(Bytes.UNKNOWN),
-              report.map(r -> replicas(r, now, furthest, linked)).orElse(Map.of())));
+              report.map(r -> ReplicaProgress.bytes(r.getCapacity())).orElse(Bytes.UNKNOWN),
+              report.map(progress::of).orElse(Map.of())));
     }
     forget(catalog, observed);
     return observed;
@@ -186,55 +174,6 @@ final class StorageObserver implements AutoCloseable {
             around.channels().to(HostAndPort.of(registration.getAddress())))
         .withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS)
         .report(ReportRequest.getDefaultInstance());
-  }
-
-  private static Bytes bytes(MemoryAndDisk reported) {
-    return new Bytes(reported.getMemoryBytes(), reported.getDiskBytes());
-  }
-
-  private static PlacedShard shard(ReplicaReport replica) {
-    return new PlacedShard(replica.getShard().getCollectionId(), replica.getShard().getShard());
-  }
-
-  /** The furthest frontier of each shard's replicas that serve, milliseconds. */
-  private static Map<PlacedShard, Long> furthest(Map<String, ReportResponse> reports) {
-    Map<PlacedShard, Long> furthest = new HashMap<>();
-    for (ReportResponse report : reports.values()) {
-      for (ReplicaReport replica : report.getReplicasList()) {
-        if (replica.getServes() && !replica.hasDamage()) {
-          furthest.merge(shard(replica), Stamp.millis(replica.getFrontier()), Math::max);
-        }
-      }
-    }
-    return furthest;
-  }
-
-  /** The shards with a replica that serves and whose graph is not overloaded. */
-  static Set<PlacedShard> linked(Collection<ReportResponse> reports) {
-    return reports.stream()
-        .flatMap(report -> report.getReplicasList().stream())
-        .filter(r -> r.getServes() && !r.hasDamage() && !r.getGraphOverloaded())
-        .map(StorageObserver::shard)
-        .collect(Collectors.toSet());
-  }
-
-  static Map<PlacedShard, ObservedReplica> replicas(
-      ReportResponse report,
-      long nowMillis,
-      Map<PlacedShard, Long> furthest,
-      Set<PlacedShard> linked) {
-    Map<PlacedShard, ObservedReplica> replicas = new HashMap<>();
-    for (ReplicaReport replica : report.getReplicasList()) {
-      PlacedShard shard = shard(replica);
-      long goal = Math.min(nowMillis, furthest.getOrDefault(shard, nowMillis));
-      boolean near = Stamp.millis(replica.getFrontier()) >= goal - BEHIND_MILLIS;
-      boolean linking =
-          !replica.getServes() && replica.getGraphOverloaded() && linked.contains(shard);
-      boolean caughtUp = near && !linking && !replica.hasDamage();
-      replicas.put(
-          shard, new ObservedReplica(replica.getServes(), caughtUp, bytes(replica.getSize())));
-    }
-    return replicas;
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.read.CollectionDescription.ReplicaDescription;
 import io.vecraft.coordinator.read.CollectionDescription.ShardDescription;
 import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
@@ -67,7 +68,7 @@ final class CollectionDescriber {
     long now = System.nanoTime();
     var shards = new ArrayList<ShardDescription>();
     long records = 0;
-    for (var placement : collection.getPlacementsList()) {
+    for (var placement : ShardSplits.serving(collection)) {
       var id = new ShardId(collection.getId(), placement.getShard());
       List<ShardReader> readers = cluster.replicas().of(id);
       if (!readers.isEmpty() && readers.stream().noneMatch(ShardReader::isCurrent)) {

@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param state definition, id and placements as the catalog has them
  * @param records live records at the frontier of each shard's freshest replica
- * @param shards by shard number
+ * @param shards those that serve, by number
  * @param warnings says so if the records were counted on a replica that is not current
  */
 public record CollectionDescription(

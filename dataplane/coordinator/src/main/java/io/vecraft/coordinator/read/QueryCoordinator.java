@@ -32,6 +32,7 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
   /** The collection that inserts without a name go to. */
   public static final String DEFAULT_COLLECTION = "default";
 
+  private final ClusterAccess cluster;
   private final ReadPlanner planner;
   private final ShardFanOut reads;
   private final ReplicaChecksums checksums;
@@ -41,6 +42,7 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
   private final CollectionDescriber descriptions;
 
   public QueryCoordinator(QueryConfig config, ClusterAccess cluster) {
+    this.cluster = cluster;
     this.planner = new ReadPlanner(cluster);
     this.reads = new ShardFanOut(cluster.replicas());
     this.checksums = new ReplicaChecksums(cluster.replicas());
@@ -67,17 +69,17 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
 
   @Override
   public SearchAnswer search(SearchRequestSpec request) {
-    return searches.search(request);
+    return cluster.acrossSplits(() -> searches.search(request));
   }
 
   @Override
   public SearchManyAnswer searchMany(SearchManySpec request) {
-    return new SearchManyExecutor(planner, searches).search(request);
+    return cluster.acrossSplits(() -> new SearchManyExecutor(planner, searches).search(request));
   }
 
   @Override
   public QueryAnswer query(QuerySpec request) {
-    return trees.query(request);
+    return cluster.acrossSplits(() -> trees.query(request));
   }
 
   @Override
@@ -87,14 +89,17 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
 
   @Override
   public GetAnswer get(GetRequestSpec request) {
+    return cluster.acrossSplits(() -> read(request));
+  }
+
+  private GetAnswer read(GetRequestSpec request) {
     ReadPlan plan =
         planner.plan(
             request.collection(),
             request.options(),
             collection -> {
               var shards = new HashSet<Integer>();
-              int total = collection.getPlacementsCount();
-              request.ids().forEach(id -> shards.add(ShardHash.shardOf(id, total)));
+              request.ids().forEach(id -> shards.add(ShardHash.shardOfKey(collection, id)));
               return shards::contains;
             });
 
@@ -140,6 +145,10 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
 
   @Override
   public CountAnswer count(CountRequestSpec request) {
+    return cluster.acrossSplits(() -> read(request));
+  }
+
+  private CountAnswer read(CountRequestSpec request) {
     ReadPlan plan = planner.plan(request.collection(), request.options(), ShardChoice.ALL);
     CheckedFilter checked = plan.checked(request.filter(), request.options());
     ShardFanOut.Parts<Long> parts =
@@ -159,6 +168,10 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
 
   @Override
   public ChecksumAnswer checksums(ChecksumRequestSpec request) {
+    return cluster.acrossSplits(() -> read(request));
+  }
+
+  private ChecksumAnswer read(ChecksumRequestSpec request) {
     ReadOptions options = request.options().withAllShards();
     ReadPlan plan = planner.plan(request.collection(), options, ShardChoice.EVERY_TENANT);
     List<ChecksumAnswer.Shard> shards = checksums.of(plan, options);
@@ -169,13 +182,17 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
 
   @Override
   public HistoryAnswer history(HistoryRequestSpec request) {
+    return cluster.acrossSplits(() -> read(request));
+  }
+
+  private HistoryAnswer read(HistoryRequestSpec request) {
     long before = request.cursor().map(QueryCoordinator::stampOf).orElse(Stamp.INFINITY);
     ReadPlan plan =
         planner.plan(
             request.collection(),
             request.options(),
             collection -> {
-              int shard = ShardHash.shardOf(request.id(), collection.getPlacementsCount());
+              int shard = ShardHash.shardOfKey(collection, request.id());
               return candidate -> candidate == shard;
             });
     long bound = Math.min(before, plan.asOf() + 1);
@@ -231,12 +248,12 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
 
   @Override
   public ScrollAnswer scroll(ScrollRequestSpec request) {
-    return scrolls.scroll(request);
+    return cluster.acrossSplits(() -> scrolls.scroll(request));
   }
 
   @Override
   public TenantsAnswer tenants(TenantsSpec request) {
-    return TenantListing.page(planner, reads, request);
+    return cluster.acrossSplits(() -> TenantListing.page(planner, reads, request));
   }
 
   @Override

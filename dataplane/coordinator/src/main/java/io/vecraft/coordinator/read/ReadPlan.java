@@ -85,6 +85,27 @@ record ReadPlan(
   }
 
   /**
+   * Numbers that name the contents of the shards at the stamp, for the cache; empty if unknown.
+   * Replicas of a child may differ in their counts of operations, so timestamps stand for those.
+   *
+   * @param applied operations applied, by shard
+   */
+  Optional<long[]> contents(long[] applied) {
+    if (collection.getSplitStamp() == 0) {
+      return Optional.of(applied);
+    }
+    long[] stamps = new long[targets.size()];
+    for (int i = 0; i < stamps.length; i++) {
+      OptionalLong since = targets.get(i).reader().unchangedSince(asOf);
+      if (since.isEmpty()) {
+        return Optional.empty();
+      }
+      stamps[i] = since.getAsLong();
+    }
+    return Optional.of(stamps);
+  }
+
+  /**
    * One shard of a read.
    *
    * @param id of the shard

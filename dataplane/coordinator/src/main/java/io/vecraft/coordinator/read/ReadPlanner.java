@@ -10,6 +10,7 @@ import io.vecraft.coordinator.read.ReadPlan.Target;
 import io.vecraft.journal.api.Tenants;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.ShardHash;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.ShardPlacement;
@@ -136,8 +137,7 @@ final class ReadPlanner {
       return wanted;
     }
     return collection ->
-        Predicate.isEqual(
-            ShardHash.shardOf(options.tenant().get(), collection.getPlacementsCount()));
+        Predicate.isEqual(ShardHash.shardOfKey(collection, options.tenant().get()));
   }
 
   /** The plan of a read of all shards, also a strong one, if it needs no waiting. */
@@ -399,7 +399,8 @@ final class ReadPlanner {
     }
     return Math.max(
         Longs.max(collection.getCreatedStamp(), collection.getHistoryFrom(), cluster.startStamp()),
-        Math.max(options.sessionStamp(), options.minRequiredStamp()));
+        // A child that is behind its split may lack writes that all replicas of its parent had.
+        Longs.max(options.sessionStamp(), options.minRequiredStamp(), collection.getSplitStamp()));
   }
 
   private static void requireExisted(CollectionState collection, ReadOptions options) {
@@ -461,7 +462,7 @@ final class ReadPlanner {
   private static List<ShardId> shards(CollectionState collection, ShardChoice wanted) {
     Predicate<Integer> accepted = wanted.of(collection);
     var shards = new ArrayList<ShardId>(collection.getPlacementsCount());
-    for (ShardPlacement placement : collection.getPlacementsList()) {
+    for (ShardPlacement placement : ShardSplits.serving(collection)) {
       if (accepted.test(placement.getShard())) {
         shards.add(new ShardId(collection.getId(), placement.getShard()));
       }
@@ -471,7 +472,7 @@ final class ReadPlanner {
 
   private static Set<Integer> partitions(CollectionState collection, ShardChoice wanted) {
     Predicate<Integer> accepted = wanted.of(collection);
-    return collection.getPlacementsList().stream()
+    return ShardSplits.serving(collection).stream()
         .filter(placement -> accepted.test(placement.getShard()))
         .map(ShardPlacement::getPartition)
         .collect(Collectors.toUnmodifiableSet());

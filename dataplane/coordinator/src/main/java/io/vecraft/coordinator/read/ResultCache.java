@@ -15,8 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Results of searches and query trees, bounded in bytes. A key names the state that was searched:
- * how many operations each shard had applied, which is a function of the log, so the same count is
- * the same content on every replica and at every stamp.
+ * the same {@link ReadPlan#contents} are the same records on every replica and at every stamp.
  *
  * <p>Results that no search asks for again only lengthen the collector's pauses. So after many
  * results without a hit, one is kept only when its search comes for the second time.
@@ -72,15 +71,15 @@ final class ResultCache {
    *
    * @param tree as a message, so that no option can be left out
    * @param roleFilter differs from the same filter in the tree: it also hides examples
-   * @param applied operations applied, by shard
+   * @param contents by shard
    */
   record TreeKey(
       long collectionId,
-      long schemaStamp,
+      long definedAt,
       Optional<String> tenant,
       ByteString tree,
       ByteString roleFilter,
-      List<Long> applied) {}
+      List<Long> contents) {}
 
   /** A result of the kind that belongs to its key; both kinds share the bound. */
   private record Entry(Object result, long bytes) {}
@@ -113,7 +112,7 @@ final class ResultCache {
 
   void put(TreeKey key, QueryExecutor.Result result) {
     if (cache.isPresent() && admits(key.hashCode())) {
-      long bytes = ENTRY_BYTES + key.tree().size() + 8L * key.applied().size() + result.bytes();
+      long bytes = ENTRY_BYTES + key.tree().size() + 8L * key.contents().size() + result.bytes();
       bytes += key.roleFilter().size();
       for (QueryPage page : result.pages()) {
         long values =
@@ -136,7 +135,7 @@ final class ResultCache {
   }
 
   private static long bytes(Key key, Result result) {
-    long bytes = ENTRY_BYTES + 4L * key.vector.length + 8L * key.applied.length;
+    long bytes = ENTRY_BYTES + 4L * key.vector.length + 8L * key.contents.length;
     bytes += key.search.filter().map(f -> 2L * f.toString().length()).orElse(0L);
     for (ScoredHit hit : result.hits()) {
       bytes +=
@@ -154,33 +153,33 @@ final class ResultCache {
     private static final float[] NO_VECTOR = {};
 
     private final long collectionId;
-    private final long schemaStamp;
+    private final long definedAt;
     private final Optional<String> tenant;
     private final float[] vector;
 
     /** It is compared as a whole, so that no option can be left out. */
     private final SearchSpec search;
 
-    private final long[] applied;
+    private final long[] contents;
     private final int hash;
 
     /**
-     * @param applied operations applied, by shard
+     * @param contents by shard
      */
     Key(
         long collectionId,
-        long schemaStamp,
+        long definedAt,
         Optional<String> tenant,
         SearchSpec search,
-        long[] applied) {
+        long[] contents) {
       this.collectionId = collectionId;
-      this.schemaStamp = schemaStamp;
+      this.definedAt = definedAt;
       this.tenant = tenant;
       this.vector = search.vector();
       this.search = search.with(NO_VECTOR);
-      this.applied = applied;
+      this.contents = contents;
       int h = Arrays.hashCode(vector);
-      h = 31 * h + Arrays.hashCode(applied);
+      h = 31 * h + Arrays.hashCode(contents);
       h = 31 * h + this.search.hashCode();
       h = 31 * h + tenant.hashCode();
       this.hash = 31 * h + Long.hashCode(collectionId);
@@ -188,22 +187,17 @@ final class ResultCache {
 
     private Key(Key other, float[] vector) {
       this.collectionId = other.collectionId;
-      this.schemaStamp = other.schemaStamp;
+      this.definedAt = other.definedAt;
       this.tenant = other.tenant;
       this.vector = vector;
       this.search = other.search;
-      this.applied = other.applied;
+      this.contents = other.contents;
       this.hash = other.hash;
     }
 
     /** An equal key that can be kept: the caller may use its vector again. */
     private Key withOwnVector() {
       return new Key(this, vector.clone());
-    }
-
-    /** Operations applied to all shards. */
-    long operationsApplied() {
-      return Arrays.stream(applied).sum();
     }
 
     @Override
@@ -216,9 +210,9 @@ final class ResultCache {
       return other instanceof Key k
           && hash == k.hash
           && collectionId == k.collectionId
-          && schemaStamp == k.schemaStamp
+          && definedAt == k.definedAt
           && tenant.equals(k.tenant)
-          && Arrays.equals(applied, k.applied)
+          && Arrays.equals(contents, k.contents)
           && Arrays.equals(vector, k.vector)
           && search.equals(k.search);
     }

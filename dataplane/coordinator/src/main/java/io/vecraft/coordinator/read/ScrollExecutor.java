@@ -5,12 +5,14 @@ import io.vecraft.coordinator.CheckedFilter;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.read.ReadPlanner.ShardChoice;
 import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.storage.read.LargeRecords;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.ShardReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * Scrolls: pages of all records as of one stamp, which stays readable while the scroll is open.
@@ -43,26 +45,40 @@ final class ScrollExecutor implements AutoCloseable {
         planner.plan(request.collection(), request.options().withAllShards(), ShardChoice.ALL);
     CheckedFilter checked = plan.checked(request.filter(), request.options());
     long filter = digest(request, plan);
-    var start = new ScrollCursor(plan.collection().getId(), plan.asOf(), 0, filter, 0, "");
-    long name = pins.open(replicas(plan, request.options().deadline()), plan.asOf());
+    var start =
+        new ScrollCursor(
+            plan.collection().getId(), plan.asOf(), 0, filter, new ScrollOrder(plan).first(), "");
+    long name = pin(plan, request.options().deadline());
     return page(request, checked, plan, start, name);
   }
 
   private ScrollAnswer nextPage(ScrollRequestSpec request, ScrollCursor cursor) {
     ReadOptions options = request.options().at(cursor.asOf()).withAllShards();
+    Optional<CollectionState> known =
+        cluster.catalogs().current().collection(cursor.collectionId());
+    if (known.isPresent() && !ScrollOrder.knows(known.get(), cursor.shard())) {
+      // The process that made the cursor may have known of a split earlier.
+      cluster.catalogs().refresh();
+    }
     ReadPlan plan = planner.plan(collection(request, cursor), options, ShardChoice.ALL);
     if (plan.collection().getId() != cursor.collectionId()
         || cursor.filterDigest() != digest(request, plan)
-        || cursor.shard() < 0
-        || cursor.shard() >= plan.targets().size()) {
+        || new ScrollOrder(plan).targets(cursor.shard()).isEmpty()) {
       throw ScrollCursor.invalid();
     }
     CheckedFilter checked = plan.checked(request.filter(), request.options());
     long name =
-        pins.touch(cursor.pins())
+        pins.touch(cursor.pins(), plan.collection().getSplitStamp())
             ? cursor.pins()
-            : pins.open(replicas(plan, options.deadline()), plan.asOf());
+            : pin(plan, options.deadline());
+    if (name != cursor.pins()) {
+      pins.drop(cursor.pins());
+    }
     return page(request, checked, plan, cursor, name);
+  }
+
+  private long pin(ReadPlan plan, Deadline deadline) {
+    return pins.open(replicas(plan, deadline), plan.asOf(), plan.collection().getSplitStamp());
   }
 
   /** It covers the filter of the caller's roles, so a scroll ends when they change. */
@@ -105,35 +121,38 @@ final class ScrollExecutor implements AutoCloseable {
       ScrollCursor from,
       long pinsName) {
     var records = new ArrayList<RecordView>();
-    int shard = from.shard();
+    var order = new ScrollOrder(plan);
+    OptionalInt shard = OptionalInt.of(from.shard());
     String after = from.afterId();
     var large = new LargeRecords();
     try {
-      while (shard < plan.targets().size()
-          && records.size() < request.limit()
-          && !large.fillPage()) {
+      while (shard.isPresent() && records.size() < request.limit() && !large.fillPage()) {
         request.options().deadline().check("reading a page");
         int wanted = request.limit() - records.size();
         Optional<String> afterId = after.isEmpty() ? Optional.empty() : Optional.of(after);
-        List<RecordView> page =
-            reads.read(
-                plan,
-                plan.targets().get(shard),
-                PartKind.PAGE,
-                request.options().deadline(),
-                r ->
-                    r.scroll(
-                        checked.filter(),
-                        afterId,
-                        wanted,
-                        plan.asOf(),
-                        request.include(),
-                        request.options().deadline()));
+        var pages = new ArrayList<List<RecordView>>();
+        for (ReadPlan.Target target : order.targets(shard.getAsInt())) {
+          pages.add(
+              reads.read(
+                  plan,
+                  target,
+                  PartKind.PAGE,
+                  request.options().deadline(),
+                  r ->
+                      r.scroll(
+                          checked.filter(),
+                          afterId,
+                          wanted,
+                          plan.asOf(),
+                          request.include(),
+                          request.options().deadline())));
+        }
+        List<RecordView> page = ScrollOrder.merge(pages, wanted);
         records.addAll(page);
         page.forEach(large::add);
         // A page that large records fill is short also before the end of its shard.
         if (page.isEmpty() || (page.size() < wanted && !large.fillPage())) {
-          shard++;
+          shard = order.after(shard.getAsInt());
           after = "";
         } else {
           after = page.getLast().id();
@@ -146,11 +165,16 @@ final class ScrollExecutor implements AutoCloseable {
       throw e;
     }
     Optional<String> cursor = Optional.empty();
-    if (shard < plan.targets().size()) {
+    if (shard.isPresent()) {
       cursor =
           Optional.of(
               new ScrollCursor(
-                      from.collectionId(), from.asOf(), pinsName, from.filterDigest(), shard, after)
+                      from.collectionId(),
+                      from.asOf(),
+                      pinsName,
+                      from.filterDigest(),
+                      shard.getAsInt(),
+                      after)
                   .encode());
     } else {
       pins.drop(pinsName);

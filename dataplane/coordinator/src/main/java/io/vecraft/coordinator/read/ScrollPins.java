@@ -19,13 +19,16 @@ import org.jspecify.annotations.Nullable;
  * ended or its cursor has not been used for a while. Safe for concurrent use.
  */
 final class ScrollPins implements AutoCloseable {
-  private final Cache<Long, List<ShardReader.Pin>> pins;
+  private final Cache<Long, Held> pins;
 
   /** Cursors come to other processes too: their pins must not have the same names. */
   private final AtomicLong next =
       new AtomicLong(new SecureRandom().nextLong(1, Long.MAX_VALUE / 2));
 
   private final int max;
+
+  /** The pins of one scroll, on the shards that the collection had after that split. */
+  private record Held(List<ShardReader.Pin> pins, long splitStamp) {}
 
   ScrollPins(QueryConfig config) {
     this.max = config.cursorsMax();
@@ -45,7 +48,7 @@ final class ScrollPins implements AutoCloseable {
    *
    * @param replicas by shard, at least one of each
    */
-  long open(List<List<ShardReader>> replicas, long stamp) {
+  long open(List<List<ShardReader>> replicas, long stamp, long splitStamp) {
     if (pins.estimatedSize() >= max) {
       pins.cleanUp();
       if (pins.estimatedSize() >= max) {
@@ -63,7 +66,7 @@ final class ScrollPins implements AutoCloseable {
       throw e;
     }
     long name = next.incrementAndGet();
-    pins.put(name, opened);
+    pins.put(name, new Held(opened, splitStamp));
     return name;
   }
 
@@ -84,16 +87,20 @@ final class ScrollPins implements AutoCloseable {
     }
   }
 
-  /** The scroll goes on: its pins stay for another while. False when they are gone. */
-  boolean touch(long name) {
-    return pins.getIfPresent(name) != null;
+  /**
+   * The scroll goes on: its pins stay for another while. False when they are gone, or on shards
+   * that were split since.
+   */
+  boolean touch(long name, long splitStamp) {
+    Held held = pins.getIfPresent(name);
+    return held != null && held.splitStamp() >= splitStamp;
   }
 
   /** The scroll has ended. */
   void drop(long name) {
-    List<ShardReader.Pin> dropped = pins.asMap().remove(name);
+    Held dropped = pins.asMap().remove(name);
     if (dropped != null) {
-      close(dropped);
+      close(dropped.pins());
     }
   }
 
@@ -102,10 +109,9 @@ final class ScrollPins implements AutoCloseable {
     pins.asMap().keySet().forEach(this::drop);
   }
 
-  private static void evicted(
-      @Nullable Long name, @Nullable List<ShardReader.Pin> old, RemovalCause cause) {
+  private static void evicted(@Nullable Long name, @Nullable Held old, RemovalCause cause) {
     if (old != null) {
-      close(old);
+      close(old.pins());
     }
   }
 

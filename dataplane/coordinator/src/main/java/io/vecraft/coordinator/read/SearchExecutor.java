@@ -10,11 +10,13 @@ import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.read.ReadPlanner.ShardChoice;
 import io.vecraft.coordinator.read.SearchAnswer.ScoredHit;
 import io.vecraft.index.vector.Metric;
+import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.storage.SearchOptions;
 import io.vecraft.storage.read.CollectionMetric;
 import io.vecraft.storage.read.SearchHits;
 import io.vecraft.storage.read.SearchSpec;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -150,16 +152,13 @@ final class SearchExecutor {
     CheckedFilter checked =
         role.and(CheckedFilter.of(request.search().filter(), plan.collection()));
     SearchSpec search = request.search().with(checked.filter());
-    Optional<ResultCache.Key> key =
-        cache.enabled()
-            ? plan.knownOperations().map(applied -> key(search, plan, applied))
-            : Optional.empty();
+    Optional<long[]> known = cache.enabled() ? plan.knownOperations() : Optional.empty();
+    Optional<ResultCache.Key> key = known.flatMap(applied -> key(search, plan, applied));
     Optional<ResultCache.Result> cached = key.flatMap(cache::get);
     if (cached.isPresent()) {
-      ResultCache.Key k = key.orElseThrow();
+      long indexVersion = Arrays.stream(known.orElseThrow()).sum();
       ConsistencyInfo info =
-          ConsistencyInfo.of(
-              plan, request.options(), k.operationsApplied(), plan.targets().size(), true);
+          ConsistencyInfo.of(plan, request.options(), indexVersion, plan.targets().size(), true);
       return answer(cached.get(), role, info, plan.warningsAnd(checked.warnings()), started);
     }
     Metric metric = CollectionMetric.of(plan.collection().getDefinition());
@@ -167,7 +166,8 @@ final class SearchExecutor {
     ResultCache.Result result = merge(search.options(), metric, parts.parts());
     if (cache.enabled() && parts.parts().size() == plan.shardsTotal()) {
       // What a shard had applied at the plan's stamp is the same before and after the search.
-      cache.put(key.orElseGet(() -> key(search, plan, Longs.toArray(parts.applied()))), result);
+      key.or(() -> key(search, plan, Longs.toArray(parts.applied())))
+          .ifPresent(k -> cache.put(k, result));
     }
     return answer(
         result,
@@ -192,13 +192,17 @@ final class SearchExecutor {
         warnings);
   }
 
-  private static ResultCache.Key key(SearchSpec search, ReadPlan plan, long[] applied) {
-    return new ResultCache.Key(
-        plan.collection().getId(),
-        plan.collection().getSchemaStamp(),
-        plan.tenant(),
-        search,
-        applied);
+  private static Optional<ResultCache.Key> key(SearchSpec search, ReadPlan plan, long[] applied) {
+    CollectionState collection = plan.collection();
+    return plan.contents(applied)
+        .map(contents ->
+            new ResultCache.Key(
+                collection.getId(), definedAt(collection), plan.tenant(), search, contents));
+  }
+
+  /** The same numbers may name other contents after a change of the definition or of the shards. */
+  static long definedAt(CollectionState collection) {
+    return Math.max(collection.getSchemaStamp(), collection.getSplitStamp());
   }
 
   private static ResultCache.Result merge(

@@ -82,7 +82,7 @@ final class TreeReads {
     Found found = cached.orElseGet(run);
     int answered = found.applied().length;
     if (cached.isEmpty() && tree.isPresent() && answered == plan.shardsTotal()) {
-      cache.put(key(tree.get(), role, plan, found.applied()), found.result());
+      key(tree.get(), role, plan, found.applied()).ifPresent(key -> cache.put(key, found.result()));
     }
     long indexVersion = Arrays.stream(found.applied()).sum();
     return new QueryAnswer(
@@ -95,18 +95,20 @@ final class TreeReads {
   private Optional<Found> cached(ByteString tree, RoleFilter role, ReadPlan plan) {
     return plan.knownOperations()
         .flatMap(applied ->
-            cache.get(key(tree, role, plan, applied)).map(hit -> new Found(hit, applied)));
+            key(tree, role, plan, applied).flatMap(cache::get).map(hit -> new Found(hit, applied)));
   }
 
-  private static ResultCache.TreeKey key(
+  private static Optional<ResultCache.TreeKey> key(
       ByteString tree, RoleFilter role, ReadPlan plan, long[] applied) {
-    return new ResultCache.TreeKey(
-        plan.collection().getId(),
-        plan.collection().getSchemaStamp(),
-        plan.tenant(),
-        tree,
-        role.bytes(),
-        Longs.asList(applied));
+    return plan.contents(applied)
+        .map(contents ->
+            new ResultCache.TreeKey(
+                plan.collection().getId(),
+                SearchExecutor.definedAt(plan.collection()),
+                plan.tenant(),
+                tree,
+                role.bytes(),
+                Longs.asList(contents)));
   }
 
   /** Runs the query while no compaction removes what it reads. */

@@ -2,13 +2,20 @@ package io.vecraft.coordinator.write;
 
 import com.google.common.collect.Sets;
 import io.vecraft.common.Deadline;
+import io.vecraft.coordinator.Barriers;
 import io.vecraft.coordinator.ClusterAccess;
+import io.vecraft.journal.api.OperationEffect;
+import io.vecraft.journal.api.RecordHashes;
+import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.journal.catalog.ShardHash;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.storage.read.ShardId;
-import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -18,33 +25,52 @@ import java.util.stream.Stream;
  */
 final class AppliedWait {
   private final ClusterAccess cluster;
-  private final Set<ShardId> shards = new TreeSet<>(ShardIds.ORDER);
-  private final Set<Integer> partitions = new TreeSet<>();
+
+  /** The first write of each collection. A request has one tenant, so it stands for the others. */
+  private final Map<Long, Operation> written = new TreeMap<>();
 
   /** With another {@code ack} it waits for no shard. */
-  AppliedWait(ClusterAccess cluster, Ack ack, Stream<ShardId> written) {
+  AppliedWait(ClusterAccess cluster, Ack ack, Stream<Operation> operations) {
     this.cluster = cluster;
     if (ack == Ack.APPLIED) {
-      written.forEach(shards::add);
-    }
-    List.copyOf(shards).stream()
-        .map(ShardId::collectionId)
-        .distinct()
-        .flatMap(id -> cluster.catalogs().current().collection(id).stream())
-        .filter(collection -> !collection.getDefinition().getTenancy())
-        .forEach(this::addAll);
-  }
-
-  private void addAll(CollectionState collection) {
-    for (ShardPlacement placement : collection.getPlacementsList()) {
-      shards.add(new ShardId(collection.getId(), placement.getShard()));
-      partitions.add(placement.getPartition());
+      operations.forEach(operation -> written.putIfAbsent(operation.getCollectionId(), operation));
     }
   }
 
-  /** The stamp of a barrier over the partitions that were written and those that are waited for. */
-  long barrier(Set<Integer> written, Deadline deadline) {
-    return cluster.barriers().sync(Sets.union(written, partitions), deadline).stamp();
+  /** With retired shards: a process that does not know of their split yet reads from them. */
+  private Map<ShardId, Integer> partitionsByShard() {
+    var shards = new TreeMap<ShardId, Integer>(ShardIds.ORDER);
+    Catalog catalog = cluster.catalogs().current();
+    for (Operation write : written.values()) {
+      catalog
+          .collection(write.getCollectionId())
+          .ifPresent(collection ->
+              collection.getPlacementsList().stream()
+                  .filter(
+                      shard -> !ShardSplits.isBuilding(shard) && isRead(collection, shard, write))
+                  .forEach(shard ->
+                      shards.put(
+                          new ShardId(collection.getId(), shard.getShard()),
+                          shard.getPartition())));
+    }
+    return shards;
+  }
+
+  private static boolean isRead(CollectionState collection, ShardPlacement shard, Operation write) {
+    return !collection.getDefinition().getTenancy()
+        || RecordHashes.contains(
+            ShardHash.range(collection, shard), RecordHashes.of(true, OperationEffect.id(write)));
+  }
+
+  /**
+   * The stamp of a barrier over the partitions that were written and those that are waited for. The
+   * catalog here then has every split before the write.
+   */
+  long barrier(Set<Integer> partitions, Deadline deadline) {
+    Set<Integer> all = Sets.union(partitions, Set.copyOf(partitionsByShard().values()));
+    Barriers.Barrier barrier = cluster.barriers().sync(all, deadline);
+    cluster.catalogAt(barrier);
+    return barrier.stamp();
   }
 
   /**
@@ -54,9 +80,9 @@ final class AppliedWait {
    * @param barrier one that was sent after the write
    */
   void await(long stamp, long barrier, Deadline deadline) {
-    if (!shards.isEmpty()) {
+    if (!written.isEmpty()) {
       cluster.replicas().awaitCatalog(barrier, deadline);
     }
-    shards.forEach(shard -> cluster.replicas().awaitAll(shard, stamp, deadline));
+    partitionsByShard().keySet().forEach(s -> cluster.replicas().awaitAll(s, stamp, deadline));
   }
 }

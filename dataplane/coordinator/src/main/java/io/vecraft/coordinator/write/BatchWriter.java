@@ -144,8 +144,7 @@ final class BatchWriter {
     var shards = new TreeSet<Integer>();
     positions.forEach(p ->
         shards.add(
-            ShardHash.shardOf(
-                collection, request.context().storedId(request.items().get(p).id()))));
+            ShardHash.rootOf(collection, request.context().storedId(request.items().get(p).id()))));
     return shards;
   }
 
@@ -153,7 +152,7 @@ final class BatchWriter {
     for (Group group : routed.groups().values()) {
       limits.check(
           request.context(),
-          group.operations(),
+          ShardIds.served(cluster, group.operations()),
           i -> request.list() + "[" + group.positions().get(i) + "]");
     }
   }
@@ -280,7 +279,7 @@ final class BatchWriter {
           new AppliedWait(
               cluster,
               request.ack(),
-              waiting.stream().flatMap(w -> w.group().operations().stream()).map(ShardIds::of));
+              waiting.stream().flatMap(w -> w.group().operations().stream()));
       barrier = applied.barrier(partitions, request.context().deadline());
       long last = waiting.stream().mapToLong(Written::stamp).max().orElseThrow();
       applied.await(last, barrier, request.context().deadline());

@@ -175,7 +175,7 @@ final class CollectionWriter {
 
   /** Opens the shards in their partitions; a shard that is moving, once it has arrived. */
   long open(WriteContext context, CollectionState state) {
-    List<Integer> shards = ShardIds.numbers(state);
+    List<Integer> shards = ShardIds.roots(state);
     CollectionState now = state;
     for (int attempt = 1; ; attempt++) {
       try {

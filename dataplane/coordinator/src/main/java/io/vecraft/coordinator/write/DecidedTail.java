@@ -179,7 +179,7 @@ final class DecidedTail implements Lineage.Tail {
 
   /** Waits for the shards of a conditional record, unless there are others to hand on meanwhile. */
   private boolean awaitDecision(Record record, boolean mayWait, Deadline deadline) {
-    for (Operation operation : record.getOperationsList()) {
+    for (Operation operation : ShardIds.served(cluster, record.getOperationsList())) {
       if (!OperationEffect.writesRecord(operation)) {
         continue;
       }

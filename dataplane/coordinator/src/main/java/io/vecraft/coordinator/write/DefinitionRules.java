@@ -8,6 +8,7 @@ import io.vecraft.journal.api.AutoLayout;
 import io.vecraft.journal.api.CollectionNames;
 import io.vecraft.journal.api.Manhattan;
 import io.vecraft.journal.catalog.ReplicaMap;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.proto.journal.CollectionDefinition;
 import java.util.Map;
 import java.util.Set;
@@ -18,7 +19,6 @@ import java.util.Set;
  */
 final class DefinitionRules {
   static final int DIMENSION_MAX = 65_536;
-  static final int SHARDS_MAX = 256;
   static final long WINDOW_S_DEFAULT = 3_600;
   static final long WINDOW_S_MAX = 10L * 365 * 24 * 3_600;
   static final int M_DEFAULT = 16;
@@ -45,7 +45,7 @@ final class DefinitionRules {
     if (d.getShards() == 0) {
       d.setShards(1);
     }
-    range("shards", Integer.toUnsignedLong(d.getShards()), 1, SHARDS_MAX);
+    range("shards", Integer.toUnsignedLong(d.getShards()), 1, ShardSplits.SHARDS_MAX);
     range("replicas", Integer.toUnsignedLong(d.getReplicas()), 0, ReplicaMap.MAX_REPLICAS);
     if (d.getTimeTravelWindowS() == 0) {
       d.setTimeTravelWindowS(WINDOW_S_DEFAULT);
@@ -108,7 +108,21 @@ final class DefinitionRules {
             d.removeVectors(name);
           }
         });
-    return complete(d.build());
+    return withRoots(old, complete(d.build()));
+  }
+
+  /** A collection gets more shards by splits, so its root shards stay. */
+  private static CollectionDefinition withRoots(
+      CollectionDefinition old, CollectionDefinition changed) {
+    if (changed.getShards() < old.getShards()) {
+      throw new VecraftException(
+          ErrorCode.CONFLICT,
+          "the collection has %d shards, and their number can only grow".formatted(old.getShards()),
+          "shards");
+    }
+    return changed.getShards() == old.getShards()
+        ? changed
+        : changed.toBuilder().setRootShards(ShardSplits.rootCount(old)).build();
   }
 
   private static void checkSchema(Map<String, String> schema) {

@@ -8,11 +8,13 @@ import io.vecraft.coordinator.Barriers;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.write.Appender.Outcome;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.Append;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Operation;
+import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.OperationOutcome.Kind;
 import io.vecraft.storage.read.RecordView;
@@ -129,8 +131,11 @@ public final class ExpirySweeper implements AutoCloseable {
       if (!definition.hasTtl() || definition.getTtl().getPaused()) {
         continue;
       }
-      for (int number = 0; number < collection.getPlacementsCount() && !closed; number++) {
-        var shard = new ShardId(collection.getId(), number);
+      for (ShardPlacement placement : ShardSplits.serving(collection)) {
+        if (closed) {
+          return false;
+        }
+        var shard = new ShardId(collection.getId(), placement.getShard());
         Watch watch = watches.get(shard);
         if (watch == null || watch.schemaStamp != collection.getSchemaStamp()) {
           watch = new Watch(collection);

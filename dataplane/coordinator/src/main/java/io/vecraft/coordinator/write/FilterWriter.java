@@ -1,20 +1,27 @@
 package io.vecraft.coordinator.write;
 
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.CheckedFilter;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.write.Appender.Outcome;
+import io.vecraft.coordinator.write.PatchedRecords.Match;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.index.metadata.MetadataEdit;
+import io.vecraft.journal.api.RecordHashes;
 import io.vecraft.journal.catalog.ShardHash;
+import io.vecraft.journal.catalog.ShardSplits;
+import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.Append;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Patch;
+import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.OperationOutcome.Kind;
 import io.vecraft.storage.read.RecordReader;
@@ -24,6 +31,7 @@ import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.VectorKind;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +46,8 @@ import java.util.TreeSet;
  *   <li>{@link Marks} takes the stamp S. For a retry S is the same, so is what matches at it, and
  *       so are the chunks below.
  *   <li>What matches at S is read shard by shard, and journaled in chunks: each id with the version
- *       seen, so that a record that has changed since is skipped.
+ *       seen, so that a record that has changed since is skipped. The shards are those of S, also
+ *       if they have been split since.
  *   <li>The replicas' outcomes are counted.
  * </ol>
  *
@@ -101,7 +110,7 @@ final class FilterWriter {
   }
 
   /** Operations of one shard that are in the log. */
-  private record Written(ShardId shard, List<Operation> operations, long stamp) {}
+  private record Written(List<Operation> operations, long stamp) {}
 
   /** An answer, with the ids of the records that it counts as skipped. */
   record Done(FilterAnswer answer, List<String> skipped) {}
@@ -143,11 +152,15 @@ final class FilterWriter {
     private final List<Written> written;
     private CollectionState collection;
 
+    /** The collection with the shards that were chosen, in case that it is dropped meanwhile. */
+    private CollectionState shardMap;
+
     Run(Request request, Parts parts, CollectionState collection, List<Written> written) {
       this.request = request;
       this.context = request.context();
       this.parts = parts;
       this.collection = collection;
+      this.shardMap = collection;
       this.written = written;
     }
 
@@ -158,15 +171,16 @@ final class FilterWriter {
       long asOf =
           new Marks(cluster, appender).take(parts.get(0), collection, parts.digest(), partitions());
       // The first attempt of a retry may have been for an earlier collection of the name.
-      for (int number : asOf < collection.getCreatedStamp() ? List.<Integer>of() : shards()) {
-        var shard = new ShardId(collection.getId(), number);
-        List<List<RecordView>> chunks =
-            cluster
-                .replicas()
-                .read(
-                    shard, asOf, context.deadline(), r -> chunks(r, checked.filter(), asOf, chunk));
-        for (int part = 0; part < chunks.size(); part++) {
-          if (!append(shard, part, chunks.get(part))) {
+      List<ShardPlacement> shards =
+          asOf < collection.getCreatedStamp() ? List.of() : shardsAt(asOf);
+      // The journal tells the parts of a request apart by their number and their root shard.
+      Multiset<Integer> partsOfRoots = HashMultiset.create();
+      for (ShardPlacement shard : shards) {
+        List<Match> matches =
+            cluster.acrossSplits(() -> matches(shard.getShard(), checked.filter(), asOf));
+        int root = ShardSplits.root(shard);
+        for (List<RecordView> records : PatchedRecords.chunks(matches, chunk)) {
+          if (!append(root, partsOfRoots.add(root, 1), records)) {
             return Optional.empty();
           }
         }
@@ -186,7 +200,9 @@ final class FilterWriter {
             "metadata.text");
       }
       List<Operation> samples =
-          shards().stream().map(shard -> sample.toBuilder().setShard(shard).build()).toList();
+          shardsAt(Stamp.INFINITY).stream()
+              .map(shard -> sample.toBuilder().setShard(shard.getShard()).build())
+              .toList();
       // Only here: waiting between chunks would turn a large patch into a partial one.
       new BacklogLimit(cluster).await(context, samples);
       capacity.check(context, samples);
@@ -201,8 +217,24 @@ final class FilterWriter {
       return FilterWriter.embeds(collection, patch.change());
     }
 
-    private List<List<RecordView>> chunks(
-        ShardReader reader, Optional<Filter> filter, long asOf, int count) {
+    /** What matches in a shard by ascending id, from the shards that serve its records now. */
+    private List<Match> matches(int shard, Optional<Filter> filter, long asOf) {
+      CollectionState now = ShardIds.newest(cluster, shardMap);
+      List<ShardPlacement> serving =
+          ofTenant(now, ShardSplits.serving(now, now.getPlacements(shard)));
+      var matches = new ArrayList<Match>();
+      for (ShardPlacement one : serving) {
+        var id = new ShardId(now.getId(), one.getShard());
+        matches.addAll(
+            cluster.replicas().read(id, asOf, context.deadline(), r -> matches(r, filter, asOf)));
+      }
+      if (serving.size() > 1) {
+        matches.sort(Comparator.comparing(Match::record, RecordView.BY_ID));
+      }
+      return matches;
+    }
+
+    private List<Match> matches(ShardReader reader, Optional<Filter> filter, long asOf) {
       var matches = new ArrayList<RecordView>();
       RecordReader records = RecordReader.of(reader, context.tenant());
       try (ShardReader.Pin pin = reader.pin(asOf)) {
@@ -214,8 +246,8 @@ final class FilterWriter {
           matches.addAll(page);
           if (page.size() < CHUNK) {
             return request.patch().isPresent()
-                ? PatchedRecords.chunks(records, collection.getDefinition(), matches, asOf, count)
-                : Lists.partition(matches, count);
+                ? PatchedRecords.sized(records, collection.getDefinition(), matches, asOf)
+                : Lists.transform(matches, record -> new Match(record, 0));
           }
           after = Optional.of(page.getLast().id());
         }
@@ -223,8 +255,9 @@ final class FilterWriter {
     }
 
     /** Journals one chunk; false if the name has moved to another collection. */
-    private boolean append(ShardId shard, int part, List<RecordView> records) {
-      Set<Integer> shards = Set.of(shard.shard());
+    private boolean append(int root, int part, List<RecordView> records) {
+      long collectionId = collection.getId();
+      Set<Integer> shards = Set.of(root);
       for (int attempt = 1; ; attempt++) {
         List<Operation> chunk = operationsOf(records);
         if (request.patch().isPresent()) {
@@ -232,16 +265,16 @@ final class FilterWriter {
         }
         if (!written.isEmpty()) {
           // A small request can add much data. As a part it does not pass for a retry of its mark.
-          capacity.check(context.part(part), chunk);
+          capacity.check(context.part(part), ShardIds.served(cluster, chunk));
         }
-        int partition = collection.getPlacements(shard.shard()).getPartition();
+        int partition = collection.getPlacements(root).getPartition();
         Outcome outcome = appender.append(partition, append(part, chunk), context.deadline());
         if (!Marks.isMoved(outcome) || MovedRetry.ends(attempt, collection, shards)) {
-          written.add(new Written(shard, chunk, outcome.orThrow().stamp()));
+          written.add(new Written(chunk, outcome.orThrow().stamp()));
           return true;
         }
         collection = router.again(context, request.name(), collection, shards, attempt);
-        if (collection.getId() != shard.collectionId()) {
+        if (collection.getId() != collectionId) {
           return false;
         }
       }
@@ -303,19 +336,16 @@ final class FilterWriter {
       long stamp = written.stream().mapToLong(Written::stamp).max().orElse(asOf);
       long changed = 0;
       var skipped = new ArrayList<String>();
+      long barrier = 0;
       if (!written.isEmpty()) {
-        var applied = new AppliedWait(cluster, request.ack(), written.stream().map(Written::shard));
-        applied.await(stamp, applied.barrier(partitions(), context.deadline()), context.deadline());
+        var applied =
+            new AppliedWait(cluster, request.ack(), written.getFirst().operations().stream());
+        barrier = applied.barrier(partitions(), context.deadline());
+        applied.await(stamp, barrier, context.deadline());
       }
       for (Written w : written) {
         Map<Integer, Kind> kinds =
-            cluster
-                .replicas()
-                .read(
-                    w.shard(),
-                    w.stamp(),
-                    context.deadline(),
-                    reader -> OutcomeReader.of(reader, w.operations(), w.stamp()));
+            new OutcomeReader(cluster).read(w.operations(), w.stamp(), barrier, context.deadline());
         for (Map.Entry<Integer, Kind> outcome : new TreeMap<>(kinds).entrySet()) {
           if (outcome.getValue() == Kind.DELETED || outcome.getValue() == Kind.UPDATED) {
             changed++;
@@ -330,17 +360,23 @@ final class FilterWriter {
           skipped);
     }
 
-    /** The shards that may have records of the request. */
-    private List<Integer> shards() {
-      return context
-          .tenant()
-          .map(tenant -> List.of(ShardHash.shardOf(tenant, collection.getPlacementsCount())))
-          .orElseGet(() -> ShardIds.numbers(collection));
+    /** The shards that served at a timestamp and may have records of the request. */
+    private List<ShardPlacement> shardsAt(long stamp) {
+      shardMap = ShardIds.newest(cluster, collection);
+      return ofTenant(shardMap, ShardSplits.servingAt(shardMap, stamp));
+    }
+
+    private List<ShardPlacement> ofTenant(CollectionState in, List<ShardPlacement> shards) {
+      Optional<Long> hash = context.tenant().map(RecordHashes::ofKey);
+      return shards.stream()
+          .filter(s -> hash.isEmpty() || RecordHashes.contains(ShardHash.range(in, s), hash.get()))
+          .toList();
     }
 
     private Set<Integer> partitions() {
       var partitions = new TreeSet<Integer>();
-      shards().forEach(shard -> partitions.add(collection.getPlacements(shard).getPartition()));
+      ofTenant(collection, ShardSplits.roots(collection))
+          .forEach(root -> partitions.add(root.getPartition()));
       return partitions;
     }
   }

@@ -139,13 +139,10 @@ record ItemsWriter(
     }
 
     private Map<String, Seen> read(CollectionState collection, List<Integer> positions) {
-      var ids = new TreeMap<Integer, List<String>>();
       var partitions = new TreeSet<Integer>();
       for (int position : positions) {
-        String id = item(position).id();
-        int shard = ShardHash.shardOf(collection, context.storedId(id));
-        ids.computeIfAbsent(shard, _ -> new ArrayList<>()).add(id);
-        partitions.add(collection.getPlacements(shard).getPartition());
+        int root = ShardHash.rootOf(collection, context.storedId(item(position).id()));
+        partitions.add(collection.getPlacements(root).getPartition());
       }
       Optional<Filter> filter = CheckedFilter.of(request.onlyIf(), collection).filter();
       Include include =
@@ -154,19 +151,35 @@ record ItemsWriter(
               : Include.NOTHING;
       long asOf = marks.take(parts.get(0), collection, parts.digest(), partitions);
       stamp = Math.max(stamp, asOf);
-      var seen = new HashMap<String, Seen>();
       // The first attempt of a retry may have been for an earlier collection of the name.
-      if (asOf >= collection.getCreatedStamp()) {
-        ids.forEach((shard, some) ->
-            seen.putAll(
-                cluster
-                    .replicas()
-                    .read(
-                        new ShardId(collection.getId(), shard),
-                        asOf,
-                        context.deadline(),
-                        reader -> read(reader, some, filter, include, asOf))));
+      return asOf < collection.getCreatedStamp()
+          ? Map.of()
+          : cluster.acrossSplits(() -> read(collection, positions, filter, include, asOf));
+    }
+
+    private Map<String, Seen> read(
+        CollectionState known,
+        List<Integer> positions,
+        Optional<Filter> filter,
+        Include include,
+        long asOf) {
+      CollectionState collection = ShardIds.newest(cluster, known);
+      var ids = new TreeMap<Integer, List<String>>();
+      for (int position : positions) {
+        String id = item(position).id();
+        int shard = ShardHash.shardOf(collection, context.storedId(id));
+        ids.computeIfAbsent(shard, _ -> new ArrayList<>()).add(id);
       }
+      var seen = new HashMap<String, Seen>();
+      ids.forEach((shard, some) ->
+          seen.putAll(
+              cluster
+                  .replicas()
+                  .read(
+                      new ShardId(collection.getId(), shard),
+                      asOf,
+                      context.deadline(),
+                      reader -> read(reader, some, filter, include, asOf))));
       return seen;
     }
 

@@ -141,7 +141,8 @@ public final class JournalLineage implements Lineage {
    */
   List<DecidedOperation> decided(int partition, Record record, Optional<CollectionState> followed) {
     Catalog catalog = cluster.catalogs().current();
-    List<Operation> operations = withShards(partition, record.getOperationsList(), catalog);
+    List<Operation> operations =
+        ShardIds.served(cluster, withShards(partition, record.getOperationsList(), catalog));
     Map<ShardId, Optional<Map<Integer, Kind>>> outcomes = new HashMap<>();
     var decided = new ArrayList<DecidedOperation>(operations.size());
     for (int i = 0; i < operations.size(); i++) {
@@ -246,6 +247,8 @@ public final class JournalLineage implements Lineage {
           WANT_PARTITION_IN,
           SET_PARTITION_GROUP,
           WANT_SHARD_IN,
+          BEGIN_SPLIT,
+          FINISH_SPLIT,
           REHOME_SHARD,
           SETTLE_SHARD,
           SEAL_SHARD,

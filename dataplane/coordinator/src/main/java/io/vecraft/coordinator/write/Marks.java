@@ -3,6 +3,7 @@ package io.vecraft.coordinator.write;
 import com.google.protobuf.ByteString;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.Barriers;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.write.Appender.Outcome;
 import io.vecraft.journal.catalog.Partitions;
@@ -19,7 +20,7 @@ import java.util.Set;
  */
 record Marks(ClusterAccess cluster, Appender appender) {
   /**
-   * The timestamp, once replicas can be read at it.
+   * The timestamp, once replicas can be read at it and the catalog here has reached it.
    *
    * @param partitions of the shards that will be read
    */
@@ -46,8 +47,9 @@ record Marks(ClusterAccess cluster, Appender appender) {
           "collection");
     }
     long asOf = outcome.orThrow().stamp();
-    long barrier = cluster.barriers().sync(partitions, context.deadline()).stamp();
-    cluster.replicas().awaitCatalog(barrier, context.deadline());
+    Barriers.Barrier barrier = cluster.barriers().sync(partitions, context.deadline());
+    cluster.catalogAt(barrier);
+    cluster.replicas().awaitCatalog(barrier.stamp(), context.deadline());
     return asOf;
   }
 

@@ -24,7 +24,7 @@ final class Operations {
       return of(collection, tenant, pinned.written());
     }
     String id = Tenants.storedId(tenant, item.id());
-    int shard = ShardHash.shardOf(collection, id);
+    int shard = ShardHash.rootOf(collection, id);
     var operation =
         Operation.newBuilder()
             .setCollectionId(collection.getId())

@@ -27,10 +27,16 @@ final class OutcomeReader {
    * Outcomes by position in the record. The journal must have been closed at the stamp by a
    * barrier.
    *
-   * @param operations all operations of the record, with their shards
+   * @param operations all operations of the record
    * @param barrierStamp stamp of that barrier
    */
   Map<Integer, Kind> read(
+      List<Operation> operations, long stamp, long barrierStamp, Deadline deadline) {
+    return cluster.acrossSplits(
+        () -> ofShards(ShardIds.served(cluster, operations), stamp, barrierStamp, deadline));
+  }
+
+  private Map<Integer, Kind> ofShards(
       List<Operation> operations, long stamp, long barrierStamp, Deadline deadline) {
     var shards = new TreeSet<ShardId>(ShardIds.ORDER);
     operations.stream()
@@ -48,7 +54,11 @@ final class OutcomeReader {
     return kinds;
   }
 
-  /** Outcomes of one shard's operations from a replica that has passed the stamp. */
+  /**
+   * Outcomes of one shard's operations from a replica that has passed the stamp.
+   *
+   * @param operations as {@link ShardIds#served} returns them
+   */
   static Map<Integer, Kind> of(ShardReader reader, List<Operation> operations, long stamp) {
     var kinds = new HashMap<Integer, Kind>();
     Optional<List<OperationOutcome>> kept = reader.outcomes(stamp);

@@ -63,42 +63,49 @@ final class PatchedRecords {
     return vectors.stream().mapToLong(NamedVector::getSerializedSize).sum();
   }
 
-  /**
-   * Divides the matches of a patch by filter. The result depends on the records at the timestamp
-   * alone, so a retry gets the same chunks.
-   *
-   * @param count most records of a chunk
-   */
-  static List<List<RecordView>> chunks(
-      RecordReader reader,
-      CollectionDefinition definition,
-      List<RecordView> matches,
-      long asOf,
-      int count) {
-    Include include = sized(definition);
-    var chunks = new ArrayList<List<RecordView>>();
-    for (List<RecordView> part : Lists.partition(matches, count)) {
+  /** A record that a filter matches, and its size; 0 if that does not matter. */
+  record Match(RecordView record, long bytes) {}
+
+  /** Reads the sizes of the matches of a patch by filter. */
+  static List<Match> sized(
+      RecordReader reader, CollectionDefinition definition, List<RecordView> matches, long asOf) {
+    long dense = (long) definition.getDimension() * Float.BYTES;
+    var sized = new ArrayList<Match>(matches.size());
+    for (List<RecordView> part : Lists.partition(matches, SLICE)) {
       Map<String, Long> sizes = new HashMap<>();
       read(
           reader,
           Lists.transform(part, RecordView::id),
           asOf,
-          include,
+          sized(definition),
           r -> sizes.put(r.id(), bytes(r)));
+      part.forEach(r -> sized.add(new Match(r, sizes.getOrDefault(r.id(), 0L) + dense)));
+    }
+    return sized;
+  }
+
+  /**
+   * Divides the matches of a filter. The result depends on the records at the timestamp alone, so a
+   * retry gets the same chunks.
+   *
+   * @param count most records of a chunk
+   */
+  static List<List<RecordView>> chunks(List<Match> matches, int count) {
+    var chunks = new ArrayList<List<RecordView>>();
+    for (List<Match> part : Lists.partition(matches, count)) {
+      List<RecordView> records = Lists.transform(part, Match::record);
       int first = 0;
       long bytes = 0;
       for (int i = 0; i < part.size(); i++) {
-        long size =
-            sizes.getOrDefault(part.get(i).id(), 0L)
-                + (long) definition.getDimension() * Float.BYTES;
+        long size = part.get(i).bytes();
         if (i > first && bytes + size > BYTES_MAX) {
-          chunks.add(part.subList(first, i));
+          chunks.add(records.subList(first, i));
           first = i;
           bytes = 0;
         }
         bytes += size;
       }
-      chunks.add(part.subList(first, part.size()));
+      chunks.add(records.subList(first, part.size()));
     }
     return chunks;
   }

@@ -1,11 +1,18 @@
 package io.vecraft.coordinator.write;
 
+import io.vecraft.coordinator.ClusterAccess;
+import io.vecraft.journal.api.OperationEffect;
+import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.journal.catalog.ShardHash;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Operation;
+import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.storage.read.ShardId;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.IntStream;
+import java.util.Optional;
 
 /** Shards of operations. */
 final class ShardIds {
@@ -14,11 +21,38 @@ final class ShardIds {
 
   private ShardIds() {}
 
-  /** The numbers of all shards of a collection. */
-  static List<Integer> numbers(CollectionState collection) {
-    return IntStream.range(0, collection.getPlacementsCount()).boxed().toList();
+  /** The numbers of the shards that the partitions of a collection know. */
+  static List<Integer> roots(CollectionState collection) {
+    return ShardSplits.roots(collection).stream().map(ShardPlacement::getShard).toList();
   }
 
+  /** A collection with the shards that it has now, as far as this process knows. */
+  static CollectionState newest(ClusterAccess cluster, CollectionState known) {
+    return cluster.catalogs().current().collection(known.getId()).orElse(known);
+  }
+
+  /** The operations, each write with the shard that serves its record in the place of the root. */
+  static List<Operation> served(ClusterAccess cluster, List<Operation> operations) {
+    Catalog catalog = cluster.catalogs().current();
+    var served = new ArrayList<Operation>(operations.size());
+    long id = -1;
+    Optional<CollectionState> split = Optional.empty();
+    for (Operation operation : operations) {
+      if (operation.getCollectionId() != id) {
+        id = operation.getCollectionId();
+        split = catalog.collection(id).filter(c -> c.getSplitStamp() != 0);
+      }
+      served.add(
+          split.isPresent() && OperationEffect.writesRecord(operation)
+              ? operation.toBuilder()
+                  .setShard(ShardHash.shardOf(split.get(), OperationEffect.id(operation)))
+                  .build()
+              : operation);
+    }
+    return served;
+  }
+
+  /** The shard that an operation names: in the journal a root, else that of {@link #served}. */
   static ShardId of(Operation operation) {
     return new ShardId(operation.getCollectionId(), operation.getShard());
   }

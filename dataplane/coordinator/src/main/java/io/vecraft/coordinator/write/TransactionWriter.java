@@ -11,6 +11,7 @@ import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.storage.read.OperationOutcome.Kind;
 import io.vecraft.storage.read.ShardId;
+import io.vecraft.storage.replay.Transactions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -93,9 +94,10 @@ final class TransactionWriter {
     for (int attempt = 1; ; attempt++) {
       List<Operation> resolved = resolve(context, named, collections);
       if (attempt == 1) {
-        limits.check(context, resolved, i -> "operations[" + i + "]");
+        List<Operation> served = ShardIds.served(cluster, resolved);
+        limits.check(context, served, i -> "operations[" + i + "]");
         new TransactionPatchLimit(cluster, items.metadataBytesMax())
-            .check(context, resolved, partitions(resolved, collections));
+            .check(context, served, partitions(resolved, collections));
       }
       Outcome outcome =
           appender.append(
@@ -126,7 +128,7 @@ final class TransactionWriter {
       }
       int again = attempt + 1;
       collections.replaceAll(
-          (name, used) -> router.again(context, name, used, ShardIds.numbers(used), again));
+          (name, used) -> router.again(context, name, used, ShardIds.roots(used), again));
     }
   }
 
@@ -224,11 +226,11 @@ final class TransactionWriter {
 
   private Map<Integer, Kind> settle(
       WriteContext context, Written written, boolean conditional, Ack ack) {
-    var shards = new TreeSet<ShardId>(ShardIds.ORDER);
-    written.operations().forEach(operation -> shards.add(ShardIds.of(operation)));
-    var applied = new AppliedWait(cluster, ack, shards.stream());
+    var applied = new AppliedWait(cluster, ack, written.operations().stream());
     long barrier = applied.barrier(written.partitions(), context.deadline());
-    if (conditional && shards.size() > 1) {
+    if (Transactions.needsOutcome(written.operations(), cluster.catalogs().current())) {
+      var shards = new TreeSet<ShardId>(ShardIds.ORDER);
+      ShardIds.served(cluster, written.operations()).forEach(o -> shards.add(ShardIds.of(o)));
       cluster.replicas().decide(written.stamp(), shards, context.deadline());
     }
     applied.await(written.stamp(), barrier, context.deadline());

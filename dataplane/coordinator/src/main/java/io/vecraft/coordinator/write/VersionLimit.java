@@ -68,7 +68,8 @@ final class VersionLimit {
    * matched shows that an earlier attempt has written the chunk.
    */
   void checkMatches(WriteContext context, List<Operation> patches) {
-    check(context, patches, _ -> "filters", position -> hasChanged(patches.get(position)));
+    List<Operation> served = ShardIds.served(cluster, patches);
+    check(context, served, _ -> "filters", position -> hasChanged(served.get(position)));
   }
 
   private boolean hasChanged(Operation patch) {

@@ -36,6 +36,8 @@ public final class ShardDirectory {
   private static final String DAMAGED = ".damaged";
   private static final String STAGED = ".new";
   private static final String INCOMING = ".incoming";
+  private static final String SOURCE = ".source";
+  private static final String CHILD = ".child";
   private static final String COLLECTION = "collection-";
 
   private static final Logger LOG = LoggerFactory.getLogger(ShardDirectory.class);
@@ -69,11 +71,21 @@ public final class ShardDirectory {
     return new ShardDirectory(node, shard, path.getFileName() + INCOMING);
   }
 
+  /** A directory next to this one for a copy of the shard that its children are made from. */
+  public ShardDirectory source() {
+    return new ShardDirectory(node, shard, path.getFileName() + SOURCE);
+  }
+
+  /** A directory next to this one for the first checkpoint of a child, while it is written. */
+  public ShardDirectory forChild(ShardId child) {
+    return new ShardDirectory(node, child, path.getFileName() + CHILD);
+  }
+
   /**
    * Puts a whole checkpoint in the place of what is here, which stays until then: it may be the
    * last copy of the shard.
    *
-   * @param staged of {@link #staged()}
+   * @param staged of {@link #staged()} or {@link #forChild}
    */
   public void adopt(ShardDirectory staged) throws IOException {
     remove(path);
@@ -353,6 +365,9 @@ public final class ShardDirectory {
     remove(aside);
     remove(staged().path);
     remove(staged().incoming().path);
+    remove(source().path);
+    remove(source().incoming().path);
+    remove(forChild(shard).path);
     if (Files.isDirectory(collection) && list(collection).isEmpty()) {
       Files.deleteIfExists(collection);
     }

@@ -7,6 +7,7 @@ import io.vecraft.proto.journal.StatusResponse;
 import io.vecraft.storage.checkpoint.Manifest;
 import io.vecraft.storage.checkpoint.OpenCheckpoint;
 import io.vecraft.storage.checkpoint.ShardDirectory;
+import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.replay.PartitionMerge;
 import io.vecraft.storage.shard.ShardContents;
 import io.vecraft.storage.shard.ShardCut;
@@ -106,6 +107,24 @@ final class CheckpointFiles {
     if (same || now.stamp() == 0) {
       return;
     }
+    store(state.id(), now, text, source.safePoint());
+  }
+
+  /** Writes the first checkpoint of a child, at the place in the logs that its parent had. */
+  synchronized void writeFirst(ShardState child, Manifest parent) throws IOException {
+    try (TextPart text = child.text().commit()) {
+      var then =
+          new Moment(
+              child.cut(),
+              parent.partition(),
+              parent.offsets(),
+              parent.stamp(),
+              parent.catalogStamp());
+      store(child.id(), then, text, child.compacted().stamp());
+    }
+  }
+
+  private void store(ShardId shard, Moment now, TextPart text, long safePoint) throws IOException {
     beginGeneration();
     ShardContents contents =
         text.addTo(now.cut().write(directory.path(), generation), directory.path(), generation);
@@ -113,11 +132,11 @@ final class CheckpointFiles {
         new Manifest(
             cluster,
             incarnation,
-            state.id(),
+            shard,
             generation,
             now.stamp(),
             now.catalogStamp(),
-            source.safePoint(),
+            safePoint,
             now.partition(),
             now.offsets(),
             contents);
@@ -186,6 +205,11 @@ final class CheckpointFiles {
   long behind(ShardState state) {
     long operations = current.map(m -> m.contents().operations()).orElse(0L);
     return (state.operations() - operations) * state.bytesPerRow();
+  }
+
+  /** Everything up to here is in the last checkpoint. */
+  long stamp() {
+    return current.map(Manifest::stamp).orElse(0L);
   }
 
   /** The size of the last checkpoint. */

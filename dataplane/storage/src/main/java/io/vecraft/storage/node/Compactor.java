@@ -21,6 +21,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,8 +57,9 @@ final class Compactor implements AutoCloseable {
   private final Consumer<ShardReplica> checkpoint;
   private final CopyBudget memory;
   private final CompactionTurns turns;
+  private final Predicate<ShardId> hasChildren;
   private final Thread thread;
-  private final ReentrantLock one = new ReentrantLock();
+  private final ReentrantLock one = new ReentrantLock(/* fair= */ true);
   private final Object signal = new Object();
 
   /** Shards whose compaction was requested, however little there is to remove. */
@@ -68,13 +70,16 @@ final class Compactor implements AutoCloseable {
 
   /**
    * @param checkpoint writes a shard that has been compacted
+   * @param hasChildren such a shard is not compacted: its children are
    */
   Compactor(
       StorageConfig config,
       HeldDirectory directory,
       Supplier<Collection<ShardReplica>> replicas,
       Linkers linkers,
-      Consumer<ShardReplica> checkpoint) {
+      Consumer<ShardReplica> checkpoint,
+      Predicate<ShardId> hasChildren) {
+    this.hasChildren = hasChildren;
     this.config = config;
     this.directory = directory;
     this.replicas = replicas;
@@ -126,6 +131,16 @@ final class Compactor implements AutoCloseable {
     }
   }
 
+  /** Runs other work that copies a shard, while no compaction does. */
+  void insteadOfCompaction(Consumer<CopyBudget> work) {
+    one.lock();
+    try {
+      work.accept(memory);
+    } finally {
+      one.unlock();
+    }
+  }
+
   /** Whether the compaction of a shard is due and its copy does not fit into the memory. */
   boolean waitsForMemory(ShardId shard) {
     return memory.isPostponed(shard);
@@ -170,8 +185,9 @@ final class Compactor implements AutoCloseable {
 
   private boolean compact(ShardReplica replica, MountedShard shard) {
     ShardState state = shard.state();
-    BooleanSupplier stop = () -> closed || !replica.uses(shard);
-    if (stop.getAsBoolean()) {
+    BooleanSupplier stop =
+        () -> closed || !replica.uses(shard) || hasChildren.test(replica.shard());
+    if (stop.getAsBoolean() || replica.followsSiblings()) {
       return false;
     }
     boolean newGraph = state.vectors().needsNewGraph(stop);

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a compaction, which holds a shard twice for a while, from using up the memory of the
- * process. Thread-safe.
+ * Keeps a compaction or a split, which hold a shard twice for a while, from using up the memory of
+ * the process. Thread-safe.
  */
 final class CopyBudget {
   private static final Logger LOG = LoggerFactory.getLogger(CopyBudget.class);
@@ -32,6 +32,11 @@ final class CopyBudget {
 
   /** Whether a copy of that many bytes fits; the first time that it does not is logged. */
   boolean fits(ShardId shard, long bytes) {
+    return fits(shard, bytes, "compaction");
+  }
+
+  /** The same for the named work. */
+  boolean fits(ShardId shard, long bytes, String work) {
     Optional<ResourceUse> memory =
         resources.get().stream().filter(use -> use.resource() == Resource.MEMORY).findFirst();
     if (memory.isEmpty() || memory.get().used() + bytes <= limit(memory.get())) {
@@ -40,9 +45,10 @@ final class CopyBudget {
     }
     if (postponed.add(shard)) {
       LOG.warn(
-          "the compaction of shard {} of collection {} is postponed: its copy needs about {} MiB,"
+          "the {} of shard {} of collection {} is postponed: its copy needs about {} MiB,"
               + " and {} of {} MiB of memory are in use; restart the process, which then maps the"
               + " shard from its files, or give it more memory",
+          work,
           shard.shard(),
           shard.collectionId(),
           bytes >> MIB_BITS,

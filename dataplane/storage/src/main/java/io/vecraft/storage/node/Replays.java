@@ -6,6 +6,7 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.journal.clock.Stamp;
 import io.vecraft.journal.clock.StampClock;
 import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.PullResponse;
@@ -37,6 +38,8 @@ final class Replays implements AutoCloseable {
 
   /** How long a replay links before it looks for new records again. */
   private static final long HELP_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  private static final long FAR_BEHIND_MILLIS = 2_000;
 
   private final StorageConfig config;
   private final JournalApi journal;
@@ -213,7 +216,9 @@ final class Replays implements AutoCloseable {
   /** Decides a transaction that one of them has met; the partitions are closed at its stamp. */
   void decide(long transactionStamp, Deadline deadline) {
     for (ReplicaGroup target : targets) {
-      if (target.fed().isEmpty()) {
+      // One that is far behind would hold the caller up, and decides by itself when it gets there.
+      long behind = Stamp.millis(transactionStamp) - Stamp.millis(target.replay().frontier());
+      if (target.fed().isEmpty() || (!target.takesNew() && behind > FAR_BEHIND_MILLIS)) {
         continue;
       }
       Optional<Undecided> held = target.replay().awaitTransaction(transactionStamp, deadline);

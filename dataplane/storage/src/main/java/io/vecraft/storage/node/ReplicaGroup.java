@@ -1,9 +1,11 @@
 package io.vecraft.storage.node;
 
+import com.google.common.collect.Maps;
 import io.vecraft.index.memory.DamagedBlockException;
 import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.ShardHomes;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Record;
@@ -64,6 +66,9 @@ final class ReplicaGroup implements MergeTarget {
 
   /** Changed while the replay applies nothing, or before readers find the replica. No lock. */
   private final Map<ShardId, ShardReplica> fed = new ConcurrentHashMap<>();
+
+  /** Those of {@link #fed} that come from splits. */
+  private final Set<ShardReplica> children = ConcurrentHashMap.newKeySet();
 
   /** Whether shards of new collections are fed by this group. */
   private final boolean takesNew;
@@ -138,6 +143,9 @@ final class ReplicaGroup implements MergeTarget {
     ShardReplica before = fed.put(replica.shard(), replica);
     assert before == null || before == replica
         : "two replicas of shard " + replica.shard() + " in partition " + partition;
+    if (replica.part().isPresent()) {
+      children.add(replica);
+    }
   }
 
   /** Whether it feeds the replica. */
@@ -148,6 +156,7 @@ final class ReplicaGroup implements MergeTarget {
   /** Stops feeding a replica. */
   void release(ShardReplica replica) {
     fed.remove(replica.shard(), replica);
+    children.remove(replica);
   }
 
   /** The catalog ahead of the frontier: replicas are made early, so that readers find them. */
@@ -164,7 +173,7 @@ final class ReplicaGroup implements MergeTarget {
   }
 
   private void openShards(CollectionState collection) {
-    for (ShardPlacement placement : collection.getPlacementsList()) {
+    for (ShardPlacement placement : ShardSplits.roots(collection)) {
       ShardId shard = new ShardId(collection.getId(), placement.getShard());
       // A shard that has moved since was created in this partition.
       if (ShardHomes.first(placement) == partition && !fed.containsKey(shard)) {
@@ -179,6 +188,13 @@ final class ReplicaGroup implements MergeTarget {
   }
 
   @Override
+  public List<Child> children() {
+    return children.isEmpty()
+        ? List.of()
+        : children.stream().map(r -> new Child(r.state(), r.part().orElseThrow())).toList();
+  }
+
+  @Override
   public synchronized void merged(Catalog catalog, PartitionMerge.Offsets next) {
     assert catalog.stamp() > mergedStamp
         : "the catalog at " + catalog.stamp() + " is merged after " + mergedStamp;
@@ -189,7 +205,10 @@ final class ReplicaGroup implements MergeTarget {
       Optional<CollectionState> collection = catalog.collection(id);
       if (collection.isPresent()) {
         replica.define(collection.get());
-        ShardPlacement placement = collection.get().getPlacements(replica.shard().shard());
+        ReplicaMoves.placement(catalog, replica.shard())
+            .ifPresent(own -> replica.safePointState().endHold(ShardReplica.endOfHold(own)));
+        // A child that replays the time before its split is not in this catalog yet.
+        ShardPlacement placement = collection.get().getPlacements(replica.root());
         // A replica that is ahead of this merge has its place by a later catalog.
         if (placement.getPartition() != partition && catalog.stamp() > replica.base()) {
           // In this order: a thread that takes the replica away must find one that feeds it.
@@ -211,7 +230,7 @@ final class ReplicaGroup implements MergeTarget {
 
   @Override
   public Optional<Set<ShardId>> onlyShards() {
-    return Optional.of(fed.keySet());
+    return Optional.of(Maps.filterValues(fed, replica -> replica.part().isEmpty()).keySet());
   }
 
   @Override

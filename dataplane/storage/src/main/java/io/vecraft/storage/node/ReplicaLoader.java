@@ -3,6 +3,7 @@ package io.vecraft.storage.node;
 import io.vecraft.index.memory.DamagedBlockException;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.ReplicaMap;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.storage.checkpoint.Manifest;
@@ -112,9 +113,9 @@ final class ReplicaLoader implements ReplicaGroup.Owner {
     Map<Integer, List<Opened>> byPartition = new HashMap<>();
     for (CollectionState collection : catalog.collections()) {
       for (ShardPlacement placement : collection.getPlacementsList()) {
-        if (ReplicaMap.has(placement, config.name())) {
-          Opened opened =
-              opener.open(collection, new ShardId(collection.getId(), placement.getShard()));
+        var shard = new ShardId(collection.getId(), placement.getShard());
+        if (ReplicaMap.has(placement, config.name()) && !opener.isUnbuilt(shard, placement)) {
+          Opened opened = opener.open(collection, shard);
           byPartition.computeIfAbsent(opened.partition(), p -> new ArrayList<>()).add(opened);
         }
       }
@@ -175,10 +176,15 @@ final class ReplicaLoader implements ReplicaGroup.Owner {
             opened.manifest().map(Manifest::safePoint).orElse(0L),
             config.readMax().toMillis(),
             config.pinsMax());
+    ShardPlacement placement = opened.collection().getPlacements(opened.state().id().shard());
+    if (placement.hasOrigin() && opened.manifest().isPresent()) {
+      safePoint.holdUntil(ShardReplica.endOfHold(placement));
+    }
     ShardReplica replica =
         new ShardReplica(
             config.name(),
             opened.state(),
+            ShardSplits.part(opened.collection(), placement),
             group.replay(),
             safePoint,
             opener.files(opened),

@@ -3,12 +3,15 @@ package io.vecraft.storage.node;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.ReplicaMap;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.storage.read.ShardId;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -24,12 +27,17 @@ import org.slf4j.LoggerFactory;
  * its files are removed: the controller that took it out of the map has made sure that others
  * serve.
  *
+ * <p>A retired shard stays a little longer, and while it is pinned: a read that was planned before
+ * the split was finished, or a backup, ends with the replica that it began with.
+ *
  * <p>Invariant: between {@link Host#release} and the end of {@link Host#remove}, no other replica
  * of the shard is opened here; {@link ReplicaRegistry} enforces it.
  */
 final class ReplicaMoves implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaMoves.class);
   private static final Duration DRAIN = Duration.ofSeconds(1);
+
+  private static final Duration LINGER = Duration.ofSeconds(5);
 
   /** Between two steps while something is in progress or has failed. */
   private static final Duration SOON = Duration.ofMillis(100);
@@ -40,6 +48,9 @@ final class ReplicaMoves implements AutoCloseable {
   private final String node;
   private final Host host;
   private final Thread thread;
+
+  /** Since when replicas are known to be retired, in monotonic nanoseconds. Of the thread. */
+  private Map<ShardReplica, Long> retired = Map.of();
 
   // Guarded by `signal`.
   private final Object signal = new Object();
@@ -55,6 +66,9 @@ final class ReplicaMoves implements AutoCloseable {
     List<ShardReplica> replicas();
 
     boolean hasReplica(ShardId shard);
+
+    /** Whether it is a child that cannot be opened before its first checkpoint is written. */
+    boolean awaitsBuild(ShardId shard, ShardPlacement placement);
 
     /**
      * Opens a replica with a dedicated replay; returns whether this process can open it.
@@ -129,7 +143,7 @@ final class ReplicaMoves implements AutoCloseable {
   private boolean step() throws InterruptedException {
     long seen = host.catalog().stamp();
     leave();
-    boolean pending = join() || seen < announced();
+    boolean pending = join() || seen < announced() || !retired.isEmpty();
     for (ShardReplica replica : host.replicas()) {
       if (host.isApart(replica)) {
         host.settle(replica);
@@ -148,11 +162,22 @@ final class ReplicaMoves implements AutoCloseable {
   private void leave() throws InterruptedException {
     Catalog catalog = host.catalog();
     List<ShardReplica> gone = new ArrayList<>();
+    Map<ShardReplica, Long> lingering = new HashMap<>();
+    long now = System.nanoTime();
     for (ShardReplica replica : host.replicas()) {
-      if (placement(catalog, replica.shard()).filter(p -> !ReplicaMap.has(p, node)).isPresent()) {
+      Optional<ShardPlacement> placement = placement(catalog, replica.shard());
+      if (placement.isEmpty() || ReplicaMap.has(placement.get(), node)) {
+        continue;
+      }
+      long since = retired.getOrDefault(replica, now);
+      if (ShardSplits.isRetired(placement.get())
+          && (now - since < LINGER.toNanos() || replica.safePointState().isPinned())) {
+        lingering.put(replica, since);
+      } else {
         gone.add(replica);
       }
     }
+    retired = lingering;
     if (gone.isEmpty()) {
       return;
     }
@@ -186,7 +211,9 @@ final class ReplicaMoves implements AutoCloseable {
     for (CollectionState collection : catalog.collections()) {
       for (ShardPlacement placement : collection.getPlacementsList()) {
         ShardId shard = new ShardId(collection.getId(), placement.getShard());
-        if (ReplicaMap.has(placement, node) && !host.hasReplica(shard)) {
+        if (ReplicaMap.has(placement, node)
+            && !host.hasReplica(shard)
+            && !host.awaitsBuild(shard, placement)) {
           LOG.info(
               "a replica of shard {} of collection {} joins this node",
               shard.shard(),

@@ -2,6 +2,8 @@ package io.vecraft.storage.node;
 
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.ReplicaMap;
+import io.vecraft.journal.catalog.ShardSplits;
+import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.storage.read.ShardId;
 import java.util.Collection;
@@ -99,9 +101,21 @@ final class ReplicaRegistry {
   /** By the map in SYSTEM, and caught up to the timestamp that the map names. */
   private boolean serves(ShardReplica replica) {
     Optional<ShardPlacement> placement = ReplicaMoves.placement(catalog(), replica.shard());
+    if (placement.isPresent() && ShardSplits.isRetired(placement.get())) {
+      // For reads that were planned before. One that was still joining must not begin to serve.
+      return replica.frontier() >= splitBegun(replica.shard());
+    }
     return placement.isEmpty()
         || (ReplicaMap.serves(placement.get(), node)
             && replica.frontier() >= ReplicaMap.servesFrom(placement.get(), node));
+  }
+
+  /** When the split of a shard began; 0 if it has no children. */
+  long splitBegun(ShardId shard) {
+    Optional<CollectionState> collection = catalog().collection(shard.collectionId());
+    return collection.isEmpty() || shard.shard() >= collection.get().getPlacementsCount()
+        ? 0
+        : ShardSplits.begunStamp(collection.get(), collection.get().getPlacements(shard.shard()));
   }
 
   /** Whether the shard has no replica here and may have one. */

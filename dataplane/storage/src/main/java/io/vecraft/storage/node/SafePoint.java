@@ -20,6 +20,7 @@ final class SafePoint {
 
   private int pinCount;
   private long windowMs;
+  private long heldUntil;
   private long stamp;
 
   /**
@@ -37,8 +38,25 @@ final class SafePoint {
     windowMs = Math.max(windowMinMs, newWindowMs);
   }
 
+  /** Keeps it where it is while the frontier is below a timestamp. */
+  synchronized void holdUntil(long frontier) {
+    heldUntil = frontier;
+  }
+
+  /** Ends the hold at that timestamp, if it would last longer. */
+  synchronized void endHold(long frontier) {
+    heldUntil = Math.min(heldUntil, frontier);
+  }
+
+  synchronized boolean isPinned() {
+    return pinCount > 0;
+  }
+
   /** The safe point of a frontier. */
   synchronized long at(long frontier) {
+    if (frontier < heldUntil) {
+      return stamp;
+    }
     long wanted = Stamp.of(Math.max(0, Stamp.millis(frontier) - windowMs), 0, 0);
     if (!pins.isEmpty()) {
       wanted = Math.min(wanted, pins.firstKey());

@@ -7,6 +7,7 @@ import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.api.WholeJournal;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.catalog.ShardHomes;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.PullResponse;
@@ -17,6 +18,7 @@ import io.vecraft.storage.checkpoint.ShardDirectory;
 import io.vecraft.storage.checkpoint.UnsupportedFormatException;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.replay.PartitionMerge;
+import io.vecraft.storage.replay.SiblingScan;
 import io.vecraft.storage.shard.Compacted;
 import io.vecraft.storage.shard.ShardCut;
 import io.vecraft.storage.shard.ShardShape;
@@ -111,6 +113,17 @@ final class ShardOpener {
   /** The checkpoint files of a shard that was opened. */
   CheckpointFiles files(Opened opened) {
     return new CheckpointFiles(opened.directory(), status, opened.manifest(), opened.previous());
+  }
+
+  /** The files of a shard that has no checkpoint yet, in some directory. */
+  CheckpointFiles files(ShardDirectory directory) {
+    return new CheckpointFiles(directory, status, Optional.empty(), Optional.empty());
+  }
+
+  /** Whether it is a child that the {@link ChildBuilder} still has to write. */
+  boolean isUnbuilt(ShardId shard, ShardPlacement placement) {
+    return ShardSplits.isBuilding(placement)
+        && !Files.exists(directory(shard).path().resolve(Manifest.NAME));
   }
 
   /** An empty shard that is fed from its first record on. */
@@ -213,7 +226,24 @@ final class ShardOpener {
 
   private Optional<Opened> fromJournal(CollectionState collection, ShardId shard) {
     return beginning(collection, shard)
-        .map(from -> empty(collection, directory(shard), shard, from, Optional.empty()));
+        .map(from ->
+            withSiblings(empty(collection, directory(shard), shard, from, Optional.empty())));
+  }
+
+  /** Prepares an empty child for the time before its split. */
+  private Opened withSiblings(Opened empty) {
+    ShardPlacement placement = empty.collection().getPlacements(empty.state().id().shard());
+    if (placement.hasOrigin()) {
+      try {
+        new SiblingScan(empty.collection(), placement)
+            .read(empty.journal().orElse(journal), empty.offsets().transaction())
+            .giveTo(empty.state());
+      } catch (RuntimeException e) {
+        empty.state().close();
+        throw e;
+      }
+    }
+    return empty;
   }
 
   /** The journal with the records that were removed from it. */
@@ -223,7 +253,12 @@ final class ShardOpener {
 
   /** Opens a shard that the journal and its archive have together. */
   Optional<Opened> fromArchive(CollectionState collection, ShardId shard, WholeJournal whole) {
-    long leftOut = whole.leftOut(shard.collectionId(), shard.shard());
+    ShardPlacement placement = collection.getPlacements(shard.shard());
+    int root = ShardSplits.root(placement);
+    long leftOut =
+        ShardSplits.leads(collection, placement, root)
+            ? whole.leftOut(shard.collectionId(), root)
+            : 0;
     return new ShardOpener(config, whole.journal(), status)
         .beginning(collection, shard)
         .map(from ->
@@ -236,10 +271,11 @@ final class ShardOpener {
                 directory(shard),
                 from,
                 Optional.of(whole.journal()),
-                Optional.empty()));
+                Optional.empty()))
+        .map(this::withSiblings);
   }
 
-  private ShardDirectory directory(ShardId shard) {
+  ShardDirectory directory(ShardId shard) {
     return new ShardDirectory(config.directory(), shard);
   }
 
@@ -271,16 +307,38 @@ final class ShardOpener {
     return Optional.empty();
   }
 
-  private Optional<Opened> fromPeers(
-      CollectionState collection, ShardId shard, ShardDirectory directory) {
+  /** Opens a copy of another node's checkpoint. */
+  Optional<Opened> fromPeers(CollectionState collection, ShardId shard, ShardDirectory directory) {
+    ShardDirectory staged = directory.staged();
+    try {
+      return copy(
+          collection,
+          shard,
+          staged,
+          (peer, manifest) -> {
+            directory.adopt(staged);
+            LOG.warn("{} continues from a copy of the checkpoint of {}", directory.path(), peer);
+            return Optional.of(mapped(collection, directory, manifest, Optional.empty()));
+          });
+    } finally {
+      discard(staged);
+    }
+  }
+
+  /** What is made of a checkpoint that was copied; empty if it is of no use. */
+  interface Copied<T> {
+    Optional<T> use(String peer, Manifest manifest) throws IOException;
+  }
+
+  /** Copies checkpoints that the journal continues from other nodes, until one is of use. */
+  <T> Optional<T> copy(
+      CollectionState collection, ShardId shard, ShardDirectory into, Copied<T> use) {
     for (CheckpointSource peer : config.peers().get()) {
       if (peer.name().equals(config.name())) {
         continue;
       }
-      ShardDirectory staged = directory.staged();
       try {
-        Optional<Manifest> copied =
-            peer.copyCheckpoint(shard, staged).filter(this::isOfThisCluster);
+        Optional<Manifest> copied = peer.copyCheckpoint(shard, into).filter(this::isOfThisCluster);
         Optional<Gap> gap = copied.flatMap(manifest -> gap(collection, manifest));
         if (gap.isPresent()) {
           LOG.warn(
@@ -288,16 +346,15 @@ final class ShardOpener {
               peer.name(),
               gap.get().describe(collection, shard));
         } else if (copied.isPresent()) {
-          directory.adopt(staged);
-          LOG.warn(
-              "{} continues from a copy of the checkpoint of {}", directory.path(), peer.name());
-          return Optional.of(mapped(collection, directory, copied.get(), Optional.empty()));
+          Optional<T> made = use.use(peer.name(), copied.get());
+          if (made.isPresent()) {
+            return made;
+          }
         }
       } catch (DamagedBlockException | IOException | VecraftException e) {
         LOG.warn("the checkpoint of {} cannot be used: {}", peer.name(), e.toString());
-      } finally {
-        discard(staged);
       }
+      discard(into);
     }
     return Optional.empty();
   }

@@ -5,9 +5,12 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.index.memory.DamagedBlockException;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.ShardPart;
+import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.proto.storage.ShardTasks;
 import io.vecraft.proto.storage.TaskResults;
 import io.vecraft.storage.read.Include;
@@ -29,6 +32,7 @@ import io.vecraft.storage.shard.ShardShape;
 import io.vecraft.storage.shard.ShardState;
 import io.vecraft.storage.shard.ShardVectors;
 import io.vecraft.storage.shard.TaskRunner;
+import io.vecraft.storage.shard.TenantSpread;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -54,7 +58,11 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
   private static final long WINDOW_DEFAULT_S = 3_600;
   private static final long LATE_MILLIS = 2_000;
 
+  /** A scroll that has pinned the parent has pinned the children by then, or has ended. */
+  private static final long HOLD_MILLIS = 600_000;
+
   private final ShardId id;
+  private final Optional<ShardPart> part;
   private final String node;
   private final SafePoint safePoint;
   private final BiConsumer<ShardReplica, DamagedBlockException> onDamage;
@@ -89,12 +97,14 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
   ShardReplica(
       String node,
       ShardState state,
+      Optional<ShardPart> part,
       PartitionReplay replay,
       SafePoint safePoint,
       CheckpointFiles files,
       long overloadedAbove,
       BiConsumer<ShardReplica, DamagedBlockException> onDamage) {
     this.id = state.id();
+    this.part = part;
     this.node = node;
     this.mounted = new MountedShard(state);
     this.replay = replay;
@@ -103,6 +113,28 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
     this.files = files;
     this.overloadedAbove = overloadedAbove;
     this.onDamage = onDamage;
+  }
+
+  /** Which writes of its root it gets; empty for a root shard. */
+  Optional<ShardPart> part() {
+    return part;
+  }
+
+  /** The number of its root shard. */
+  int root() {
+    return part.map(p -> p.getRoot().getShard()).orElse(id.shard());
+  }
+
+  /** Up to where a child keeps the safe point of its parent, whose pins it does not know. */
+  static long endOfHold(ShardPlacement child) {
+    return ShardSplits.isBuilding(child)
+        ? Long.MAX_VALUE
+        : Stamp.endOfMillis(Stamp.millis(child.getOrigin().getServesFrom()) + HOLD_MILLIS);
+  }
+
+  /** Whether its replay still needs records of other shards, which no copy of its state has. */
+  boolean followsSiblings() {
+    return state().siblings().filter(siblings -> replayed() < siblings.until()).isPresent();
   }
 
   MountedShard mounted() {
@@ -161,6 +193,9 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
   }
 
   private boolean mayCheckpoint() {
+    if (followsSiblings()) {
+      return false;
+    }
     return switch (health) {
       case WHOLE -> true;
       // Only the archive continues a state within its condensed log; a restart uses the journal.
@@ -195,9 +230,7 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
    */
   Horizon horizon(Duration outcomeWindow) {
     long frontier = frontier();
-    long safe = safePoint.at(frontier);
-    long millis = Math.max(0, Stamp.millis(frontier) - outcomeWindow.toMillis());
-    return new Horizon(safe, Math.min(safe, Stamp.of(millis, 0, 0)));
+    return Horizon.of(safePoint.at(frontier), frontier, outcomeWindow);
   }
 
   /** Whether its replay is more than two seconds behind the journal. */
@@ -532,6 +565,22 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
   @Override
   public long operationsApplied(long asOf) {
     return read(asOf, m -> m.reads().operationsApplied(asOf));
+  }
+
+  @Override
+  public OptionalLong unchangedSince(long asOf) {
+    try {
+      return OptionalLong.of(read(asOf, m -> m.reads().unchangedSince(asOf)));
+    } catch (VecraftException e) {
+      return OptionalLong.empty();
+    }
+  }
+
+  /** For a shard with tenancy that can be read. */
+  TenantSpread tenantSpread() {
+    return defined.getDefinition().getTenancy() && damage().isEmpty()
+        ? use(m -> TenantSpread.of(m.state()))
+        : TenantSpread.UNKNOWN;
   }
 
   @Override

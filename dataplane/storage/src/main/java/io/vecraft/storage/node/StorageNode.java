@@ -7,9 +7,11 @@ import io.vecraft.index.memory.DamagedBlockException;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.ReplicaMap;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.journal.clock.StampClock;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.ReplicaStage;
+import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.storage.checkpoint.Manifest;
 import io.vecraft.storage.checkpoint.OpenCheckpoint;
 import io.vecraft.storage.checkpoint.ShardDirectory;
@@ -18,6 +20,7 @@ import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.StorageNodeView;
 import io.vecraft.storage.replay.PartitionReplay;
+import io.vecraft.storage.shard.TenantSpread;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -36,6 +39,7 @@ import org.slf4j.LoggerFactory;
  *   <li>{@link ReplicaLoader}: creates replicas and connects them to their replays
  *   <li>{@link ReplicaRepair}: rebuilds damaged replicas
  *   <li>{@link ReplicaMoves}: opens and closes replicas as the map in SYSTEM says
+ *   <li>{@link ChildBuilder}: builds the children of shards that are split
  *   <li>{@link AutomaticLayouts}: fits the layouts of replicas to the memory
  *   <li>{@link JournalRetention}: what the node still needs of the journal
  * </ul>
@@ -69,6 +73,7 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
   private final ReplicaRepair repair;
   private final ReplicaMoves moves;
   private final JournalRetention retention;
+  private final ChildBuilder children;
 
   /**
    * The groups that exist when {@link #begin} is called; a shard rebuilt since starts its own
@@ -89,7 +94,10 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
     this.registry =
         new ReplicaRegistry(config.name(), follower::catalog, Catalog.empty(config.partitions()));
     this.resolver =
-        new OutcomeResolver(journal, clock, new VersionsAnywhere(registry::find, config.others()));
+        new OutcomeResolver(
+            journal,
+            clock,
+            new VersionsAnywhere(registry::newest, registry::find, config.others()));
     this.linkers = new Linkers(config.linkers(), registry::all);
     this.replays = new Replays(config, journal, clock, resolver, linkers);
     this.tasks =
@@ -100,7 +108,14 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
                 new BackgroundTasks.Task(Duration.ofSeconds(1), this::checkpointUrgent),
                 new BackgroundTasks.Task(Duration.ofSeconds(1), this::measure),
                 new BackgroundTasks.Task(config.scrubInterval(), this::scrub)));
-    this.compactor = new Compactor(config, directory, registry::all, linkers, this::checkpoint);
+    this.compactor =
+        new Compactor(
+            config,
+            directory,
+            registry::all,
+            linkers,
+            this::checkpoint,
+            shard -> registry.splitBegun(shard) != 0);
     this.layouts =
         new AutomaticLayouts(config, registry::all, compactor::waitsForMemory, linkers::announce);
     var opener = new ShardOpener(config, journal, journal.status());
@@ -112,6 +127,17 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
     this.repair = new ReplicaRepair(registry, opener, loader, replays, repairs);
     this.moves = new ReplicaMoves(config.name(), new ForMoves());
     this.retention = new JournalRetention(registry, replays::undecidedOffsets);
+    this.children =
+        new ChildBuilder(
+            config,
+            new ChildBuilder.Node(
+                directory,
+                registry,
+                opener,
+                retention,
+                compactor,
+                linkers,
+                () -> moves.announce(0)));
   }
 
   /** {@link #prepare} and {@link #begin}. */
@@ -209,6 +235,7 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
     repairs.start();
     repairs.later(this::restoreLost);
     compactor.start();
+    children.start();
     layouts.start();
     moves.start();
     moves.announce(0);
@@ -297,6 +324,11 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
     }
 
     @Override
+    public boolean awaitsBuild(ShardId shard, ShardPlacement placement) {
+      return children.isDue(shard, placement);
+    }
+
+    @Override
     public boolean join(CollectionState collection, ShardId shard) {
       return loader.join(collection, shard);
     }
@@ -362,6 +394,11 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
     return layouts.budget();
   }
 
+  /** How the records of a replica are spread over its tenants. */
+  public TenantSpread tenantSpread(ShardId shard) {
+    return registry.find(shard).map(ShardReplica::tenantSpread).orElse(TenantSpread.UNKNOWN);
+  }
+
   /** What the replicas take and what the node has for them. */
   public NodeSizes sizes() {
     return NodeSizes.of(registry.all(), config.resources().get());
@@ -378,13 +415,21 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
     percentFull = OptionalInt.of(sizes().percentFull(shard -> stays(catalog, shard)));
   }
 
-  /** A replica that moves counts on one of its two nodes. */
+  /** A replica that moves counts on one of its two nodes, and records that are split count once. */
   private boolean stays(Catalog catalog, ShardId shard) {
     return catalog
         .collection(shard.collectionId())
-        .flatMap(c -> ReplicaMap.find(c.getPlacements(shard.shard()), config.name()))
-        .map(replica -> replica.getStage() == ReplicaStage.SERVING)
+        .map(c -> c.getPlacements(shard.shard()))
+        .map(this::stays)
         .orElse(true);
+  }
+
+  private boolean stays(ShardPlacement shard) {
+    return !ShardSplits.isRetired(shard)
+        && !ShardSplits.isBuilding(shard)
+        && ReplicaMap.find(shard, config.name())
+            .map(replica -> replica.getStage() == ReplicaStage.SERVING)
+            .orElse(true);
   }
 
   AutomaticLayouts layouts() {
@@ -445,8 +490,13 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
     return open;
   }
 
+  /** The replica whose checkpoint another node may copy. */
   private Optional<ShardReplica> whole(ShardId shard) {
-    return registry.find(shard).filter(replica -> replica.damage().isEmpty());
+    Optional<ShardReplica> whole =
+        registry.find(shard).filter(replica -> replica.damage().isEmpty());
+    // Children cannot be built from a checkpoint that is older than their split.
+    whole.filter(r -> r.files().stamp() < registry.splitBegun(shard)).ifPresent(this::checkpoint);
+    return whole;
   }
 
   /**
@@ -506,6 +556,7 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
     registry.beginClosing();
     moves.close();
     compactor.close();
+    children.close();
     layouts.close();
     repairs.close();
     tasks.close();

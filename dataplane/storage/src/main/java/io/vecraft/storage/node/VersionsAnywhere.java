@@ -3,6 +3,9 @@ package io.vecraft.storage.node;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.journal.catalog.ShardHash;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.ShardId;
@@ -24,12 +27,15 @@ import java.util.function.Supplier;
 final class VersionsAnywhere {
   private static final long TURN_MILLIS = 1_000;
 
+  private final Supplier<Catalog> catalog;
   private final Function<ShardId, Optional<ShardReplica>> here;
   private final Supplier<List<? extends StorageNodeView>> others;
 
   VersionsAnywhere(
+      Supplier<Catalog> catalog,
       Function<ShardId, Optional<ShardReplica>> here,
       Supplier<List<? extends StorageNodeView>> others) {
+    this.catalog = catalog;
     this.here = here;
     this.others = others;
   }
@@ -40,7 +46,15 @@ final class VersionsAnywhere {
    *
    * @throws VecraftException when no replica can tell in time
    */
-  OptionalLong version(ShardId shard, String id, long asOf, Deadline deadline) {
+  OptionalLong version(ShardId then, String id, long asOf, Deadline deadline) {
+    // The shard of that time may be retired. One that is newer than the catalog here is kept.
+    ShardId shard =
+        catalog
+            .get()
+            .collection(then.collectionId())
+            .filter(c -> ShardSplits.hasChildren(c) && then.shard() < c.getPlacementsCount())
+            .map(c -> new ShardId(c.getId(), ShardHash.shardOf(c, id)))
+            .orElse(then);
     VecraftException last =
         new VecraftException(
             ErrorCode.UNAVAILABLE, "no replica of shard " + shard + " can be asked");

@@ -1,6 +1,9 @@
 package io.vecraft.storage.read;
 
 import io.vecraft.proto.journal.NamedVector;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -14,6 +17,10 @@ import java.util.List;
  */
 public record RecordView(
     String id, long version, byte[] metadata, float[] vector, List<NamedVector> vectors) {
+  /** The order of a scroll: by the UTF-8 bytes of the id. */
+  public static final Comparator<RecordView> BY_ID =
+      Comparator.comparing(r -> r.id().getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
+
   /** A record without named vectors. */
   public RecordView(String id, long version, byte[] metadata, float[] vector) {
     this(id, version, metadata, vector, List.of());

@@ -154,12 +154,23 @@ public interface ShardReader extends RecordReader {
     return Long.MAX_VALUE;
   }
 
-  /** Number of operations applied to the shard up to S, a function of the log alone. */
+  /**
+   * Number of operations applied to the shard up to S. For a root shard it is a function of the log
+   * alone; replicas of a child may count different operations from before its split.
+   */
   long operationsApplied(long asOf);
 
   /** The same, if that is known without asking another process. */
   default OptionalLong operationsAppliedIfKnown(long asOf) {
     return OptionalLong.of(operationsApplied(asOf));
+  }
+
+  /**
+   * A timestamp after which no record of the shard has changed, up to S, if one is known without
+   * asking another process.
+   */
+  default OptionalLong unchangedSince(long asOf) {
+    return OptionalLong.empty();
   }
 
   /**

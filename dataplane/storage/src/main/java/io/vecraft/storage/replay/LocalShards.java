@@ -1,6 +1,7 @@
 package io.vecraft.storage.replay;
 
 import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.storage.read.ShardId;
@@ -12,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The shards of one DATA partition in memory alone, without checkpoints or threads: for simulations
- * and for checks of what a log adds up to. Not thread-safe.
+ * The root shards of one DATA partition in memory alone, without checkpoints or threads: for
+ * simulations and for checks of what a log adds up to. Not thread-safe.
  */
 public final class LocalShards implements MergeTarget, AutoCloseable {
   private final int dataPartition;
@@ -37,7 +38,7 @@ public final class LocalShards implements MergeTarget, AutoCloseable {
   public void merged(Catalog catalog, PartitionMerge.Offsets next) {
     for (CollectionState collection : catalog.collections()) {
       ShardShape shape = ShardShape.of(collection.getDefinition());
-      for (ShardPlacement placement : collection.getPlacementsList()) {
+      for (ShardPlacement placement : ShardSplits.roots(collection)) {
         if (placement.getPartition() == dataPartition) {
           shards
               .computeIfAbsent(

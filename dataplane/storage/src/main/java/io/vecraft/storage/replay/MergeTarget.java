@@ -3,16 +3,32 @@ package io.vecraft.storage.replay;
 import io.vecraft.index.memory.DamagedBlockException;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.proto.journal.Record;
+import io.vecraft.proto.journal.ShardPart;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.shard.ShardState;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /** What a merge of partitions writes to. Called by one thread at a time. */
 public interface MergeTarget {
 
-  /** The state of a shard that this merge feeds; empty when it has no replica here. */
+  /** The state of a root shard that this merge feeds; empty when it has no replica here. */
   Optional<ShardState> shard(ShardId shard);
+
+  /**
+   * The shards that it feeds and that come from splits, perhaps from ones that are not merged yet.
+   */
+  default List<Child> children() {
+    return List.of();
+  }
+
+  /** A shard that gets a part of the writes of its root. */
+  record Child(ShardState state, ShardPart part) {
+    ShardId root() {
+      return new ShardId(part.getRoot().getCollectionId(), part.getRoot().getShard());
+    }
+  }
 
   /**
    * The catalog has changed at this place of the order: shards are made, take another definition
@@ -50,8 +66,8 @@ public interface MergeTarget {
   }
 
   /**
-   * The shards that it feeds; empty to get the writes of all. A further shard of a collection that
-   * is merged already may then be fed only once it has reached {@link
+   * The root shards that it feeds; empty to get the writes of all. A further shard of a collection
+   * that is merged already may then be fed only once it has reached {@link
    * PartitionMerge#continuesAfter}.
    */
   default Optional<Set<ShardId>> onlyShards() {

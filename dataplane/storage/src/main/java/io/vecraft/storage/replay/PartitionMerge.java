@@ -3,8 +3,6 @@ package io.vecraft.storage.replay;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.memory.DamagedBlockException;
 import io.vecraft.journal.api.FeatureLevels;
-import io.vecraft.journal.api.OmittedWrites;
-import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.NeededShards;
@@ -13,11 +11,12 @@ import io.vecraft.proto.journal.PullResponse;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.TransactionOutcome;
 import io.vecraft.storage.read.ShardId;
+import io.vecraft.storage.replay.RoutedRecord.Writes;
 import io.vecraft.storage.shard.ShardState;
+import io.vecraft.storage.shard.SiblingRecords;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -125,6 +124,13 @@ public final class PartitionMerge {
           var needed = NeededShards.newBuilder().setCollectionsFrom(catalog.nextId());
           for (ShardId shard : shards) {
             needed.addShardsBuilder().setCollectionId(shard.collectionId()).setShard(shard.shard());
+          }
+          for (MergeTarget.Child child : target.children()) {
+            if (child.state().siblings().isPresent()) {
+              needed.addShards(child.part().getRoot());
+            } else {
+              needed.addParts(child.part());
+            }
           }
           return needed.build();
         });
@@ -339,30 +345,59 @@ public final class PartitionMerge {
   }
 
   private void applyData(Record record, int[] prepared) {
-    byShard(record, false)
-        .forEach((shard, operations) ->
-            unlessDamaged(shard, () -> shard.apply(record, operations, prepared)));
+    var routed =
+        new RoutedRecord(
+            record, target, o -> Optional.of(new ShardId(o.getCollectionId(), o.getShard())));
+    othersWritten |= routed.hasOthers();
+    routed
+        .byState()
+        .forEach(
+            (shard, writes) -> unlessDamaged(shard, () -> apply(record, shard, writes, prepared)));
+  }
+
+  private static void apply(Record record, ShardState shard, Writes writes, int[] prepared) {
+    if (!writes.own().isEmpty()) {
+      // Vectors are stored ahead in root shards only.
+      boolean isRoot =
+          record.getOperations(writes.own().getFirst()).getShard() == shard.id().shard();
+      shard.apply(record, writes.own(), isRoot ? prepared : MergeTarget.NOTHING);
+    }
+    if (!writes.ofSiblings().isEmpty()) {
+      shard.siblings().orElseThrow().apply(record, writes.ofSiblings());
+    }
   }
 
   private boolean applyTransaction(Record record) {
-    Map<ShardState, List<Integer>> parts = byShard(record, true);
-    if (parts.isEmpty()) {
-      outcomes.remove(record.getStamp());
-      return true;
+    Map<ShardState, Writes> parts =
+        new RoutedRecord(record, target, o -> Transactions.rootOf(o, catalog)).byState();
+    Optional<TransactionOutcome> outcome = Optional.empty();
+    if (!parts.isEmpty() && Transactions.needsOutcome(record.getOperationsList(), catalog)) {
+      outcome = Optional.ofNullable(outcomes.get(record.getStamp()));
+      if (outcome.isEmpty()) {
+        return false;
+      }
     }
-    if (!Transactions.needsOutcome(record.getOperationsList(), catalog)) {
-      parts.forEach((shard, operations) ->
-          unlessDamaged(shard, () -> shard.applyTransaction(record, operations)));
-      return true;
-    }
-    TransactionOutcome outcome = outcomes.get(record.getStamp());
-    if (outcome == null) {
-      return false;
-    }
-    parts.forEach((shard, operations) ->
-        unlessDamaged(shard, () -> shard.applyDecided(record, operations, outcome)));
+    Optional<TransactionOutcome> recorded = outcome;
+    parts.forEach(
+        (shard, writes) -> unlessDamaged(shard, () -> apply(record, shard, writes, recorded)));
     outcomes.remove(record.getStamp());
     return true;
+  }
+
+  private static void apply(
+      Record transaction, ShardState shard, Writes writes, Optional<TransactionOutcome> recorded) {
+    Optional<SiblingRecords> siblings =
+        shard.siblings().filter(_ -> !writes.ofSiblings().isEmpty());
+    TransactionOutcome outcome =
+        recorded.orElseGet(() -> {
+          var failed = new ArrayList<>(shard.failing(transaction, writes.own()));
+          siblings.ifPresent(s -> failed.addAll(s.failing(transaction, writes.ofSiblings())));
+          return Transactions.outcome(transaction, failed);
+        });
+    if (!writes.own().isEmpty()) {
+      shard.applyDecided(transaction, writes.own(), outcome);
+    }
+    siblings.ifPresent(s -> s.applyDecided(transaction, writes.ofSiblings(), outcome));
   }
 
   private void unlessDamaged(ShardState shard, Runnable apply) {
@@ -374,40 +409,6 @@ public final class PartitionMerge {
     } catch (DamagedBlockException e) {
       target.damaged(shard, e);
     }
-  }
-
-  /** Positions of a record's operations by the shard here that they belong to, in their order. */
-  private Map<ShardState, List<Integer>> byShard(Record record, boolean hashed) {
-    Map<ShardState, List<Integer>> parts = new LinkedHashMap<>();
-    ShardId lastId = new ShardId(-1, -1);
-    Optional<ShardState> last = Optional.empty();
-    for (int i = 0; i < record.getOperationsCount(); i++) {
-      Operation operation = record.getOperations(i);
-      if (!OperationEffect.writesRecord(operation)) {
-        continue;
-      }
-      Optional<ShardId> id =
-          hashed
-              ? Transactions.shardOf(operation, catalog)
-              : Optional.of(new ShardId(operation.getCollectionId(), operation.getShard()));
-      if (id.isEmpty()) {
-        continue;
-      }
-      if (!id.get().equals(lastId)) {
-        lastId = id.get();
-        Optional<ShardState> fed = target.shard(lastId);
-        othersWritten |= !hashed && fed.isEmpty();
-        last = fed.filter(s -> s.appliedStamp() < record.getStamp());
-      }
-      if (last.isPresent()) {
-        if (OmittedWrites.isPlaceholder(operation)) {
-          throw new IllegalStateException(
-              "record %d lacks a write of shard %s".formatted(record.getOffset(), lastId));
-        }
-        parts.computeIfAbsent(last.get(), s -> new ArrayList<>()).add(i);
-      }
-    }
-    return parts;
   }
 
   /** The history up to here is complete and applied. May be read by any thread. */

@@ -9,11 +9,13 @@ import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.TransactionOutcome;
 import io.vecraft.storage.read.ShardId;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.ToIntBiFunction;
 
 /**
  * The rules of transactions. Pure: the same on every replica, in the gateway and in the sweeper.
@@ -29,9 +31,19 @@ public final class Transactions {
    * collection does not exist there.
    */
   public static Optional<ShardId> shardOf(Operation operation, Catalog catalog) {
+    return find(operation, catalog, ShardHash::shardOf);
+  }
+
+  /** The same for its root shard. */
+  static Optional<ShardId> rootOf(Operation operation, Catalog catalog) {
+    return find(operation, catalog, ShardHash::rootOf);
+  }
+
+  private static Optional<ShardId> find(
+      Operation operation, Catalog catalog, ToIntBiFunction<CollectionState, String> shard) {
     return catalog
         .collection(operation.getCollectionId())
-        .map(c -> new ShardId(c.getId(), ShardHash.shardOf(c, OperationEffect.id(operation))));
+        .map(c -> new ShardId(c.getId(), shard.applyAsInt(c, OperationEffect.id(operation))));
   }
 
   /** The DATA partition of a shard. */
@@ -45,7 +57,7 @@ public final class Transactions {
   /**
    * Whether the transaction's fate needs an outcome record: it depends on the state, and more than
    * one shard has to come to the same decision. Without conditions it always commits; within one
-   * shard that shard decides.
+   * shard that shard decides. Children count as shards from the beginning of their split.
    */
   public static boolean needsOutcome(List<Operation> operations, Catalog catalog) {
     boolean conditional = false;
@@ -56,7 +68,8 @@ public final class Transactions {
       }
       conditional |= OperationEffect.isConditional(operation);
       shards.add(
-          shardOf(operation, catalog).orElse(new ShardId(operation.getCollectionId(), NOWHERE)));
+          find(operation, catalog, ShardHash::youngestOf)
+              .orElse(new ShardId(operation.getCollectionId(), NOWHERE)));
     }
     return conditional && shards.size() > 1;
   }
@@ -76,7 +89,7 @@ public final class Transactions {
    */
   public static TransactionOutcome decide(
       Record transaction, Catalog catalog, VersionsBefore before) {
-    var outcome = TransactionOutcome.newBuilder().setTransactionStamp(transaction.getStamp());
+    var failed = new ArrayList<Integer>();
     for (int i = 0; i < transaction.getOperationsCount(); i++) {
       Operation operation = transaction.getOperations(i);
       if (!OperationEffect.isConditional(operation)) {
@@ -89,9 +102,18 @@ public final class Transactions {
                       operation, before.version(shard.get(), OperationEffect.id(operation)))
                   == Verdict.HOLDS;
       if (!holds) {
-        outcome.addFailedOperations(i);
+        failed.add(i);
       }
     }
-    return outcome.setCommitted(outcome.getFailedOperationsCount() == 0).build();
+    return outcome(transaction, failed);
+  }
+
+  /** The outcome of a transaction in which the conditions at these positions do not hold. */
+  static TransactionOutcome outcome(Record transaction, List<Integer> failed) {
+    return TransactionOutcome.newBuilder()
+        .setTransactionStamp(transaction.getStamp())
+        .setCommitted(failed.isEmpty())
+        .addAllFailedOperations(failed)
+        .build();
   }
 }

@@ -11,16 +11,11 @@ import io.vecraft.proto.storage.CopiedFile;
 import io.vecraft.proto.storage.CopyCheckpointRequest;
 import io.vecraft.proto.storage.JournalNeed;
 import io.vecraft.proto.storage.JournalNeeds;
-import io.vecraft.proto.storage.MemoryAndDisk;
 import io.vecraft.proto.storage.PlacementServiceGrpc;
-import io.vecraft.proto.storage.ReplicaReport;
 import io.vecraft.proto.storage.ReportRequest;
 import io.vecraft.proto.storage.ReportResponse;
 import io.vecraft.storage.checkpoint.OpenCheckpoint;
-import io.vecraft.storage.node.NodeSizes;
 import io.vecraft.storage.node.StorageNode;
-import io.vecraft.storage.read.ShardReader;
-import io.vecraft.storage.read.ShardStats;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -53,10 +48,7 @@ public final class GrpcPlacementService extends PlacementServiceGrpc.PlacementSe
     calls.answer(
         observer,
         deadline -> {
-          NodeSizes sizes = node.sizes();
-          var report =
-              ReportResponse.newBuilder().setNode(node.name()).setCapacity(wire(sizes.capacity()));
-          node.replicas().forEach(replica -> report.addReplicas(report(replica, sizes)));
+          ReportResponse.Builder report = NodeReports.of(node);
           if (request.getNeedsAtStamp() > 0) {
             node.awaitCatalog(request.getNeedsAtStamp(), deadline);
             report.setJournalNeeds(needs());
@@ -159,29 +151,5 @@ public final class GrpcPlacementService extends PlacementServiceGrpc.PlacementSe
         throw new VecraftException(ErrorCode.UNAVAILABLE, "interrupted while copying");
       }
     }
-  }
-
-  private ReplicaReport report(ShardReader replica, NodeSizes sizes) {
-    // Before it is asked whether it serves: what is told to serve is at least here.
-    long frontier = replica.frontier();
-    ShardStats stats = replica.stats();
-    var report =
-        ReplicaReport.newBuilder()
-            .setShard(WireReads.toWire(replica.shard()))
-            .setFrontier(frontier)
-            .setServes(node.reader(replica.shard()).isPresent())
-            .setGraphOverloaded(replica.isGraphOverloaded())
-            .setRecords(stats.records());
-    stats.damage().ifPresent(report::setDamage);
-    Optional.ofNullable(sizes.replicas().get(replica.shard()))
-        .ifPresent(size -> report.setSize(wire(size)));
-    return report.build();
-  }
-
-  private static MemoryAndDisk wire(NodeSizes.Size size) {
-    return MemoryAndDisk.newBuilder()
-        .setMemoryBytes(size.memory())
-        .setDiskBytes(size.disk())
-        .build();
   }
 }

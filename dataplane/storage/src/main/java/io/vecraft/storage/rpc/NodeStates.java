@@ -108,6 +108,7 @@ final class NodeStates {
           .ifPresent(operations -> {
             next.setOperationsApplied(operations);
             next.setVersionsBound(reader.versionsBound());
+            reader.unchangedSince(frontier).ifPresent(next::setUnchangedSince);
           });
       ReplicaState looked = next.build();
       boolean changed = !looked.equals(state);

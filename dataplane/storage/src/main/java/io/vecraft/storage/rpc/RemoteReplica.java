@@ -3,6 +3,7 @@ package io.vecraft.storage.rpc;
 import io.vecraft.proto.storage.Position;
 import io.vecraft.proto.storage.ReplicaState;
 import io.vecraft.storage.read.ShardId;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -22,6 +23,7 @@ final class RemoteReplica {
   /** These also fall: they come from the watch alone. */
   private volatile long versionsBound = Long.MAX_VALUE;
 
+  private volatile ReplicaState lastState = ReplicaState.getDefaultInstance();
   private volatile long currentFrom;
   private volatile boolean compacting;
   private volatile boolean textOverloaded;
@@ -40,6 +42,7 @@ final class RemoteReplica {
       operations.add(state.getFrontier(), state.getOperationsApplied());
     }
     versionsBound = state.hasVersionsBound() ? state.getVersionsBound() : Long.MAX_VALUE;
+    lastState = state;
     compacting = state.getCompacting();
     textOverloaded = state.getTextOverloaded();
     graphOverloaded = state.getGraphOverloaded();
@@ -56,7 +59,6 @@ final class RemoteReplica {
    */
   void answered(Position position, long asOf) {
     if (asOf > 0 && position.hasOperationsApplied()) {
-      // A function of the log alone, whichever process has counted.
       operations.add(asOf, position.getOperationsApplied());
     }
     if (position.getStartId() == startId && position.getInstance() == instance) {
@@ -96,6 +98,14 @@ final class RemoteReplica {
 
   long currentFrom() {
     return currentFrom;
+  }
+
+  OptionalLong unchangedSince(long asOf) {
+    ReplicaState state = lastState;
+    long since = state.getUnchangedSince();
+    return since != 0 && since <= asOf && asOf <= state.getFrontier()
+        ? OptionalLong.of(since)
+        : OptionalLong.empty();
   }
 
   long versionsBound() {

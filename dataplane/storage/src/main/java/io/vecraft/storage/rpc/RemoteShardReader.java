@@ -290,6 +290,11 @@ final class RemoteShardReader implements ShardReader {
     return replica.operations().at(asOf);
   }
 
+  @Override
+  public OptionalLong unchangedSince(long asOf) {
+    return replica.unchangedSince(asOf);
+  }
+
   private AtRequest at(long stamp) {
     return AtRequest.newBuilder().setShard(shard).setStamp(stamp).build();
   }

@@ -1,6 +1,14 @@
 package io.vecraft.storage.shard;
 
 import io.vecraft.index.vector.VectorIndex;
+import io.vecraft.journal.api.RecordHashes;
+import io.vecraft.journal.catalog.ShardSplits;
+import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.ShardPart;
+import io.vecraft.proto.journal.ShardPlacement;
+import io.vecraft.storage.read.ShardId;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -17,6 +25,8 @@ import java.util.function.Consumer;
  * than mended around those that are gone, so that its quality does not depend on what has been
  * deleted. While it runs the shard takes its memory twice, except for exact values that its layout
  * leaves to files: those are stored as they are copied.
+ *
+ * <p>A {@linkplain #ofChild child} of a split is made in the same way, of a part of the records.
  *
  * <p>One thread drives it; others may call {@link #linkSome}. {@link #copy} and {@link #link} run
  * beside the applying thread of the old state; {@link #finish} while that stands still.
@@ -37,7 +47,8 @@ public final class ShardCompaction implements AutoCloseable {
   private final long horizon;
   private final long outcomesHorizon;
   private final ShardState to;
-  private final long operationsBelow;
+  private final Optional<Child> child;
+  private long operationsBelow;
   private int next;
   private int keptBelow;
   private long oldContext = -1;
@@ -52,17 +63,48 @@ public final class ShardCompaction implements AutoCloseable {
    *     exact values}
    */
   public ShardCompaction(ShardState from, Horizon horizon, Consumer<VectorIndex> release) {
+    this(from, horizon, release, Optional.empty());
+  }
+
+  /** What a child has of its parent: a part of the records, up to a timestamp. */
+  private record Child(ShardId id, ShardPart part, long stamp) {}
+
+  /**
+   * Makes the state of a child from that of its parent.
+   *
+   * @param stamp up to which the parent has applied everything; not below the horizon
+   */
+  public static ShardCompaction ofChild(
+      ShardState parent,
+      CollectionState collection,
+      ShardPlacement child,
+      long stamp,
+      Horizon horizon,
+      Consumer<VectorIndex> release) {
+    var id = new ShardId(collection.getId(), child.getShard());
+    ShardPart part = ShardSplits.part(collection, child).orElseThrow();
+    var copy =
+        new ShardCompaction(parent, horizon, release, Optional.of(new Child(id, part, stamp)));
+    // Nobody knows whose the removed operations were. One child counts them, so their sum stays.
+    boolean first = ShardSplits.leads(collection, child, parent.id().shard());
+    copy.operationsBelow = first ? parent.compacted().operations() - parent.compacted().rows() : 0;
+    return copy;
+  }
+
+  private ShardCompaction(
+      ShardState from, Horizon horizon, Consumer<VectorIndex> release, Optional<Child> child) {
     if (horizon.versions() < from.compacted().stamp()) {
       throw new IllegalArgumentException(
           "horizon " + horizon.versions() + " is below the last, " + from.compacted().stamp());
     }
     this.from = from;
     this.release = release;
+    this.child = child;
     this.horizon = horizon.versions();
     this.outcomesHorizon = Math.max(horizon.outcomes(), from.compacted().outcomes());
     this.operationsBelow = from.reads().operationsApplied(this.horizon);
     // The copy makes no choice of its own until it is finished: see followLayout.
-    this.to = ShardState.create(from.id(), from.shape().fixed());
+    this.to = ShardState.create(child.map(Child::id).orElse(from.id()), from.shape().fixed());
   }
 
   /**
@@ -121,7 +163,7 @@ public final class ShardCompaction implements AutoCloseable {
 
   private boolean copy(BooleanSupplier stop, Runnable nowAndThen) {
     VersionTable rows = from.rows();
-    int end = rows.size();
+    int end = child.isPresent() ? rows.firstAbove(child.get().stamp()) : rows.size();
     // After the size: the vectors of these rows are defined by now.
     followLayout();
     for (; next < end; next++) {
@@ -131,6 +173,13 @@ public final class ShardCompaction implements AutoCloseable {
         if (stop.getAsBoolean()) {
           return false;
         }
+      }
+      if (child.isPresent()) {
+        byte[] id = from.payloads().id(rows.payload(next));
+        if (!RecordHashes.contains(child.get().part(), new String(id, StandardCharsets.UTF_8))) {
+          continue;
+        }
+        operationsBelow += rows.begin(next) > horizon ? 0 : 1;
       }
       if (rows.begin(next) > horizon) {
         copyRow(next);
@@ -205,7 +254,8 @@ public final class ShardCompaction implements AutoCloseable {
     followLayout();
     to.define(from.shape());
     to.copied(
-        from.appliedStamp(), new Compacted(horizon, operationsBelow, keptBelow, outcomesHorizon));
+        child.map(Child::stamp).orElse(from.appliedStamp()),
+        new Compacted(horizon, operationsBelow, keptBelow, outcomesHorizon));
     finished = true;
     return to;
   }

@@ -4,6 +4,7 @@ import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
+import com.google.common.primitives.Longs;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
@@ -272,6 +273,12 @@ public final class ShardReads {
   public long operationsApplied(long stamp) {
     Compacted compacted = state.compacted();
     return compacted.operations() + rows.firstAbove(stamp) - compacted.rows();
+  }
+
+  /** A timestamp after which no record has changed, up to {@code stamp}; at least 1. */
+  public long unchangedSince(long stamp) {
+    int end = rows.firstAbove(stamp);
+    return Longs.max(1, state.compacted().stamp(), end == 0 ? 0 : rows.begin(end - 1));
   }
 
   /**

@@ -60,6 +60,7 @@ public final class ShardState implements AutoCloseable {
   private volatile MetadataSchema schema;
   private volatile long appliedStamp;
   private volatile Compacted compacted;
+  private volatile Optional<SiblingRecords> siblings = Optional.empty();
 
   // Of the record that is applied; used by the applying thread alone.
   private long recordStamp;
@@ -115,6 +116,25 @@ public final class ShardState implements AutoCloseable {
   void copied(long upTo, Compacted removed) {
     appliedStamp = upTo;
     compacted = removed;
+  }
+
+  /** Gives an empty child what it needs to replay the time before its split; it closes them. */
+  public void follow(SiblingRecords records) {
+    siblings = Optional.of(records);
+  }
+
+  /** The records of other shards that it follows. */
+  public Optional<SiblingRecords> siblings() {
+    return siblings;
+  }
+
+  /** The same for the thread that applies a record: they are freed once their time has passed. */
+  public Optional<SiblingRecords> siblingsAt(long stamp) {
+    if (siblings.isPresent() && stamp > siblings.get().until()) {
+      siblings.get().close();
+      siblings = Optional.empty();
+    }
+    return siblings;
   }
 
   /** Takes a changed definition into use. */
@@ -197,22 +217,14 @@ public final class ShardState implements AutoCloseable {
     end(record, operations.size());
   }
 
-  /**
-   * Applies a transaction that this shard decides alone: all of it is here, or it has no
-   * preconditions. All preconditions are checked against the state before it.
-   */
-  public void applyTransaction(Record record, List<Integer> operations) {
-    Set<Integer> failed = new HashSet<>();
-    for (int position : operations) {
-      Operation operation = record.getOperations(position);
-      if (verdict(operation) != Verdict.HOLDS) {
-        failed.add(position);
-      }
-    }
-    applyAll(record, operations, failed.isEmpty(), failed);
+  /** Those of a transaction's positions whose conditions do not hold in the state before it. */
+  public List<Integer> failing(Record record, List<Integer> operations) {
+    return operations.stream()
+        .filter(i -> verdict(record.getOperations(i)) != Verdict.HOLDS)
+        .toList();
   }
 
-  /** Applies this shard's part of a transaction whose outcome is in the log. */
+  /** Applies this shard's part of a transaction that is decided. */
   public void applyDecided(Record record, List<Integer> operations, TransactionOutcome outcome) {
     applyAll(
         record,
@@ -516,6 +528,7 @@ public final class ShardState implements AutoCloseable {
   /** Frees the memory. No read may be in progress. */
   @Override
   public void close() {
+    siblings.ifPresent(SiblingRecords::close);
     text.close();
     tenants.close();
     memory.close();

@@ -10,6 +10,8 @@ import io.vecraft.journal.api.ForwardingJournal;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.api.WholeJournal;
 import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.Operation;
+import io.vecraft.proto.journal.Precondition;
 import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.PullResponse;
 import io.vecraft.proto.journal.StatusResponse;
@@ -17,10 +19,12 @@ import io.vecraft.storage.read.ShardId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -119,6 +123,35 @@ class ArchiveRepairTest {
       assertThat(replica(node).damage()).isEmpty();
       node.diverged(shard, "its checksum differs");
       awaitRebuilt(node);
+    }
+  }
+
+  @Test
+  void theChildrenOfASplitAreRebuiltWithATransactionThatTheirParentDecided() {
+    // One condition fails, so the records of the other child must not be written either.
+    Precondition absent = Precondition.newBuilder().setIfAbsent(true).build();
+    journal.transaction(
+        IntStream.range(RECORDS - 1, 3 * RECORDS)
+            .mapToObj(i -> journal.upsert(collection, "r" + i, "{}", absent, i, 1))
+            .toArray(Operation[]::new));
+    journal.beginSplit(collection, 0, 2);
+    journal.finishSplit(collection, 0);
+    long now = journal.barrier();
+    firstOffset = CUT_OFFSET;
+
+    try (StorageNode node = prepare("node", List.of())) {
+      node.begin();
+
+      Collection<ShardReplica> children = node.registry().all();
+      await()
+          .atMost(PATIENCE)
+          .until(
+              () -> children.stream().allMatch(c -> c.damage().isEmpty() && c.frontier() >= now));
+      assertThat(children)
+          .hasSize(2)
+          .allMatch(c -> c.state().compacted().stamp() == condensedStamp);
+      assertThat(children.stream().mapToLong(c -> c.count(Optional.empty(), now)).sum())
+          .isEqualTo(RECORDS);
     }
   }
 

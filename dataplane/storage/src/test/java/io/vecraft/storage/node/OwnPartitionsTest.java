@@ -29,6 +29,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -100,6 +101,28 @@ class OwnPartitionsTest {
     double ratio = (double) pulledBytes.get() / written;
     System.out.printf("%d nodes, batches of %d: %.2f times the bytes%n", count, batch, ratio);
     assertThat(ratio).isBetween(2.0, 2.5);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 6})
+  void theChildrenOfOneShardPullOnlyTheirOwnWrites(int count) {
+    journal = new TestJournal(directory.resolve("journal"), new Partitions(1), c -> c);
+    String[] names =
+        IntStream.range(0, count).mapToObj(i -> open("n" + i).name()).toArray(String[]::new);
+    CollectionState c = journal.create("docs", 128, 1, Map.of());
+    journal.beginSplit(c, 0, count, names);
+    until(() -> nodes.stream().allMatch(node -> node.replicas().size() == 2));
+    journal.finishSplit(c, 0);
+    until(
+        () -> nodes.stream().allMatch(node -> node.replicas().size() == 1 && node.replays() == 1));
+    writeBatch(c, 100);
+    settle();
+
+    pulledBytes.set(0);
+    long written = IntStream.range(0, 4).map(_ -> writeBatch(c, 50)).sum();
+    settle();
+
+    assertThat((double) pulledBytes.get() / written).isBetween(1.0, 1.25);
   }
 
   @Test

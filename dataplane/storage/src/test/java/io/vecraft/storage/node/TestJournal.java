@@ -7,6 +7,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.api.JournalApi;
+import io.vecraft.journal.api.RecordHashes;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.catalog.ShardHash;
@@ -18,11 +19,14 @@ import io.vecraft.journal.log.server.JournalServer;
 import io.vecraft.proto.journal.Append;
 import io.vecraft.proto.journal.AppendBatchRequest;
 import io.vecraft.proto.journal.AppendResult;
+import io.vecraft.proto.journal.BeginSplit;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.CreateCollection;
 import io.vecraft.proto.journal.Delete;
+import io.vecraft.proto.journal.FinishSplit;
 import io.vecraft.proto.journal.GetOffsetRequest;
+import io.vecraft.proto.journal.HashRange;
 import io.vecraft.proto.journal.OpenShard;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Patch;
@@ -31,6 +35,7 @@ import io.vecraft.proto.journal.Precondition;
 import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.RaiseFeatureLevel;
 import io.vecraft.proto.journal.ReplicaPlacement;
+import io.vecraft.proto.journal.ReplicaStage;
 import io.vecraft.proto.journal.Upsert;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
@@ -148,6 +153,44 @@ final class TestJournal implements AutoCloseable {
             .setExpectedVersion(catalog().requireShard(c.getId(), shard).getMapVersion())
             .addAllReplicas(List.of(replicas));
     append(Partitions.SYSTEM, List.of(Operation.newBuilder().setPlaceReplicas(change).build()));
+  }
+
+  /** Begins to split a shard evenly; each of the nodes gets one child, or all get all of them. */
+  void beginSplit(CollectionState c, int shard, int parts, String... nodes) {
+    Catalog catalog = catalog();
+    CollectionState now = catalog.collection(c.getId()).orElseThrow();
+    HashRange range = ShardHash.range(now, now.getPlacements(shard));
+    int first = now.getPlacementsCount();
+    var split =
+        BeginSplit.newBuilder()
+            .setCollectionId(c.getId())
+            .setShard(shard)
+            .setFirstChild(first)
+            .setControlEpoch(catalog.controlEpoch());
+    for (int i = 1; i < parts; i++) {
+      split.addCuts((int) (range.getFrom() + RecordHashes.width(range) * i / parts));
+    }
+    var operations = new ArrayList<>(List.of(Operation.newBuilder().setBeginSplit(split).build()));
+    for (int i = 0; i < nodes.length; i++) {
+      var place =
+          PlaceReplicas.newBuilder()
+              .setCollectionId(c.getId())
+              .setShard(first + i)
+              .setControlEpoch(catalog.controlEpoch())
+              .addReplicas(
+                  ReplicaPlacement.newBuilder().setNode(nodes[i]).setStage(ReplicaStage.SERVING));
+      operations.add(Operation.newBuilder().setPlaceReplicas(place).build());
+    }
+    append(Partitions.SYSTEM, operations);
+  }
+
+  void finishSplit(CollectionState c, int shard) {
+    var split =
+        FinishSplit.newBuilder()
+            .setCollectionId(c.getId())
+            .setShard(shard)
+            .setControlEpoch(catalog().controlEpoch());
+    append(Partitions.SYSTEM, List.of(Operation.newBuilder().setFinishSplit(split).build()));
   }
 
   Catalog catalog() {

@@ -13,6 +13,7 @@ import io.vecraft.proto.journal.Patch;
 import io.vecraft.proto.journal.Precondition;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.SparseVector;
+import io.vecraft.proto.journal.TransactionOutcome;
 import io.vecraft.proto.journal.Upsert;
 import io.vecraft.proto.journal.VectorDefinition;
 import io.vecraft.proto.storage.NearestTask;
@@ -181,7 +182,13 @@ class NamedVectorsModelTest {
 
     void apply(ShardState shard, Record record) {
       if (random.nextInt(5) == 0) {
-        shard.applyTransaction(record, List.of(0));
+        shard.applyDecided(
+            record,
+            List.of(0),
+            TransactionOutcome.newBuilder()
+                .setCommitted(shard.failing(record, List.of(0)).isEmpty())
+                .addAllFailedOperations(shard.failing(record, List.of(0)))
+                .build());
       } else {
         int[] prepared = {VersionTable.NONE};
         shard.prepare(record, 0, prepared);

@@ -108,6 +108,12 @@ final class CollectionCommand implements Runnable {
     Optional<Long> timeTravelSeconds = Optional.empty();
 
     @Option(
+        names = "--shards",
+        paramLabel = "N",
+        description = "Number of shards; a change to more splits them.")
+    Optional<Integer> shards = Optional.empty();
+
+    @Option(
         names = "--replicas",
         paramLabel = "N",
         description = "Storage nodes of a cluster that hold each shard.")
@@ -185,6 +191,7 @@ final class CollectionCommand implements Runnable {
         schema.forEach(fields::put);
       }
       timeTravelSeconds.ifPresent(seconds -> body.put("time_travel_window_s", seconds));
+      shards.ifPresent(count -> body.put("shards", count));
       replicas.ifPresent(count -> body.put("replicas", count));
       pool.ifPresent(name -> body.put("pool", name));
       audit.ifPresent(level -> body.put("audit", level));
@@ -250,9 +257,6 @@ final class CollectionCommand implements Runnable {
         description = "cosine (default), dot, l2 or l1.")
     Optional<String> metric = Optional.empty();
 
-    @Option(names = "--shards", paramLabel = "N", description = "Number of shards.")
-    Optional<Integer> shards = Optional.empty();
-
     @Option(names = "--tenancy", description = "Keep its records apart by tenant; cannot change.")
     boolean tenancy;
 
@@ -272,7 +276,6 @@ final class CollectionCommand implements Runnable {
       ObjectNode body = RestClient.object();
       dimension.ifPresent(n -> body.put("dimension", n));
       metric.ifPresent(m -> body.put("metric", m));
-      shards.ifPresent(n -> body.put("shards", n));
       if (tenancy) {
         body.put("tenancy", true);
       }
@@ -375,6 +378,9 @@ final class CollectionCommand implements Runnable {
         out.json(answer.body());
       } else {
         out.line("Changed collection %s.", name);
+        if (answer.body().path("shard_states").size() < changeable.shards.orElse(0)) {
+          out.line("Its shards are split in the background; \"collection describe\" shows them.");
+        }
       }
       return ExitCodes.OK;
     }

@@ -68,7 +68,7 @@ public final class CollectionSpec {
     return set("metric", WireNames.known(metric, Metric.UNKNOWN, "metric"));
   }
 
-  /** The number of shards, 1 to 64. */
+  /** The number of shards; a change to more splits them. */
   public CollectionSpec shards(int shards) {
     return set("shards", shards);
   }

@@ -64,7 +64,8 @@ public final class CollectionBody {
               "shards",
               upTo(Limit.SHARDS).documentedDefault(1),
               stored("shards"),
-              "Parts among which records are spread by id, or by tenant")
+              "Parts among which records are spread by id, or by tenant; a change to more splits them")
+          .changeable()
           .field(
               "tenancy",
               Types.BOOL.documentedDefault(false),

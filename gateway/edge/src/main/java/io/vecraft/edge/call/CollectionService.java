@@ -168,7 +168,16 @@ public final class CollectionService {
     try {
       CollectionDescription known =
           query.describe(state.getDefinition().getName(), call.deadline());
-      return new CollectionDescription(state, known.records(), known.shards(), known.warnings());
+      // A split may have begun since, and the shards that are described must be found.
+      boolean newer = known.state().getPlacementsCount() > state.getPlacementsCount();
+      CollectionState shown =
+          newer
+              ? state.toBuilder()
+                  .clearPlacements()
+                  .addAllPlacements(known.state().getPlacementsList())
+                  .build()
+              : state;
+      return new CollectionDescription(shown, known.records(), known.shards(), known.warnings());
     } catch (VecraftException e) {
       if (e.code() == ErrorCode.NOT_READY) {
         // The collection has records, which must not be reported as 0. A retry gets the answer.

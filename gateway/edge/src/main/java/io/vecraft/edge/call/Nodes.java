@@ -6,6 +6,7 @@ import io.vecraft.coordinator.write.CollectionAdmin;
 import io.vecraft.coordinator.write.Lineage;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.NodePool;
+import io.vecraft.journal.catalog.ReplicaMap;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.LeavingNode;
 import io.vecraft.proto.journal.PartitionStatus;
@@ -81,10 +82,7 @@ public final class Nodes {
     int count = 0;
     for (CollectionState collection : catalog.collections()) {
       for (ShardPlacement shard : collection.getPlacementsList()) {
-        boolean has =
-            shard.getReplicasCount() == 0
-                || shard.getReplicasList().stream().anyMatch(r -> r.getNode().equals(node));
-        count += has ? 1 : 0;
+        count += ReplicaMap.has(shard, node) ? 1 : 0;
       }
     }
     return count;

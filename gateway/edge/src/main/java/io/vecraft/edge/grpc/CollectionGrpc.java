@@ -13,6 +13,7 @@ import io.vecraft.edge.call.CollectionService;
 import io.vecraft.edge.call.Reads;
 import io.vecraft.journal.api.AutoLayout;
 import io.vecraft.journal.api.Manhattan;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.proto.api.AlterCollectionRequest;
 import io.vecraft.proto.api.ChangeAliasesRequest;
 import io.vecraft.proto.api.ChangeAliasesResponse;
@@ -34,6 +35,7 @@ import io.vecraft.proto.api.ShardState;
 import io.vecraft.proto.api.SwapCollectionsRequest;
 import io.vecraft.proto.api.SwapCollectionsResponse;
 import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.journal.ShardPlacement;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -277,7 +279,10 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
       }
     }
     SettingsMessages.describe(definition, message);
-    description.shards().forEach(shard -> message.addShardStates(shard(shard)));
+    description
+        .shards()
+        .forEach(shard ->
+            message.addShardStates(shard(description.state().getPlacements(shard.shard()), shard)));
     return message.build();
   }
 
@@ -304,12 +309,15 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
   }
 
   private static ShardState shard(
+      ShardPlacement placement,
       io.vecraft.coordinator.read.CollectionDescription.ShardDescription description) {
     var shard =
         ShardState.newBuilder()
             .setShard(description.shard())
             .setPartition(description.partition())
-            .setEpoch(description.epoch());
+            .setEpoch(description.epoch())
+            .setRoot(ShardSplits.root(placement))
+            .addAllSplittingInto(placement.getChildrenList());
     description
         .replicas()
         .forEach(replica ->

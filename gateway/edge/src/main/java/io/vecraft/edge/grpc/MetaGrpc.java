@@ -10,6 +10,7 @@ import io.vecraft.edge.call.Services;
 import io.vecraft.edge.limits.InFlight;
 import io.vecraft.journal.api.Manhattan;
 import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.proto.api.CatalogCollection;
 import io.vecraft.proto.api.CatalogDescription;
 import io.vecraft.proto.api.ChangeKeyRequest;
@@ -110,8 +111,7 @@ final class MetaGrpc extends MetaServiceGrpc.MetaServiceImplBase {
               .setMetric(Manhattan.releasedMetric(state.getDefinition()))
               .setActualMetric(Manhattan.isChosen(state.getDefinition()) ? Manhattan.NAME : "")
               .setSchemaVersion(state.getSchemaStamp());
-      state
-          .getPlacementsList()
+      ShardSplits.serving(state)
           .forEach(p ->
               collection.addPlacements(
                   Placement.newBuilder()

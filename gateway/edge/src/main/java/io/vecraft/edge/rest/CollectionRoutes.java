@@ -18,6 +18,7 @@ import io.vecraft.edge.call.Reads;
 import io.vecraft.edge.json.JsonOut;
 import io.vecraft.journal.api.AutoLayout;
 import io.vecraft.journal.catalog.ShardHomes;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.ShardPlacement;
 import java.util.HexFormat;
@@ -216,6 +217,14 @@ final class CollectionRoutes {
       List<CollectionDescription.ReplicaDescription> replicas) {
     out.object();
     home(out, placement);
+    if (placement.hasOrigin()) {
+      out.number("root", ShardSplits.root(placement));
+    }
+    if (ShardSplits.isSplitting(placement)) {
+      out.array("splitting_into");
+      placement.getChildrenList().forEach(child -> out.number(child.longValue()));
+      out.endArray();
+    }
     SummaryWriter.freshest(replicas).ifPresent(freshest -> replica(out, freshest));
     out.array("replicas");
     for (CollectionDescription.ReplicaDescription replica : replicas) {

@@ -117,6 +117,9 @@ final class RecordJson {
       case SETTLE_SHARD ->
           out.number("collection_id", operation.getSettleShard().getCollectionId())
               .number("epoch", operation.getSettleShard().getEpoch());
+      case BEGIN_SPLIT -> out.number("collection_id", operation.getBeginSplit().getCollectionId());
+      case FINISH_SPLIT ->
+          out.number("collection_id", operation.getFinishSplit().getCollectionId());
       case SEAL_SHARD -> out.number("epoch", operation.getSealShard().getEpoch());
       case REMEMBER_REQUESTS ->
           out.number("requests", operation.getRememberRequests().getRequestsCount());

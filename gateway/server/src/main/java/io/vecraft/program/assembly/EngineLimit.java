@@ -1,5 +1,6 @@
 package io.vecraft.program.assembly;
 
+import io.vecraft.control.plan.SplitPlan;
 import io.vecraft.edge.limits.ConfigurableLimit;
 import io.vecraft.journal.archive.ArchiveRetention;
 import java.util.EnumMap;
@@ -60,6 +61,12 @@ public enum EngineLimit implements ConfigurableLimit {
       100,
       "percent of the memory and of the Java heap in use from which on new data is refused"),
   PINS("max-pins", 10_000, 1, 10_000_000, "moments of a shard that are held at one time"),
+  SPLIT_RECORDS(
+      "split-records",
+      SplitPlan.DEFAULT_RECORDS,
+      0,
+      1_000_000_000,
+      "records of a shard at which it is split; 0: only on request"),
   UNLINKED_VECTORS(
       "max-unlinked-vectors",
       4_096,

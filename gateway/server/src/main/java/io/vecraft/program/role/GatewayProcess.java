@@ -7,6 +7,7 @@ import io.vecraft.coordinator.read.rpc.RemoteQueryProcessor;
 import io.vecraft.coordinator.write.RequestIdGuard;
 import io.vecraft.edge.GatewayServer;
 import io.vecraft.edge.call.Health;
+import io.vecraft.journal.catalog.store.RegisteredLevels;
 import io.vecraft.journal.client.FollowedCatalog;
 import io.vecraft.journal.client.JournalConnection;
 import io.vecraft.program.assembly.GatewayAssembly;
@@ -57,7 +58,7 @@ public final class GatewayProcess implements AutoCloseable {
                 record.getClusterId(), record.getIncarnation(), record.getAncestorsList()),
             node.add(new RemoteQueryProcessor(queries::now, catalog, QUERY_CALL)),
             RequestIdGuard.ofThisProcess(),
-            new RegisteredLevels(node.registry(), record),
+            new RegisteredLevels(node.registry(), record)::below,
             journal.archive(),
             storage::now,
             List.of(readable(queries)),

@@ -9,6 +9,7 @@ import io.vecraft.control.plan.ReplicaChange;
 import io.vecraft.edge.call.Nodes;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.journal.catalog.ShardHomes;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.ShardPlacement;
 import java.util.List;
@@ -62,7 +63,7 @@ final class PlacementText {
   private static void shards(ObjectNode answer, Observation observed) {
     ArrayNode shards = answer.putArray("shards");
     for (CollectionState collection : observed.catalog().collections()) {
-      for (ShardPlacement placement : collection.getPlacementsList()) {
+      for (ShardPlacement placement : ShardSplits.stored(collection)) {
         ObjectNode shard =
             shards
                 .addObject()
@@ -73,6 +74,9 @@ final class PlacementText {
                 .put("map_version", placement.getMapVersion());
         if (ShardHomes.isMoving(placement)) {
           shard.put("moving_to", placement.getMovingTo());
+        }
+        if (ShardSplits.isBuilding(placement)) {
+          shard.put("built_from", placement.getOrigin().getParent());
         }
         ObjectNode replicas = shard.putObject("replicas");
         placement

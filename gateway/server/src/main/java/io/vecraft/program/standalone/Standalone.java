@@ -2,6 +2,7 @@ package io.vecraft.program.standalone;
 
 import io.vecraft.common.CloseStack;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.control.LocalSplits;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.SamplingClock;
 import io.vecraft.coordinator.read.QueryCoordinator;
@@ -163,6 +164,9 @@ public final class Standalone implements AutoCloseable {
     if (config.past().isEmpty()) {
       nodes.forEach(StorageNode::checkpointAtClose);
       opened.add(assembly.startExpiry(metrics));
+      opened.add(
+          LocalSplits.start(
+              journal, served.catalogs(), nodes, config.limit(EngineLimit.SPLIT_RECORDS)));
     }
     Optional<Warming> warming = Optional.empty();
     if (config.warmUp().isPositive()) {

@@ -9,6 +9,7 @@ import io.vecraft.journal.archive.format.Mark;
 import io.vecraft.journal.archive.format.RecordSum;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.OpenShard;
@@ -44,7 +45,8 @@ import java.util.stream.Collectors;
  *       wherever its outcome is; an outcome after S finds no transaction and has no effect.
  *   <li>SYSTEM is copied whole. The collections that exist at S get {@code history_from}, so that
  *       reads before S are refused.
- *   <li>Each shard is open in its partition at the end, at its epoch. No request is remembered.
+ *   <li>Each root shard is open in its partition at the end, at its epoch. No request is
+ *       remembered.
  *   <li>Of AUDIT it has only the {@link ExpiredAudit}; the archived log has all other events.
  * </ol>
  *
@@ -98,7 +100,7 @@ final class FullBackup {
     }
     var shards = new ArrayList<StateRecords.Shard>();
     for (CollectionState collection : catalog.collections()) {
-      for (ShardPlacement placement : collection.getPlacementsList()) {
+      for (ShardPlacement placement : ShardSplits.serving(collection)) {
         ShardStates.State state =
             states.open(collection.getId(), placement.getShard(), stamp, () -> progress.accept(0));
         shards.add(new StateRecords.Shard(collection, placement, state));
@@ -155,9 +157,10 @@ final class FullBackup {
     // Readers add these numbers up over all parts, and only this part is sure to exist.
     var leftOut = new HashMap<Base.Shard, Long>();
     for (StateRecords.Shard shard : shards) {
-      leftOut.put(
-          new Base.Shard(shard.collection().getId(), shard.placement().getShard()),
-          shard.state().replacedOperations());
+      leftOut.merge(
+          new Base.Shard(shard.collection().getId(), shard.root()),
+          shard.state().replacedOperations(),
+          Long::sum);
     }
     return finish(writer, leftOut);
   }
@@ -183,6 +186,7 @@ final class FullBackup {
       if (offset == last) {
         shards.stream()
             .filter(shard -> shard.placement().getPartition() == partition)
+            .filter(s -> ShardSplits.leads(s.collection(), s.placement(), s.root()))
             .forEach(shard -> record.addOperations(open(shard)));
       }
       Record next = record.setOffset(offset).build();

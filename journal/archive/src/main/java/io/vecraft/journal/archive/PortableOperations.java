@@ -79,6 +79,8 @@ record PortableOperations(Optional<RestoredAccess> access, boolean pausesExpiry)
           WANT_DATA_PARTITIONS,
           OPEN_DATA_PARTITIONS,
           WANT_SHARD_IN,
+          BEGIN_SPLIT,
+          FINISH_SPLIT,
           REHOME_SHARD,
           SETTLE_SHARD,
           OPEN_SHARD,

@@ -2,6 +2,7 @@ package io.vecraft.journal.archive;
 
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.catalog.ShardHomes;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Record;
@@ -37,10 +38,12 @@ final class StateRecords {
           || ShardHomes.partitions(placement).anyMatch(p -> p == partition);
     }
 
+    int root() {
+      return ShardSplits.root(placement);
+    }
+
     Operation.Builder operation() {
-      return Operation.newBuilder()
-          .setCollectionId(collection.getId())
-          .setShard(placement.getShard());
+      return Operation.newBuilder().setCollectionId(collection.getId()).setShard(root());
     }
   }
 

@@ -4,6 +4,7 @@ import io.vecraft.proto.journal.AliasAction;
 import io.vecraft.proto.journal.ApiKey;
 import io.vecraft.proto.journal.BeginAudit;
 import io.vecraft.proto.journal.BeginControl;
+import io.vecraft.proto.journal.BeginSplit;
 import io.vecraft.proto.journal.ChangeAliases;
 import io.vecraft.proto.journal.Credential;
 import io.vecraft.proto.journal.DeleteIdentity;
@@ -11,6 +12,7 @@ import io.vecraft.proto.journal.DeleteRole;
 import io.vecraft.proto.journal.DropCollection;
 import io.vecraft.proto.journal.ExpectAccess;
 import io.vecraft.proto.journal.FenceCollection;
+import io.vecraft.proto.journal.FinishSplit;
 import io.vecraft.proto.journal.Identity;
 import io.vecraft.proto.journal.JournalGroup;
 import io.vecraft.proto.journal.JournalMember;
@@ -163,6 +165,18 @@ final class AdministrativeOperations {
                     .setCollectionId(collection)
                     .setControlEpoch(CONTROL)
                     .setEpoch(2)));
+    journal.system(
+        operation()
+            .setBeginSplit(
+                BeginSplit.newBuilder()
+                    .setCollectionId(collection)
+                    .setControlEpoch(CONTROL)
+                    .setFirstChild(journal.shards(collection))
+                    .addCuts(1)));
+    journal.system(
+        operation()
+            .setFinishSplit(
+                FinishSplit.newBuilder().setCollectionId(collection).setControlEpoch(CONTROL)));
     journal.append(to, List.of(shard.setFenceCollection(FenceCollection.newBuilder()).build()));
     journal.system(
         operation().setDropCollection(DropCollection.newBuilder().setCollectionId(collection)));

@@ -140,6 +140,10 @@ final class RandomJournal implements AutoCloseable {
     return catalog.requireShard(collection, shard);
   }
 
+  int shards(long collection) {
+    return catalog.collection(collection).orElseThrow().getPlacementsCount();
+  }
+
   /** Creates a collection, and returns its id. */
   long create() {
     long id = catalog.nextId();

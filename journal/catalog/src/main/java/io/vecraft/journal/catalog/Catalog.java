@@ -9,11 +9,13 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.proto.journal.AccessSnapshot;
 import io.vecraft.proto.journal.ApiKey;
+import io.vecraft.proto.journal.BeginSplit;
 import io.vecraft.proto.journal.ChangeAliases;
 import io.vecraft.proto.journal.ClusterState;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.CreateCollection;
+import io.vecraft.proto.journal.FinishSplit;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.PlaceReplicas;
 import io.vecraft.proto.journal.Record;
@@ -144,6 +146,8 @@ public final class Catalog {
       case WANT_SHARD_IN -> wantShardIn(operation.getWantShardIn());
       case REHOME_SHARD -> rehomeShard(operation.getRehomeShard(), at);
       case SETTLE_SHARD -> settleShard(operation.getSettleShard());
+      case BEGIN_SPLIT -> beginSplit(operation.getBeginSplit(), at);
+      case FINISH_SPLIT -> finishSplit(operation.getFinishSplit(), at);
       case BEGIN_AUDIT -> with(cluster.toBuilder().setAudited(true).build());
       case RAISE_FEATURE_LEVEL -> raise(operation.getRaiseFeatureLevel().getLevel());
       default -> this;
@@ -169,7 +173,7 @@ public final class Catalog {
             .setCreatedStamp(at)
             .setHistoryFrom(create.getHistoryFrom())
             .setSchemaStamp(at);
-    for (int shard = 0; shard < definition.getShards(); shard++) {
+    for (int shard = 0; shard < ShardSplits.rootCount(definition); shard++) {
       state.addPlacements(
           ShardPlacement.newBuilder()
               .setShard(shard)
@@ -215,34 +219,48 @@ public final class Catalog {
 
   private Catalog placeReplicas(PlaceReplicas change, long at) {
     ClusterChanges.requireControl(cluster, change.getControlEpoch());
-    return placed(
-        change.getCollectionId(), change.getShard(), shard -> ReplicaMap.change(shard, change, at));
+    long id = change.getCollectionId();
+    ShardPlacement changed = ReplicaMap.change(requireShard(id, change.getShard()), change, at);
+    return with(List.of(require(id).toBuilder().setPlacements(change.getShard(), changed).build()));
   }
 
   private Catalog wantShardIn(WantShardIn change) {
-    return placed(
+    return moved(
         change.getCollectionId(),
         change.getShard(),
         shard -> ShardHomes.want(cluster, partitions(), shard, change));
   }
 
   private Catalog rehomeShard(RehomeShard change, long at) {
-    return placed(
+    return moved(
         change.getCollectionId(),
         change.getShard(),
         shard -> ShardHomes.rehome(cluster, shard, change, at));
   }
 
   private Catalog settleShard(SettleShard change) {
-    return placed(
+    return moved(
         change.getCollectionId(),
         change.getShard(),
         shard -> ShardHomes.settle(cluster, shard, change));
   }
 
-  private Catalog placed(long collection, int shard, UnaryOperator<ShardPlacement> change) {
-    ShardPlacement changed = change.apply(requireShard(collection, shard));
-    return with(List.of(require(collection).toBuilder().setPlacements(shard, changed).build()));
+  private Catalog moved(long collection, int shard, UnaryOperator<ShardPlacement> step) {
+    int root = ShardSplits.root(requireShard(collection, shard));
+    ShardPlacement changed = step.apply(requireShard(collection, root));
+    return with(List.of(ShardSplits.moved(require(collection), changed)));
+  }
+
+  private Catalog beginSplit(BeginSplit split, long at) {
+    ClusterChanges.requireControl(cluster, split.getControlEpoch());
+    ShardPlacement parent = requireShard(split.getCollectionId(), split.getShard());
+    return with(List.of(ShardSplits.begin(require(split.getCollectionId()), parent, split, at)));
+  }
+
+  private Catalog finishSplit(FinishSplit split, long at) {
+    ClusterChanges.requireControl(cluster, split.getControlEpoch());
+    ShardPlacement parent = requireShard(split.getCollectionId(), split.getShard());
+    return with(List.of(ShardSplits.finish(require(split.getCollectionId()), parent, at)));
   }
 
   /**

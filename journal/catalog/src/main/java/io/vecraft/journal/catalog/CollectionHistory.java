@@ -87,6 +87,7 @@ public final class CollectionHistory {
             .filter(f -> !old.getField(f).equals(now.getField(f)))
             // Unlike the values of their fields, messages compare maps without regard to order.
             .filter(f -> !old.toBuilder().setField(f, now.getField(f)).build().equals(old))
+            .filter(f -> f.getNumber() != CollectionDefinition.ROOT_SHARDS_FIELD_NUMBER)
             .map(field -> field.getName())
             .collect(Collectors.joining(", ")));
   }

@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * Which storage nodes have a replica of a shard, and the stages of a replica. Pure.
  *
  * <p>A shard without a map is on every storage node, as in a cluster without a controller and in a
- * single process. A map is never removed.
+ * single process. A map is removed only when its shard is retired, which is then on no node.
  *
  * <p>Invariants: one replica on a node; at least one serves, according to the map: the controller
  * checks that it has caught up. A replica of any stage may be removed; {@link #mayBecome} lists the
@@ -27,14 +27,19 @@ public final class ReplicaMap {
 
   /** Whether the node has a replica of the shard, of any stage. */
   public static boolean has(ShardPlacement shard, String node) {
-    return shard.getReplicasCount() == 0 || find(shard, node).isPresent();
+    return isEverywhere(shard) || find(shard, node).isPresent();
+  }
+
+  /** Whether it has no map yet. */
+  public static boolean isEverywhere(ShardPlacement shard) {
+    return shard.getReplicasCount() == 0 && !ShardSplits.isRetired(shard);
   }
 
   /**
    * Whether reads may go to the node's replica once its frontier is where {@link #servesFrom} says.
    */
   public static boolean serves(ShardPlacement shard, String node) {
-    return shard.getReplicasCount() == 0 || find(shard, node).map(ReplicaMap::serves).orElse(false);
+    return isEverywhere(shard) || find(shard, node).map(ReplicaMap::serves).orElse(false);
   }
 
   /** Whether reads go to a replica of that stage. */
@@ -69,7 +74,7 @@ public final class ReplicaMap {
    *     invalid_argument} for a change that {@link #mayBecome} does not allow
    */
   static ShardPlacement change(ShardPlacement shard, PlaceReplicas change, long stamp) {
-    if (shard.getMapVersion() != change.getExpectedVersion()) {
+    if (shard.getMapVersion() != change.getExpectedVersion() || ShardSplits.isRetired(shard)) {
       throw new VecraftException(
           ErrorCode.MOVED,
           "the replicas of shard %d of collection %d are at version %d, not %d"

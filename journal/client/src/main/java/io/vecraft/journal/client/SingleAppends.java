@@ -10,11 +10,12 @@ import io.vecraft.proto.journal.AppendBatchRequest;
 import io.vecraft.proto.journal.AppendResult;
 import io.vecraft.proto.journal.Operation;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Appends one operation at a time, without a request id, and waits for what became of it: for
- * records that may be there twice. Safe for concurrent use.
+ * Appends one record at a time, without a request id, and waits for what became of it: for records
+ * that may be there twice. Safe for concurrent use.
  */
 public final class SingleAppends {
   private static final Waits.Errors NO_ANSWER =
@@ -48,11 +49,17 @@ public final class SingleAppends {
    */
   public AppendResult append(int partition, Operation operation, long above)
       throws InterruptedException {
+    return append(partition, List.of(operation), above);
+  }
+
+  /** The same for operations that apply together or not at all. */
+  public AppendResult append(int partition, List<Operation> operations, long above)
+      throws InterruptedException {
     Append append =
         Append.newBuilder()
             .setPrincipal(principal)
             .setMinStamp(above)
-            .addOperations(operation)
+            .addAllOperations(operations)
             .build();
     AppendResult result =
         await(

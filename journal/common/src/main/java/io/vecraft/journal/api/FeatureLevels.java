@@ -25,6 +25,7 @@ import io.vecraft.proto.journal.Upsert;
  *   <tr><td>4</td><td>roles, identities, keys with restrictions; tenants; the audit log</td></tr>
  *   <tr><td>5</td><td>patches that replace, remove or have a path; indexes, annotations, zero vectors,
  *       the metric {@code l1}; dropped vectors</td></tr>
+ *   <tr><td>6</td><td>shards that are split</td></tr>
  * </table>
  */
 public final class FeatureLevels {
@@ -38,9 +39,10 @@ public final class FeatureLevels {
   public static final int ACCESS = 4;
 
   public static final int CLIENTS = 5;
+  public static final int SPLITS = 6;
 
   /** The highest level that this program knows. */
-  public static final int SUPPORTED = CLIENTS;
+  public static final int SUPPORTED = SPLITS;
 
   /** Of what is declared and has no meaning yet: an upsert's expiry, encryption at rest. */
   private static final int LATER = SUPPORTED + 1;
@@ -135,6 +137,7 @@ public final class FeatureLevels {
           new Need(ACCESS, "a key with an expiry, an owner, a rotation or such a grant", "");
       case BEGIN_AUDIT, AUDIT_BATCH -> new Need(ACCESS, "the audit log", "");
       case EXPECT_ACCESS -> new Need(ACCESS, "this change of access", "");
+      case BEGIN_SPLIT, FINISH_SPLIT -> new Need(SPLITS, "splitting a shard", "");
       case UPSERT -> ofFields(operation.getUpsert());
       case PATCH -> ofFields(operation.getPatch());
       case DELETE ->
@@ -146,6 +149,9 @@ public final class FeatureLevels {
   }
 
   private static Need ofFields(CollectionDefinition definition) {
+    if (definition.getRootShards() != 0) {
+      return new Need(SPLITS, "adding shards", "shards");
+    }
     if (definition.getIndexesCount() > 0) {
       return new Need(CLIENTS, "an index", "indexes");
     }

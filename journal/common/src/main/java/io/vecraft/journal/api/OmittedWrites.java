@@ -1,20 +1,26 @@
 package io.vecraft.journal.api;
 
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Multimaps;
 import io.vecraft.proto.journal.Delete;
 import io.vecraft.proto.journal.NeededShards;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.PullResponse;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.ShardKey;
+import io.vecraft.proto.journal.ShardPart;
+import java.util.List;
 import java.util.Set;
 
 /** Takes the writes that a reader does not need out of the records of a DATA partition. */
 public final class OmittedWrites {
   private final Set<ShardKey> shards;
+  private final ListMultimap<ShardKey, ShardPart> parts;
   private final long collectionsFrom;
 
   private OmittedWrites(NeededShards needed) {
     this.shards = Set.copyOf(needed.getShardsList());
+    this.parts = Multimaps.index(needed.getPartsList(), ShardPart::getRoot);
     this.collectionsFrom = needed.getCollectionsFrom();
   }
 
@@ -54,7 +60,20 @@ public final class OmittedWrites {
   private boolean isNeeded(Operation operation) {
     return !OperationEffect.writesRecord(operation)
         || operation.getCollectionId() >= collectionsFrom
-        || shards.contains(RecordFilters.shard(operation));
+        || isOfShards(operation);
+  }
+
+  private boolean isOfShards(Operation operation) {
+    ShardKey shard = RecordFilters.shard(operation);
+    if (shards.contains(shard)) {
+      return true;
+    }
+    List<ShardPart> some = parts.get(shard);
+    if (some.isEmpty()) {
+      return false;
+    }
+    long hash = RecordHashes.of(some.getFirst().getTenancy(), OperationEffect.id(operation));
+    return some.stream().anyMatch(part -> RecordHashes.contains(part.getHashes(), hash));
   }
 
   private static Operation placeholder(Operation operation) {

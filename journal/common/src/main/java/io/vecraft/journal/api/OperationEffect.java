@@ -70,6 +70,8 @@ public enum OperationEffect {
           RAISE_FEATURE_LEVEL,
           OPEN_DATA_PARTITIONS,
           WANT_SHARD_IN,
+          BEGIN_SPLIT,
+          FINISH_SPLIT,
           REHOME_SHARD,
           SETTLE_SHARD,
           SEAL_SHARD,

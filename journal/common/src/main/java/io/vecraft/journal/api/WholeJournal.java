@@ -13,6 +13,6 @@ public interface WholeJournal {
   /** The stamp from which on all states are right; 0 if nothing is left out. */
   long from();
 
-  /** How many operations on a shard are left out, all of them before {@link #from}. */
+  /** How many operations on a root shard are left out, all of them before {@link #from}. */
   long leftOut(long collectionId, int shard);
 }

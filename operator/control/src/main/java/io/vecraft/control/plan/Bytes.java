@@ -9,6 +9,10 @@ public record Bytes(long memory, long disk) {
     return new Bytes(memory + other.memory, disk + other.disk);
   }
 
+  Bytes dividedBy(int parts) {
+    return new Bytes(memory / parts, disk / parts);
+  }
+
   Bytes max(Bytes other) {
     return new Bytes(Math.max(memory, other.memory), Math.max(disk, other.disk));
   }

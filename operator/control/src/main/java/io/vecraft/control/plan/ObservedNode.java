@@ -46,7 +46,20 @@ public record ObservedNode(
    * @param caughtUp whether it is whole and about as far as the others
    * @param size in its smallest layout
    */
-  public record ObservedReplica(boolean serves, boolean caughtUp, Bytes size) {}
+  public record ObservedReplica(boolean serves, boolean caughtUp, Bytes size, Contents contents) {
+    /** One whose records do not matter. */
+    public ObservedReplica(boolean serves, boolean caughtUp, Bytes size) {
+      this(serves, caughtUp, size, new Contents(0, false, 0));
+    }
+  }
+
+  /**
+   * The records of a replica.
+   *
+   * @param oneTenant whether all have the same tenant
+   * @param tenantCut the hash that divides their tenants evenly; 0 if none does
+   */
+  public record Contents(long records, boolean oneTenant, long tenantCut) {}
 
   /** The fuller of its memory and its disk, where 1 is full; empty if it has not reported them. */
   public OptionalDouble fill() {
@@ -70,7 +83,7 @@ public record ObservedNode(
     return isCaughtUp(shard) && replica(shard).map(ObservedReplica::serves).orElse(false);
   }
 
-  private Optional<ObservedReplica> replica(PlacedShard shard) {
+  Optional<ObservedReplica> replica(PlacedShard shard) {
     return Optional.ofNullable(replicas.get(shard));
   }
 }

@@ -5,6 +5,7 @@ import io.vecraft.control.plan.ObservedNode.Presence;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.journal.catalog.ReplicaMap;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.LeavingNode;
 import io.vecraft.proto.journal.ReplicaStage;
@@ -63,7 +64,7 @@ public final class ReplicaPlan {
   private final Map<String, List<PlacementNode>> here = new TreeMap<>(); // and stay, by pool
   private final Map<String, LeavingNode> leaving = new TreeMap<>();
   private final SortedMap<PlacedShard, Shard> shards = new TreeMap<>();
-  private final Map<PlacedShard, Bytes> sizes = new HashMap<>();
+  private final Map<PlacedShard, Bytes> sizes;
   private final List<ReplicaChange> changes = new ArrayList<>();
 
   /**
@@ -140,10 +141,10 @@ public final class ReplicaPlan {
 
   private ReplicaPlan(Catalog catalog, Collection<ObservedNode> observed, Settings settings) {
     this.settings = settings;
+    this.sizes = ShardSizes.of(catalog, observed);
     catalog.cluster().getLeavingList().forEach(l -> leaving.put(l.getNode(), l));
     for (ObservedNode node : observed) {
       nodes.put(node.name(), node);
-      node.replicas().forEach((shard, replica) -> sizes.merge(shard, replica.size(), Bytes::max));
       if (node.isHere() && !leaves(node.name())) {
         here.computeIfAbsent(node.pool().orElse(NodePool.SHARED), unused -> new ArrayList<>())
             .add(placementNode(node.name()));
@@ -153,7 +154,7 @@ public final class ReplicaPlan {
       int defined = collection.getDefinition().getReplicas();
       int asked = defined <= 0 ? settings.replicas() : defined;
       String pool = NodePool.of(collection.getDefinition());
-      for (ShardPlacement placement : collection.getPlacementsList()) {
+      for (ShardPlacement placement : ShardSplits.stored(collection)) {
         var id = new PlacedShard(collection.getId(), placement.getShard());
         shards.put(id, new Shard(id, placement, pool, asked, here(pool).size()));
       }
@@ -329,7 +330,9 @@ public final class ReplicaPlan {
       wanted.put(shard.id, shard.wanted);
       current.put(shard.id, living(shard));
       boolean away = shard.stages.keySet().stream().anyMatch(this::isAway);
-      if (away || shard.has(ReplicaStage.JOINING) || !shard.reasons.isEmpty()) {
+      boolean splits =
+          ShardSplits.isSplitting(shard.before) || ShardSplits.isBuilding(shard.before);
+      if (away || splits || shard.has(ReplicaStage.JOINING) || !shard.reasons.isEmpty()) {
         held.add(shard.id);
       }
     }

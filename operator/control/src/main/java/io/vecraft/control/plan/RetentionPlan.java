@@ -3,6 +3,7 @@ package io.vecraft.control.plan;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.catalog.ShardHomes;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.ShardHome;
 import io.vecraft.proto.journal.ShardPlacement;
@@ -104,7 +105,7 @@ public final class RetentionPlan {
 
   private static Optional<Need> ofShards(int partition, Catalog catalog) {
     for (CollectionState collection : catalog.collections()) {
-      for (ShardPlacement shard : collection.getPlacementsList()) {
+      for (ShardPlacement shard : ShardSplits.stored(collection)) {
         String name = "shard " + shard.getShard() + " of " + collection.getDefinition().getName();
         if (shard.getReplicasCount() == 0 && read(shard).contains(partition)) {
           return Optional.of(new Need(partition, ALL, name + ", which is not placed yet"));

@@ -457,6 +457,7 @@ final class ClusterObjects {
     all.add("--grace-s=" + control.graceSeconds());
     Optional.ofNullable(control.repairs()).ifPresent(n -> all.add("--repairs=" + n));
     Optional.ofNullable(control.moves()).ifPresent(n -> all.add("--moves=" + n));
+    Optional.ofNullable(control.splitRecords()).ifPresent(n -> all.add("--split-records=" + n));
     return List.copyOf(all);
   }
 

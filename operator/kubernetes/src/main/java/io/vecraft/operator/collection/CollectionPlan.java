@@ -48,7 +48,7 @@ final class CollectionPlan {
     return List.of(
         Setting.of("dimension", vector(spec).dimension()).omittedAt(0).fixed("the dimension"),
         Setting.of("metric", vector(spec).metric().text()).fixed("the metric"),
-        Setting.of("shards", spec.shards()).fixed("the number of shards"),
+        Setting.of("shards", spec.shards()),
         Setting.of("tenancy", Boolean.TRUE.equals(spec.tenancy()))
             .omittedAt(false)
             .fixed("tenancy"),

@@ -70,7 +70,9 @@ final class CollectionReport {
    * @param present its description; empty while a new collection has none
    */
   void applied(Optional<JsonNode> present) {
-    int shards = resource.getSpec().shards();
+    // Splits make a collection have more shards than it declares, and for a while fewer.
+    int actual = present.map(p -> p.path("shard_states").size()).orElse(0);
+    int shards = actual == 0 ? resource.getSpec().shards() : actual;
     long served = present.map(CollectionReport::servedShards).orElse(0L);
     present.ifPresent(p -> id = p.path("id").asLong());
     conditions.add(

@@ -24,6 +24,7 @@ public record ControllerSettings(Fixed fixed, Identity internal, Optional<Identi
    * @param shardReplicas replicas of each shard, for collections that do not set them
    * @param repairs shards that get a replica for a lost one at the same time; empty: the default
    * @param moves shards that move at the same time; empty: the default
+   * @param splitRecords of a shard at which it is split; empty: the default
    * @param grace how long a storage node may be unavailable before its replicas are recreated
    *     elsewhere
    * @param maxClockOffset larger differences between machine clocks are logged
@@ -36,6 +37,7 @@ public record ControllerSettings(Fixed fixed, Identity internal, Optional<Identi
       int shardReplicas,
       Optional<Integer> repairs,
       Optional<Integer> moves,
+      Optional<Integer> splitRecords,
       Duration grace,
       Duration maxClockOffset) {
     public Fixed {

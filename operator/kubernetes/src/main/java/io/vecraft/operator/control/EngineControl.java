@@ -6,6 +6,7 @@ import io.vecraft.control.Control;
 import io.vecraft.control.ControlFigures;
 import io.vecraft.control.EmbeddedController;
 import io.vecraft.control.plan.ReplicaPlan;
+import io.vecraft.control.plan.SplitPlan;
 import io.vecraft.journal.catalog.store.EtcdSettings;
 import java.time.Duration;
 import java.util.Optional;
@@ -42,7 +43,8 @@ record EngineControl(String process) implements ControlStarter {
                 fixed.moves().orElse(ReplicaPlan.Settings.DEFAULT_MOVES)),
             fixed.grace(),
             INTERVAL,
-            fixed.maxClockOffset());
+            fixed.maxClockOffset(),
+            fixed.splitRecords().map(Long::valueOf).orElse(SplitPlan.DEFAULT_RECORDS));
     return new Started(EmbeddedController.start(access, settings));
   }
 

@@ -1,6 +1,7 @@
 package io.vecraft.operator.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.exporter.common.TextFormat;
@@ -114,6 +115,7 @@ class ControllerSupervisorsTest {
             Optional.empty(),
             "internal.main.data.vecraft",
             replicas,
+            Optional.empty(),
             Optional.empty(),
             Optional.empty(),
             Duration.ofSeconds(300),

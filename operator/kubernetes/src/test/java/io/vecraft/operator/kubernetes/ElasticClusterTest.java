@@ -18,8 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * While clients write and read, a collection outgrows its storage node: the operator adds one and
- * shards move to it. The gateways keep the number that an autoscaler gives them.
+ * While clients write and read, a collection outgrows its storage node: its shard is split, the
+ * operator adds a node, and shards move to it. The gateways keep the number that an autoscaler
+ * gives them.
  */
 @Tag("kubernetes")
 @ExtendWith({OneNode.Given.class, TellWhy.class})
@@ -60,7 +61,7 @@ class ElasticClusterTest implements TellWhy.Teller {
   }
 
   private void outgrow(Rest rest) throws IOException {
-    rest.send("PUT", GROWING, "", "{\"dimension\":1,\"shards\":8}").ok();
+    rest.send("PUT", GROWING, "", "{\"dimension\":1}").ok();
     while (fills(rest).stream().allMatch(percent -> percent <= 70)) {
       write(rest);
     }
@@ -68,8 +69,11 @@ class ElasticClusterTest implements TellWhy.Teller {
         "two nodes share the data",
         () -> {
           List<Integer> fills = fills(rest);
+          JsonNode shards = rest.get(GROWING).ok().path("shard_states");
           return fills.size() == 2
-              && fills.stream().allMatch(percent -> percent > 25 && percent < 50);
+              && shards.size() >= 3
+              && shards.findValue("splitting_into") == null
+              && fills.stream().allMatch(percent -> percent > 15 && percent < 60);
         });
     System.out.printf("%d records fill the nodes to %s percent%n", written, fills(rest));
   }

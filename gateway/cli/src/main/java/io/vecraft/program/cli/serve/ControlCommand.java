@@ -2,6 +2,7 @@ package io.vecraft.program.cli.serve;
 
 import io.vecraft.control.Control;
 import io.vecraft.control.plan.ReplicaPlan;
+import io.vecraft.control.plan.SplitPlan;
 import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.role.ControlProcess;
@@ -68,6 +69,15 @@ public final class ControlCommand implements Callable<Integer> {
   int moves = ReplicaPlan.Settings.DEFAULT_MOVES;
 
   @Option(
+      names = "--split-records",
+      paramLabel = "N",
+      defaultValue = "" + SplitPlan.DEFAULT_RECORDS,
+      description =
+          "Records of a shard at which it is split, as it is at a quarter of a node's memory; 0:"
+              + " shards are split only on request. Default: ${DEFAULT-VALUE}.")
+  long splitRecords = SplitPlan.DEFAULT_RECORDS;
+
+  @Option(
       names = "--interval-ms",
       paramLabel = "MS",
       defaultValue = "1000",
@@ -101,7 +111,8 @@ public final class ControlCommand implements Callable<Integer> {
           Duration.ofSeconds(graceSeconds),
           Duration.ofMillis(intervalMs),
           common.maxClockOffset(),
-          Duration.ofMillis(retentionIntervalMs));
+          Duration.ofMillis(retentionIntervalMs),
+          splitRecords);
     } catch (IllegalArgumentException e) {
       throw new UsageException(Optional.ofNullable(e.getMessage()).orElse("bad setting"));
     }

@@ -386,6 +386,8 @@ public final class PartitionState {
           WANT_PARTITION_IN,
           SET_PARTITION_GROUP,
           WANT_SHARD_IN,
+          BEGIN_SPLIT,
+          FINISH_SPLIT,
           REHOME_SHARD,
           SETTLE_SHARD ->
           role == PartitionRole.SYSTEM;

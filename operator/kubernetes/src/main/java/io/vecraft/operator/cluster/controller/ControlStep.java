@@ -114,6 +114,7 @@ public final class ControlStep {
             spec.control().shardReplicas(),
             Optional.ofNullable(spec.control().repairs()),
             Optional.ofNullable(spec.control().moves()),
+            Optional.ofNullable(spec.control().splitRecords()),
             Duration.ofSeconds(spec.control().graceSeconds()),
             Duration.ofMillis(spec.clock().maxOffsetMilliseconds())),
         internal,

@@ -2,14 +2,15 @@ package io.vecraft.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.storage.ReplicaReport;
 import io.vecraft.proto.storage.ReportResponse;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class StorageObserverTest {
+class ReplicaProgressTest {
   @ParameterizedTest
   @CsvSource({
     "false, false, false, true",
@@ -20,8 +21,10 @@ class StorageObserverTest {
   void aReplicaWithAnOverloadedGraphReplacesNoneWithout(
       boolean serves, boolean overloaded, boolean otherOverloaded, boolean caughtUp) {
     ReportResponse report = report(serves, overloaded);
-    var linked = StorageObserver.linked(List.of(report, report(true, otherOverloaded)));
-    assertThat(StorageObserver.replicas(report, 0, Map.of(), linked).values())
+    var progress =
+        new ReplicaProgress(
+            Catalog.empty(new Partitions(1)), List.of(report, report(true, otherOverloaded)), 0);
+    assertThat(progress.of(report).values())
         .singleElement()
         .satisfies(replica -> assertThat(replica.caughtUp()).isEqualTo(caughtUp));
   }

@@ -1,10 +1,8 @@
-package io.vecraft.program.role;
+package io.vecraft.journal.catalog.store;
 
-import io.vecraft.coordinator.write.NodeLevels;
 import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.JournalLayout;
-import io.vecraft.journal.catalog.store.ClusterRegistry;
 import io.vecraft.proto.journal.ClusterRecord;
 import io.vecraft.proto.journal.NodeRegistration;
 import java.util.ArrayList;
@@ -17,9 +15,8 @@ import java.util.TreeSet;
  * The feature levels of a cluster's processes, as their registrations report them. A node that has
  * replicas and is not registered counts as the release that created the cluster.
  */
-record RegisteredLevels(ClusterRegistry registry, ClusterRecord cluster) implements NodeLevels {
-
-  @Override
+public record RegisteredLevels(ClusterRegistry registry, ClusterRecord cluster) {
+  /** One phrase for each process that is not known to support a level, with its name. */
   public List<String> below(int level, Catalog catalog) {
     var running = new ArrayList<>(registry.nodes(""));
     registry.leadingControl().ifPresent(running::add);

@@ -1,15 +1,10 @@
-package io.vecraft.program.role;
+package io.vecraft.journal.catalog.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
-import io.vecraft.journal.catalog.store.ClusterRegistry;
-import io.vecraft.journal.catalog.store.LeaderElection;
-import io.vecraft.journal.catalog.store.MetaStore;
-import io.vecraft.journal.catalog.store.NodeLease;
-import io.vecraft.journal.catalog.store.SqliteMetaStore;
 import io.vecraft.journal.clock.MachineTime;
 import io.vecraft.proto.journal.ClusterRecord;
 import io.vecraft.proto.journal.ClusterState;

@@ -1,0 +1,370 @@
+package io.vecraft.storage.node;
+
+import io.vecraft.common.Deadline;
+import io.vecraft.common.HeldDirectory;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.index.memory.DamagedBlockException;
+import io.vecraft.index.vector.LayoutSteps;
+import io.vecraft.index.vector.VectorIndex;
+import io.vecraft.journal.catalog.ShardSplits;
+import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.ShardPlacement;
+import io.vecraft.storage.checkpoint.Manifest;
+import io.vecraft.storage.checkpoint.ShardDirectory;
+import io.vecraft.storage.read.ShardId;
+import io.vecraft.storage.replay.PartitionMerge;
+import io.vecraft.storage.shard.Compacted;
+import io.vecraft.storage.shard.Horizon;
+import io.vecraft.storage.shard.ShardCompaction;
+import io.vecraft.storage.shard.ShardContents;
+import io.vecraft.storage.shard.ShardCut;
+import io.vecraft.storage.shard.ShardShape;
+import io.vecraft.storage.shard.ShardState;
+import io.vecraft.storage.shard.ShardVectors;
+import io.vecraft.storage.shard.TextPart;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the first checkpoints of the children that a split places on this node, on a separate
+ * thread. {@link ReplicaMoves} then opens them like any replica that joins.
+ *
+ * <p>A child is copied from a node that has built it. Otherwise it is made from the replica of its
+ * parent here, or from a copy of another node's checkpoint of the parent. That copy is only mapped,
+ * so the node needs memory for its children alone. After a crash the work begins again.
+ *
+ * <p>Invariant: the parent's state is from after the beginning of the split. Each later transaction
+ * that the child cannot decide alone has an outcome in the log.
+ */
+final class ChildBuilder implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ChildBuilder.class);
+
+  private static final Duration INTERVAL = Duration.ofMillis(250);
+  private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
+
+  /** Somebody waits for a split, so it gets more of the cores than a compaction may. */
+  private static final double CPU_MIN = 0.5;
+
+  private final StorageConfig config;
+  private final Node node;
+  private final BackgroundTasks thread;
+
+  /** The children whose directories this thread may change. */
+  private final Set<ShardId> claimed = ConcurrentHashMap.newKeySet();
+
+  /** Of the thread. */
+  private Deadline pause = Deadline.afterMillis(0);
+
+  /**
+   * The parts of the node that it works with.
+   *
+   * @param built is run when children can be opened
+   */
+  record Node(
+      HeldDirectory directory,
+      ReplicaRegistry registry,
+      ShardOpener opener,
+      JournalRetention retention,
+      Compactor compactor,
+      Linkers linkers,
+      Runnable built) {}
+
+  /**
+   * A state of a parent.
+   *
+   * @param place in the logs up to which it is used; its files do not matter
+   * @param isLate whether replay needs the cores
+   */
+  private record Source(ShardState state, Manifest place, BooleanSupplier isLate) {}
+
+  ChildBuilder(StorageConfig config, Node node) {
+    this.config = config;
+    this.node = node;
+    this.thread =
+        new BackgroundTasks(
+            "split-" + config.name(), List.of(new BackgroundTasks.Task(INTERVAL, this::buildAll)));
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  /** Whether a shard must not be opened yet. */
+  boolean isDue(ShardId shard, ShardPlacement placement) {
+    return claimed.contains(shard) || node.opener().isUnbuilt(shard, placement);
+  }
+
+  private void buildAll() {
+    for (CollectionState collection : node.registry().catalog().collections()) {
+      if (!ShardSplits.hasChildren(collection)) {
+        continue;
+      }
+      for (ShardPlacement parent : collection.getPlacementsList()) {
+        if (ShardSplits.isSplitting(parent) && pause.passed()) {
+          new Split(collection, parent).run();
+        }
+      }
+    }
+  }
+
+  /** One attempt at the children of one shard. */
+  private final class Split {
+    private final CollectionState collection;
+    private final ShardPlacement parent;
+    private final ShardId parentId;
+    private final ShardDirectory ofParent;
+
+    Split(CollectionState collection, ShardPlacement parent) {
+      this.collection = collection;
+      this.parent = parent;
+      this.parentId = id(parent);
+      this.ofParent = node.opener().directory(parentId);
+    }
+
+    private ShardId id(ShardPlacement shard) {
+      return new ShardId(collection.getId(), shard.getShard());
+    }
+
+    private List<ShardPlacement> missing() {
+      return ShardSplits.children(collection, parent).stream()
+          .filter(child -> isWanted(child) && node.opener().isUnbuilt(id(child), child))
+          .toList();
+    }
+
+    /** By the newest catalog, so that whoever opens a finished child finds a claim that holds. */
+    private boolean isWanted(ShardPlacement child) {
+      ReplicaRegistry registry = node.registry();
+      return !registry.isClosing()
+          && registry.mayOpen(id(child))
+          && ReplicaMoves.placement(registry.newest(), id(child))
+              .filter(ShardSplits::isBuilding)
+              .isPresent();
+    }
+
+    void run() {
+      if (missing().isEmpty()) {
+        return;
+      }
+      try {
+        node.directory().requireInPlace();
+        missing().forEach(child -> whileClaimed(child, () -> copy(child)));
+        if (!missing().isEmpty()) {
+          node.compactor().insteadOfCompaction(this::build);
+        }
+      } catch (IOException | UncheckedIOException | DamagedBlockException | VecraftException e) {
+        LOG.warn(
+            "shard {} of collection {} is split later: {}",
+            parent.getShard(),
+            collection.getDefinition().getName(),
+            e.toString());
+        pause = Deadline.afterMillis(AFTER_FAILURE.toMillis());
+      }
+    }
+
+    private void whileClaimed(ShardPlacement child, Runnable work) {
+      claimed.add(id(child));
+      try {
+        if (isWanted(child)) {
+          work.run();
+        }
+      } finally {
+        claimed.remove(id(child));
+        node.built().run();
+      }
+    }
+
+    private void copy(ShardPlacement child) {
+      node.opener()
+          .fromPeers(collection, id(child), node.opener().directory(id(child)))
+          .ifPresent(opened -> {
+            opened.state().close();
+            // Until the replica is opened and says what it needs.
+            node.retention().lend(opened.manifest().orElseThrow()).run();
+          });
+    }
+
+    private void build(CopyBudget memory) {
+      Optional<ShardReplica> here =
+          node.registry().serving(parentId).filter(replica -> replica.damage().isEmpty());
+      if (here.isEmpty()) {
+        fromCheckpoint(memory);
+      } else if (here.get().frontier() >= ShardSplits.begunStamp(collection, parent)) {
+        fromReplica(here.get(), memory);
+      }
+    }
+
+    private void fromReplica(ShardReplica replica, CopyBudget memory) {
+      try {
+        replica
+            .mounted()
+            .use(shard -> {
+              Manifest place = replica.whileStill(merge -> place(replica, merge));
+              // Otherwise a repair has replaced the state, and the place is that of the new one.
+              if (replica.uses(shard)) {
+                build(new Source(shard.state(), place, replica::isLate), memory);
+              }
+              return true;
+            });
+      } catch (DamagedBlockException e) {
+        replica.reportDamage(e);
+      }
+    }
+
+    private Manifest place(ShardReplica replica, PartitionMerge merge) {
+      return new Manifest(
+          "",
+          0,
+          parentId,
+          0,
+          Math.max(replica.base(), merge.frontier()),
+          merge.catalog().stamp(),
+          replica.safePoint(),
+          merge.dataPartition(),
+          merge.resumeOffsets(),
+          new ShardContents(Compacted.NOTHING, List.of()));
+    }
+
+    private void fromCheckpoint(CopyBudget memory) {
+      ShardDirectory copy = ofParent.source();
+      long begun = ShardSplits.begunStamp(collection, parent);
+      try {
+        Optional<Manifest> copied =
+            node.opener()
+                .copy(
+                    collection,
+                    parentId,
+                    copy,
+                    (_, m) -> Optional.of(m).filter(_ -> m.stamp() >= begun));
+        if (copied.isEmpty()) {
+          return;
+        }
+        Manifest manifest = copied.get();
+        ShardShape shape = ShardShape.of(collection.getDefinition());
+        ShardContents rows = TextPart.without(manifest.contents());
+        try (ShardState state =
+            ShardCut.open(parentId, shape, copy.path(), rows, manifest.stamp())) {
+          // This node may have less memory than the other. It steps the children up if it can.
+          state.graphs().stream().filter(ShardVectors::isAutomatic).forEach(ChildBuilder::stepDown);
+          build(new Source(state, manifest, () -> false), memory);
+        }
+        if (!missing().isEmpty()) {
+          // Each attempt copies the whole checkpoint.
+          pause = Deadline.afterMillis(AFTER_FAILURE.toMillis());
+        }
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      } finally {
+        discard(copy);
+      }
+    }
+
+    private void build(Source source, CopyBudget memory) {
+      Manifest place = source.place();
+      long safePoint = Math.max(place.safePoint(), source.state().compacted().stamp());
+      Horizon horizon = Horizon.of(safePoint, place.stamp(), config.outcomeWindow());
+      long bytes = ShardCompaction.bytesOfCopy(source.state(), horizon) / parent.getChildrenCount();
+      Runnable endLoan = node.retention().lend(place);
+      try {
+        for (ShardPlacement child : missing()) {
+          if (memory.fits(parentId, bytes, "split")) {
+            whileClaimed(child, () -> write(source, horizon, child));
+          }
+        }
+      } finally {
+        endLoan.run();
+      }
+    }
+
+    private void write(Source source, Horizon horizon, ShardPlacement child) {
+      ShardDirectory scratch = ofParent.forChild(id(child));
+      CheckpointFiles files = node.opener().files(scratch);
+      try (ShardCompaction copy =
+          ShardCompaction.ofChild(
+              source.state(),
+              collection,
+              child,
+              source.place().stamp(),
+              horizon,
+              index -> store(files, index))) {
+        if (!fill(copy, source, child)) {
+          return;
+        }
+        int records;
+        try (ShardState state = copy.finish()) {
+          node.directory().requireInPlace();
+          files.writeFirst(state, source.place());
+          records = state.records();
+        }
+        node.opener().directory(id(child)).adopt(scratch);
+        LOG.info(
+            "shard {} of collection {} is built from shard {}: {} records",
+            child.getShard(),
+            collection.getDefinition().getName(),
+            parent.getShard(),
+            records);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      } finally {
+        discard(scratch);
+      }
+    }
+
+    /** Returns false if the child is no longer wanted here. */
+    private boolean fill(ShardCompaction copy, Source source, ShardPlacement child) {
+      var cpu = new CpuShare(Math.max(CPU_MIN, config.compaction().cpu()), source.isLate());
+      BooleanSupplier stop =
+          () -> {
+            cpu.pause();
+            return !isWanted(child);
+          };
+      if (!copy.copy(stop)) {
+        return false;
+      }
+      try (var work =
+          new SharedWork(
+              cpu.furtherCores(), () -> !source.isLate().getAsBoolean() && copy.linkSome())) {
+        node.linkers().offer(Optional.of(work));
+        return copy.link(stop);
+      } finally {
+        node.linkers().offer(Optional.empty());
+      }
+    }
+  }
+
+  private static void stepDown(ShardVectors graph) {
+    var unused = graph.step(graph.config(), LayoutSteps.of(graph.config(), graph.size()).getLast());
+  }
+
+  private void store(CheckpointFiles files, VectorIndex index) {
+    try {
+      node.directory().requireInPlace();
+      files.storeCopy(index, () -> true);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Files are removed by name, and a directory that took the place of ours is another node's. */
+  private void discard(ShardDirectory scratch) {
+    try {
+      node.directory().requireInPlace();
+      scratch.discard();
+    } catch (IOException e) {
+      LOG.warn("{} stays until the next start: {}", scratch.path(), e.toString());
+    }
+  }
+
+  /** Ends the work in progress without its result, once the node has begun to close. */
+  @Override
+  public void close() {
+    thread.close();
+  }
+}

@@ -1,0 +1,52 @@
+package io.vecraft.storage.rpc;
+
+import io.vecraft.proto.storage.MemoryAndDisk;
+import io.vecraft.proto.storage.ReplicaReport;
+import io.vecraft.proto.storage.ReportResponse;
+import io.vecraft.storage.node.NodeSizes;
+import io.vecraft.storage.node.StorageNode;
+import io.vecraft.storage.read.ShardReader;
+import io.vecraft.storage.read.ShardStats;
+import io.vecraft.storage.shard.TenantSpread;
+import java.util.Optional;
+
+/** What a controller learns of a storage node. */
+public final class NodeReports {
+  private NodeReports() {}
+
+  /** Its replicas and its capacity, without what it needs of the journal. */
+  public static ReportResponse.Builder of(StorageNode node) {
+    NodeSizes sizes = node.sizes();
+    var report =
+        ReportResponse.newBuilder().setNode(node.name()).setCapacity(wire(sizes.capacity()));
+    node.replicas().forEach(replica -> report.addReplicas(report(node, replica, sizes)));
+    return report;
+  }
+
+  private static ReplicaReport report(StorageNode node, ShardReader replica, NodeSizes sizes) {
+    // Before it is asked whether it serves: what is told to serve is at least here.
+    long frontier = replica.frontier();
+    ShardStats stats = replica.stats();
+    TenantSpread tenants = node.tenantSpread(replica.shard());
+    var report =
+        ReplicaReport.newBuilder()
+            .setShard(WireReads.toWire(replica.shard()))
+            .setFrontier(frontier)
+            .setServes(node.reader(replica.shard()).isPresent())
+            .setGraphOverloaded(replica.isGraphOverloaded())
+            .setOneTenant(tenants.oneTenant())
+            .setTenantCut((int) tenants.cut())
+            .setRecords(stats.records());
+    stats.damage().ifPresent(report::setDamage);
+    Optional.ofNullable(sizes.replicas().get(replica.shard()))
+        .ifPresent(size -> report.setSize(wire(size)));
+    return report.build();
+  }
+
+  private static MemoryAndDisk wire(NodeSizes.Size size) {
+    return MemoryAndDisk.newBuilder()
+        .setMemoryBytes(size.memory())
+        .setDiskBytes(size.disk())
+        .build();
+  }
+}
