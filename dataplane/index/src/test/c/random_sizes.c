@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "../../main/c/edge_kernel.c"
+#include "../../main/c/nibble_kernel.c"
 #include "../../main/c/query_table.c"
 #include "../../main/c/row_kernel.c"
 
@@ -79,6 +80,24 @@ static void rows_and_tables(void) {
   free(query);
 }
 
+static void nibbles(void) {
+  enum { COUNT_MAX = 11 };
+  int words = 16 * (1 + rand() % 12), count = 1 + rand() % COUNT_MAX;
+  int16_t *query = random_bytes(8 * words);
+  int32_t *into = random_bytes(4 * count);
+  char **rows = random_bytes(count * (int)sizeof *rows);
+  for (int i = 0; i < count; i++) {
+    rows[i] = random_bytes(2 * words);
+  }
+  vecraft_nibbles(query, words, (const char *const *)rows, rand() % count, count, into);
+  for (int i = 0; i < count; i++) {
+    free(rows[i]);
+  }
+  free(rows);
+  free(into);
+  free(query);
+}
+
 int main(int count, char **arguments) {
   if (count != 3) {
     return 2;
@@ -87,6 +106,7 @@ int main(int count, char **arguments) {
   for (int round = 0; round < ROUNDS; round++) {
     one_round(atoi(arguments[2]));
     rows_and_tables();
+    nibbles();
   }
   printf("%d rounds\n", ROUNDS);
 }

@@ -45,6 +45,12 @@ public final class FakeShard implements ShardReader {
   public final AtomicInteger searches = new AtomicInteger();
   public volatile SearchSpec lastSearch;
 
+  /** Above 0 it answers with estimates where it may, which are wrong by nearly so much. */
+  public volatile float estimateError;
+
+  /** Hits that it has returned. */
+  public final AtomicInteger hitsRead = new AtomicInteger();
+
   /** Stamps that were waited for. */
   public final Set<Long> waits = ConcurrentHashMap.newKeySet();
 
@@ -184,7 +190,25 @@ public final class FakeShard implements ShardReader {
                     .thenComparing(hit -> hit.record().version()))
             .limit(search.options().getK())
             .toList();
+    hitsRead.addAndGet(hits.size());
     return new SearchHits(hits, true, "scan", versions.size());
+  }
+
+  @Override
+  public SearchHits searchOrEstimate(SearchSpec search, long asOf, Deadline deadline) {
+    if (estimateError == 0) {
+      return search(search, asOf, deadline);
+    }
+    check(asOf);
+    List<Float> distances =
+        at(asOf).values().stream()
+            .map(v ->
+                distance(search.vector(), v.vector) + 0.99f * estimateError * (v.stamp % 3 - 1))
+            .sorted()
+            .limit(search.options().getK())
+            .toList();
+    var estimates = new SearchHits.Estimates(distances, estimateError);
+    return new SearchHits(List.of(), false, "graph", versions.size(), Optional.of(estimates));
   }
 
   private static float distance(float[] a, float[] b) {

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 enum IndexVariant {
   FLOAT32(Quantization.NONE, Layout.COMPACT),
   LVQ8(Quantization.LVQ8, Layout.COMPACT),
+  RQ4(Quantization.RQ4, Layout.COMPACT),
   FLOAT32_FAST(Quantization.NONE, Layout.FAST),
   LVQ8_FAST(Quantization.LVQ8, Layout.FAST);
 
@@ -33,9 +34,11 @@ enum IndexVariant {
     this.layout = layout;
   }
 
-  /** Those of a layout, the one without quantization first. */
+  /** Those of a layout that a definition can name, the one without quantization first. */
   static List<IndexVariant> of(Layout layout) {
-    return Stream.of(values()).filter(variant -> variant.layout == layout).toList();
+    return Stream.of(values())
+        .filter(variant -> variant.layout == layout && variant != RQ4)
+        .toList();
   }
 
   /** What the definition of a collection calls its layout. */

@@ -113,6 +113,9 @@ final class SearchExecutor {
 
   private ShardFanOut.Parts<SearchHits> parts(
       SearchSpec search, ReadPlan plan, ReadOptions options) {
+    if (WinnersOnly.suits(search, plan, options)) {
+      return WinnersOnly.search(reads, search, plan, options);
+    }
     return reads.run(
         plan,
         options,

@@ -16,7 +16,7 @@ import java.util.Objects;
  * never handed out is an {@link IndexOutOfBoundsException} or returns bytes of the log, never other
  * memory.
  */
-public final class ByteLog implements AutoCloseable {
+public final class ByteLog implements Releasable, AutoCloseable {
   private static final int LENGTH_BYTES = Integer.BYTES;
 
   private final RowStore bytes;
@@ -122,6 +122,28 @@ public final class ByteLog implements AutoCloseable {
    */
   public List<StoredFile> write(Path directory, long generation, long size) throws IOException {
     return bytes.write(directory, generation, size, ChunkEditor.NONE);
+  }
+
+  /** As {@link RowStore#releaseWhenStored}. */
+  public void releaseWhenStored(boolean release) {
+    bytes.releaseWhenStored(release);
+  }
+
+  @Override
+  public long releasableBytes() {
+    return bytes.releasableBytes();
+  }
+
+  @Override
+  public List<StoredFile> storeReleasable(Path directory, long generation) throws IOException {
+    return bytes.storeReleasable(directory, generation, size);
+  }
+
+  /** As {@link RowStore#readAhead}, for the beginning of an entry that may be evicted. */
+  public void readAhead(long position) {
+    if (bytes.mayBeEvicted()) {
+      bytes.readAhead(position);
+    }
   }
 
   /** As {@link RowStore#verifyAll}. */

@@ -39,6 +39,9 @@ public final class RowStore implements AutoCloseable {
   static final ValueLayout.OfFloat FLOAT =
       ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
+  /** Smaller stores are likely to be in memory, and their searches too short for system calls. */
+  private static final long READ_AHEAD_BYTES_MIN = 512L << 20;
+
   private final RowFormat format;
   private final int rowBytes;
   private final int shift;
@@ -229,6 +232,14 @@ public final class RowStore implements AutoCloseable {
     return replaceable.stream().filter(chunk -> chunk < full).count() * format.chunkBytes();
   }
 
+  /** Of the first rows, stores those that fill chunks; nothing unless that releases memory. */
+  public List<StoredFile> storeReleasable(Path directory, long generation, long rows)
+      throws IOException {
+    return releasableBytes() == 0
+        ? List.of()
+        : write(directory, generation, rows & ~mask, ChunkEditor.NONE);
+  }
+
   /** Rows that exist; never less than before. */
   public long capacity() {
     return capacity;
@@ -355,19 +366,22 @@ public final class RowStore implements AutoCloseable {
     }
   }
 
+  /** Whether it is large and leaves its rows to files, so that {@link #readAhead} pays. */
+  public boolean mayBeEvicted() {
+    return rarelyRead && capacity * rowBytes >= READ_AHEAD_BYTES_MIN;
+  }
+
   /**
-   * Starts to read the blocks of scattered rows from their files, all at once. Without this, each
-   * evicted row is waited for in turn, and the system reads so much around it that it evicts what
-   * is needed more. Costs a system call for each row.
+   * Starts to read the block of a row from its file. Without this, scattered rows that were evicted
+   * are waited for in turn, and the system reads so much around each that it evicts what is needed
+   * more. Costs a system call.
    */
-  public void readAhead(int[] rows) {
-    for (int row : rows) {
-      Objects.checkIndex((long) row, capacity);
-      long from = offset(row) & -RowFile.BLOCK_BYTES;
-      long to = (offset(row) + rowBytes + RowFile.BLOCK_BYTES - 1) & -RowFile.BLOCK_BYTES;
-      MemorySegment chunk = chunks[row >>> shift];
-      NativeMemory.willNeed(chunk.asSlice(from, Math.min(to, chunk.byteSize()) - from));
-    }
+  public void readAhead(long row) {
+    Objects.checkIndex(row, capacity);
+    long from = offset(row) & -RowFile.BLOCK_BYTES;
+    long to = (offset(row) + rowBytes + RowFile.BLOCK_BYTES - 1) & -RowFile.BLOCK_BYTES;
+    MemorySegment chunk = chunks[(int) (row >>> shift)];
+    NativeMemory.willNeed(chunk.asSlice(from, Math.min(to, chunk.byteSize()) - from));
   }
 
   /** To be called after a row was changed through its segment; the setters do it themselves. */

@@ -8,9 +8,9 @@ import java.util.function.IntSupplier;
 /**
  * The {@link GraphAccess} of an index and its codes, which change while the index is in use.
  *
- * <p>A change that needs new 8-bit codes takes effect when all vectors have them, any other at
- * once. What was replaced is freed on another thread, after its last user: a scan may take long,
- * and the caller may have records to apply. Thread-safe.
+ * <p>A change that needs new codes of the vectors takes effect when all vectors have them, any
+ * other at once. What was replaced is freed on another thread, after its last user: a scan may take
+ * long, and the caller may have records to apply. Thread-safe.
  */
 final class AccessChanges implements AutoCloseable {
   private final FloatEncoding exact;
@@ -86,10 +86,13 @@ final class AccessChanges implements AutoCloseable {
       }
       wanted = next;
       exact.follow(next);
-      if (next.quantization() == Quantization.NONE) {
+      if (pending.filter(p -> p.codes().config.quantization() == next.quantization()).isEmpty()) {
         dropPending();
+      }
+      Quantization present = access.config().quantization();
+      if (next.quantization() == Quantization.NONE) {
         use(next, exact);
-      } else if (access.encoding() != exact) {
+      } else if (next.quantization() == present) {
         use(next, access.encoding());
       } else {
         if (pending.isEmpty()) {
@@ -99,13 +102,23 @@ final class AccessChanges implements AutoCloseable {
           usePending();
         } else if (next.layout() == Layout.COMPACT) {
           // A node that is short of memory cannot wait for the codes.
-          use(next.with(Quantization.NONE), exact);
+          use(next.with(present), access.encoding());
+          if (next.quantization() == Quantization.RQ4) {
+            releaseCodes();
+          }
         }
       }
     }
   }
 
-  /** Writes the 8-bit codes of some more vectors; false if none are wanted. */
+  /** Leaves the codes in use to the files of checkpoints, for as long as they are used. */
+  void releaseCodes() {
+    if (access.encoding() instanceof CodeEncoding inUse) {
+      inUse.codes.releaseWhenStored(true);
+    }
+  }
+
+  /** Writes the codes of some more vectors; false if none are wanted. */
   boolean quantizeNext() {
     Optional<PendingCodes> filling = pending;
     if (filling.isEmpty()) {
@@ -129,7 +142,7 @@ final class AccessChanges implements AutoCloseable {
   }
 
   private void usePending() {
-    Lvq8Encoding codes = pending.orElseThrow().codes();
+    CodeEncoding codes = pending.orElseThrow().codes();
     fed.add(codes);
     wasQuantized = true;
     use(wanted, codes);

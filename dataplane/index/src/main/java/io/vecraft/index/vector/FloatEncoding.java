@@ -23,14 +23,10 @@ final class FloatEncoding implements VectorEncoding {
   static final ValueLayout.OfFloat FLOAT =
       ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
-  /** Smaller stores are likely to be in memory, and their searches too short for system calls. */
-  private static final long READ_AHEAD_BYTES_MIN = 512L << 20;
-
   private final int dimension;
   private final Metric metric;
   private final RowStore vectors;
   private final RowStore norms;
-  private volatile boolean rarelyRead;
 
   private FloatEncoding(VectorIndexConfig config, RowStore vectors, RowStore norms) {
     this.dimension = config.dimension();
@@ -42,8 +38,7 @@ final class FloatEncoding implements VectorEncoding {
 
   /** Keeps the vectors in memory, or leaves them to the files of checkpoints, as a shape says. */
   void follow(VectorIndexConfig config) {
-    rarelyRead = config.releasesExactValues();
-    vectors.releaseWhenStored(rarelyRead);
+    vectors.releaseWhenStored(config.releasesExactValues());
   }
 
   /** Bytes of memory that the next checkpoint releases. */
@@ -51,10 +46,9 @@ final class FloatEncoding implements VectorEncoding {
     return vectors.releasableBytes();
   }
 
-  /** Stores the first vectors, as far as they fill chunks. */
-  List<StoredFile> storeFullChunks(Path directory, long generation, int count) throws IOException {
-    long full = count - count % vectors.format().chunkRows();
-    return vectors.write(directory, generation, full, ChunkEditor.NONE);
+  /** As {@link RowStore#storeReleasable}. */
+  List<StoredFile> storeReleasable(Path directory, long generation, int count) throws IOException {
+    return vectors.storeReleasable(directory, generation, count);
   }
 
   static FloatEncoding create(VectorIndexConfig config) {
@@ -139,7 +133,7 @@ final class FloatEncoding implements VectorEncoding {
   /** The distance that the metric promises, of a score; rounding makes none negative. */
   float distance(float score) {
     return switch (metric) {
-      case L2 -> (float) Math.sqrt(score);
+      case L2 -> (float) Math.sqrt(Math.max(0, score));
       case COSINE -> Math.max(0, score);
       case DOT, L1 -> score;
     };
@@ -234,8 +228,10 @@ final class FloatEncoding implements VectorEncoding {
 
     @Override
     public void readAhead(int[] ordinals) {
-      if (rarelyRead && vectors.capacity() * vectors.format().rowBytes() >= READ_AHEAD_BYTES_MIN) {
-        vectors.readAhead(ordinals);
+      if (vectors.mayBeEvicted()) {
+        for (int ordinal : ordinals) {
+          vectors.readAhead(ordinal);
+        }
       }
     }
 

@@ -42,6 +42,11 @@ final class GraphHits {
     return rescore ? rescored(scratch, query, k, hits) : hits;
   }
 
+  /** By how much the score of a hit is taken to be wrong at most. */
+  static float doubt(Scratch scratch, long hit) {
+    return ERRORS * scratch.scorer.error(Scores.ordinal(hit), Scores.score(hit));
+  }
+
   /** How many of the accepted nodes may be among the nearest {@code k}; at least {@code k}. */
   private static int inDoubt(Scratch scratch, int k) {
     CandidatePool pool = scratch.pool;
@@ -52,10 +57,10 @@ final class GraphHits {
       long entry = pool.get(i);
       if ((entry & Scores.ACCEPTED) != 0) {
         float score = Scores.score(entry);
-        error = Math.max(error, scratch.scorer.error(Scores.ordinal(entry), score));
+        error = Math.max(error, doubt(scratch, entry));
         if (count < k) {
           last = score;
-        } else if (score - last > 2 * ERRORS * error) {
+        } else if (score - last > 2 * error) {
           break;
         }
         count++;

@@ -124,6 +124,10 @@ record IndexHeader(
       boolean fast = (marks & FAST) != 0 || hasEdgeCodes(files);
       Quantization codes = Quantization.values()[quantization];
       boolean wasQuantized = (marks & WAS_QUANTIZED) != 0 || codes != Quantization.NONE;
+      if (codes == Quantization.RQ4 && files.of(Rq4Encoding.format(config).name()).isEmpty()) {
+        // They were not trained yet, or are of another rotation.
+        codes = Quantization.NONE;
+      }
       VectorIndexConfig stored = config.with(codes).with(fast ? Layout.FAST : Layout.COMPACT);
       return new IndexHeader(stored, count, upperRows, entry, mean, copies, wasQuantized);
     }

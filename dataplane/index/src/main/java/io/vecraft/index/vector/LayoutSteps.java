@@ -20,6 +20,9 @@ public final class LayoutSteps {
   /** Codes of shorter vectors save little, and distinguish near ones badly. */
   private static final int LVQ8_DIMENSION_MIN_TO_SAVE = 16;
 
+  /** The errors of 4-bit codes average out over the dimensions; with fewer they cost recall. */
+  private static final int RQ4_DIMENSION_MIN = 192;
+
   private LayoutSteps() {}
 
   /**
@@ -40,6 +43,9 @@ public final class LayoutSteps {
     }
     bySpeed.addAll(
         shape.dimension() >= LVQ8_DIMENSION_MIN ? List.of(coded, plain) : List.of(plain, coded));
+    if (shape.dimension() >= RQ4_DIMENSION_MIN) {
+      bySpeed.add(plain.with(Quantization.RQ4));
+    }
     List<VectorIndexConfig> steps = new ArrayList<>();
     for (VectorIndexConfig step : bySpeed) {
       if (steps.isEmpty() || step.residentBytes(vectors) < steps.getLast().residentBytes(vectors)) {

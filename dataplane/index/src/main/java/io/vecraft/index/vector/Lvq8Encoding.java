@@ -3,33 +3,18 @@ package io.vecraft.index.vector;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
 import io.vecraft.index.memory.AllMemory;
-import io.vecraft.index.memory.ChunkEditor;
 import io.vecraft.index.memory.RowFormat;
 import io.vecraft.index.memory.RowStore;
-import io.vecraft.index.memory.StoredFile;
-import java.io.IOException;
 import java.lang.foreign.MemorySegment;
-import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 
 /**
  * Locally adaptive 8-bit codes: the mean of the data is subtracted, then each vector has its own
  * scale and offset, so that an error is at most a 510th of the vector's own range. A query is
  * scored against the codes as they are: its products with mean and offset are computed once.
- *
- * <p>The mean is that of the first vectors and stays; until there are enough of them, scores are
- * exact. A mean that fits later vectors badly widens their ranges, nothing else.
  */
-final class Lvq8Encoding implements VectorEncoding {
+final class Lvq8Encoding extends CodeEncoding {
   static final String CODES = "codes";
-
-  /** Vectors that the mean is taken of. */
-  static final int TRAINING = 1024;
-
-  /** A vector so many times larger than the median is left out of the mean. */
-  private static final double OUTLIER = 256;
 
   private static final int CODE_MIN = -128;
   private static final int CODE_RANGE = 255;
@@ -53,9 +38,6 @@ final class Lvq8Encoding implements VectorEncoding {
   /** Bits at the end of a scale that keys leave out, where lengths are not 1. */
   private static final int SCALE_BITS_IGNORED = 14;
 
-  private final VectorIndexConfig config;
-  private final FloatEncoding exact;
-  private final RowStore codes;
   private final int paddedDimension;
 
   /** Where scale, offset and squared length begin in a row, after its codes. */
@@ -66,106 +48,25 @@ final class Lvq8Encoding implements VectorEncoding {
   /** Four times the largest relative error of a sum over all dimensions. */
   private final float rounding;
 
-  private volatile Optional<float[]> mean;
-
-  private Lvq8Encoding(
+  Lvq8Encoding(
       VectorIndexConfig config, FloatEncoding exact, RowStore codes, Optional<float[]> mean) {
-    this.config = config;
-    this.exact = exact;
-    this.codes = codes;
+    super(config, exact, codes, mean);
     this.paddedDimension = Kernels.padded(config.dimension());
     this.trailer = paddedDimension;
     this.rootOfDimension = (float) Math.sqrt(config.dimension());
     this.rounding = (paddedDimension + 16) * 0x1p-22f;
-    this.mean = mean;
   }
 
-  static Lvq8Encoding create(VectorIndexConfig config, FloatEncoding exact) {
-    return new Lvq8Encoding(config, exact, RowStore.create(format(config)), Optional.empty());
+  static RowFormat format(VectorIndexConfig config) {
+    return new RowFormat(CODES, rowBytes(config), true);
   }
 
-  static Lvq8Encoding open(
-      VectorIndexConfig config,
-      FloatEncoding exact,
-      IndexFiles files,
-      int count,
-      Optional<float[]> mean)
-      throws IOException {
-    int rows = mean.isPresent() ? count : 0;
-    return new Lvq8Encoding(config, exact, files.open(format(config), rows), mean);
-  }
-
-  private static RowFormat format(VectorIndexConfig config) {
-    return new RowFormat(CODES, bytes(config), true);
-  }
-
-  /** Bytes for each vector. */
-  static int bytes(VectorIndexConfig config) {
+  static int rowBytes(VectorIndexConfig config) {
     return Kernels.padded(config.dimension()) + TRAILER_BYTES;
   }
 
-  /** The mean once it is fixed. */
-  Optional<float[]> mean() {
-    return mean;
-  }
-
   @Override
-  public void add(int ordinal, float[] vector) {
-    if (mean.isPresent()) {
-      encode(ordinal, vector, mean.get());
-    } else if (ordinal + 1 >= TRAINING) {
-      train(ordinal + 1);
-    }
-  }
-
-  private void train(int count) {
-    float[] vector = new float[config.dimension()];
-    double[] sum = new double[config.dimension()];
-    double[] sizes = new double[count];
-    for (int ordinal = 0; ordinal < count; ordinal++) {
-      exact.read(ordinal, vector);
-      sizes[ordinal] = size(vector);
-    }
-    Arrays.sort(sizes);
-    double sizeMax = OUTLIER * sizes[count / 2];
-    int used = 0;
-    for (int ordinal = 0; ordinal < count; ordinal++) {
-      exact.read(ordinal, vector);
-      if (size(vector) > sizeMax) {
-        // It would move the mean so far that the codes of all others are alike.
-        continue;
-      }
-      used++;
-      double factor = factor(vector);
-      for (int i = 0; i < sum.length; i++) {
-        sum[i] += vector[i] * factor;
-      }
-    }
-    float[] fixed = new float[config.dimension()];
-    for (int i = 0; i < fixed.length; i++) {
-      fixed[i] = (float) (sum[i] / used);
-    }
-    for (int ordinal = 0; ordinal < count; ordinal++) {
-      exact.read(ordinal, vector);
-      encode(ordinal, vector, fixed);
-    }
-    mean = Optional.of(fixed);
-  }
-
-  /** The largest magnitude in a vector as the metric compares it. */
-  private double size(float[] vector) {
-    double largest = 0;
-    for (float number : vector) {
-      largest = Math.max(largest, Math.abs(number));
-    }
-    return largest * factor(vector);
-  }
-
-  private float factor(float[] vector) {
-    return config.metric() == Metric.COSINE ? FloatEncoding.inverseLength(vector) : 1f;
-  }
-
-  private void encode(int ordinal, float[] vector, float[] subtracted) {
+  void encode(int ordinal, float[] vector, float[] subtracted) {
     int dimension = config.dimension();
     float[] centred = new float[dimension];
     float factor = factor(vector);
@@ -203,7 +104,7 @@ final class Lvq8Encoding implements VectorEncoding {
 
   @Override
   public int key(int ordinal) {
-    if (mean.isEmpty()) {
+    if (mean().isEmpty()) {
       return exact.key(ordinal);
     }
     float scale = codes.getFloat(ordinal, trailer);
@@ -222,7 +123,7 @@ final class Lvq8Encoding implements VectorEncoding {
   @Override
   public boolean same(int a, int b) {
     boolean equal = exact.same(a, b);
-    if (equal || mean.isEmpty()) {
+    if (equal || mean().isEmpty()) {
       return equal;
     }
     float tolerance =
@@ -234,32 +135,6 @@ final class Lvq8Encoding implements VectorEncoding {
     return Math.abs(scales * CODE_MIN) <= tolerance
         && Math.abs(offsets) <= tolerance
         && Keys.sameCodes(codes.address(a), codes.address(b), paddedDimension);
-  }
-
-  @Override
-  public boolean approximate() {
-    return true;
-  }
-
-  @Override
-  public List<StoredFile> checkpoint(Path directory, long generation, int count)
-      throws IOException {
-    return codes.write(directory, generation, count, ChunkEditor.NONE);
-  }
-
-  @Override
-  public void verifyAll() {
-    codes.verifyAll();
-  }
-
-  @Override
-  public long offHeapBytes() {
-    return codes.offHeapBytes();
-  }
-
-  @Override
-  public void close() {
-    codes.close();
   }
 
   private final class CodeScorer implements Scorer {
@@ -290,7 +165,7 @@ final class Lvq8Encoding implements VectorEncoding {
 
     @Override
     public void query(float[] vector) {
-      Optional<float[]> subtracted = mean;
+      Optional<float[]> subtracted = mean();
       trained = subtracted.isPresent();
       if (!trained) {
         before.query(vector);
@@ -308,7 +183,7 @@ final class Lvq8Encoding implements VectorEncoding {
 
     @Override
     public void queryStored(int ordinal) {
-      Optional<float[]> subtracted = mean;
+      Optional<float[]> subtracted = mean();
       trained = subtracted.isPresent();
       if (!trained) {
         before.queryStored(ordinal);
@@ -434,7 +309,7 @@ final class Lvq8Encoding implements VectorEncoding {
     }
 
     private void measureQuery() {
-      float[] centre = mean.orElseThrow();
+      float[] centre = mean().orElseThrow();
       absoluteSum = 0;
       meanMax = 0;
       for (int i = 0; i < centre.length; i++) {

@@ -31,7 +31,7 @@ final class Padding {
       return;
     }
     int[] taken = scratch.selection.ordinals();
-    if (2 * taken.length >= max || !areUneven(scratch.exact, node, candidates, count)) {
+    if (2 * taken.length >= max || !areUneven(scratch.measuring, node, candidates, count)) {
       return;
     }
     int missing = max - taken.length;
@@ -48,13 +48,14 @@ final class Padding {
     }
   }
 
-  private static boolean areUneven(Scorer exact, int node, IntUnaryOperator candidates, int count) {
-    exact.queryStored(node);
-    float shortest = exact.queryLength();
+  private static boolean areUneven(
+      Scorer scorer, int node, IntUnaryOperator candidates, int count) {
+    scorer.queryStored(node);
+    float shortest = scorer.queryLength();
     float longest = shortest;
     for (int i = 0; i < SAMPLES; i++) {
-      exact.queryStored(candidates.applyAsInt(i * (count - 1) / (SAMPLES - 1)));
-      float length = exact.queryLength();
+      scorer.queryStored(candidates.applyAsInt(i * (count - 1) / (SAMPLES - 1)));
+      float length = scorer.queryLength();
       shortest = Math.min(shortest, length);
       longest = Math.max(longest, length);
     }

@@ -1,12 +1,12 @@
 package io.vecraft.index.vector;
 
-/** The 8-bit codes of an index that has had none, while they are being written. Thread-safe. */
+/** The codes that an index is changing to, while they are being written. Thread-safe. */
 final class PendingCodes implements AutoCloseable {
   /** About as much work as one link. */
   private static final int PORTION = 64;
 
   private final FloatEncoding exact;
-  private final Lvq8Encoding codes;
+  private final CodeEncoding codes;
 
   // Guarded by this.
   private final float[] vector;
@@ -20,13 +20,13 @@ final class PendingCodes implements AutoCloseable {
    */
   PendingCodes(VectorIndexConfig config, FloatEncoding exact, int size) {
     this.exact = exact;
-    this.codes = Lvq8Encoding.create(config, exact);
+    this.codes = CodeEncoding.create(config, exact);
     this.vector = new float[config.dimension()];
     // The vector that completes the training has the earlier ones encoded as well.
-    this.next = Math.min(size, Lvq8Encoding.TRAINING - 1);
+    this.next = Math.min(size, CodeEncoding.TRAINING - 1);
   }
 
-  Lvq8Encoding codes() {
+  CodeEncoding codes() {
     return codes;
   }
 

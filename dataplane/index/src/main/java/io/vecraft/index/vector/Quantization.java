@@ -5,5 +5,7 @@ public enum Quantization {
   /** The float32 vectors themselves. */
   NONE,
   /** Locally adaptive 8-bit codes: the mean subtracted, scale and offset per vector. */
-  LVQ8
+  LVQ8,
+  /** 4-bit codes of the rotated vector, the mean subtracted. */
+  RQ4
 }

@@ -25,7 +25,7 @@ interface Scorer {
     return 0;
   }
 
-  /** A bound of that difference, rounding included. */
+  /** A bound of that difference, rounding included; see {@link Rq4Encoding} for its own. */
   default float errorMax(int ordinal, float score) {
     return 0;
   }

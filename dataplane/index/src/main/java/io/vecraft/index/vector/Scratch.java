@@ -18,6 +18,10 @@ final class Scratch {
   Scorer between;
 
   final Scorer exact;
+
+  /** Knows the lengths of stored vectors; without the disk if the codes have them. */
+  final Scorer measuring;
+
   final ReachWalk reachWalk;
   final CandidatePool pool = new CandidatePool();
   final int[] links;
@@ -59,6 +63,7 @@ final class Scratch {
     this.plainBetween = between;
     this.lengths = lengths.new Reader();
     this.exact = exact.scorer();
+    this.measuring = encoding instanceof Rq4Encoding ? encoding.scorer() : this.exact;
     this.edges = codes.map(c -> new EdgeWalk(graph, c, this));
     this.edgeWriter = codes.map(c -> new EdgeWriter(graph, c));
     int width = Math.max(graph.width(0), codes.map(EdgeCodes::slots).orElse(0));

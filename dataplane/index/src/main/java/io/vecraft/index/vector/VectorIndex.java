@@ -1,6 +1,7 @@
 package io.vecraft.index.vector;
 
 import io.vecraft.index.memory.DamagedBlockException;
+import io.vecraft.index.memory.Releasable;
 import io.vecraft.index.memory.StoredFile;
 import io.vecraft.index.vector.IndexHeader.CopiesKnown;
 import java.io.IOException;
@@ -26,7 +27,7 @@ import java.util.function.BooleanSupplier;
  * same, it waits for searches, scans and links; what comes later is an {@link
  * IllegalStateException}.
  */
-public final class VectorIndex implements AutoCloseable {
+public final class VectorIndex implements Releasable, AutoCloseable {
   /** Most hits of a search. */
   public static final int K_MAX = 10_000;
 
@@ -73,10 +74,7 @@ public final class VectorIndex implements AutoCloseable {
   public static VectorIndex create(VectorIndexConfig config) {
     FloatEncoding exact = FloatEncoding.create(config);
     VectorEncoding encoding =
-        switch (config.quantization()) {
-          case NONE -> exact;
-          case LVQ8 -> Lvq8Encoding.create(config, exact);
-        };
+        config.quantization() == Quantization.NONE ? exact : CodeEncoding.create(config, exact);
     Graph graph = Graph.create(config.m());
     var access = new GraphAccess(config, graph, exact, encoding, 0, Optional.empty());
     return new VectorIndex(exact, graph, Copies.create(graph, exact), access, 0, false);
@@ -86,6 +84,11 @@ public final class VectorIndex implements AutoCloseable {
   public static VectorIndexConfig asStored(
       VectorIndexConfig config, Path directory, List<StoredFile> files) throws IOException {
     return IndexHeader.read(config, new IndexFiles(directory, files)).config();
+  }
+
+  /** Whether a checkpoint has 4-bit codes, which earlier releases cannot read. */
+  public static boolean hasFourBitCodes(List<StoredFile> files) {
+    return files.stream().anyMatch(file -> file.name().startsWith(Rq4Encoding.NAME));
   }
 
   /**
@@ -107,18 +110,12 @@ public final class VectorIndex implements AutoCloseable {
     try {
       FloatEncoding exact = FloatEncoding.open(config, index, count);
       opened.add(exact);
-      // Codes that are wanted and were not stored are written in the background.
-      VectorIndexConfig first =
-          header.config().quantization() == config.quantization()
-              ? config
-              : config.with(Quantization.NONE);
+      VectorIndexConfig first = untilEncoded(config, header.config().quantization());
       VectorEncoding encoding =
-          switch (first.quantization()) {
-            case NONE -> exact;
-            case LVQ8 ->
-                Lvq8Encoding.open(
-                    config, exact, index, count, header.mean().map(IndexHeader.Mean::numbers));
-          };
+          first.quantization() == Quantization.NONE
+              ? exact
+              : CodeEncoding.open(
+                  first, exact, index, count, header.mean().map(IndexHeader.Mean::numbers));
       opened.add(encoding);
       Graph graph = Graph.open(config.m(), index, count, header.upperRows(), header.entry());
       opened.add(graph);
@@ -144,6 +141,16 @@ public final class VectorIndex implements AutoCloseable {
       }
       throw e;
     }
+  }
+
+  /** Codes that are wanted and were not stored are written in the background. */
+  private static VectorIndexConfig untilEncoded(VectorIndexConfig wanted, Quantization stored) {
+    if (wanted.quantization() == stored || wanted.quantization() == Quantization.NONE) {
+      return wanted;
+    }
+    return stored == Quantization.RQ4
+        ? wanted.with(stored).with(Layout.COMPACT)
+        : wanted.with(stored);
   }
 
   private static void closeQuietly(AutoCloseable part, Exception cause) {
@@ -404,32 +411,57 @@ public final class VectorIndex implements AutoCloseable {
     checkK(k);
     Scratch scratch = borrow();
     try {
-      searches.increment();
-      int candidates = Math.max(k, ef);
-      boolean refusing = filter != OrdinalFilter.ALL && copies.any();
-      OrdinalFilter ofNodes = refusing ? node -> copies.accepts(filter, node) : filter;
-      scratch.visited = 0;
-      scratch.scorer.query(query);
-      long visitMax = SearchCost.visitMax(config().m(), candidates);
-      WalkLimit both =
-          filter == OrdinalFilter.ALL
-              ? WalkLimit.NONE
-              : visited -> visited > visitMax || limit.isReached(visited);
-      boolean ended =
-          ef == EF_AUTO
-              ? scratch.access.nearest(scratch, query, size, k, ofNodes, limit)
-              : scratch.access.nearest(scratch, query, size, k, candidates, ofNodes, both);
-      if (!ended) {
-        return new SearchResult(new int[0], new float[0], 0, scratch.visited);
+      if (!walk(scratch, query, k, ef, filter, limit)) {
+        return result(new long[0], scratch.visited);
       }
       // Vectors that share a node because of their codes have scores of their own.
       boolean rescore =
           scratch.access.encoding().approximate() || (copies.any() && changes.wasQuantized());
-      long[] hits = GraphHits.of(scratch, query, k, rescore, copies, filter);
-      return result(hits, scratch.visited);
+      return result(GraphHits.of(scratch, query, k, rescore, copies, filter), scratch.visited);
     } finally {
       giveBack(scratch);
     }
+  }
+
+  /** The same without reading exact values. */
+  public Estimate estimate(float[] query, int k, int ef, OrdinalFilter filter, WalkLimit limit) {
+    check(query);
+    checkK(k);
+    Scratch scratch = borrow();
+    try {
+      long[] hits =
+          walk(scratch, query, k, ef, filter, limit)
+              ? GraphHits.of(scratch, query, k, /* rescore= */ false, copies, filter)
+              : new long[0];
+      float error = 0;
+      for (long hit : hits) {
+        float score = Scores.score(hit);
+        float worst = score + GraphHits.doubt(scratch, hit);
+        error = Math.max(error, exact.distance(worst) - exact.distance(score));
+      }
+      return new Estimate(result(hits, scratch.visited), error);
+    } finally {
+      giveBack(scratch);
+    }
+  }
+
+  /** Collects the nearest nodes in the scratch's pool; false if it gave up. */
+  private boolean walk(
+      Scratch scratch, float[] query, int k, int ef, OrdinalFilter filter, WalkLimit limit) {
+    searches.increment();
+    int candidates = Math.max(k, ef);
+    boolean refusing = filter != OrdinalFilter.ALL && copies.any();
+    OrdinalFilter ofNodes = refusing ? node -> copies.accepts(filter, node) : filter;
+    scratch.visited = 0;
+    scratch.scorer.query(query);
+    long visitMax = SearchCost.visitMax(config().m(), candidates);
+    WalkLimit both =
+        filter == OrdinalFilter.ALL
+            ? WalkLimit.NONE
+            : visited -> visited > visitMax || limit.isReached(visited);
+    return ef == EF_AUTO
+        ? scratch.access.nearest(scratch, query, size, k, ofNodes, limit)
+        : scratch.access.nearest(scratch, query, size, k, candidates, ofNodes, both);
   }
 
   private static void checkK(int k) {
@@ -453,7 +485,10 @@ public final class VectorIndex implements AutoCloseable {
     return scan(query, k, ordinals, filter, /* byCodes= */ false);
   }
 
-  /** The same result. If the index has 8-bit codes, it reads those, and few exact values. */
+  /**
+   * The same result. If the index has codes, it reads those, and few exact values. With 4-bit codes
+   * the result is the same with a high probability only.
+   */
   public SearchResult scanCodes(float[] query, int k, IntIterator ordinals, OrdinalFilter filter) {
     return scan(query, k, ordinals, filter, /* byCodes= */ true);
   }
@@ -502,20 +537,35 @@ public final class VectorIndex implements AutoCloseable {
     return bytes + changes.offHeapBytes();
   }
 
-  /** Bytes of exact values whose memory the next {@link #checkpoint} releases. */
-  public long releasableBytes() {
-    return exact.releasableBytes();
+  /**
+   * Leaves the codes to files like exact values, until the quantization changes. Searches then rely
+   * on the cache of the operating system, as they do after a start.
+   */
+  public void releaseCodes() {
+    changes.releaseCodes();
   }
 
-  /**
-   * Releases those bytes now. The next {@link #checkpoint} in the directory uses the same files.
-   *
-   * @param generation as for a checkpoint
-   * @return files that must stay until then
-   */
-  public List<StoredFile> storeExactValues(Path directory, long generation) throws IOException {
+  @Override
+  public long releasableBytes() {
+    VectorEncoding inUse = changes.access().encoding();
+    return exact.releasableBytes()
+        + (inUse instanceof CodeEncoding c ? c.codes.releasableBytes() : 0);
+  }
+
+  @Override
+  public List<StoredFile> storeReleasable(Path directory, long generation) throws IOException {
     synchronized (checkpointLock) {
-      return exact.storeFullChunks(directory, generation, size);
+      Scratch scratch = borrow();
+      try {
+        int count = size;
+        var files = new ArrayList<>(exact.storeReleasable(directory, generation, count));
+        if (scratch.access.encoding() instanceof CodeEncoding inUse) {
+          files.addAll(inUse.codes.storeReleasable(directory, generation, count));
+        }
+        return files;
+      } finally {
+        giveBack(scratch);
+      }
     }
   }
 
@@ -563,7 +613,7 @@ public final class VectorIndex implements AutoCloseable {
       GraphAccess access = scratch.access;
       List<StoredFile> files = new ArrayList<>(access.checkpoint(directory, generation, count));
       Optional<IndexHeader.Mean> mean =
-          access.encoding() instanceof Lvq8Encoding codes
+          access.encoding() instanceof CodeEncoding codes
               ? codes.mean().map(IndexHeader.Mean::new)
               : Optional.empty();
       if (mean.isPresent()) {

@@ -84,7 +84,7 @@ public record VectorIndexConfig(
   public long residentBytes(long vectors) {
     long exact = vectors * Kernels.padded(dimension) * Float.BYTES;
     long links = 2L * m * Integer.BYTES + (long) m * Integer.BYTES / (m - 1);
-    long codes = quantization == Quantization.NONE ? 0 : Lvq8Encoding.bytes(this);
+    long codes = CodeEncoding.bytes(this);
     return vectors * (NODE_BYTES + links + codes + layoutBytes())
         + (releasesExactValues() ? Math.min(exact, KEPT_EXACT_BYTES) : exact);
   }

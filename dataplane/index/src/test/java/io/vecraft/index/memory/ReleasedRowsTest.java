@@ -52,18 +52,17 @@ class ReleasedRowsTest {
 
   @Test
   void anyRowCanBeReadAhead() throws IOException {
-    int[] all = IntStream.range(0, ROWS).toArray();
+
     List<StoredFile> files;
     try (RowStore rows = filled()) {
       files = rows.write(directory, 1, ROWS, ChunkEditor.NONE);
-      rows.readAhead(all);
+      IntStream.range(0, ROWS).forEach(rows::readAhead);
       assertWhole(rows);
     }
     try (RowStore rows = RowStore.open(FORMAT, directory, files, ROWS)) {
-      rows.readAhead(all);
+      IntStream.range(0, ROWS).forEach(rows::readAhead);
       assertWhole(rows);
-      assertThatThrownBy(() -> rows.readAhead(new int[] {ROWS}))
-          .isInstanceOf(IndexOutOfBoundsException.class);
+      assertThatThrownBy(() -> rows.readAhead(ROWS)).isInstanceOf(IndexOutOfBoundsException.class);
     }
   }
 

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The quantization of an index changes, alone or with its layout, while the index is in use. */
 class QuantizationChangeTest {
@@ -26,7 +26,12 @@ class QuantizationChangeTest {
       new VectorIndexConfig(DIMENSION, Metric.L2, 8, 32, Quantization.NONE, 1 << 20);
   private static final VectorIndexConfig CODED = PLAIN.with(Quantization.LVQ8);
   private static final List<VectorIndexConfig> ALL =
-      List.of(PLAIN, CODED, PLAIN.with(Layout.FAST), CODED.with(Layout.FAST));
+      List.of(
+          PLAIN,
+          CODED,
+          PLAIN.with(Layout.FAST),
+          CODED.with(Layout.FAST),
+          PLAIN.with(Quantization.RQ4));
 
   @TempDir Path directory;
 
@@ -228,8 +233,8 @@ class QuantizationChangeTest {
 
   /** As of one text that was embedded in many batches: equal codes, but other last digits. */
   @ParameterizedTest
-  @EnumSource(names = {"COSINE", "DOT", "L2"})
-  void nearlyEqualVectorsHideNoOthers(Metric metric) {
+  @CsvSource({"COSINE, LVQ8", "DOT, LVQ8", "L2, LVQ8", "COSINE, RQ4", "DOT, RQ4", "L2, RQ4"})
+  void nearlyEqualVectorsHideNoOthers(Metric metric, Quantization codes) {
     float[][] all = TestVectors.gaussian(random, 2_000, DIMENSION);
     for (int i = 1_101; i < all.length; i += 2) {
       for (int j = 0; j < DIMENSION; j++) {
@@ -237,7 +242,7 @@ class QuantizationChangeTest {
       }
     }
     OrdinalFilter others = ordinal -> ordinal < 1_100 || ordinal % 2 == 0;
-    var config = new VectorIndexConfig(DIMENSION, metric, 12, 60, Quantization.LVQ8, 1 << 20);
+    var config = new VectorIndexConfig(DIMENSION, metric, 12, 60, codes, 1 << 20);
     try (VectorIndex index = VectorIndex.create(config)) {
       Arrays.stream(all).forEach(index::add);
       double recall = 0;
@@ -259,12 +264,12 @@ class QuantizationChangeTest {
   void eachStepOfTheAutomaticChoiceNeedsLessMemory() {
     assertThat(steps(384, 16, 999)).containsExactly("COMPACT NONE");
     assertThat(steps(384, 16, 5_000)).containsExactly("FAST LVQ8", "COMPACT LVQ8", "COMPACT NONE");
-    assertThat(steps(384, 16, 500_000)).containsExactly("FAST LVQ8", "COMPACT LVQ8");
+    assertThat(steps(384, 16, 500_000)).containsExactly("FAST LVQ8", "COMPACT LVQ8", "COMPACT RQ4");
     assertThat(steps(32, 16, 5_000)).containsExactly("COMPACT NONE");
     assertThat(steps(32, 16, 5_000_000)).containsExactly("COMPACT NONE", "COMPACT LVQ8");
     assertThat(steps(3, 16, 5_000_000)).containsExactly("COMPACT NONE");
     // The codes of 256 such neighbours do not fit into a row.
-    assertThat(steps(65_536, 128, 5_000)).containsExactly("COMPACT LVQ8");
+    assertThat(steps(65_536, 128, 5_000)).containsExactly("COMPACT LVQ8", "COMPACT RQ4");
   }
 
   private static Stream<String> steps(int dimension, int m, int vectors) {

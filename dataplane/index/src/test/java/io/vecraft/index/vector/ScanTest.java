@@ -44,7 +44,14 @@ class ScanTest {
   }
 
   private void compare(Metric metric, int dimension, Supplier<float[]> vectors) {
-    try (var index = VectorIndex.create(config(metric, dimension))) {
+    compare(config(metric, dimension), vectors);
+    if (dimension == 100) {
+      compare(config(metric, dimension).with(Quantization.RQ4), vectors);
+    }
+  }
+
+  private void compare(VectorIndexConfig config, Supplier<float[]> vectors) {
+    try (var index = VectorIndex.create(config)) {
       for (int i = 0; i < COUNT; i++) {
         index.append(vectors.get());
       }
@@ -52,7 +59,7 @@ class ScanTest {
         float[] query = vectors.get();
         OrdinalFilter filter = ordinal -> ordinal % 3 != 0;
         assertThat(index.scanCodes(query, k, IntIterator.range(0, COUNT), filter))
-            .as("dimension %d, k %d", dimension, k)
+            .as("%s, k %d", config, k)
             .usingRecursiveComparison()
             .isEqualTo(index.scan(query, k, IntIterator.range(0, COUNT), filter));
       }
@@ -80,7 +87,7 @@ class ScanTest {
     VectorIndexConfig config = config(metric, 384);
     float[][] vectors = TestVectors.gaussian(random, count + queries, 384);
     try (var exact = FloatEncoding.create(config);
-        var codes = Lvq8Encoding.create(config, exact)) {
+        var codes = CodeEncoding.create(config, exact)) {
       for (int i = 0; i < count; i++) {
         exact.add(i, vectors[i]);
         codes.add(i, vectors[i]);

@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +37,7 @@ final class AutomaticLayouts implements AutoCloseable {
   /** After this time a search counts half. */
   private static final double HALF_LIFE_NANOS = Duration.ofMinutes(10).toNanos();
 
-  /** Exact values that wait for a checkpoint may take one of so many parts of the budget. */
+  /** Data that waits for a checkpoint to release it may take one of so many parts of the budget. */
   private static final int RELEASABLE_PARTS = 16;
 
   private static final int MIB_BITS = 20;
@@ -90,13 +91,13 @@ final class AutomaticLayouts implements AutoCloseable {
       ShardVectors store,
       VectorIndexConfig present,
       List<VectorIndexConfig> steps,
-      int vectors) {
+      ToLongFunction<VectorIndexConfig> memory) {
     int position() {
       return LayoutSteps.position(steps, present);
     }
 
     long bytes() {
-      return present.residentBytes(vectors);
+      return memory.applyAsLong(present);
     }
   }
 
@@ -115,32 +116,27 @@ final class AutomaticLayouts implements AutoCloseable {
     private void add(ShardReplica replica) {
       ShardState state = replica.state();
       needed += state.bytesWithoutVectors();
-      releasable += releasableBytes(replica);
+      releasable += state.releasableBytes();
       List<ShardVectors> graphs = state.graphs();
       for (int i = 0; i < graphs.size(); i++) {
-        add(replica, new Graph(replica.shard(), i), graphs.get(i));
+        add(replica, state, new Graph(replica.shard(), i), graphs.get(i));
       }
     }
 
-    private void add(ShardReplica replica, Graph graph, ShardVectors vectors) {
+    private void add(ShardReplica replica, ShardState state, Graph graph, ShardVectors vectors) {
       // Before the size: a shard that outgrows its first layout changes them in the other order.
       VectorIndexConfig present = vectors.config();
       int size = vectors.size();
-      needed += present.residentBytes(size);
+      ToLongFunction<VectorIndexConfig> memory = state.bytesOf(vectors);
+      needed += memory.applyAsLong(present);
       encoding |= vectors.index().map(VectorIndex::unencoded).orElse(0) > 0;
       if (vectors.isAutomatic()) {
         List<VectorIndexConfig> steps = LayoutSteps.of(present, size);
         if (!steps.equals(List.of(present))) {
-          choices.add(new Choice(replica, graph, vectors, present, steps, size));
+          choices.add(new Choice(replica, graph, vectors, present, steps, memory));
         }
       }
     }
-  }
-
-  private static long releasableBytes(ShardReplica replica) {
-    return replica.state().graphs().stream()
-        .mapToLong(graph -> graph.index().map(VectorIndex::releasableBytes).orElse(0L))
-        .sum();
   }
 
   /** The budget of this moment. */
@@ -159,7 +155,7 @@ final class AutomaticLayouts implements AutoCloseable {
 
   /** Whether a checkpoint of the replica would release memory that the node needs. */
   boolean needsCheckpoint(ShardReplica replica) {
-    return releaseDue && releasableBytes(replica) > 0;
+    return releaseDue && replica.state().releasableBytes() > 0;
   }
 
   /** Takes the steps that are due. */
@@ -186,7 +182,13 @@ final class AutomaticLayouts implements AutoCloseable {
             look.needed - look.choices.stream().mapToLong(Choice::bytes).sum(),
             budget.available());
     for (int i = 0; i < steps.length; i++) {
-      take(look.choices.get(i), steps[i], look.needed, nowNanos);
+      Choice choice = look.choices.get(i);
+      if (choice.position() == choice.steps().size() - 1
+          && waitsForMemory.test(choice.replica().shard())) {
+        // No step is left, and the copy will replace these codes anyway.
+        choice.store().index().ifPresent(VectorIndex::releaseCodes);
+      }
+      take(choice, steps[i], look.needed, nowNanos);
     }
   }
 
@@ -209,7 +211,7 @@ final class AutomaticLayouts implements AutoCloseable {
       fastestAllowed = choice.steps().size() - 1;
     }
     return new LayoutPlan.Replica(
-        choice.steps().stream().map(step -> step.residentBytes(choice.vectors())).toList(),
+        choice.steps().stream().map(choice.memory()::applyAsLong).toList(),
         choice.position(),
         fastestAllowed,
         searches.getOrDefault(choice.graph(), 0.0));
@@ -235,7 +237,7 @@ final class AutomaticLayouts implements AutoCloseable {
         name(choice.present()),
         choice.bytes() >> MIB_BITS,
         name(to),
-        to.residentBytes(choice.vectors()) >> MIB_BITS,
+        choice.memory().applyAsLong(to) >> MIB_BITS,
         config.name(),
         needed >> MIB_BITS,
         budget.available() >> MIB_BITS);

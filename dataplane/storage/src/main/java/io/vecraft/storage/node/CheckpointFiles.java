@@ -1,6 +1,7 @@
 package io.vecraft.storage.node;
 
 import io.vecraft.index.memory.DamagedBlockException;
+import io.vecraft.index.memory.Releasable;
 import io.vecraft.index.memory.StoredFile;
 import io.vecraft.index.vector.VectorIndex;
 import io.vecraft.proto.journal.StatusResponse;
@@ -16,9 +17,12 @@ import io.vecraft.storage.shard.ShardVectors;
 import io.vecraft.storage.shard.TextPart;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -30,6 +34,8 @@ final class CheckpointFiles {
 
   /** Nodes that justify a checkpoint of an unfinished graph without new records. */
   private static final int UNSTORED_NODES_MAX = 10_000;
+
+  private static final long GENERATIONS_SKIPPED = 1 << 16;
 
   private final ShardDirectory directory;
   private final String cluster;
@@ -101,6 +107,7 @@ final class CheckpointFiles {
             && current.get().contents().indexed() == state.indexed()
             && text.isIn(current.get().contents())
             && state.graphs().stream().noneMatch(CheckpointFiles::hasGraphToStore)
+            && state.releasableBytes() == 0
             // Else the removed versions would stay on the disk until the next write.
             && previous.stream()
                 .allMatch(before -> before.contents().compacted().equals(now.cut().compacted()));
@@ -155,15 +162,44 @@ final class CheckpointFiles {
   }
 
   /**
-   * Stores the exact values of an index that a compaction fills, until {@link #endCopy}.
+   * Releases a part of the state that a compaction fills, until {@link #endCopy}.
    *
    * @param isWanted whether the state that is copied is still in use; else a repair has the files
    */
-  synchronized void storeCopy(VectorIndex index, BooleanSupplier isWanted) throws IOException {
+  synchronized void storeCopy(Releasable part, BooleanSupplier isWanted) throws IOException {
     if (!removed && isWanted.getAsBoolean()) {
       beginGeneration();
-      index.storeExactValues(directory.path(), generation).forEach(f -> ofCopy.add(f.name()));
+      part.storeReleasable(directory.path(), generation).forEach(f -> ofCopy.add(f.name()));
     }
+  }
+
+  /** Gives the files of a compaction names that other replicas are unlikely to have. */
+  synchronized void beginCopy() {
+    generation +=
+        ThreadLocalRandom.current().nextLong(GENERATIONS_SKIPPED, GENERATIONS_SKIPPED << 8);
+  }
+
+  /**
+   * Moves the files of another replica's checkpoint here, as those of a compaction.
+   *
+   * @param isWanted as for {@link #storeCopy}
+   * @return false, and nothing happens, if a name is taken
+   */
+  synchronized boolean takeCopy(Path from, Manifest manifest, BooleanSupplier isWanted)
+      throws IOException {
+    List<String> names = manifest.contents().all().stream().map(StoredFile::name).toList();
+    if (removed
+        || !isWanted.getAsBoolean()
+        || names.stream().anyMatch(name -> Files.exists(directory.path().resolve(name)))) {
+      return false;
+    }
+    beginGeneration();
+    generation = Math.max(generation, manifest.generation());
+    for (String name : names) {
+      ofCopy.add(name);
+      Files.move(from.resolve(name), directory.path().resolve(name));
+    }
+    return true;
   }
 
   /** A compaction has ended, so that checkpoints keep its files only if they name them. */
@@ -252,6 +288,11 @@ final class CheckpointFiles {
    */
   Optional<Manifest> fallback() {
     return current.isPresent() ? previous : Optional.empty();
+  }
+
+  /** The last checkpoint. */
+  Optional<Manifest> last() {
+    return current;
   }
 
   /** Copies the last checkpoint to another replica's directory; empty if there is none. */

@@ -20,4 +20,7 @@ public interface CheckpointSource {
    *     discarded
    */
   Optional<Manifest> copyCheckpoint(ShardId shard, ShardDirectory into) throws IOException;
+
+  /** The manifest of that checkpoint alone; empty if it has none. */
+  Optional<Manifest> lastCheckpoint(ShardId shard) throws IOException;
 }

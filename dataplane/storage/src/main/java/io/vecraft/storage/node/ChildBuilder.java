@@ -4,8 +4,8 @@ import io.vecraft.common.Deadline;
 import io.vecraft.common.HeldDirectory;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.memory.DamagedBlockException;
+import io.vecraft.index.memory.Releasable;
 import io.vecraft.index.vector.LayoutSteps;
-import io.vecraft.index.vector.VectorIndex;
 import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.ShardPlacement;
@@ -37,9 +37,10 @@ import org.slf4j.LoggerFactory;
  * Writes the first checkpoints of the children that a split places on this node, on a separate
  * thread. {@link ReplicaMoves} then opens them like any replica that joins.
  *
- * <p>A child is copied from a node that has built it. Otherwise it is made from the replica of its
- * parent here, or from a copy of another node's checkpoint of the parent. That copy is only mapped,
- * so the node needs memory for its children alone. After a crash the work begins again.
+ * <p>Each child has one node that builds it, and the others wait for a while to copy it. It is made
+ * from the replica of its parent here, or from a copy of another node's checkpoint of the parent.
+ * That copy is only mapped, so the node needs memory for its children alone. After a crash the work
+ * begins again.
  *
  * <p>Invariant: the parent's state is from after the beginning of the split. Each later transaction
  * that the child cannot decide alone has an outcome in the log.
@@ -56,6 +57,7 @@ final class ChildBuilder implements AutoCloseable {
   private final StorageConfig config;
   private final Node node;
   private final BackgroundTasks thread;
+  private final ChildTurns turns;
 
   /** The children whose directories this thread may change. */
   private final Set<ShardId> claimed = ConcurrentHashMap.newKeySet();
@@ -88,6 +90,7 @@ final class ChildBuilder implements AutoCloseable {
   ChildBuilder(StorageConfig config, Node node) {
     this.config = config;
     this.node = node;
+    this.turns = new ChildTurns(config.name(), config.others());
     this.thread =
         new BackgroundTasks(
             "split-" + config.name(), List.of(new BackgroundTasks.Task(INTERVAL, this::buildAll)));
@@ -139,6 +142,10 @@ final class ChildBuilder implements AutoCloseable {
           .toList();
     }
 
+    private List<ShardPlacement> toBuild() {
+      return missing().stream().filter(child -> !turns.leaves(parentId, parent, child)).toList();
+    }
+
     /** By the newest catalog, so that whoever opens a finished child finds a claim that holds. */
     private boolean isWanted(ShardPlacement child) {
       ReplicaRegistry registry = node.registry();
@@ -151,12 +158,13 @@ final class ChildBuilder implements AutoCloseable {
 
     void run() {
       if (missing().isEmpty()) {
+        turns.forget(parentId);
         return;
       }
       try {
         node.directory().requireInPlace();
         missing().forEach(child -> whileClaimed(child, () -> copy(child)));
-        if (!missing().isEmpty()) {
+        if (!toBuild().isEmpty()) {
           node.compactor().insteadOfCompaction(this::build);
         }
       } catch (IOException | UncheckedIOException | DamagedBlockException | VecraftException e) {
@@ -207,7 +215,8 @@ final class ChildBuilder implements AutoCloseable {
             .mounted()
             .use(shard -> {
               Manifest place = replica.whileStill(merge -> place(replica, merge));
-              // Otherwise a repair has replaced the state, and the place is that of the new one.
+              // Otherwise a repair has replaced the state, and the place is that of the new
+              // one.
               if (replica.uses(shard)) {
                 build(new Source(shard.state(), place, replica::isLate), memory);
               }
@@ -255,7 +264,7 @@ final class ChildBuilder implements AutoCloseable {
           state.graphs().stream().filter(ShardVectors::isAutomatic).forEach(ChildBuilder::stepDown);
           build(new Source(state, manifest, () -> false), memory);
         }
-        if (!missing().isEmpty()) {
+        if (!toBuild().isEmpty()) {
           // Each attempt copies the whole checkpoint.
           pause = Deadline.afterMillis(AFTER_FAILURE.toMillis());
         }
@@ -273,7 +282,7 @@ final class ChildBuilder implements AutoCloseable {
       long bytes = ShardCompaction.bytesOfCopy(source.state(), horizon) / parent.getChildrenCount();
       Runnable endLoan = node.retention().lend(place);
       try {
-        for (ShardPlacement child : missing()) {
+        for (ShardPlacement child : toBuild()) {
           if (memory.fits(parentId, bytes, "split")) {
             whileClaimed(child, () -> write(source, horizon, child));
           }
@@ -293,7 +302,7 @@ final class ChildBuilder implements AutoCloseable {
               child,
               source.place().stamp(),
               horizon,
-              index -> store(files, index))) {
+              part -> store(files, part))) {
         if (!fill(copy, source, child)) {
           return;
         }
@@ -343,10 +352,10 @@ final class ChildBuilder implements AutoCloseable {
     var unused = graph.step(graph.config(), LayoutSteps.of(graph.config(), graph.size()).getLast());
   }
 
-  private void store(CheckpointFiles files, VectorIndex index) {
+  private void store(CheckpointFiles files, Releasable part) {
     try {
       node.directory().requireInPlace();
-      files.storeCopy(index, () -> true);
+      files.storeCopy(part, () -> true);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -3,8 +3,8 @@ package io.vecraft.storage.node;
 import io.vecraft.common.HeldDirectory;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.memory.DamagedBlockException;
+import io.vecraft.index.memory.Releasable;
 import io.vecraft.index.memory.WritePacing;
-import io.vecraft.index.vector.VectorIndex;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.shard.Horizon;
 import io.vecraft.storage.shard.ShardCompaction;
@@ -13,8 +13,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -33,7 +33,8 @@ import org.slf4j.LoggerFactory;
  * serves, and after a restart in between the work begins again.
  *
  * <p>With idle {@link Linkers} the thread uses a part of the cores, less while replay is late, and
- * writes the result at a limited rate. Other replicas of the shard wait for their turn.
+ * writes the result at a limited rate. Other replicas of the shard wait for their turn, and then
+ * take the result if they can ({@link SharedCompaction}).
  */
 final class Compactor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
@@ -52,6 +53,7 @@ final class Compactor implements AutoCloseable {
 
   private final StorageConfig config;
   private final HeldDirectory directory;
+  private final SharedCompaction shared;
   private final Supplier<Collection<ShardReplica>> replicas;
   private final Linkers linkers;
   private final Consumer<ShardReplica> checkpoint;
@@ -62,8 +64,8 @@ final class Compactor implements AutoCloseable {
   private final ReentrantLock one = new ReentrantLock(/* fair= */ true);
   private final Object signal = new Object();
 
-  /** Shards whose compaction was requested, however little there is to remove. */
-  private final Set<ShardId> requested = ConcurrentHashMap.newKeySet();
+  /** Shards whose compaction was requested, however little there is to remove, and up to where. */
+  private final Map<ShardId, Horizon> requested = new ConcurrentHashMap<>();
 
   private boolean woken; // guarded by signal
   private volatile boolean closed;
@@ -75,6 +77,7 @@ final class Compactor implements AutoCloseable {
   Compactor(
       StorageConfig config,
       HeldDirectory directory,
+      SharedCompaction shared,
       Supplier<Collection<ShardReplica>> replicas,
       Linkers linkers,
       Consumer<ShardReplica> checkpoint,
@@ -82,6 +85,7 @@ final class Compactor implements AutoCloseable {
     this.hasChildren = hasChildren;
     this.config = config;
     this.directory = directory;
+    this.shared = shared;
     this.replicas = replicas;
     this.linkers = linkers;
     this.checkpoint = checkpoint;
@@ -122,9 +126,9 @@ final class Compactor implements AutoCloseable {
   /** Compacts the replicas of a collection soon, whatever there is to remove. */
   void request(long collectionId) {
     replicas.get().stream()
-        .map(ShardReplica::shard)
-        .filter(shard -> shard.collectionId() == collectionId)
-        .forEach(requested::add);
+        .filter(replica -> replica.shard().collectionId() == collectionId)
+        .forEach(
+            replica -> requested.put(replica.shard(), replica.horizon(config.outcomeWindow())));
     synchronized (signal) {
       woken = true;
       signal.notifyAll();
@@ -152,7 +156,6 @@ final class Compactor implements AutoCloseable {
     for (ShardReplica replica : replicas.get()) {
       if (!closed && compact(replica)) {
         count++;
-        WritePacing.run(bytes -> pace(replica, bytes), () -> checkpoint.accept(replica));
       }
     }
     return count;
@@ -168,7 +171,12 @@ final class Compactor implements AutoCloseable {
   private boolean compact(ShardReplica replica) {
     one.lock();
     try {
-      return replica.mounted().use(shard -> compact(replica, shard));
+      boolean done = replica.mounted().use(shard -> compact(replica, shard));
+      if (done) {
+        // Within the turn, so that the next replica finds the result.
+        WritePacing.run(bytes -> pace(replica, bytes), () -> checkpoint.accept(replica));
+      }
+      return done;
     } catch (DamagedBlockException e) {
       replica.reportDamage(e);
       return false;
@@ -179,6 +187,7 @@ final class Compactor implements AutoCloseable {
       LOG.warn("no compaction of shard {}: {}", replica.shard(), String.valueOf(e.getCause()));
       return false;
     } finally {
+      replica.compacting(false);
       one.unlock();
     }
   }
@@ -199,20 +208,42 @@ final class Compactor implements AutoCloseable {
       memory.forget(replica.shard());
       return false;
     }
-    if (!memory.fits(replica.shard(), ShardCompaction.bytesOfCopy(state, horizon))) {
+    var due =
+        new SharedCompaction.Due(replica, state, early -> !newGraph && wouldDo(state, early), stop);
+    boolean fits = memory.fits(replica.shard(), ShardCompaction.bytesOfCopy(state, horizon));
+    if ((!fits && shared.source(due).isEmpty()) || !turns.take(replica, stop)) {
       return false;
     }
     try {
-      boolean done = turns.take(replica, stop) && compact(replica, shard, horizon, stop);
-      if (done) {
-        requested.remove(replica.shard());
+      Consumer<Releasable> release = part -> store(replica, part, stop);
+      Optional<ShardState> taken = shared.take(due);
+      if (taken.isEmpty() && !fits) {
+        return false;
       }
-      return done;
+      replica.files().beginCopy();
+      try (ShardCompaction compaction =
+          taken.isPresent()
+              ? ShardCompaction.continuing(state, taken.get(), release)
+              : new ShardCompaction(state, horizon, release)) {
+        boolean done = compact(replica, shard, compaction, stop);
+        if (done) {
+          requested.remove(replica.shard());
+          memory.forget(replica.shard());
+        }
+        return done;
+      }
     } finally {
       // If the old state is not in use, the files belong to the copy or to a repair.
       replica.files().endCopy(/* remove= */ replica.uses(shard) && isInPlace());
-      replica.compacting(false);
     }
+  }
+
+  /** Whether a compaction up to a horizon removes all that was requested, or else enough. */
+  private boolean wouldDo(ShardState state, Horizon horizon) {
+    Horizon wanted = requested.get(state.id());
+    return wanted == null
+        ? ShardCompaction.isDue(state, horizon, config.compaction().share() / 2, 1)
+        : ShardCompaction.endsNothingBetween(state, horizon.versions(), wanted.versions());
   }
 
   /** Files are removed by name, and a directory that took the place of ours is another node's. */
@@ -226,46 +257,42 @@ final class Compactor implements AutoCloseable {
   }
 
   private boolean isDue(ShardState state, Horizon horizon) {
-    return requested.contains(state.id())
+    return requested.containsKey(state.id())
         ? ShardCompaction.isDue(state, horizon, 0, 1)
         : ShardCompaction.isDue(
             state, horizon, config.compaction().share(), config.compaction().versionsMin());
   }
 
   private boolean compact(
-      ShardReplica replica, MountedShard shard, Horizon horizon, BooleanSupplier stop) {
-    ShardState state = shard.state();
-    int before = state.size();
-    try (ShardCompaction compaction =
-        new ShardCompaction(state, horizon, index -> store(replica, index, stop))) {
-      var cpu = new CpuShare(config.compaction().cpu(), replica::isLate);
-      BooleanSupplier slowly =
-          () -> {
-            cpu.pause();
-            return stop.getAsBoolean();
-          };
-      if (!compaction.copy(slowly) || !link(replica, compaction, cpu, slowly)) {
-        return false;
-      }
-      // What was written meanwhile is copied at full speed, to catch up with the writers.
-      for (int round = 1; compaction.behind() > BEHIND_MAX && round < ROUNDS_MAX; round++) {
-        if (!compaction.copy(stop) || !link(replica, compaction, cpu, stop)) {
-          return false;
-        }
-      }
-      if (!replica.replace(shard, compaction::finish)) {
-        return false;
-      }
-      LOG.info(
-          "shard {} of collection {} is compacted: {} versions were held, now {}; none that ended"
-              + " up to {}",
-          replica.shard().shard(),
-          replica.shard().collectionId(),
-          before,
-          compaction.to().size(),
-          horizon.versions());
-      return true;
+      ShardReplica replica, MountedShard shard, ShardCompaction compaction, BooleanSupplier stop) {
+    int before = shard.state().size();
+    var cpu = new CpuShare(config.compaction().cpu(), replica::isLate);
+    BooleanSupplier slowly =
+        () -> {
+          cpu.pause();
+          return stop.getAsBoolean();
+        };
+    if (!compaction.copy(slowly) || !link(replica, compaction, cpu, slowly)) {
+      return false;
     }
+    // What was written meanwhile is copied at full speed, to catch up with the writers.
+    for (int round = 1; compaction.behind() > BEHIND_MAX && round < ROUNDS_MAX; round++) {
+      if (!compaction.copy(stop) || !link(replica, compaction, cpu, stop)) {
+        return false;
+      }
+    }
+    if (!replica.replace(shard, compaction::finish)) {
+      return false;
+    }
+    LOG.info(
+        "shard {} of collection {} is compacted: {} versions were held, now {}; none that ended"
+            + " up to {}",
+        replica.shard().shard(),
+        replica.shard().collectionId(),
+        before,
+        compaction.to().size(),
+        compaction.to().compacted().stamp());
+    return true;
   }
 
   private boolean link(
@@ -279,13 +306,13 @@ final class Compactor implements AutoCloseable {
     }
   }
 
-  private void store(ShardReplica replica, VectorIndex index, BooleanSupplier stop) {
+  private void store(ShardReplica replica, Releasable part, BooleanSupplier stop) {
     WritePacing.run(
         bytes -> pace(replica, bytes),
         () -> {
           try {
             directory.requireInPlace();
-            replica.files().storeCopy(index, () -> !stop.getAsBoolean());
+            replica.files().storeCopy(part, () -> !stop.getAsBoolean());
           } catch (IOException e) {
             throw new UncheckedIOException(e);
           }

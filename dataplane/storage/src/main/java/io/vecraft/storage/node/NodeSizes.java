@@ -54,14 +54,12 @@ public record NodeSizes(Map<ShardId, Size> replicas, Size capacity) {
   }
 
   private static long memory(ShardState state) {
-    return state.bytesWithoutVectors() + state.graphs().stream().mapToLong(NodeSizes::memory).sum();
+    return state.bytesWithoutVectors()
+        + state.graphs().stream().mapToLong(g -> state.bytesOf(g).applyAsLong(smallest(g))).sum();
   }
 
-  private static long memory(ShardVectors vectors) {
+  private static VectorIndexConfig smallest(ShardVectors vectors) {
     VectorIndexConfig present = vectors.config();
-    int size = vectors.size();
-    VectorIndexConfig smallest =
-        vectors.isAutomatic() ? LayoutSteps.of(present, size).getLast() : present;
-    return smallest.residentBytes(size);
+    return vectors.isAutomatic() ? LayoutSteps.of(present, vectors.size()).getLast() : present;
   }
 }

@@ -527,7 +527,7 @@ final class ShardOpener {
         starts.first(partition), starts.first(Partitions.TRANSACTION), 1);
   }
 
-  private boolean isOfThisCluster(Manifest manifest) {
+  boolean isOfThisCluster(Manifest manifest) {
     boolean same =
         (manifest.cluster().equals(status.getClusterId())
                 || status.getFormerClusterIdsList().contains(manifest.cluster()))

@@ -175,6 +175,11 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
     state.define(ShardShape.of(collection.getDefinition()));
   }
 
+  /** The timestamp of the definition that it has. */
+  long definedAt() {
+    return defined.getSchemaStamp();
+  }
+
   /** Whether no state of it was found that the journal continues. */
   boolean isLost() {
     return health == ReplicaHealth.UNREADABLE && refusal == ErrorCode.DATA_DAMAGED;
@@ -485,6 +490,12 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
   }
 
   @Override
+  public SearchHits searchOrEstimate(SearchSpec search, long asOf, Deadline deadline) {
+    return read(
+        asOf, m -> new ShardSearch(m.state(), m.reads(), search, asOf, deadline).runOrEstimate());
+  }
+
+  @Override
   public TaskResults run(ShardTasks tasks, long asOf, Deadline deadline) {
     return read(asOf, m -> new TaskRunner(m.state(), m.reads(), asOf, deadline).run(tasks));
   }
@@ -626,8 +637,7 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
   public ShardStats stats() {
     return mounted.use(m -> {
       List<ShardVectors> graphs = m.state().graphs();
-      ShardVectors first =
-          graphs.stream().filter(graph -> graph.size() > 0).findFirst().orElse(graphs.getFirst());
+      ShardVectors first = m.state().mainGraph();
       return new ShardStats(
           m.reads().count(Optional.empty(), frontier()),
           graphs.stream().mapToLong(ShardVectors::linked).sum(),

@@ -108,17 +108,19 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
                 new BackgroundTasks.Task(Duration.ofSeconds(1), this::checkpointUrgent),
                 new BackgroundTasks.Task(Duration.ofSeconds(1), this::measure),
                 new BackgroundTasks.Task(config.scrubInterval(), this::scrub)));
+    var opener = new ShardOpener(config, journal, journal.status());
     this.compactor =
         new Compactor(
             config,
             directory,
+            new SharedCompaction(config, directory, opener),
             registry::all,
             linkers,
             this::checkpoint,
             shard -> registry.splitBegun(shard) != 0);
     this.layouts =
         new AutomaticLayouts(config, registry::all, compactor::waitsForMemory, linkers::announce);
-    var opener = new ShardOpener(config, journal, journal.status());
+
     this.loader = new ReplicaLoader(config, opener, registry, replays, new ForLoader());
     this.repairs =
         new BackgroundTasks(
@@ -479,6 +481,11 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
   public Optional<Manifest> copyCheckpoint(ShardId shard, ShardDirectory into) throws IOException {
     Optional<ShardReplica> whole = whole(shard);
     return whole.isPresent() ? whole.get().files().copyTo(into) : Optional.empty();
+  }
+
+  @Override
+  public Optional<Manifest> lastCheckpoint(ShardId shard) {
+    return whole(shard).flatMap(replica -> replica.files().last());
   }
 
   /** Opens the last checkpoint of a replica for reading; empty if none exists. */

@@ -15,8 +15,8 @@ import java.util.Optional;
  * @param damage what is damaged and being rebuilt; empty in good health
  * @param layout that the replica has now: {@code fast} or {@code compact}; empty from an older
  *     release
- * @param quantization that its graph is searched with now: {@code lvq8} or {@code none}; empty from
- *     an older release
+ * @param quantization that its graph is searched with now: {@code lvq8}, {@code rq4} or {@code
+ *     none}; empty from an older release
  */
 public record ShardStats(
     long records,

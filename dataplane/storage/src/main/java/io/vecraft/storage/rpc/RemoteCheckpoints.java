@@ -1,8 +1,10 @@
 package io.vecraft.storage.rpc;
 
 import io.grpc.Channel;
+import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import io.vecraft.proto.storage.CheckpointPart;
+import io.vecraft.proto.storage.CopiedFile;
 import io.vecraft.proto.storage.CopyCheckpointRequest;
 import io.vecraft.proto.storage.PlacementServiceGrpc;
 import io.vecraft.storage.checkpoint.Manifest;
@@ -13,6 +15,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class RemoteCheckpoints implements CheckpointSource {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteCheckpoints.class);
   private static final Duration LONGEST_CALL = Duration.ofHours(1);
+  private static final Duration MANIFEST_CALL = Duration.ofMinutes(1);
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   /** With the pauses between them, enough for the other node to restart. */
@@ -63,6 +67,20 @@ public final class RemoteCheckpoints implements CheckpointSource {
     }
   }
 
+  /** The manifest comes first, so the copy is cancelled after it. */
+  @Override
+  public Optional<Manifest> lastCheckpoint(ShardId shard) throws IOException {
+    Context.CancellableContext call = Context.current().withCancellation();
+    Context before = call.attach();
+    try {
+      return manifest(shard, parts(shard, List.of(), MANIFEST_CALL));
+    } catch (StatusRuntimeException e) {
+      throw new IOException("storage node " + name + ": " + e.getStatus(), e);
+    } finally {
+      call.detachAndCancel(before, null);
+    }
+  }
+
   private Optional<Manifest> receive(ShardId shard, IncomingCheckpoint files)
       throws IOException, InterruptedException {
     int mostCopied = 0;
@@ -90,14 +108,27 @@ public final class RemoteCheckpoints implements CheckpointSource {
   }
 
   private Optional<Manifest> call(ShardId shard, IncomingCheckpoint files) throws IOException {
-    Iterator<CheckpointPart> parts =
-        PlacementServiceGrpc.newBlockingStub(channel)
-            .withDeadlineAfter(LONGEST_CALL)
-            .copyCheckpoint(
-                CopyCheckpointRequest.newBuilder()
-                    .setShard(WireReads.toWire(shard))
-                    .addAllCopied(files.copied())
-                    .build());
+    Iterator<CheckpointPart> parts = parts(shard, files.copied(), LONGEST_CALL);
+    Optional<Manifest> manifest = manifest(shard, parts);
+    if (manifest.isPresent()) {
+      files.receive(manifest.get(), parts);
+    }
+    return manifest;
+  }
+
+  private Iterator<CheckpointPart> parts(
+      ShardId shard, Iterable<CopiedFile> copied, Duration time) {
+    return PlacementServiceGrpc.newBlockingStub(channel)
+        .withDeadlineAfter(time)
+        .copyCheckpoint(
+            CopyCheckpointRequest.newBuilder()
+                .setShard(WireReads.toWire(shard))
+                .addAllCopied(copied)
+                .build());
+  }
+
+  private static Optional<Manifest> manifest(ShardId shard, Iterator<CheckpointPart> parts)
+      throws IOException {
     if (!parts.hasNext()) {
       return Optional.empty();
     }
@@ -105,7 +136,6 @@ public final class RemoteCheckpoints implements CheckpointSource {
     if (!manifest.shard().equals(shard)) {
       throw new IOException("the checkpoint is of " + manifest.shard() + ", not of " + shard);
     }
-    files.receive(manifest, parts);
     return Optional.of(manifest);
   }
 }

@@ -154,6 +154,16 @@ final class RemoteShardReader implements ShardReader {
 
   @Override
   public SearchHits search(SearchSpec search, long asOf, Deadline deadline) {
+    return search(search, asOf, deadline, /* estimatesSuffice= */ false);
+  }
+
+  @Override
+  public SearchHits searchOrEstimate(SearchSpec search, long asOf, Deadline deadline) {
+    return search(search, asOf, deadline, /* estimatesSuffice= */ true);
+  }
+
+  private SearchHits search(
+      SearchSpec search, long asOf, Deadline deadline, boolean estimatesSuffice) {
     SearchResponse answer =
         node.call(
             replica,
@@ -162,6 +172,7 @@ final class RemoteShardReader implements ShardReader {
                 .setShard(shard)
                 .setAsOf(asOf)
                 .setSearch(WireSearches.toWire(search))
+                .setEstimatesSuffice(estimatesSuffice)
                 .build(),
             deadline);
     replica.answered(answer.getPosition(), asOf);

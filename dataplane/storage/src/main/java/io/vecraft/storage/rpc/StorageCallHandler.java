@@ -178,8 +178,11 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
         deadline -> {
           NodeStates.Replica replica = readable(request.getShard(), request.getAsOf());
           SearchSpec spec = searchSpec(request);
+          RecordReader reader = reader(replica, request.getShard());
           SearchHits hits =
-              reader(replica, request.getShard()).search(spec, request.getAsOf(), deadline);
+              request.getEstimatesSuffice()
+                  ? reader.searchOrEstimate(spec, request.getAsOf(), deadline)
+                  : reader.search(spec, request.getAsOf(), deadline);
           return WireReads.toWire(hits).setPosition(position(replica, request.getAsOf())).build();
         });
   }

@@ -2,6 +2,7 @@ package io.vecraft.storage.rpc;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.proto.storage.Estimates;
 import io.vecraft.proto.storage.Hit;
 import io.vecraft.proto.storage.OperationResult;
 import io.vecraft.proto.storage.SearchResponse;
@@ -70,6 +71,10 @@ public final class WireReads {
             .setExact(hits.exact())
             .setStrategy(hits.strategy())
             .setVisited(hits.visited());
+    hits.estimates()
+        .ifPresent(e ->
+            wire.setEstimates(
+                Estimates.newBuilder().addAllDistances(e.distances()).setError(e.error())));
     for (SearchHits.Hit hit : hits.hits()) {
       wire.addHits(
           Hit.newBuilder().setRecord(toWire(hit.record())).setDistance(hit.distance()).build());
@@ -82,7 +87,16 @@ public final class WireReads {
     for (Hit hit : response.getHitsList()) {
       hits.add(new SearchHits.Hit(fromWire(hit.getRecord()), hit.getDistance()));
     }
-    return new SearchHits(hits, response.getExact(), response.getStrategy(), response.getVisited());
+    Estimates estimates = response.getEstimates();
+    return new SearchHits(
+        hits,
+        response.getExact(),
+        response.getStrategy(),
+        response.getVisited(),
+        response.hasEstimates()
+            ? Optional.of(
+                new SearchHits.Estimates(estimates.getDistancesList(), estimates.getError()))
+            : Optional.empty());
   }
 
   public static StoredVersion toWire(VersionView version) {

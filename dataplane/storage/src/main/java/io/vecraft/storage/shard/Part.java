@@ -38,7 +38,7 @@ public record Part(
   /** The first version of a part that cannot be rebuilt. */
   static Part required(
       String kind, String vector, Map<String, Long> numbers, List<StoredFile> files) {
-    return new Part(kind, vector, 1, false, numbers, files);
+    return new Part(kind, vector, ShardContents.versionOf(kind, files), false, numbers, files);
   }
 
   /** A size that was stored with the part. */

@@ -1,6 +1,8 @@
 package io.vecraft.storage.shard;
 
 import io.vecraft.index.memory.ByteLog;
+import io.vecraft.index.memory.Releasable;
+import io.vecraft.index.memory.RowFormat;
 import io.vecraft.index.memory.StoredFile;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -28,10 +30,14 @@ final class PayloadLog implements AutoCloseable {
       ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
   private static final int SHORT_MASK = 0xFFFF;
 
+  /** Of entries that are left to files, the first chunk and the last stay. */
+  static final long KEPT_BYTES = 2L * RowFormat.CHUNK_BYTES;
+
   private final ByteLog log;
 
   private PayloadLog(ByteLog log) {
     this.log = log;
+    log.releaseWhenStored(false);
   }
 
   static PayloadLog create() {
@@ -125,6 +131,17 @@ final class PayloadLog implements AutoCloseable {
 
   List<StoredFile> write(Path directory, long generation, long size) throws IOException {
     return log.write(directory, generation, size);
+  }
+
+  /** Its memory, which it leaves to the files of checkpoints from now on, or no longer. */
+  Releasable leftToFiles(boolean left) {
+    log.releaseWhenStored(left);
+    return log;
+  }
+
+  /** Starts to read a version that may be on the disk. */
+  void readAhead(long position) {
+    log.readAhead(position);
   }
 
   long offHeapBytes() {

@@ -1,6 +1,6 @@
 package io.vecraft.storage.shard;
 
-import io.vecraft.index.vector.VectorIndex;
+import io.vecraft.index.memory.Releasable;
 import io.vecraft.journal.api.RecordHashes;
 import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.proto.journal.CollectionState;
@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * Removes from a shard what can no longer be read: versions that ended at or below a stamp (the
@@ -23,10 +24,11 @@ import java.util.function.Consumer;
  * <p>Answers at stamps from the horizon on do not change: rows keep their stamps, and the count of
  * operations goes on from those removed. A graph is built anew of the vectors that are left, rather
  * than mended around those that are gone, so that its quality does not depend on what has been
- * deleted. While it runs the shard takes its memory twice, except for exact values that its layout
- * leaves to files: those are stored as they are copied.
+ * deleted. While it runs the shard takes its memory twice, except for what its layout leaves to
+ * files: that is stored as it is copied.
  *
- * <p>A {@linkplain #ofChild child} of a split is made in the same way, of a part of the records.
+ * <p>A {@linkplain #ofChild child} of a split is made in the same way, of a part of the records. A
+ * compaction can also {@linkplain #continuing continue} what another replica has compacted.
  *
  * <p>One thread drives it; others may call {@link #linkSome}. {@link #copy} and {@link #link} run
  * beside the applying thread of the old state; {@link #finish} while that stands still.
@@ -43,7 +45,7 @@ public final class ShardCompaction implements AutoCloseable {
   private static final int LINKS_PER_STEP = 32;
 
   private final ShardState from;
-  private final Consumer<VectorIndex> release;
+  private final Consumer<Releasable> release;
   private final long horizon;
   private final long outcomesHorizon;
   private final ShardState to;
@@ -59,10 +61,10 @@ public final class ShardCompaction implements AutoCloseable {
   /**
    * @param horizon its versions at most at the safe point and the frontier; nothing is read below
    *     that any more
-   * @param release has an index of the copy {@linkplain VectorIndex#storeExactValues store its
-   *     exact values}
+   * @param release has a part of the copy {@linkplain Releasable#storeReleasable release} its
+   *     memory
    */
-  public ShardCompaction(ShardState from, Horizon horizon, Consumer<VectorIndex> release) {
+  public ShardCompaction(ShardState from, Horizon horizon, Consumer<Releasable> release) {
     this(from, horizon, release, Optional.empty());
   }
 
@@ -80,7 +82,7 @@ public final class ShardCompaction implements AutoCloseable {
       ShardPlacement child,
       long stamp,
       Horizon horizon,
-      Consumer<VectorIndex> release) {
+      Consumer<Releasable> release) {
     var id = new ShardId(collection.getId(), child.getShard());
     ShardPart part = ShardSplits.part(collection, child).orElseThrow();
     var copy =
@@ -91,8 +93,42 @@ public final class ShardCompaction implements AutoCloseable {
     return copy;
   }
 
+  /**
+   * Adds to the state of another replica what this one has applied since.
+   *
+   * @param compacted the caller's until this returns; {@link #agree}s with {@code from}
+   */
+  public static ShardCompaction continuing(
+      ShardState from, ShardState compacted, Consumer<Releasable> release) {
+    return new ShardCompaction(from, compacted, release);
+  }
+
+  private ShardCompaction(ShardState from, ShardState compacted, Consumer<Releasable> release) {
+    this.from = from;
+    this.release = release;
+    this.child = Optional.empty();
+    this.to = compacted;
+    this.horizon = compacted.compacted().stamp();
+    this.outcomesHorizon = compacted.compacted().outcomes();
+    this.operationsBelow = compacted.compacted().operations();
+    this.keptBelow = compacted.compacted().rows();
+    this.next = from.rows().firstAbove(compacted.appliedStamp());
+  }
+
+  /**
+   * Whether two states have the same records at the last timestamp of the one that was compacted
+   * later, and as many versions since its horizon. Reads all values of both.
+   */
+  public static boolean agree(ShardState state, ShardState compacted) {
+    long stamp = compacted.appliedStamp();
+    long horizon = compacted.compacted().stamp();
+    return state.rows().firstAbove(stamp) - state.rows().firstAbove(horizon)
+            == compacted.size() - compacted.rows().firstAbove(horizon)
+        && state.reads().checksum(stamp) == compacted.reads().checksum(stamp);
+  }
+
   private ShardCompaction(
-      ShardState from, Horizon horizon, Consumer<VectorIndex> release, Optional<Child> child) {
+      ShardState from, Horizon horizon, Consumer<Releasable> release, Optional<Child> child) {
     if (horizon.versions() < from.compacted().stamp()) {
       throw new IllegalArgumentException(
           "horizon " + horizon.versions() + " is below the last, " + from.compacted().stamp());
@@ -133,13 +169,22 @@ public final class ShardCompaction implements AutoCloseable {
     return removable >= Math.max(rowsMin, share * (state.size() - outcomes));
   }
 
+  /** Whether no version ends after one timestamp and up to another. */
+  public static boolean endsNothingBetween(ShardState state, long after, long upTo) {
+    VersionTable rows = state.rows();
+    return IntStream.range(rows.firstAbove(after), rows.firstAbove(upTo))
+        .allMatch(row -> rows.kind(row) == RowKind.CREATED || !rows.kind(row).effective());
+  }
+
   /** About the memory that the new state takes while the old one is held, too. */
   public static long bytesOfCopy(ShardState state, Horizon horizon) {
     VersionTable rows = state.rows();
     int end = rows.firstAbove(horizon.versions());
     long kept = rows.size() - end + (end == 0 ? 0 : rows.live(end - 1));
-    long values = state.payloads().size() + state.named().bytes() + state.text().offHeapBytes();
+    long values = state.named().bytes() + state.text().offHeapBytes();
+    long payloads = kept * (state.payloads().size() / Math.max(1, rows.size()));
     long bytes = kept * (values / Math.max(1, rows.size()) + ROW_BYTES);
+    bytes += ShardState.residentPayloads(state.mainGraph().config(), payloads);
     for (ShardVectors graph : state.graphs()) {
       bytes += graph.config().residentBytes(Math.min(graph.size(), kept));
     }
@@ -158,7 +203,7 @@ public final class ShardCompaction implements AutoCloseable {
 
   /** Copies what there is now; ends early, and returns false, when told to stop. */
   public boolean copy(BooleanSupplier stop) {
-    return copy(stop, this::releaseExactValues);
+    return copy(stop, this::releaseToFiles);
   }
 
   private boolean copy(BooleanSupplier stop, Runnable nowAndThen) {
@@ -204,7 +249,7 @@ public final class ShardCompaction implements AutoCloseable {
         followLayout();
         if (links % ROWS_PER_LOOK == 0) {
           // The shard may have stepped down since its rows were copied.
-          releaseExactValues();
+          releaseToFiles();
         }
         if (stop.getAsBoolean()) {
           return false;
@@ -238,10 +283,8 @@ public final class ShardCompaction implements AutoCloseable {
     return linked;
   }
 
-  private void releaseExactValues() {
-    for (ShardVectors graph : to.graphs()) {
-      graph.index().filter(index -> index.releasableBytes() > 0).ifPresent(release);
-    }
+  private void releaseToFiles() {
+    to.releasables().stream().filter(part -> part.releasableBytes() > 0).forEach(release);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.vecraft.storage.shard;
 
 import io.vecraft.index.memory.StoredFile;
+import io.vecraft.index.vector.VectorIndex;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -35,7 +36,9 @@ public record ShardContents(Compacted compacted, List<Part> parts) {
   static final String BYTES = "bytes";
   private static final String USED = "used";
 
-  /** The newest version of each kind that this program reads; it writes these. */
+  private static final int VECTORS_WITH_RQ4 = 2;
+
+  /** The newest version of each kind that this program reads. */
   private static final Map<String, Integer> VERSIONS =
       Map.of(
           ROWS,
@@ -49,7 +52,7 @@ public record ShardContents(Compacted compacted, List<Part> parts) {
           NEWEST,
           1,
           VECTORS,
-          1,
+          VECTORS_WITH_RQ4,
           METADATA,
           1,
           TextPart.KIND,
@@ -57,7 +60,7 @@ public record ShardContents(Compacted compacted, List<Part> parts) {
 
   /** The same for the parts of a named vector. */
   private static final Map<String, Integer> NAMED_VERSIONS =
-      Map.of(SLOTS, 1, NEWEST, 1, VECTORS, 1, VALUES, 1, POSTINGS, 1, ENDED, 1);
+      Map.of(SLOTS, 1, NEWEST, 1, VECTORS, VECTORS_WITH_RQ4, VALUES, 1, POSTINGS, 1, ENDED, 1);
 
   public ShardContents {
     parts = List.copyOf(parts);
@@ -105,10 +108,15 @@ public record ShardContents(Compacted compacted, List<Part> parts) {
     return new Part(
         kind,
         "",
-        VERSIONS.getOrDefault(kind, 1),
+        versionOf(kind, files.getOrDefault(kind, List.of())),
         kind.equals(METADATA),
         numbers,
         files.getOrDefault(kind, List.of()));
+  }
+
+  /** The oldest version that has such files, so that as many releases as possible read them. */
+  static int versionOf(String kind, List<StoredFile> files) {
+    return kind.equals(VECTORS) && VectorIndex.hasFourBitCodes(files) ? VECTORS_WITH_RQ4 : 1;
   }
 
   /** The same with further parts. */

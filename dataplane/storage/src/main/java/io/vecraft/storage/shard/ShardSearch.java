@@ -1,8 +1,10 @@
 package io.vecraft.storage.shard;
 
 import io.vecraft.common.Deadline;
+import io.vecraft.index.vector.Estimate;
 import io.vecraft.index.vector.IntIterator;
 import io.vecraft.index.vector.OrdinalFilter;
+import io.vecraft.index.vector.Quantization;
 import io.vecraft.index.vector.SearchResult;
 import io.vecraft.index.vector.VectorIndex;
 import io.vecraft.index.vector.WalkLimit;
@@ -15,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.roaringbitmap.PeekableIntIterator;
 
 /**
@@ -27,6 +30,7 @@ import org.roaringbitmap.PeekableIntIterator;
  */
 public final class ShardSearch {
   private static final int NONE = VersionTable.NONE;
+  private static final String SCAN = "scan";
   private static final int CHECKS_PER_LOOK_AT_THE_CLOCK = 256;
 
   /** A search without an {@code ef} is planned as one with so many candidates. */
@@ -42,6 +46,11 @@ public final class ShardSearch {
   private final long stamp;
   private final Deadline deadline;
   private int checks;
+
+  /** Whether walks of the graph leave exact values unread, and by how much they were wrong. */
+  private boolean estimating;
+
+  private float error;
 
   public ShardSearch(
       ShardState state, ShardReads reads, SearchSpec spec, long stamp, Deadline deadline) {
@@ -76,11 +85,34 @@ public final class ShardSearch {
     return hits(find());
   }
 
+  /** As {@link RecordReader#searchOrEstimate}. A scan has read its hits by the time it ends. */
+  public SearchHits runOrEstimate() {
+    estimating = hasCoarseCodes();
+    Found found = find();
+    if (!estimating || found.strategy().equals(SCAN)) {
+      return hits(found);
+    }
+    List<Float> distances =
+        IntStream.range(0, found.result().size())
+            .mapToObj(i -> found.result().distances()[i])
+            .toList();
+    var estimates = new SearchHits.Estimates(distances, error);
+    return new SearchHits(
+        List.of(), false, found.strategy(), found.visited(), Optional.of(estimates));
+  }
+
+  private boolean hasCoarseCodes() {
+    return vectors
+        .index()
+        .filter(i -> i.configInUse().quantization() == Quantization.RQ4)
+        .isPresent();
+  }
+
   /** Runs it without reading the records. */
   Found find() {
     Optional<VectorIndex> index = vectors.index();
     if (index.isEmpty()) {
-      return new Found(new SearchResult(new int[0], new float[0], 0, 0), true, "scan", 0);
+      return new Found(new SearchResult(new int[0], new float[0], 0, 0), true, SCAN, 0);
     }
     Optional<Narrowing> narrowing = Narrowing.of(state, tenant, spec.filter(), stamp, deadline);
     return narrowing.isPresent() ? filtered(index.get(), narrowing.get()) : unfiltered(index.get());
@@ -90,11 +122,11 @@ public final class ShardSearch {
     OrdinalFilter visible = ordinal -> look() && vectors.visibleRow(ordinal, stamp) != NONE;
     int size = index.size();
     if (options.getExact() || SearchPlanner.scanAll(size, effort())) {
-      return scan(index, IntIterator.range(0, size), visible, "scan", 0);
+      return scan(index, IntIterator.range(0, size), visible, 0);
     }
     SearchResult result = throughGraph(index, visible, WalkLimit.NONE);
     if (result.size() < Math.min(options.getK(), vectors.visibleAtMost(stamp))) {
-      return scan(index, IntIterator.range(0, size), visible, "scan", result.visited());
+      return scan(index, IntIterator.range(0, size), visible, result.visited());
     }
     return new Found(result, false, "graph", result.visited());
   }
@@ -157,29 +189,32 @@ public final class ShardSearch {
   private Found scanMatching(VectorIndex index, Narrowing narrowing, int end, long visited) {
     if (SearchPlanner.areFewVectors(index.size(), narrowing.possibleCount(end))) {
       IntIterator all = IntIterator.range(0, index.size());
-      return scan(index, all, new CountedMatches(narrowing), "scan", visited);
+      return scan(index, all, new CountedMatches(narrowing), visited);
     }
-    return scan(index, new Matching(narrowing, end), OrdinalFilter.ALL, "scan", visited);
+    return scan(index, new Matching(narrowing, end), OrdinalFilter.ALL, visited);
   }
 
-  private Found scan(
-      VectorIndex index,
-      IntIterator ordinals,
-      OrdinalFilter filter,
-      String strategy,
-      long visited) {
+  private Found scan(VectorIndex index, IntIterator ordinals, OrdinalFilter filter, long visited) {
     SearchResult result =
         options.getExact()
             ? index.scan(spec.vector(), options.getK(), ordinals, filter)
             : index.scanCodes(spec.vector(), options.getK(), ordinals, filter);
-    return new Found(result, true, strategy, visited + result.visited());
+    return new Found(
+        result, options.getExact() || !hasCoarseCodes(), SCAN, visited + result.visited());
   }
 
   /** The graph, and exactly the vectors that were not in it when the search began. */
   private SearchResult throughGraph(VectorIndex index, OrdinalFilter filter, WalkLimit limit) {
     int ef = options.getEf() > 0 ? options.getEf() : VectorIndex.EF_AUTO;
     int[] unlinked = index.unlinked();
-    SearchResult graph = index.search(spec.vector(), options.getK(), ef, filter, limit);
+    SearchResult graph;
+    if (estimating) {
+      Estimate estimate = index.estimate(spec.vector(), options.getK(), ef, filter, limit);
+      graph = estimate.result();
+      error = estimate.error();
+    } else {
+      graph = index.search(spec.vector(), options.getK(), ef, filter, limit);
+    }
     // A walk that gave up has no hits; those of the tail alone must not pass for its result.
     if (unlinked.length == 0 || graph.size() == 0 && unlinked.length < index.size()) {
       return graph;
@@ -227,11 +262,16 @@ public final class ShardSearch {
     SearchResult result = found.result();
     List<SearchHits.Hit> hits = new ArrayList<>(result.size());
     Include include = Include.of(options.getInclude());
+    int[] visible = new int[result.size()];
+    for (int i = 0; i < visible.length; i++) {
+      visible[i] = vectors.visibleRow(result.ordinals()[i], stamp);
+      state.payloads().readAhead(rows.payload(visible[i]));
+    }
     var large = new LargeRecords();
-    for (int i = 0; i < result.size(); i++) {
-      int row = vectors.visibleRow(result.ordinals()[i], stamp);
+    for (int i = 0; i < visible.length; i++) {
       hits.add(
-          new SearchHits.Hit(large.admit(reads.view(row, include), "k"), result.distances()[i]));
+          new SearchHits.Hit(
+              large.admit(reads.view(visible[i], include), "k"), result.distances()[i]));
     }
     return new SearchHits(hits, found.exact(), found.strategy(), found.visited());
   }

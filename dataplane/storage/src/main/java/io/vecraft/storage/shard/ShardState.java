@@ -1,9 +1,12 @@
 package io.vecraft.storage.shard;
 
 import io.vecraft.index.filter.MetadataSchema;
+import io.vecraft.index.memory.Releasable;
 import io.vecraft.index.metadata.MetadataException;
 import io.vecraft.index.metadata.MetadataIndex;
 import io.vecraft.index.metadata.MetadataJson;
+import io.vecraft.index.vector.Quantization;
+import io.vecraft.index.vector.VectorIndexConfig;
 import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.api.OperationEffect.Verdict;
 import io.vecraft.proto.journal.CollectionDefinition;
@@ -23,6 +26,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -427,6 +431,11 @@ public final class ShardState implements AutoCloseable {
     return graphs;
   }
 
+  /** The first graph that has vectors. Its layout is that of the shard, and payloads follow it. */
+  public ShardVectors mainGraph() {
+    return graphs().stream().filter(graph -> graph.size() > 0).findFirst().orElse(vectors);
+  }
+
   /** Vectors that wait for any of the {@link #graphs}. */
   public int unlinkedVectors() {
     int unlinked = 0;
@@ -472,6 +481,7 @@ public final class ShardState implements AutoCloseable {
 
   /** What a checkpoint of this moment holds; called while no other thread applies. */
   public ShardCut cut() {
+    followMainGraph();
     return new ShardCut(this);
   }
 
@@ -493,11 +503,45 @@ public final class ShardState implements AutoCloseable {
     return dense + (payloads.size() + named.bytes()) / Math.max(1, rows.size());
   }
 
-  /** The memory that everything but the {@link #graphs} needs, by formula; mapped files count. */
+  /** The parts whose memory a checkpoint may release. */
+  public List<Releasable> releasables() {
+    List<Releasable> parts = new ArrayList<>(List.of(followMainGraph()));
+    graphs().forEach(graph -> graph.index().ifPresent(parts::add));
+    return parts;
+  }
+
+  /** Bytes of memory that the next checkpoint releases. */
+  public long releasableBytes() {
+    return releasables().stream().mapToLong(Releasable::releasableBytes).sum();
+  }
+
+  private Releasable followMainGraph() {
+    return payloads.leftToFiles(leavesPayloads(mainGraph().config()));
+  }
+
+  private static boolean leavesPayloads(VectorIndexConfig step) {
+    return step.quantization() == Quantization.RQ4;
+  }
+
+  /**
+   * The memory that one of the {@link #graphs} needs now in each step, by formula. That of the
+   * {@link #mainGraph} includes the payloads.
+   */
+  public ToLongFunction<VectorIndexConfig> bytesOf(ShardVectors graph) {
+    int size = graph.size();
+    long ofPayloads = graph == mainGraph() ? payloads.size() : 0;
+    return step -> step.residentBytes(size) + residentPayloads(step, ofPayloads);
+  }
+
+  /** What stays in memory of so many bytes of payloads while the main graph is in a step. */
+  static long residentPayloads(VectorIndexConfig step, long bytes) {
+    return leavesPayloads(step) ? Math.min(bytes, PayloadLog.KEPT_BYTES) : bytes;
+  }
+
+  /** The memory that is needed besides {@link #bytesOf} the graphs; mapped files count. */
   public long bytesWithoutVectors() {
     long fields = metadata.map(MetadataIndex::offHeapBytes).orElse(0L);
     return (long) rows.size() * ROW_BYTES
-        + payloads.size()
         + named.bytes()
         + fields
         + tenants.bytes()

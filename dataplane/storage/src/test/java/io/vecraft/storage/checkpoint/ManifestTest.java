@@ -122,8 +122,8 @@ class ManifestTest {
     Map<Part, String> unknown =
         Map.of(
             new Part("blobs", "", 1, false, Map.of(), List.of()), "part blobs, version 1",
-            new Part("vectors", "title", 2, false, Map.of(), List.of()),
-                "part vectors of vector title, version 2");
+            new Part("vectors", "title", 3, false, Map.of(), List.of()),
+                "part vectors of vector title, version 3");
     unknown.forEach((part, name) ->
         assertThatThrownBy(() -> Manifest.decode(with(part).encode()))
             .isInstanceOf(UnsupportedFormatException.class)

@@ -56,6 +56,10 @@ final class GeneratedRecords {
 
   /** Writes the records with some numbers as their ids, in one request. */
   void write(CollectionState collection, int from, int to) {
+    write(collection, from, to, "{}");
+  }
+
+  void write(CollectionState collection, int from, int to, String metadata) {
     // The digest that the test journal computes takes longer than linking the vectors.
     var append =
         Append.newBuilder()
@@ -64,7 +68,7 @@ final class GeneratedRecords {
             .setPrincipal("tester");
     for (int id = from; id < to; id++) {
       append.addOperations(
-          journal.upsert(collection, "r" + id, "{}", TestJournal.always(), next()));
+          journal.upsert(collection, "r" + id, metadata, TestJournal.always(), next()));
     }
     var batch =
         AppendBatchRequest.newBuilder()

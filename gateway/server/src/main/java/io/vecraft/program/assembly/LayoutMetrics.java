@@ -11,7 +11,7 @@ import java.util.TreeMap;
 /** The layouts of the replicas in a process, and the budget that automatic ones follow. */
 final class LayoutMetrics {
   private static final List<String> LAYOUTS =
-      List.of("fast/lvq8", "fast/none", "compact/lvq8", "compact/none");
+      List.of("fast/lvq8", "fast/none", "compact/lvq8", "compact/none", "compact/rq4");
 
   private LayoutMetrics() {}
 

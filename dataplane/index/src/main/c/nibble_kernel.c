@@ -1,0 +1,43 @@
+/* Products of a query with rows of 4-bit codes, for x86-64 with AVX2. NibbleKernel has the layout. */
+#include <stdint.h>
+
+#include "rows.h"
+
+enum { ROWS_AHEAD = 4, BYTES_OF_LINE = 64, BYTES_AFTER_CODES = 16 };
+
+ROW_INLINE void prefetch_nibbles(const char *row, int bytes) {
+  for (int at = 0; at < bytes + BYTES_AFTER_CODES; at += BYTES_OF_LINE) {
+    _mm_prefetch(row + at, _MM_HINT_T0);
+  }
+  /* Rows do not begin at a line. */
+  _mm_prefetch(row + bytes + BYTES_AFTER_CODES - 1, _MM_HINT_T0);
+}
+
+ROW_INLINE int32_t nibble_product(const int16_t *query, int words, const char *row) {
+  __m256i mask = _mm256_set1_epi16(15), sum = _mm256_setzero_si256();
+  for (int word = 0; word < words; word += 16) {
+    __m256i codes = _mm256_loadu_si256((const void *)(row + 2 * word));
+    for (int part = 0; part < 4; part++) {
+      __m256i some = _mm256_and_si256(_mm256_srli_epi16(codes, 4 * part), mask);
+      __m256i numbers = _mm256_loadu_si256((const void *)(query + part * words + word));
+      sum = _mm256_add_epi32(sum, _mm256_madd_epi16(some, numbers));
+    }
+  }
+  __m128i four = _mm_add_epi32(_mm256_castsi256_si128(sum), _mm256_extracti128_si256(sum, 1));
+  __m128i two = _mm_add_epi32(four, _mm_unpackhi_epi64(four, four));
+  return _mm_cvtsi128_si32(_mm_add_epi32(two, _mm_srli_epi64(two, 32)));
+}
+
+/* The products of rows[from] to rows[to - 1]; words is a multiple of 16. */
+ROW_AVX2 void vecraft_nibbles(const int16_t *query, int words, const char *const *rows, int from,
+                              int to, int32_t *into) {
+  for (int i = from; i < to && i < from + ROWS_AHEAD; i++) {
+    prefetch_nibbles(rows[i], 2 * words);
+  }
+  for (int i = from; i < to; i++) {
+    if (i + ROWS_AHEAD < to) {
+      prefetch_nibbles(rows[i + ROWS_AHEAD], 2 * words);
+    }
+    into[i] = nibble_product(query, words, rows[i]);
+  }
+}
