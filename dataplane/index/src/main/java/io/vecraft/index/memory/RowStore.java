@@ -366,6 +366,11 @@ public final class RowStore implements AutoCloseable {
     }
   }
 
+  /** What {@link #releaseWhenStored} said last. */
+  public boolean isReleased() {
+    return rarelyRead;
+  }
+
   /** Whether it is large and leaves its rows to files, so that {@link #readAhead} pays. */
   public boolean mayBeEvicted() {
     return rarelyRead && capacity * rowBytes >= READ_AHEAD_BYTES_MIN;

@@ -545,6 +545,13 @@ public final class VectorIndex implements Releasable, AutoCloseable {
     changes.releaseCodes();
   }
 
+  /** Bytes of each vector's codes that are left to files; 0 without {@link #releaseCodes}. */
+  public int releasedCodeBytes() {
+    return changes.access().encoding() instanceof CodeEncoding inUse && inUse.codes.isReleased()
+        ? inUse.codes.format().rowBytes()
+        : 0;
+  }
+
   @Override
   public long releasableBytes() {
     VectorEncoding inUse = changes.access().encoding();

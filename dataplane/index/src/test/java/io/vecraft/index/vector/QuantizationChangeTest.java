@@ -261,6 +261,36 @@ class QuantizationChangeTest {
   }
 
   @Test
+  void releasedCodesAreStoredEarlyAndStillSearched() throws IOException {
+    var config = new VectorIndexConfig(8_192, Metric.L2, 2, 2, Quantization.RQ4, 1 << 20);
+    try (VectorIndex index = VectorIndex.create(config)) {
+      float[] last = {};
+      // Two chunks of codes; the first is never released.
+      for (int i = 0; i < 4_096; i++) {
+        last = new float[config.dimension()];
+        last[i] = 1;
+        index.append(last);
+      }
+      index.storeReleasable(directory, ++generation);
+      assertThat(index.releasableBytes()).isZero();
+
+      index.releaseCodes();
+
+      assertThat(index.releasableBytes())
+          .isEqualTo(2_048L * index.releasedCodeBytes())
+          .isPositive();
+      List<StoredFile> early = index.storeReleasable(directory, ++generation);
+      assertThat(index.releasableBytes()).isZero();
+      assertThat(checkpoint(index)).containsAll(early);
+      assertThat(
+              index
+                  .scanCodes(last, 1, IntIterator.range(4_000, 4_096), OrdinalFilter.ALL)
+                  .ordinals())
+          .containsExactly(4_095);
+    }
+  }
+
+  @Test
   void eachStepOfTheAutomaticChoiceNeedsLessMemory() {
     assertThat(steps(384, 16, 999)).containsExactly("COMPACT NONE");
     assertThat(steps(384, 16, 5_000)).containsExactly("FAST LVQ8", "COMPACT LVQ8", "COMPACT NONE");

@@ -186,7 +186,9 @@ public final class ShardCompaction implements AutoCloseable {
     long bytes = kept * (values / Math.max(1, rows.size()) + ROW_BYTES);
     bytes += ShardState.residentPayloads(state.mainGraph().config(), payloads);
     for (ShardVectors graph : state.graphs()) {
-      bytes += graph.config().residentBytes(Math.min(graph.size(), kept));
+      long vectors = Math.min(graph.size(), kept);
+      // The codes of the copy can be cached in the room that those of the original have left.
+      bytes += graph.config().residentBytes(vectors) - vectors * graph.releasedCodeBytes();
     }
     return bytes;
   }
@@ -305,7 +307,7 @@ public final class ShardCompaction implements AutoCloseable {
 
   /** A node that steps the shard down, perhaps because of this copy, needs the copy to shrink. */
   private void followLayout() {
-    to.vectors().change(from.vectors().config());
+    to.vectors().follow(from.vectors());
     to.named().follow(from.named(), to.shape());
     to.text().defineAs(from.text());
   }

@@ -141,11 +141,27 @@ public final class ShardVectors implements AutoCloseable {
   }
 
   /** Takes over the layout and the quantization of a shape. */
-  synchronized void change(VectorIndexConfig to) {
+  private synchronized void change(VectorIndexConfig to) {
     if (to.layout() != config.layout() || to.quantization() != config.quantization()) {
       config = config.with(to.layout()).with(to.quantization());
       index.ifPresent(present -> present.change(to.layout(), to.quantization()));
     }
+  }
+
+  /** Keeps as much in memory as the vectors that these are a copy of. */
+  void follow(ShardVectors original) {
+    change(original.config());
+    if (original.releasedCodeBytes() > 0) {
+      index.ifPresent(VectorIndex::releaseCodes);
+    }
+  }
+
+  /** As {@link VectorIndex#releasedCodeBytes}, unless other codes are about to replace them. */
+  int releasedCodeBytes() {
+    return index
+        .filter(i -> i.configInUse().equals(config))
+        .map(VectorIndex::releasedCodeBytes)
+        .orElse(0);
   }
 
   /** The index; empty while no record has had a vector. */

@@ -128,7 +128,7 @@ final class VectorColumns implements AutoCloseable {
         add(VectorColumn.create(column.name(), column.shape(), shape, rows), shape);
       }
       Optional<ShardVectors> mine = find(column.name()).flatMap(VectorColumn::graph);
-      column.graph().ifPresent(graph -> mine.orElseThrow().change(graph.config()));
+      column.graph().ifPresent(graph -> mine.orElseThrow().follow(graph));
     }
   }
 

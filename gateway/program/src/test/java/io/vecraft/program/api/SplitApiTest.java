@@ -115,11 +115,8 @@ class SplitApiTest extends ComparedCollections {
 
       String search = "{'vector':[1,0,0,0],'k':1}";
       await()
-          .until(
-              () ->
-                  json(send(side, "/search", search))
-                      .at("/consistency_info/cache_hit")
-                      .asBoolean());
+          .until(() ->
+              json(send(side, "/search", search)).at("/consistency_info/cache_hit").asBoolean());
       ok(send(side, "/vectors", "{'vectors':[{'id':'nearest','vector':[1,0,0,0]}]}"));
       assertThat(json(send(side, "/search", search)).at("/results/0/id").asText())
           .isEqualTo("nearest");
