@@ -55,7 +55,7 @@ class ArchitectureTest {
     BENCH("bench", COMMON, CLOCK, CATALOG, LOG, CLIENT, INDEX, STORAGE, COORDINATOR, EDGE),
     ASSEMBLY("program.assembly", engineAnd(QDRANT, MCP, CONSOLE)),
     RECOVERY("program.recovery", engineAnd(ASSEMBLY)),
-    STANDALONE("program.standalone", engineAnd(ASSEMBLY, RECOVERY)),
+    STANDALONE("program.standalone", engineAnd(ASSEMBLY, RECOVERY, CONTROL)),
     ROLE("program.role", engineAnd(ASSEMBLY, RECOVERY, CONTROL)),
     IMPORTER("program.imports program.rest program.failure", INDEX, JAVA_CLIENT),
     CLI(

@@ -1,9 +1,16 @@
 package io.vecraft.index.vector;
 
+import static jdk.incubator.vector.VectorOperators.ASHR;
+import static jdk.incubator.vector.VectorOperators.LSHL;
+import static jdk.incubator.vector.VectorOperators.LSHR;
+
 import io.vecraft.index.memory.AllMemory;
 import java.nio.ByteOrder;
 import jdk.incubator.vector.ByteVector;
 import jdk.incubator.vector.FloatVector;
+import jdk.incubator.vector.IntVector;
+import jdk.incubator.vector.ShortVector;
+import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorShape;
 import jdk.incubator.vector.VectorShuffle;
 import jdk.incubator.vector.VectorSpecies;
@@ -33,6 +40,13 @@ final class JavaKernels {
   private static final VectorShuffle<Float> BY_FOUR = VectorShuffle.iota(FLOATS, 4, 1, true);
   private static final VectorShuffle<Float> BY_TWO = VectorShuffle.iota(FLOATS, 2, 1, true);
   private static final VectorShuffle<Float> BY_ONE = VectorShuffle.iota(FLOATS, 1, 1, true);
+
+  /** Rows of 4-bit codes are multiples of 256 bits. */
+  private static final VectorShape OF_NIBBLES =
+      VectorShape.forBitSize(Math.min(256, IntVector.SPECIES_PREFERRED.vectorBitSize()));
+
+  private static final VectorSpecies<Integer> INTS = VectorSpecies.of(int.class, OF_NIBBLES);
+  private static final VectorSpecies<Short> SHORTS = VectorSpecies.of(short.class, OF_NIBBLES);
 
   private JavaKernels() {}
 
@@ -239,5 +253,32 @@ final class JavaKernels {
     return (FloatVector)
         ByteVector.fromMemorySegment(BYTES, AllMemory.UNCHECKED, row + base, LE)
             .castShape(FLOATS, (j - base) / LANES);
+  }
+
+  /** The product with the codes of a {@link NibbleKernel}. Each lane has two words of the row. */
+  static int dotNibbles(short[] query, long row) {
+    int words = query.length / NibbleKernel.PER_WORD;
+    IntVector total = IntVector.zero(INTS);
+    for (int word = 0; word < words; word += SHORTS.length()) {
+      IntVector codes =
+          IntVector.fromMemorySegment(
+              INTS, AllMemory.UNCHECKED, row + (long) word * Short.BYTES, LE);
+      for (int part = 0; part < NibbleKernel.PER_WORD; part++) {
+        IntVector pairs =
+            ShortVector.fromArray(SHORTS, query, part * words + word).reinterpretAsInts();
+        IntVector first = pairs.lanewise(LSHL, Short.SIZE).lanewise(ASHR, Short.SIZE);
+        IntVector second = pairs.lanewise(ASHR, Short.SIZE);
+        total =
+            total.add(
+                first.mul(codes.lanewise(LSHR, NibbleKernel.BITS * part).and(NibbleKernel.MASK)));
+        total =
+            total.add(
+                second.mul(
+                    codes
+                        .lanewise(LSHR, Short.SIZE + NibbleKernel.BITS * part)
+                        .and(NibbleKernel.MASK)));
+      }
+    }
+    return total.reduceLanes(VectorOperators.ADD);
   }
 }

@@ -2,9 +2,6 @@ package io.vecraft.index.vector;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static jdk.incubator.vector.VectorOperators.ASHR;
-import static jdk.incubator.vector.VectorOperators.LSHL;
-import static jdk.incubator.vector.VectorOperators.LSHR;
 
 import io.vecraft.index.memory.AllMemory;
 import java.lang.foreign.FunctionDescriptor;
@@ -13,11 +10,6 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.nio.ByteOrder;
 import java.util.Objects;
-import jdk.incubator.vector.IntVector;
-import jdk.incubator.vector.ShortVector;
-import jdk.incubator.vector.VectorOperators;
-import jdk.incubator.vector.VectorShape;
-import jdk.incubator.vector.VectorSpecies;
 
 /**
  * Products of a query with rows of 4-bit codes, in whole numbers, so that the native function and
@@ -34,14 +26,7 @@ final class NibbleKernel {
   static final ValueLayout.OfShort WORD =
       ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
-  private static final int MASK = (1 << BITS) - 1;
-
-  /** Rows are multiples of 256 bits. */
-  private static final VectorShape SHAPE =
-      VectorShape.forBitSize(Math.min(256, IntVector.SPECIES_PREFERRED.vectorBitSize()));
-
-  private static final VectorSpecies<Integer> INTS = VectorSpecies.of(int.class, SHAPE);
-  private static final VectorSpecies<Short> SHORTS = VectorSpecies.of(short.class, SHAPE);
+  static final int MASK = (1 << BITS) - 1;
 
   private final boolean isNative = NativeLibrary.isUsed();
   private final short[] query;
@@ -119,26 +104,7 @@ final class NibbleKernel {
     }
     for (int i = from; i < to; i++) {
       // A step may overflow, the result does not.
-      into[i] = 2 * (isNative ? into[i] : withCodes(rows[i])) - MASK * sum;
+      into[i] = 2 * (isNative ? into[i] : JavaKernels.dotNibbles(query, rows[i])) - MASK * sum;
     }
-  }
-
-  /** Each lane of 32 bits has two words of the row, and two numbers of the query. */
-  private int withCodes(long row) {
-    IntVector total = IntVector.zero(INTS);
-    for (int word = 0; word < words; word += SHORTS.length()) {
-      IntVector codes =
-          IntVector.fromMemorySegment(
-              INTS, AllMemory.UNCHECKED, row + (long) word * Short.BYTES, ByteOrder.LITTLE_ENDIAN);
-      for (int part = 0; part < PER_WORD; part++) {
-        IntVector pairs =
-            ShortVector.fromArray(SHORTS, query, part * words + word).reinterpretAsInts();
-        IntVector first = pairs.lanewise(LSHL, Short.SIZE).lanewise(ASHR, Short.SIZE);
-        IntVector second = pairs.lanewise(ASHR, Short.SIZE);
-        total = total.add(first.mul(codes.lanewise(LSHR, BITS * part).and(MASK)));
-        total = total.add(second.mul(codes.lanewise(LSHR, Short.SIZE + BITS * part).and(MASK)));
-      }
-    }
-    return total.reduceLanes(VectorOperators.ADD);
   }
 }

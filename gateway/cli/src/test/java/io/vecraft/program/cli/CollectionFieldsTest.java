@@ -140,7 +140,10 @@ class CollectionFieldsTest {
       String name = plainCollection();
       change(way, name, sample);
       assertDescribed(way, name, sample);
-      if (!sample.byDefault().isMissingNode()) {
+      if (sample.path().equals("shards")) {
+        assertThatThrownBy(() -> change(Way.REST, name, sample.with(sample.byDefault())))
+            .hasMessageContaining("can only grow");
+      } else if (!sample.byDefault().isMissingNode()) {
         ObjectNode byDefault = sample.with(sample.byDefault()).addTo(plain());
         assertThat(send("PUT", name, byDefault, newName()).statusCode()).isEqualTo(409);
         change(way, name, sample.with(sample.byDefault()));

@@ -136,11 +136,16 @@ class CollectionPlanTest {
   }
 
   @Test
+  void moreShardsAreRequested() throws Exception {
+    assertThat(plan(", shards: 2", PRESENT)).hasToString("Alter[change={\"shards\":2}]");
+  }
+
+  @Test
   void whatCannotChangeIsRefusedByName() throws Exception {
-    assertThat(plan(", shards: 2", PRESENT))
+    assertThat(plan("", PRESENT.replace("cosine", "l2")))
         .isInstanceOfSatisfying(
             CollectionPlan.Refuse.class,
-            refuse -> assertThat(refuse.message()).contains("number of shards"));
+            refuse -> assertThat(refuse.message()).contains("the metric"));
     assertThat(plan(", schema: {year: float}", PRESENT)).isInstanceOf(CollectionPlan.Refuse.class);
   }
 
