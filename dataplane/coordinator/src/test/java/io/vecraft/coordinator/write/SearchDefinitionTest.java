@@ -333,8 +333,9 @@ class SearchDefinitionTest {
               request("r"), Optional.empty(), "c", Alteration.of(parsed("audit: 'reads'"))));
       for (FieldDescriptor kind :
           Operation.getDescriptor().getRealOneofs().getFirst().getFields()) {
-        // Every kind from this number on belongs to access or to the audit log.
-        if (kind.getNumber() >= Operation.PUT_ROLE_FIELD_NUMBER) {
+        // The kinds between these numbers belong to access or to the audit log.
+        if (kind.getNumber() >= Operation.PUT_ROLE_FIELD_NUMBER
+            && kind.getNumber() < Operation.BEGIN_SPLIT_FIELD_NUMBER) {
           Object empty = Operation.getDefaultInstance().getField(kind);
           Append append =
               Append.newBuilder()
@@ -350,6 +351,24 @@ class SearchDefinitionTest {
       cluster.levels = NodeLevels.ONE_PROCESS;
       uses.forEach(use -> assertThatCode(use).doesNotThrowAnyException());
       assertThat(levels(cluster)).containsOnly(4);
+    }
+  }
+
+  @Test
+  void splitsWaitForTheSixthLevel(@TempDir Path directory) {
+    try (RealCluster cluster = cluster(directory)) {
+      cluster.admin.create(request("c"), parsed("name: 'c'"));
+      String older = "query node q1 supports level 5";
+      cluster.levels = (level, _) -> level > FeatureLevels.CLIENTS ? List.of(older) : List.of();
+      ThrowingCallable use =
+          () ->
+              cluster.admin.alter(
+                  request("s"), Optional.empty(), "c", Alteration.of(parsed("shards: 8")));
+
+      assertRefused(ErrorCode.CONFLICT, older, use);
+      cluster.levels = NodeLevels.ONE_PROCESS;
+      assertThatCode(use).doesNotThrowAnyException();
+      assertThat(levels(cluster)).containsOnly(6);
     }
   }
 
