@@ -13,6 +13,7 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +38,7 @@ class NodeStatesTest {
                       case "frontier", "knownStamp" -> frontier;
                       case "currentFrom" -> 0L;
                       case "isCompacting" -> compacting;
+                      case "unchangedSince" -> OptionalLong.of(1);
                       case "isTextOverloaded" -> textOverloaded;
                       case "isGraphOverloaded" -> graphOverloaded;
                       case "safePoint", "operationsApplied", "versionsBound" -> 1L;

@@ -119,7 +119,7 @@ class DefinitionsTest {
           collection-everything | {"cluster":"other"} | cluster cannot be changed
           collection-everything | {"name":"other"} | the name of a collection cannot be changed
           collection-everything | {"vector":{"metric":"dot"}} | dimension, metric and encoding cannot be changed
-          collection-everything | {"shards":2} | the number of shards cannot be changed
+          collection-everything | {"shards":2} | the number of shards can only grow
           collection-everything | {"index":{"m":16}} | m cannot be changed
           collection-everything | {"embedding":{"model":"other"}} | embedding cannot be added, changed or removed
           collection-everything | {"embedding":{"sendDimension":null}} | embedding cannot be added, changed or removed
