@@ -27,6 +27,7 @@ import java.util.Set;
  */
 final class ReplicaProgress {
   private static final long BEHIND_MILLIS = 2_000;
+  private static final long FAR_BEHIND_MILLIS = 10_000;
 
   private final Catalog catalog;
   private final long nowMillis;
@@ -73,10 +74,16 @@ final class ReplicaProgress {
           new ObservedReplica(
               replica.getServes(),
               near && !linking && !replica.hasDamage(),
+              isBuilding(replica),
               bytes(replica.getSize()),
               contents));
     }
     return replicas;
+  }
+
+  private boolean isBuilding(ReplicaReport replica) {
+    boolean behind = Stamp.millis(replica.getFrontier()) < nowMillis - FAR_BEHIND_MILLIS;
+    return !replica.hasDamage() && (behind || replica.getGraphOverloaded());
   }
 
   private Optional<PlacedShard> servingParent(PlacedShard shard) {

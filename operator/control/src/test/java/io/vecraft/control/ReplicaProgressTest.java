@@ -29,6 +29,15 @@ class ReplicaProgressTest {
         .satisfies(replica -> assertThat(replica.caughtUp()).isEqualTo(caughtUp));
   }
 
+  @ParameterizedTest
+  @CsvSource({"false, 0, false", "true, 0, true", "false, 60000, true"})
+  void aReplicaFarBehindThePresentOrWithItsGraphIsBuilding(
+      boolean overloaded, long now, boolean building) {
+    ReportResponse report = report(true, overloaded);
+    var progress = new ReplicaProgress(Catalog.empty(new Partitions(1)), List.of(report), now);
+    assertThat(progress.of(report).values()).singleElement().matches(r -> r.building() == building);
+  }
+
   private static ReportResponse report(boolean serves, boolean overloaded) {
     return ReportResponse.newBuilder()
         .addReplicas(ReplicaReport.newBuilder().setServes(serves).setGraphOverloaded(overloaded))

@@ -44,12 +44,14 @@ public record ObservedNode(
    *
    * @param serves whether reads go to it
    * @param caughtUp whether it is whole and about as far as the others
+   * @param building whether it is whole, but far behind the present or with its graph
    * @param size in its smallest layout
    */
-  public record ObservedReplica(boolean serves, boolean caughtUp, Bytes size, Contents contents) {
+  public record ObservedReplica(
+      boolean serves, boolean caughtUp, boolean building, Bytes size, Contents contents) {
     /** One whose records do not matter. */
     public ObservedReplica(boolean serves, boolean caughtUp, Bytes size) {
-      this(serves, caughtUp, size, new Contents(0, false, 0));
+      this(serves, caughtUp, false, size, new Contents(0, false, 0));
     }
   }
 
@@ -72,6 +74,10 @@ public record ObservedNode(
 
   boolean isHere() {
     return presence == Presence.HERE;
+  }
+
+  boolean isBuilding(PlacedShard shard) {
+    return isHere() && replica(shard).map(ObservedReplica::building).orElse(false);
   }
 
   boolean isCaughtUp(PlacedShard shard) {

@@ -47,7 +47,9 @@ import java.util.TreeSet;
  *       come back.
  *   <li>A replica on a node that leaves does too when as many as are wanted are proven on nodes
  *       that stay. Of more proven replicas than are wanted one leaves.
- *   <li>A shard without a map gets one, from the replicas that are everywhere.
+ *   <li>A shard without a map gets one, from the replicas that are everywhere. While all of them
+ *       are still building it, as after a restore, the map names one: the others join when it has
+ *       finished, and copy its graph.
  *   <li>A shard with too few replicas gets one that joins, at most so many shards at a time.
  *   <li>When nothing is to be repaired and nobody is away, replicas are added where {@link
  *       Placement} wants them, among the nodes that have no part in a change; the third rule then
@@ -354,6 +356,14 @@ public final class ReplicaPlan {
     if (served.isEmpty()) {
       return;
     }
+    List<String> builders =
+        target.stream().filter(name -> node(name).isBuilding(shard.id)).sorted().toList();
+    if (!builders.isEmpty() && node(served.get()).isBuilding(shard.id)) {
+      int turn = Math.floorMod(shard.id.collectionId() + shard.id.shard(), builders.size());
+      shard.set(
+          builders.get(turn), ReplicaStage.SERVING, "is placed, and builds it for the others");
+      return;
+    }
     shard.set(served.get(), ReplicaStage.SERVING, "is placed");
     for (String name : target) {
       if (!name.equals(served.get())) {
@@ -380,11 +390,20 @@ public final class ReplicaPlan {
               // Where the pool has no node with room there is nothing to wait for either.
               && !living(shard).containsAll(at(target, shard));
       any |= few;
-      if (few && underWay < settings.repairsMax() && joins(shard, target, "joins: too few")) {
+      if (few
+          && !awaitsFirstBuild(shard)
+          && underWay < settings.repairsMax()
+          && joins(shard, target, "joins: too few")) {
         underWay++;
       }
     }
     return any;
+  }
+
+  private boolean awaitsFirstBuild(Shard shard) {
+    return shard.before.getMapVersion() == 1
+        && shard.stages.size() == 1
+        && node(shard.stages.firstKey()).isBuilding(shard.id);
   }
 
   /** Begins to move replicas to where they are wanted. */

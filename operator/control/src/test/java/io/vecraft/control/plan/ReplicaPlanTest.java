@@ -32,7 +32,8 @@ class ReplicaPlanTest {
    * has caught up with and serves ({@code 0+}), has caught up with ({@code 0=}) or has ({@code
    * 0-}); {@code shard N: NODE=STAGE ...} of a collection of two replicas each; and {@code leaves
    * NAME [forced]}; {@code in POOL NAME ...}, before the nodes that it tells of; and {@code wants
-   * POOL} of the collection.
+   * POOL} of the collection. {@code 0~} is a replica that is still building, and {@code first} in
+   * place of {@code shard} says that the map is its first.
    */
   private static String plan(String state) {
     return plan(state, SETTINGS);
@@ -46,7 +47,7 @@ class ReplicaPlanTest {
     String wanted = "";
     for (String line : state.strip().split("\n")) {
       List<String> words = List.of(line.strip().split("[: ]+"));
-      if (words.getFirst().equals("shard")) {
+      if (List.of("shard", "first").contains(words.getFirst())) {
         var shard = ShardPlacement.newBuilder().setShard(Integer.parseInt(words.get(1)));
         for (String replica : words.subList(2, words.size())) {
           String[] parts = replica.split("=", -1);
@@ -55,7 +56,7 @@ class ReplicaPlanTest {
                   .setNode(parts[0])
                   .setStage(ReplicaStage.valueOf(parts[1].toUpperCase(Locale.ROOT))));
         }
-        placements.add(shard.setMapVersion(7).build());
+        placements.add(shard.setMapVersion(words.getFirst().equals("first") ? 1 : 7).build());
       } else if (words.getFirst().equals("in")) {
         words.subList(2, words.size()).forEach(name -> pools.put(name, words.get(1)));
       } else if (words.getFirst().equals("wants")) {
@@ -69,7 +70,12 @@ class ReplicaPlanTest {
           char how = has.charAt(has.length() - 1);
           replicas.put(
               new PlacedShard(1, Integer.parseInt(has.substring(0, has.length() - 1))),
-              new ObservedReplica(how == '+', how != '-', Bytes.UNKNOWN));
+              new ObservedReplica(
+                  how == '+' || how == '~',
+                  how != '-',
+                  how == '~',
+                  Bytes.UNKNOWN,
+                  new ObservedNode.Contents(0, false, 0)));
         }
         nodes.add(
             new ObservedNode(
@@ -116,6 +122,21 @@ class ReplicaPlanTest {
                 .lines())
         .hasSize(2)
         .allMatch(line -> line.matches("\\d: \\w=serving \\w=serving"));
+  }
+
+  @Test
+  void aRestoredShardIsBuiltByOneNodeAndThenCopied() {
+    assertThat(plan("a z here 0~ 1~\nb z here 0~ 1~\nshard 0:\nshard 1:"))
+        .isEqualTo("0: b=serving\n1: a=serving");
+    assertThat(plan("a z here\nb z here 0~\nfirst 0: b=serving")).isEmpty();
+    assertThat(plan("a z here\nb z here 0+\nfirst 0: b=serving"))
+        .isEqualTo("0: a=joining b=serving");
+  }
+
+  @Test
+  void aRepairDoesNotWaitForAReplicaThatIsBehind() {
+    assertThat(plan("a z here\nb z here 0~\nshard 0: b=serving"))
+        .isEqualTo("0: a=joining b=serving");
   }
 
   @Test

@@ -96,6 +96,7 @@ class SplitPlanTest {
               new ObservedReplica(
                   true,
                   caughtUp.test(shard),
+                  false,
                   new Bytes((long) (memory * share(shard)), 1),
                   new Contents((long) (records * share(shard)), oneTenant, tenantCut)));
         }
