@@ -1,12 +1,15 @@
 package io.vecraft.edge.call;
 
+import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.write.Lineage;
 import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.journal.catalog.ReplicaMap;
 import io.vecraft.journal.clock.ClockReading;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.journal.clock.StampClock;
 import io.vecraft.proto.journal.StatusResponse;
 import io.vecraft.storage.read.ResourceUse;
+import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.StorageNodeView;
 import java.util.List;
@@ -105,7 +108,7 @@ public final class Cluster {
         version(),
         clockGroup(call),
         journal,
-        nodes.get().stream().map(Cluster::node).toList(),
+        nodes.get().stream().map(this::node).toList(),
         Nodes.leaving(catalog.get(), journal.getPartitionsList()));
   }
 
@@ -131,24 +134,41 @@ public final class Cluster {
             .toList());
   }
 
-  private static Node node(StorageNodeView node) {
-    var catalog = node.catalog();
+  private Node node(StorageNodeView node) {
     return new Node(
         node.name(),
         version(),
         List.of("storage"),
-        catalog.stamp(),
-        node.readers().stream()
-            .map(reader ->
-                replica(
-                    reader,
-                    catalog
-                        .collection(reader.shard().collectionId())
-                        .map(c -> c.getDefinition().getName())
-                        .orElse("")))
-            .toList(),
+        node.catalog().stamp(),
+        node.readers().stream().flatMap(reader -> unlessGone(node, reader).stream()).toList(),
         node.resources(),
         node.percentFull());
+  }
+
+  /** A replica may be moved, split or dropped while the node is asked for it. */
+  private Optional<Replica> unlessGone(StorageNodeView node, ShardReader reader) {
+    ShardId id = reader.shard();
+    String collection =
+        node.catalog()
+            .collection(id.collectionId())
+            .map(c -> c.getDefinition().getName())
+            .orElse("");
+    try {
+      return Optional.of(replica(reader, collection));
+    } catch (VecraftException e) {
+      boolean stays =
+          catalog
+              .get()
+              .collection(id.collectionId())
+              .filter(c ->
+                  id.shard() >= c.getPlacementsCount()
+                      || ReplicaMap.has(c.getPlacements(id.shard()), node.name()))
+              .isPresent();
+      if (stays) {
+        throw e;
+      }
+      return Optional.empty();
+    }
   }
 
   private static Replica replica(ShardReader reader, String collection) {
