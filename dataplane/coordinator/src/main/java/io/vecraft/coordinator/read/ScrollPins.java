@@ -88,8 +88,8 @@ final class ScrollPins implements AutoCloseable {
   }
 
   /**
-   * The scroll goes on: its pins stay for another while. False when they are gone, or on shards
-   * that were split since.
+   * The scroll continues: its pins are renewed. False when they are gone, or on shards that were
+   * split since.
    */
   boolean touch(long name, long splitStamp) {
     Held held = pins.getIfPresent(name);

@@ -173,7 +173,7 @@ final class FilterWriter {
       // The first attempt of a retry may have been for an earlier collection of the name.
       List<ShardPlacement> shards =
           asOf < collection.getCreatedStamp() ? List.of() : shardsAt(asOf);
-      // The journal tells the parts of a request apart by their number and their root shard.
+      // The journal distinguishes the parts of a request by their number and their root shard.
       Multiset<Integer> partsOfRoots = HashMultiset.create();
       for (ShardPlacement shard : shards) {
         List<Match> matches =

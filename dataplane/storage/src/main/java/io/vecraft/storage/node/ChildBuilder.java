@@ -51,7 +51,7 @@ final class ChildBuilder implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofMillis(250);
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
 
-  /** Somebody waits for a split, so it gets more of the cores than a compaction may. */
+  /** A growing shard waits for its split, so that gets more cores than a compaction may. */
   private static final double CPU_MIN = 0.5;
 
   private final StorageConfig config;
@@ -146,7 +146,9 @@ final class ChildBuilder implements AutoCloseable {
       return missing().stream().filter(child -> !turns.leaves(parentId, parent, child)).toList();
     }
 
-    /** By the newest catalog, so that whoever opens a finished child finds a claim that holds. */
+    /**
+     * By the newest catalog, so that the thread that opens a finished child finds a valid claim.
+     */
     private boolean isWanted(ShardPlacement child) {
       ReplicaRegistry registry = node.registry();
       return !registry.isClosing()

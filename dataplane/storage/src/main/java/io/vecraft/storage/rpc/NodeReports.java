@@ -24,7 +24,7 @@ public final class NodeReports {
   }
 
   private static ReplicaReport report(StorageNode node, ShardReader replica, NodeSizes sizes) {
-    // Before it is asked whether it serves: what is told to serve is at least here.
+    // Read first: a replica that is then reported as serving has at least this frontier.
     long frontier = replica.frontier();
     ShardStats stats = replica.stats();
     TenantSpread tenants = node.tenantSpread(replica.shard());

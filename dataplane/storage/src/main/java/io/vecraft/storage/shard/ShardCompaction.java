@@ -87,7 +87,7 @@ public final class ShardCompaction implements AutoCloseable {
     ShardPart part = ShardSplits.part(collection, child).orElseThrow();
     var copy =
         new ShardCompaction(parent, horizon, release, Optional.of(new Child(id, part, stamp)));
-    // Nobody knows whose the removed operations were. One child counts them, so their sum stays.
+    // Removed operations have no ids any more. One child counts them, so their sum stays.
     boolean first = ShardSplits.leads(collection, child, parent.id().shard());
     copy.operationsBelow = first ? parent.compacted().operations() - parent.compacted().rows() : 0;
     return copy;

@@ -57,7 +57,7 @@ record ChildPlacement(Catalog catalog, Collection<ObservedNode> observed) {
         if (best.isEmpty()) {
           return Optional.empty();
         }
-        // Nobody reads a child before the split is finished, so it needs no stage of joining.
+        // A child is not read before the split is finished, so it needs no stage of joining.
         chosen.put(best.get().name(), ReplicaStage.SERVING);
         zones.add(best.get().zone());
         loads.add(best.get().name(), child);
