@@ -241,17 +241,24 @@ def evict(folder: Path) -> None:
                 os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
 
 
+def read_kb() -> int:
+    """What the machine has read from its disks since it started."""
+    counters = dict(line.split() for line in Path("/proc/vmstat").read_text().splitlines())
+    return int(counters["pgpgin"])
+
+
 def searches(database: Database, data: Data, nearest: list[set[int]]) -> list[Figures]:
     """No timed query is sent twice, so its exact values are as likely to be cached as any."""
     for query in data.queries(1, WARM_UP_QUERIES):
         database.search(query, next(iter(database.settings.values())))
     rows = []
     for number, (name, setting) in enumerate(database.settings.items(), start=2):
-        times = []
+        times, before = [], read_kb()
         for query in data.queries(number, TIMED_QUERIES):
             begin = time.perf_counter()
             database.search(query, setting)
             times.append((time.perf_counter() - begin) * 1_000)
+        read = read_kb() - before
         asked = zip(data.queries(0, RECALL_QUERIES), nearest, strict=True)
         right = sum(len(true & set(database.search(query, setting))) for query, true in asked)
         rows.append(
@@ -260,6 +267,7 @@ def searches(database: Database, data: Data, nearest: list[set[int]]) -> list[Fi
                 "recall": right / (K * RECALL_QUERIES),
                 "P50 ms": statistics.median(times),
                 "P99 ms": statistics.quantiles(times, n=100)[-1],
+                "KB read": read / TIMED_QUERIES,
             }
         )
         print(rows[-1], file=sys.stderr)
