@@ -121,7 +121,7 @@ public final class Control implements AutoCloseable {
     ControlLoop loop =
         parts.add(
             ControlLoop.start(around, election, catalog, observer, writer, splitter, settings));
-    parts.add(JournalLoop.start(around, cluster, catalog, loop::epoch, writer, offsets, settings));
+    parts.add(JournalLoop.start(around, cluster, catalog, loop, writer, offsets, settings));
     parts.add(
         RetentionLoop.start(around, cluster, catalog, loop::epoch, settings.retentionInterval()));
     ShardMoveLoop shards =

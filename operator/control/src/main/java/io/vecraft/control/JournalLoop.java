@@ -3,6 +3,8 @@ package io.vecraft.control;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.control.plan.JournalPlan;
+import io.vecraft.control.plan.ObservedNode;
+import io.vecraft.control.plan.PartitionCount;
 import io.vecraft.control.plan.PartitionPlan;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.CatalogSource;
@@ -25,13 +27,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,7 +50,8 @@ import org.slf4j.LoggerFactory;
  *       next group: clients know the nodes of a group and of the one before, and none earlier. Else
  *       {@link PartitionPlan} may name the next nodes of a partition that is not where the others
  *       are.
- *   <li>Partitions that are wanted and have a leader are opened for new collections.
+ *   <li>Partitions that are wanted and have a leader are opened for new collections. More are
+ *       wanted when storage nodes were added ({@link PartitionCount}).
  * </ol>
  *
  * <p>Whoever takes over goes on from what the log says; each step may be done twice. One thread of
@@ -62,7 +65,7 @@ final class JournalLoop implements AutoCloseable {
   private final ControllerContext around;
   private final ClusterRecord cluster;
   private final CatalogSource catalogs;
-  private final Supplier<OptionalLong> control;
+  private final ControlLoop control;
   private final ReplicaMapWriter writer;
   private final JournalReplicas replicas;
   private final ClockOffsets offsets;
@@ -77,7 +80,7 @@ final class JournalLoop implements AutoCloseable {
       ControllerContext around,
       ClusterRecord cluster,
       CatalogSource catalogs,
-      Supplier<OptionalLong> control,
+      ControlLoop control,
       ReplicaMapWriter writer,
       ClockOffsets offsets,
       Control.Settings settings) {
@@ -97,13 +100,13 @@ final class JournalLoop implements AutoCloseable {
    * Starts it.
    *
    * @param cluster its record, whose group is in force until SYSTEM names another
-   * @param control the epoch while this process is in control
+   * @param control has the epoch while this process is in control, and observes the storage nodes
    */
   static JournalLoop start(
       ControllerContext around,
       ClusterRecord cluster,
       CatalogSource catalogs,
-      Supplier<OptionalLong> control,
+      ControlLoop control,
       ReplicaMapWriter writer,
       ClockOffsets offsets,
       Control.Settings settings) {
@@ -124,7 +127,7 @@ final class JournalLoop implements AutoCloseable {
   }
 
   private void pass() throws InterruptedException {
-    OptionalLong epoch = control.get();
+    OptionalLong epoch = control.epoch();
     if (epoch.isEmpty()) {
       missedNanos.clear();
       return;
@@ -138,7 +141,7 @@ final class JournalLoop implements AutoCloseable {
       around.registry().updateJournal(cluster, group);
       JournalReplicas.Found found =
           replicas.follow(
-              layout, registered, offsets.ofJournal(), () -> control.get().equals(epoch));
+              layout, registered, offsets.ofJournal(), () -> control.epoch().equals(epoch));
       Set<String> gone = gone(layout.all(), found.present());
       Set<String> leaving = new HashSet<>();
       catalog.cluster().getLeavingList().stream().map(LeavingNode::getNode).forEach(leaving::add);
@@ -149,6 +152,12 @@ final class JournalLoop implements AutoCloseable {
       if (!wanted.equals(catalog.partitions()) && found.led().containsAll(wanted.all())) {
         writer.openPartitions(wanted, epoch.getAsLong());
         LOG.info("{} data partitions are open", wanted.dataPartitions());
+      }
+      List<ObservedNode> storage = control.observed().map(Observation::nodes).orElse(List.of());
+      OptionalInt more = PartitionCount.next(catalog, storage, group.getMembersCount());
+      if (more.isPresent()) {
+        writer.wantPartitions(more.getAsInt());
+        LOG.info("the cluster has grown, so it gets {} data partitions", more.getAsInt());
       }
       trouble = "";
     } catch (VecraftException e) {

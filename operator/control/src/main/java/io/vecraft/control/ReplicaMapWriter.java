@@ -12,6 +12,7 @@ import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.PartitionGroup;
 import io.vecraft.proto.journal.SetJournalGroup;
 import io.vecraft.proto.journal.SetPartitionGroup;
+import io.vecraft.proto.journal.WantDataPartitions;
 import java.time.Duration;
 
 /**
@@ -75,6 +76,19 @@ final class ReplicaMapWriter {
         Operation.newBuilder()
             .setSetPartitionGroup(
                 SetPartitionGroup.newBuilder().setGroup(next).setControlEpoch(epoch))
+            .build());
+  }
+
+  /**
+   * Lets the journal nodes create DATA partitions, up to so many.
+   *
+   * @throws VecraftException {@code conflict} when more were requested meanwhile
+   */
+  void wantPartitions(int count) throws InterruptedException {
+    append(
+        Operation.newBuilder()
+            .setWantDataPartitions(
+                WantDataPartitions.newBuilder().setCount(count).setAutomatic(true))
             .build());
   }
 

@@ -44,10 +44,10 @@ final class ClusterWriter {
 
   long wantDataPartitions(WriteContext context, int count) {
     Catalog now = cluster.catalogs().refresh();
-    PartitionGrowth.require(now.cluster(), now.partitions(), count);
-    if (now.partitionsWanted().dataPartitions() == count) {
+    if (PartitionGrowth.isMet(now.cluster(), now.partitions(), count)) {
       return now.stamp();
     }
+    PartitionGrowth.require(now.cluster(), now.partitions(), count);
     Operation want =
         Operation.newBuilder()
             .setWantDataPartitions(WantDataPartitions.newBuilder().setCount(count))

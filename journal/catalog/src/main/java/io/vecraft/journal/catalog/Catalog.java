@@ -134,9 +134,7 @@ public final class Catalog {
       case SET_JOURNAL_GROUP ->
           with(ClusterChanges.setJournal(cluster, operation.getSetJournalGroup()));
       case WANT_DATA_PARTITIONS ->
-          with(
-              PartitionGrowth.want(
-                  cluster, partitions(), operation.getWantDataPartitions().getCount()));
+          with(PartitionGrowth.want(cluster, partitions(), operation.getWantDataPartitions()));
       case OPEN_DATA_PARTITIONS ->
           with(PartitionGrowth.open(cluster, partitions(), operation.getOpenDataPartitions()));
       case WANT_PARTITION_IN ->

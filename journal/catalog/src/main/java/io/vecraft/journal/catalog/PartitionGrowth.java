@@ -4,6 +4,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.proto.journal.ClusterState;
 import io.vecraft.proto.journal.OpenDataPartitions;
+import io.vecraft.proto.journal.WantDataPartitions;
 
 /**
  * How a cluster adds DATA partitions, in two steps of the SYSTEM log. First they are wanted: the
@@ -21,9 +22,30 @@ public final class PartitionGrowth {
   private PartitionGrowth() {}
 
   /** Wants so many; as many as are wanted already change nothing. */
-  static ClusterState want(ClusterState now, Partitions open, int count) {
-    require(now, open, count);
-    return now.toBuilder().setDataPartitionsWanted(count).build();
+  static ClusterState want(ClusterState now, Partitions open, WantDataPartitions change) {
+    require(now, open, change.getCount());
+    return now.toBuilder()
+        .setDataPartitionsWanted(change.getCount())
+        .setDataPartitionsDeclared(change.getAutomatic() ? declared(now, open) : 0)
+        .build();
+  }
+
+  /**
+   * Whether a request for so many needs no change. What the controller has added by itself never
+   * makes a request a conflict.
+   */
+  public static boolean isMet(ClusterState now, Partitions open, int count) {
+    return now.getControlEpoch() != 0 && count >= declared(now, open) && count <= wanted(now, open);
+  }
+
+  private static int wanted(ClusterState now, Partitions open) {
+    return Math.max(now.getDataPartitionsWanted(), open.dataPartitions());
+  }
+
+  private static int declared(ClusterState now, Partitions open) {
+    return now.getDataPartitionsDeclared() == 0
+        ? wanted(now, open)
+        : now.getDataPartitionsDeclared();
   }
 
   /**
@@ -41,7 +63,7 @@ public final class PartitionGrowth {
               + " with",
           "data_partitions");
     }
-    int wanted = Math.max(now.getDataPartitionsWanted(), open.dataPartitions());
+    int wanted = wanted(now, open);
     int most = Math.min(Partitions.MAX_DATA_PARTITIONS, open.dataPartitions() + STEP_MAX);
     if (count == wanted) {
       return;

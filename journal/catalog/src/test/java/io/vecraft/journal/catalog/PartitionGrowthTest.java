@@ -16,6 +16,7 @@ import io.vecraft.proto.journal.WantDataPartitions;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PartitionGrowthTest {
@@ -35,6 +36,20 @@ class PartitionGrowthTest {
     apply(
         Operation.newBuilder()
             .setWantDataPartitions(WantDataPartitions.newBuilder().setCount(count)));
+  }
+
+  private void wantAutomatically(int count) {
+    apply(
+        Operation.newBuilder()
+            .setWantDataPartitions(
+                WantDataPartitions.newBuilder().setCount(count).setAutomatic(true)));
+  }
+
+  private List<Integer> met() {
+    return IntStream.range(0, 10)
+        .filter(count -> PartitionGrowth.isMet(catalog.cluster(), catalog.partitions(), count))
+        .boxed()
+        .toList();
   }
 
   private void open(int count, long control) {
@@ -109,5 +124,18 @@ class PartitionGrowthTest {
     open(3, 2);
     open(4, 2);
     open(4, 2);
+  }
+
+  @Test
+  void whatTheControllerAddsMakesNoRequestAConflict() {
+    assertThat(met()).isEmpty();
+    control(1);
+    assertThat(met()).containsExactly(2);
+    wantAutomatically(3);
+    open(3, 1);
+    wantAutomatically(5);
+    assertThat(met()).containsExactly(2, 3, 4, 5);
+    want(6);
+    assertThat(met()).containsExactly(6);
   }
 }

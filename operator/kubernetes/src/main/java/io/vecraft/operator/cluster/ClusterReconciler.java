@@ -294,7 +294,10 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
           () ->
               partitions.set(
                   new PartitionsStep(context.getClient(), names)
-                      .run(resource, OwnedObjects.byName(context, JournalPartition.class))));
+                      .run(
+                          resource,
+                          planned.stream().mapToInt(set -> set.plan().replicas()).sum(),
+                          OwnedObjects.byName(context, JournalPartition.class))));
       for (JournalPool pool : pools.left()) {
         StatefulSet set = Objects.requireNonNull(sets.get(names.of(pool)));
         attempt(

@@ -2,6 +2,7 @@ package io.vecraft.operator.cluster.journal;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.vecraft.control.plan.PartitionCount;
 import io.vecraft.crd.cluster.VecraftCluster;
 import io.vecraft.crd.partition.JournalPartition;
 import io.vecraft.crd.partition.JournalPartitionSpec;
@@ -40,12 +41,15 @@ public final class PartitionsStep {
   /**
    * Runs the step.
    *
+   * @param storageNodes of all sets; the controller adds partitions for them
    * @param known from a cache, by name
    * @return what the step waits for; empty when no partition is missing
    */
-  public Optional<String> run(VecraftCluster cluster, Map<String, JournalPartition> known) {
+  public Optional<String> run(
+      VecraftCluster cluster, int storageNodes, Map<String, JournalPartition> known) {
     int wanted = cluster.getSpec().journal().dataPartitions();
-    if (known.size() >= wanted + OTHERS) {
+    int expected = PartitionCount.atLeast(storageNodes, cluster.getSpec().journal().replicas());
+    if (known.size() >= Math.max(wanted, expected) + OTHERS) {
       return Optional.empty();
     }
     JsonNode journal;
