@@ -411,13 +411,9 @@ public final class VectorIndex implements Releasable, AutoCloseable {
     checkK(k);
     Scratch scratch = borrow();
     try {
-      if (!walk(scratch, query, k, ef, filter, limit)) {
-        return result(new long[0], scratch.visited);
-      }
-      // Vectors that share a node because of their codes have scores of their own.
-      boolean rescore =
-          scratch.access.encoding().approximate() || (copies.any() && changes.wasQuantized());
-      return result(GraphHits.of(scratch, query, k, rescore, copies, filter), scratch.visited);
+      searches.increment();
+      return new IndexSearch(scratch, exact, copies, size, query, k, filter)
+          .search(ef, limit, changes.wasQuantized());
     } finally {
       giveBack(scratch);
     }
@@ -429,55 +425,17 @@ public final class VectorIndex implements Releasable, AutoCloseable {
     checkK(k);
     Scratch scratch = borrow();
     try {
-      long[] hits =
-          walk(scratch, query, k, ef, filter, limit)
-              ? GraphHits.of(scratch, query, k, /* rescore= */ false, copies, filter)
-              : new long[0];
-      float error = 0;
-      for (long hit : hits) {
-        float score = Scores.score(hit);
-        float worst = score + GraphHits.doubt(scratch, hit);
-        error = Math.max(error, exact.distance(worst) - exact.distance(score));
-      }
-      return new Estimate(result(hits, scratch.visited), error);
+      searches.increment();
+      return new IndexSearch(scratch, exact, copies, size, query, k, filter).estimate(ef, limit);
     } finally {
       giveBack(scratch);
     }
-  }
-
-  /** Collects the nearest nodes in the scratch's pool; false if it gave up. */
-  private boolean walk(
-      Scratch scratch, float[] query, int k, int ef, OrdinalFilter filter, WalkLimit limit) {
-    searches.increment();
-    int candidates = Math.max(k, ef);
-    boolean refusing = filter != OrdinalFilter.ALL && copies.any();
-    OrdinalFilter ofNodes = refusing ? node -> copies.accepts(filter, node) : filter;
-    scratch.visited = 0;
-    scratch.scorer.query(query);
-    long visitMax = SearchCost.visitMax(config().m(), candidates);
-    WalkLimit both =
-        filter == OrdinalFilter.ALL
-            ? WalkLimit.NONE
-            : visited -> visited > visitMax || limit.isReached(visited);
-    return ef == EF_AUTO
-        ? scratch.access.nearest(scratch, query, size, k, ofNodes, limit)
-        : scratch.access.nearest(scratch, query, size, k, candidates, ofNodes, both);
   }
 
   private static void checkK(int k) {
     if (k < 1 || k > K_MAX) {
       throw new IllegalArgumentException("k: %d is not in 1..%d".formatted(k, K_MAX));
     }
-  }
-
-  private SearchResult result(long[] hits, long visited) {
-    int[] ordinals = new int[hits.length];
-    float[] distances = new float[hits.length];
-    for (int i = 0; i < hits.length; i++) {
-      ordinals[i] = Scores.ordinal(hits[i]);
-      distances[i] = exact.distance(Scores.score(hits[i]));
-    }
-    return new SearchResult(ordinals, distances, hits.length, visited);
   }
 
   /** The nearest accepted vectors among {@code ordinals}, by the exact values of all of them. */
@@ -499,10 +457,8 @@ public final class VectorIndex implements Releasable, AutoCloseable {
     checkK(k);
     Scratch scratch = borrow();
     try {
-      boolean coded = byCodes && scratch.access.encoding().approximate();
-      var scan = new Scan(coded ? scratch.scorer : scratch.exact, scratch.exact, k);
-      long[] nearest = scan.run(query, ordinals, filter, size);
-      return result(nearest, scan.visited());
+      return new IndexSearch(scratch, exact, copies, size, query, k, filter)
+          .scan(ordinals, byCodes);
     } finally {
       giveBack(scratch);
     }

@@ -1,0 +1,88 @@
+package io.vecraft.index.vector;
+
+/** One search of a {@link VectorIndex}, on scratch space that the caller has borrowed. */
+final class IndexSearch {
+  private final Scratch scratch;
+  private final FloatEncoding exact;
+  private final Copies copies;
+  private final int size;
+  private final float[] query;
+  private final int k;
+  private final OrdinalFilter filter;
+
+  IndexSearch(
+      Scratch scratch,
+      FloatEncoding exact,
+      Copies copies,
+      int size,
+      float[] query,
+      int k,
+      OrdinalFilter filter) {
+    this.scratch = scratch;
+    this.exact = exact;
+    this.copies = copies;
+    this.size = size;
+    this.query = query;
+    this.k = k;
+    this.filter = filter;
+  }
+
+  /** Walks the graph; {@code wasQuantized} says whether it was ever walked with codes. */
+  SearchResult search(int ef, WalkLimit limit, boolean wasQuantized) {
+    if (!walk(ef, limit)) {
+      return result(new long[0], scratch.visited);
+    }
+    // Vectors that share a node because of their codes have scores of their own.
+    boolean rescore = scratch.access.encoding().approximate() || (copies.any() && wasQuantized);
+    return result(GraphHits.of(scratch, query, k, rescore, copies, filter), scratch.visited);
+  }
+
+  /** Walks the graph without reading exact values. */
+  Estimate estimate(int ef, WalkLimit limit) {
+    long[] hits =
+        walk(ef, limit)
+            ? GraphHits.of(scratch, query, k, /* rescore= */ false, copies, filter)
+            : new long[0];
+    float error = 0;
+    for (long hit : hits) {
+      float score = Scores.score(hit);
+      float worst = score + GraphHits.doubt(scratch, hit);
+      error = Math.max(error, exact.distance(worst) - exact.distance(score));
+    }
+    return new Estimate(result(hits, scratch.visited), error);
+  }
+
+  SearchResult scan(IntIterator ordinals, boolean byCodes) {
+    boolean coded = byCodes && scratch.access.encoding().approximate();
+    var scan = new Scan(coded ? scratch.scorer : scratch.exact, scratch.exact, k);
+    long[] nearest = scan.run(query, ordinals, filter, size);
+    return result(nearest, scan.visited());
+  }
+
+  /** Collects the nearest nodes in the scratch's pool; false if it gave up. */
+  private boolean walk(int ef, WalkLimit limit) {
+    int candidates = Math.max(k, ef);
+    boolean refusing = filter != OrdinalFilter.ALL && copies.any();
+    OrdinalFilter ofNodes = refusing ? node -> copies.accepts(filter, node) : filter;
+    scratch.visited = 0;
+    scratch.scorer.query(query);
+    long visitMax = SearchCost.visitMax(scratch.access.config().m(), candidates);
+    WalkLimit both =
+        filter == OrdinalFilter.ALL
+            ? WalkLimit.NONE
+            : visited -> visited > visitMax || limit.isReached(visited);
+    return ef == VectorIndex.EF_AUTO
+        ? scratch.access.nearest(scratch, query, size, k, ofNodes, limit)
+        : scratch.access.nearest(scratch, query, size, k, candidates, ofNodes, both);
+  }
+
+  private SearchResult result(long[] hits, long visited) {
+    int[] ordinals = new int[hits.length];
+    float[] distances = new float[hits.length];
+    for (int i = 0; i < hits.length; i++) {
+      ordinals[i] = Scores.ordinal(hits[i]);
+      distances[i] = exact.distance(Scores.score(hits[i]));
+    }
+    return new SearchResult(ordinals, distances, hits.length, visited);
+  }
+}
