@@ -3,7 +3,6 @@ package io.vecraft.storage.node;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.index.filter.Filter;
 import io.vecraft.index.memory.DamagedBlockException;
 import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.journal.clock.Stamp;
@@ -11,39 +10,22 @@ import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.ShardPart;
 import io.vecraft.proto.journal.ShardPlacement;
-import io.vecraft.proto.storage.ShardTasks;
-import io.vecraft.proto.storage.TaskResults;
-import io.vecraft.storage.read.Include;
-import io.vecraft.storage.read.OperationOutcome;
-import io.vecraft.storage.read.RecordReader;
-import io.vecraft.storage.read.RecordView;
-import io.vecraft.storage.read.SearchHits;
-import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.ShardId;
-import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.ShardStats;
-import io.vecraft.storage.read.VersionPage;
-import io.vecraft.storage.read.VersionView;
 import io.vecraft.storage.replay.PartitionMerge;
 import io.vecraft.storage.replay.PartitionReplay;
 import io.vecraft.storage.shard.Horizon;
-import io.vecraft.storage.shard.ShardSearch;
 import io.vecraft.storage.shard.ShardShape;
 import io.vecraft.storage.shard.ShardState;
 import io.vecraft.storage.shard.ShardVectors;
-import io.vecraft.storage.shard.TaskRunner;
 import io.vecraft.storage.shard.TenantSpread;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 /**
  * A replica of a shard. While its stored blocks are damaged, or it is being rebuilt after that, it
@@ -54,7 +36,7 @@ import java.util.stream.IntStream;
  * <p>Invariant: the frontier that readers see never falls, though a rebuild replaces the state by
  * an older one.
  */
-final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
+final class ShardReplica extends ReplicaReads implements CheckpointFiles.ReplicaSource {
   private static final long WINDOW_DEFAULT_S = 3_600;
   private static final long LATE_MILLIS = 2_000;
 
@@ -82,7 +64,6 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
   private volatile ErrorCode refusal = ErrorCode.DATA_DAMAGED;
   private volatile CollectionState defined = CollectionState.getDefaultInstance();
 
-  /** No named vector was dropped after this stamp. */
   private volatile long vectorsWholeFrom;
 
   private volatile boolean compacting;
@@ -145,8 +126,14 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
     return replay;
   }
 
+  @Override
   SafePoint safePointState() {
     return safePoint;
+  }
+
+  @Override
+  long vectorsWholeFrom() {
+    return vectorsWholeFrom;
   }
 
   /** What is damaged; empty if nothing is. */
@@ -484,153 +471,11 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
     return mounted.use(m -> m.state().unlinkedVectors());
   }
 
-  @Override
-  public SearchHits search(SearchSpec search, long asOf, Deadline deadline) {
-    return read(asOf, m -> new ShardSearch(m.state(), m.reads(), search, asOf, deadline).run());
-  }
-
-  @Override
-  public SearchHits searchOrEstimate(SearchSpec search, long asOf, Deadline deadline) {
-    return read(
-        asOf, m -> new ShardSearch(m.state(), m.reads(), search, asOf, deadline).runOrEstimate());
-  }
-
-  @Override
-  public TaskResults run(ShardTasks tasks, long asOf, Deadline deadline) {
-    return read(asOf, m -> new TaskRunner(m.state(), m.reads(), asOf, deadline).run(tasks));
-  }
-
-  @Override
-  public Optional<TaskResults> runAtOnce(
-      ShardTasks tasks, long asOf, Deadline deadline, int postingsMax) {
-    return read(asOf, m -> TaskRunner.runAtOnce(m.state(), tasks, asOf, deadline, postingsMax));
-  }
-
-  @Override
-  public List<RecordView> get(List<String> ids, long asOf, Include include) {
-    return read(asOf, m -> m.reads().get(ids, asOf, include));
-  }
-
-  @Override
-  public List<RecordView> scroll(
-      Optional<Filter> filter, Optional<String> afterId, int limit, long asOf, Include include) {
-    return read(asOf, m -> m.reads().scroll(filter, afterId, limit, asOf, include));
-  }
-
-  @Override
-  public List<RecordView> scroll(
-      Optional<Filter> filter,
-      Optional<String> afterId,
-      int limit,
-      long asOf,
-      Include include,
-      Deadline deadline) {
-    return read(asOf, m -> m.reads().scroll(filter, afterId, limit, asOf, include, deadline));
-  }
-
-  @Override
-  public RecordReader ofTenant(String tenant) {
-    return new TenantReader(this, tenant);
-  }
-
-  @Override
-  public int rowsOfTenant(String tenant) {
-    return use(m -> m.state().tenants().rowsAtMost(tenant));
-  }
-
-  @Override
-  public List<RecordView> byVersion(VersionPage page, long asOf) {
-    return withAllVectors(asOf, read(asOf, m -> m.reads().byVersion(page, asOf)));
-  }
-
-  @Override
-  public long count(Optional<Filter> filter, long asOf) {
-    return read(asOf, m -> m.reads().count(filter, asOf));
-  }
-
-  @Override
-  public long count(Optional<Filter> filter, long asOf, Deadline deadline) {
-    return read(asOf, m -> m.reads().count(filter, asOf, deadline));
-  }
-
-  @Override
-  public List<VersionView> history(String recordId, long beforeStamp, int limit) {
-    return use(m -> m.reads().history(recordId, beforeStamp, frontier(), limit));
-  }
-
-  @Override
-  public OptionalInt firstWithVersions(List<String> ids, int versions) {
-    long safePoint = safePoint();
-    return use(m ->
-        IntStream.range(0, ids.size())
-            .filter(i -> m.reads().versions(ids.get(i), safePoint, versions) == versions)
-            .findFirst());
-  }
-
-  @Override
-  public long versionsBound() {
-    long safePoint = safePoint();
-    return use(m -> m.reads().versionsBound(safePoint));
-  }
-
-  @Override
-  public long operationsApplied(long asOf) {
-    return read(asOf, m -> m.reads().operationsApplied(asOf));
-  }
-
-  @Override
-  public OptionalLong unchangedSince(long asOf) {
-    try {
-      return OptionalLong.of(read(asOf, m -> m.reads().unchangedSince(asOf)));
-    } catch (VecraftException e) {
-      return OptionalLong.empty();
-    }
-  }
-
   /** For a shard with tenancy that can be read. */
   TenantSpread tenantSpread() {
     return defined.getDefinition().getTenancy() && damage().isEmpty()
         ? use(m -> TenantSpread.of(m.state()))
         : TenantSpread.UNKNOWN;
-  }
-
-  @Override
-  public Optional<List<OperationOutcome>> outcomes(long stamp) {
-    return use(m -> m.reads().outcomes(stamp));
-  }
-
-  @Override
-  public long checksum(long asOf) {
-    return withAllVectors(asOf, read(asOf, m -> m.reads().checksum(asOf)));
-  }
-
-  /**
-   * A dropped vector is gone from the past too. Replicas would differ in such a moment until all
-   * have seen the drop, and a backup of it would lack the values.
-   */
-  private <T> T withAllVectors(long asOf, T read) {
-    if (asOf < vectorsWholeFrom) {
-      throw new VecraftException(
-          ErrorCode.UNAVAILABLE,
-          "a named vector may have been dropped after %d: use a later moment".formatted(asOf));
-    }
-    return read;
-  }
-
-  /** The version of a record at a stamp. */
-  OptionalLong version(String recordId, long asOf) {
-    return read(asOf, m -> m.reads().version(recordId, asOf));
-  }
-
-  @Override
-  public Pin pin(long stamp) {
-    safePoint.pin(stamp, frontier());
-    AtomicBoolean open = new AtomicBoolean(true);
-    return () -> {
-      if (open.compareAndSet(true, false)) {
-        safePoint.unpin(stamp);
-      }
-    };
   }
 
   @Override
@@ -651,22 +496,8 @@ final class ShardReplica implements ShardReader, CheckpointFiles.ReplicaSource {
     });
   }
 
-  <T> T read(long asOf, Function<MountedShard, T> read) {
-    long frontier = frontier();
-    if (asOf > frontier) {
-      throw new IllegalArgumentException("as of " + asOf + " is above the frontier " + frontier);
-    }
-    safePoint.check(asOf, frontier);
-    return use(m -> {
-      // Versions may have been removed since the check.
-      if (asOf < m.state().compacted().stamp()) {
-        throw SafePoint.expired(asOf, m.state().compacted().stamp());
-      }
-      return read.apply(m);
-    });
-  }
-
-  private <T> T use(Function<MountedShard, T> read) {
+  @Override
+  <T> T use(Function<MountedShard, T> read) {
     requireWhole();
     try {
       return mounted.use(read);

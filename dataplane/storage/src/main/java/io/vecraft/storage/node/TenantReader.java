@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** The records of one tenant in a replica. Safe for concurrent use. */
-record TenantReader(ShardReplica replica, String tenant) implements RecordReader {
+record TenantReader(ReplicaReads replica, String tenant) implements RecordReader {
   /** A checksum comes without a deadline; this only ends what would never end. */
   private static final long CHECKSUM_MILLIS = 3_600_000;
 
