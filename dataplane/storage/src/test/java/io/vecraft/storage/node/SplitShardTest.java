@@ -242,10 +242,7 @@ class SplitShardTest {
 
   @Test
   void nodesWithoutTheParentBuildTheirChildrenFromItsCheckpoint() {
-    journal.place(
-        docs(),
-        0,
-        ReplicaPlacement.newBuilder().setNode("a").setStage(ReplicaStage.SERVING).build());
+    journal.place(docs(), 0, serving("a"));
     StorageNode a = node("a");
     IntStream.range(0, 100).forEach(i -> write("r" + i, i));
     check();
@@ -276,6 +273,29 @@ class SplitShardTest {
             () -> List.of(directory.resolve("b/collection-1").toFile().list()),
             List.of("shard-1")::equals);
     await().atMost(PATIENCE).until(() -> !Files.exists(directory.resolve("a/collection-1")));
+  }
+
+  @Test
+  void nodesWithTheParentBuildItsChildrenInTurnsUnlessTheOtherIsNotConnected() {
+    journal.place(docs(), 0, serving("a"), serving("b"));
+    reader(node("a"), 0);
+    reader(node("b"), 0);
+    ShardPlacement parent = docs().getPlacements(0);
+    var id = new ShardId(docs().getId(), 0);
+    var ofA = new ChildTurns("a", () -> nodes);
+    var ofB = new ChildTurns("b", () -> nodes);
+    ShardPlacement first = parent.toBuilder().setShard(1).build();
+    ShardPlacement second = parent.toBuilder().setShard(2).build();
+
+    assertThat(List.of(ofA.leaves(id, parent, first), ofA.leaves(id, parent, second)))
+        .containsExactly(true, false);
+    assertThat(List.of(ofB.leaves(id, parent, first), ofB.leaves(id, parent, second)))
+        .containsExactly(false, true);
+    assertThat(new ChildTurns("a", List::of).leaves(id, parent, first)).isFalse();
+  }
+
+  private static ReplicaPlacement serving(String node) {
+    return ReplicaPlacement.newBuilder().setNode(node).setStage(ReplicaStage.SERVING).build();
   }
 
   @Test
