@@ -95,7 +95,8 @@ class Database(Protocol):
 
 class Vecraft:
     def __init__(self, folder: Path) -> None:
-        self.settings: dict[str, Any] = {"default": None} | {f"ef {n}": n for n in (12, 16, 32)}
+        tried = (16, 32, 64, 128, 512)
+        self.settings: dict[str, Any] = {"default": None} | {f"ef {n}": n for n in tried}
         self.db = importlib.import_module("vecraft").connect(folder)
 
     def fill(self, data: Data) -> None:
