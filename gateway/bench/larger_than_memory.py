@@ -138,7 +138,8 @@ class QdrantEdge:
     """HNSW on 4-bit codes in memory, exact values on disk."""
 
     def __init__(self, folder: Path) -> None:
-        self.settings: dict[str, Any] = {f"ef {n}, rescored": n for n in (16, 32, 64, 128)}
+        tried = ((32, 1.5), (32, 2), (32, 3), (64, 4), (64, 6), (128, 10), (512, 20))
+        self.settings: dict[str, Any] = {f"ef {n}, oversampling {o}": (n, o) for n, o in tried}
         self.qdrant, self.folder = importlib.import_module("qdrant_edge"), folder
 
     def fill(self, data: Data) -> None:
@@ -163,11 +164,12 @@ class QdrantEdge:
 
     def search(self, query: Vectors, setting: Any) -> list[int]:
         q = self.qdrant
-        rescored = q.QuantizationSearchParams(rescore=True, oversampling=1.5)
+        ef, oversampling = setting
+        rescored = q.QuantizationSearchParams(rescore=True, oversampling=oversampling)
         request = q.QueryRequest(
             K,
             query=q.Query.Nearest(query.tolist()),
-            params=q.SearchParams(hnsw_ef=setting, quantization=rescored),
+            params=q.SearchParams(hnsw_ef=ef, quantization=rescored),
         )
         return [point.id for point in self.shard.query(request)]
 
