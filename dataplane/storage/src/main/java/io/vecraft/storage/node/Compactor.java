@@ -265,7 +265,6 @@ final class Compactor implements AutoCloseable {
 
   private boolean compact(
       ShardReplica replica, MountedShard shard, ShardCompaction compaction, BooleanSupplier stop) {
-    int before = shard.state().size();
     var cpu = new CpuShare(config.compaction().cpu(), replica::isLate);
     BooleanSupplier slowly =
         () -> {
@@ -285,12 +284,9 @@ final class Compactor implements AutoCloseable {
       return false;
     }
     LOG.info(
-        "shard {} of collection {} is compacted: {} versions were held, now {}; none that ended"
-            + " up to {}",
+        "shard {} of collection {} is compacted: the versions that ended up to {} are removed",
         replica.shard().shard(),
         replica.shard().collectionId(),
-        before,
-        compaction.to().size(),
         compaction.to().compacted().stamp());
     return true;
   }
