@@ -3,6 +3,7 @@ package io.vecraft.control;
 import io.vecraft.common.CloseStack;
 import io.vecraft.common.rpc.InternalChannels;
 import io.vecraft.common.rpc.InternalTls;
+import io.vecraft.control.plan.PartitionCount;
 import io.vecraft.journal.catalog.store.EtcdMetaStore;
 import io.vecraft.journal.catalog.store.EtcdSettings;
 import io.vecraft.journal.clock.MachineTime;
@@ -50,6 +51,11 @@ public final class EmbeddedController implements AutoCloseable {
       parts.close();
       throw e;
     }
+  }
+
+  /** The data partitions that control gives a cluster of so many nodes, unless it has more. */
+  public static int dataPartitions(int storageNodes, int journalNodes) {
+    return PartitionCount.atLeast(storageNodes, journalNodes);
   }
 
   /** Whether the metadata store answers; without it nobody can lead. */

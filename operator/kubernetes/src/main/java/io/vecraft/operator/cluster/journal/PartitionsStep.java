@@ -2,13 +2,13 @@ package io.vecraft.operator.cluster.journal;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.vecraft.control.plan.PartitionCount;
 import io.vecraft.crd.cluster.VecraftCluster;
 import io.vecraft.crd.partition.JournalPartition;
 import io.vecraft.crd.partition.JournalPartitionSpec;
 import io.vecraft.crd.partition.PartitionRole;
 import io.vecraft.operator.apply.Applier;
 import io.vecraft.operator.cluster.layout.ClusterNames;
+import io.vecraft.operator.control.ControlledPartitions;
 import io.vecraft.operator.engine.Gateway;
 import io.vecraft.operator.engine.GatewayException;
 import io.vecraft.operator.engine.Gateways;
@@ -48,7 +48,8 @@ public final class PartitionsStep {
   public Optional<String> run(
       VecraftCluster cluster, int storageNodes, Map<String, JournalPartition> known) {
     int wanted = cluster.getSpec().journal().dataPartitions();
-    int expected = PartitionCount.atLeast(storageNodes, cluster.getSpec().journal().replicas());
+    int expected =
+        ControlledPartitions.atLeast(storageNodes, cluster.getSpec().journal().replicas());
     if (known.size() >= Math.max(wanted, expected) + OTHERS) {
       return Optional.empty();
     }
