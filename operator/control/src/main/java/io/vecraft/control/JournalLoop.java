@@ -156,7 +156,7 @@ final class JournalLoop implements AutoCloseable {
       List<ObservedNode> storage = control.observed().map(Observation::nodes).orElse(List.of());
       OptionalInt more = PartitionCount.next(catalog, storage, group.getMembersCount());
       if (more.isPresent()) {
-        writer.wantPartitions(more.getAsInt());
+        writer.wantPartitions(catalog.partitions(), more.getAsInt(), epoch.getAsLong());
         LOG.info("the cluster has grown, so it gets {} data partitions", more.getAsInt());
       }
       trouble = "";

@@ -3,16 +3,15 @@ package io.vecraft.control;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.control.plan.ReplicaChange;
 import io.vecraft.journal.api.JournalApi;
+import io.vecraft.journal.catalog.PartitionGrowth;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.client.SingleAppends;
 import io.vecraft.proto.journal.BeginControl;
 import io.vecraft.proto.journal.JournalGroup;
-import io.vecraft.proto.journal.OpenDataPartitions;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.PartitionGroup;
 import io.vecraft.proto.journal.SetJournalGroup;
 import io.vecraft.proto.journal.SetPartitionGroup;
-import io.vecraft.proto.journal.WantDataPartitions;
 import java.time.Duration;
 
 /**
@@ -82,14 +81,11 @@ final class ReplicaMapWriter {
   /**
    * Lets the journal nodes create DATA partitions, up to so many.
    *
-   * @throws VecraftException {@code conflict} when more were requested meanwhile
+   * @throws VecraftException as {@link #begin}; {@code conflict} when more were requested meanwhile
    */
-  void wantPartitions(int count) throws InterruptedException {
-    append(
-        Operation.newBuilder()
-            .setWantDataPartitions(
-                WantDataPartitions.newBuilder().setCount(count).setAutomatic(true))
-            .build());
+  void wantPartitions(Partitions open, int count, long epoch) throws InterruptedException {
+    var unused =
+        appends.append(Partitions.SYSTEM, PartitionGrowth.wantedByControl(open, count, epoch), 0);
   }
 
   /**
@@ -98,13 +94,7 @@ final class ReplicaMapWriter {
    * @throws VecraftException as {@link #begin}
    */
   void openPartitions(Partitions partitions, long epoch) throws InterruptedException {
-    append(
-        Operation.newBuilder()
-            .setOpenDataPartitions(
-                OpenDataPartitions.newBuilder()
-                    .setCount(partitions.dataPartitions())
-                    .setControlEpoch(epoch))
-            .build());
+    append(PartitionGrowth.opened(partitions, epoch));
   }
 
   private void append(Operation operation) throws InterruptedException {

@@ -4,7 +4,9 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.proto.journal.ClusterState;
 import io.vecraft.proto.journal.OpenDataPartitions;
+import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.WantDataPartitions;
+import java.util.List;
 
 /**
  * How a cluster adds DATA partitions, in two steps of the SYSTEM log. First they are wanted: the
@@ -20,6 +22,29 @@ public final class PartitionGrowth {
   public static final int STEP_MAX = 8;
 
   private PartitionGrowth() {}
+
+  /**
+   * The record with which the controller wants so many. Its second operation opens nothing new: it
+   * names the control epoch, so that the record of a replaced controller is refused as a whole.
+   */
+  public static List<Operation> wantedByControl(Partitions open, int count, long epoch) {
+    return List.of(
+        Operation.newBuilder()
+            .setWantDataPartitions(
+                WantDataPartitions.newBuilder().setCount(count).setAutomatic(true))
+            .build(),
+        opened(open, epoch));
+  }
+
+  /** The operation with which the controller opens partitions. */
+  public static Operation opened(Partitions partitions, long epoch) {
+    return Operation.newBuilder()
+        .setOpenDataPartitions(
+            OpenDataPartitions.newBuilder()
+                .setCount(partitions.dataPartitions())
+                .setControlEpoch(epoch))
+        .build();
+  }
 
   /** Wants so many; as many as are wanted already change nothing. */
   static ClusterState want(ClusterState now, Partitions open, WantDataPartitions change) {

@@ -38,11 +38,14 @@ class PartitionGrowthTest {
             .setWantDataPartitions(WantDataPartitions.newBuilder().setCount(count)));
   }
 
-  private void wantAutomatically(int count) {
-    apply(
-        Operation.newBuilder()
-            .setWantDataPartitions(
-                WantDataPartitions.newBuilder().setCount(count).setAutomatic(true)));
+  private void wantAutomatically(int count, long control) {
+    catalog =
+        catalog.apply(
+            Record.newBuilder()
+                .setStamp(catalog.stamp() + 1)
+                .addAllOperations(
+                    PartitionGrowth.wantedByControl(catalog.partitions(), count, control))
+                .build());
   }
 
   private List<Integer> met() {
@@ -131,11 +134,21 @@ class PartitionGrowthTest {
     assertThat(met()).isEmpty();
     control(1);
     assertThat(met()).containsExactly(2);
-    wantAutomatically(3);
+    wantAutomatically(3, 1);
     open(3, 1);
-    wantAutomatically(5);
+    wantAutomatically(5, 1);
     assertThat(met()).containsExactly(2, 3, 4, 5);
     want(6);
     assertThat(met()).containsExactly(6);
+  }
+
+  @Test
+  void aReplacedControlProcessAddsNone() {
+    control(1);
+    control(2);
+    refused(ErrorCode.MOVED, () -> wantAutomatically(3, 1));
+    wantAutomatically(3, 2);
+    assertThat(catalog.partitionsWanted()).isEqualTo(new Partitions(3));
+    assertThat(catalog.partitions()).isEqualTo(new Partitions(2));
   }
 }
