@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -352,5 +353,22 @@ class RestOutcomeTest {
     assertThat(member.path("machine_ms").asLong()).isPositive();
     assertThat(cluster.at("/clock/epoch").asLong()).isPositive();
     assertThat(cluster.path("partitions")).hasSize(6);
+  }
+
+  @Test
+  void theClusterIsDescribedWhileReplicasAreRemoved() {
+    var other = new RawHttp(server.port());
+    CompletableFuture<Void> changes =
+        CompletableFuture.runAsync(() -> {
+          for (int i = 0; i < 20; i++) {
+            ok(other.send("PUT", "/v1/collections/brief", "{\"dimension\":2,\"shards\":32}"));
+            ok(other.send("DELETE", "/v1/collections/brief", ""));
+          }
+        });
+    do {
+      JsonNode nodes = ok(http.send("GET", "/v1/cluster", "")).path("nodes");
+      assertThat(nodes.findValuesAsText("collection")).filteredOn("c"::equals).hasSize(8);
+    } while (!changes.isDone());
+    changes.join();
   }
 }
