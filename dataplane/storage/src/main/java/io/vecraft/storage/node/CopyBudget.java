@@ -46,7 +46,8 @@ final class CopyBudget {
     if (postponed.add(shard)) {
       LOG.warn(
           "the {} of shard {} of collection {} is postponed: its copy needs about {} MiB,"
-              + " and {} of {} MiB of memory are in use; restart the process, which then maps the"
+              + " and {} of {} MiB of memory are in use; the layout auto tries to make room,"
+              + " and if the work still does not begin, restart the process, which then maps the"
               + " shard from its files, or give it more memory",
           work,
           shard.shard(),
