@@ -51,7 +51,9 @@ class DefaultRecallTest {
     Map<String, float[][]> kinds = new LinkedHashMap<>();
     kinds.put("usual", many(queries, () -> draw(Math.exp(unevenness * random.nextGaussian()))));
     kinds.put("long", many(queries, () -> draw(4)));
-    kinds.put("unlike", many(queries, () -> ofLength(TestVectors.gaussian(random, dimension), 1)));
+    // Their recall is nearest to the bound, so a small sample falls below it by chance.
+    kinds.put(
+        "unlike", many(10 * queries, () -> ofLength(TestVectors.gaussian(random, dimension), 1)));
     var softly = new SoftAssertions();
     try (VectorIndex index =
         filled(metric, many(count, () -> draw(Math.exp(unevenness * random.nextGaussian()))))) {
