@@ -21,6 +21,12 @@ public interface CheckpointSource {
    */
   Optional<Manifest> copyCheckpoint(ShardId shard, ShardDirectory into) throws IOException;
 
+  /** The same for a node that has what followed the checkpoint: no journal is kept for it. */
+  default Optional<Manifest> copyWithoutReplay(ShardId shard, ShardDirectory into)
+      throws IOException {
+    return copyCheckpoint(shard, into);
+  }
+
   /** The manifest of that checkpoint alone; empty if it has none. */
   Optional<Manifest> lastCheckpoint(ShardId shard) throws IOException;
 }

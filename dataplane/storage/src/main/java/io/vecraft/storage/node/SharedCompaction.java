@@ -93,7 +93,7 @@ final class SharedCompaction {
     try {
       directory.requireInPlace();
       try {
-        Optional<Manifest> manifest = peer.get().copyCheckpoint(due.replica().shard(), copy);
+        Optional<Manifest> manifest = peer.get().copyWithoutReplay(due.replica().shard(), copy);
         return manifest.isEmpty() ? Optional.empty() : open(due, copy, manifest.get(), peer.get());
       } finally {
         directory.requireInPlace();

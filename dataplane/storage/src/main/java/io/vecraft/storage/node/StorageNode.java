@@ -488,12 +488,19 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
     return whole(shard).flatMap(replica -> replica.files().last());
   }
 
-  /** Opens the last checkpoint of a replica for reading; empty if none exists. */
-  public Optional<OpenCheckpoint> openCheckpoint(ShardId shard) throws IOException {
+  /**
+   * Opens the last checkpoint of a replica for reading; empty if none exists.
+   *
+   * @param withoutReplay whether the reader needs none of the journal that follows the checkpoint
+   */
+  public Optional<OpenCheckpoint> openCheckpoint(ShardId shard, boolean withoutReplay)
+      throws IOException {
     Optional<ShardReplica> whole = whole(shard);
     Optional<OpenCheckpoint> open =
         whole.isPresent() ? whole.get().files().open() : Optional.empty();
-    open.ifPresent(checkpoint -> checkpoint.onClose(retention.lend(checkpoint.manifest())));
+    if (!withoutReplay) {
+      open.ifPresent(checkpoint -> checkpoint.onClose(retention.lend(checkpoint.manifest())));
+    }
     return open;
   }
 

@@ -62,7 +62,8 @@ public final class GrpcPlacementService extends PlacementServiceGrpc.PlacementSe
       CopyCheckpointRequest request, StreamObserver<CheckpointPart> observer) {
     var out = (ServerCallStreamObserver<CheckpointPart>) observer;
     try (Copying one = copying()) {
-      Optional<OpenCheckpoint> found = node.openCheckpoint(WireReads.fromWire(request.getShard()));
+      Optional<OpenCheckpoint> found =
+          node.openCheckpoint(WireReads.fromWire(request.getShard()), request.getWithoutReplay());
       if (found.isPresent()) {
         try (OpenCheckpoint checkpoint = found.get()) {
           send(checkpoint, Set.copyOf(request.getCopiedList()), out);

@@ -53,9 +53,20 @@ public final class RemoteCheckpoints implements CheckpointSource {
 
   @Override
   public Optional<Manifest> copyCheckpoint(ShardId shard, ShardDirectory into) throws IOException {
+    return copy(shard, into, /* withoutReplay= */ false);
+  }
+
+  @Override
+  public Optional<Manifest> copyWithoutReplay(ShardId shard, ShardDirectory into)
+      throws IOException {
+    return copy(shard, into, /* withoutReplay= */ true);
+  }
+
+  private Optional<Manifest> copy(ShardId shard, ShardDirectory into, boolean withoutReplay)
+      throws IOException {
     ShardDirectory incoming = into.incoming();
     try {
-      Optional<Manifest> manifest = receive(shard, new IncomingCheckpoint(incoming));
+      Optional<Manifest> manifest = receive(shard, new IncomingCheckpoint(incoming), withoutReplay);
       return manifest.isEmpty()
           ? manifest
           : Optional.of(into.takeOver(incoming.path(), manifest.get()));
@@ -73,7 +84,7 @@ public final class RemoteCheckpoints implements CheckpointSource {
     Context.CancellableContext call = Context.current().withCancellation();
     Context before = call.attach();
     try {
-      return manifest(shard, parts(shard, List.of(), MANIFEST_CALL));
+      return manifest(shard, parts(shard, List.of(), /* withoutReplay= */ true, MANIFEST_CALL));
     } catch (StatusRuntimeException e) {
       throw new IOException("storage node " + name + ": " + e.getStatus(), e);
     } finally {
@@ -81,13 +92,13 @@ public final class RemoteCheckpoints implements CheckpointSource {
     }
   }
 
-  private Optional<Manifest> receive(ShardId shard, IncomingCheckpoint files)
+  private Optional<Manifest> receive(ShardId shard, IncomingCheckpoint files, boolean withoutReplay)
       throws IOException, InterruptedException {
     int mostCopied = 0;
     int failures = 0;
     while (true) {
       try {
-        return call(shard, files);
+        return call(shard, files, withoutReplay);
       } catch (StatusRuntimeException e) {
         int copied = files.copied().size();
         if (copied > mostCopied) {
@@ -107,8 +118,9 @@ public final class RemoteCheckpoints implements CheckpointSource {
     }
   }
 
-  private Optional<Manifest> call(ShardId shard, IncomingCheckpoint files) throws IOException {
-    Iterator<CheckpointPart> parts = parts(shard, files.copied(), LONGEST_CALL);
+  private Optional<Manifest> call(ShardId shard, IncomingCheckpoint files, boolean withoutReplay)
+      throws IOException {
+    Iterator<CheckpointPart> parts = parts(shard, files.copied(), withoutReplay, LONGEST_CALL);
     Optional<Manifest> manifest = manifest(shard, parts);
     if (manifest.isPresent()) {
       files.receive(manifest.get(), parts);
@@ -117,13 +129,14 @@ public final class RemoteCheckpoints implements CheckpointSource {
   }
 
   private Iterator<CheckpointPart> parts(
-      ShardId shard, Iterable<CopiedFile> copied, Duration time) {
+      ShardId shard, Iterable<CopiedFile> copied, boolean withoutReplay, Duration time) {
     return PlacementServiceGrpc.newBlockingStub(channel)
         .withDeadlineAfter(time)
         .copyCheckpoint(
             CopyCheckpointRequest.newBuilder()
                 .setShard(WireReads.toWire(shard))
                 .addAllCopied(copied)
+                .setWithoutReplay(withoutReplay)
                 .build());
   }
 

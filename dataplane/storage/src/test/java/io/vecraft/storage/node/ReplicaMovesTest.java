@@ -2,6 +2,7 @@ package io.vecraft.storage.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.vecraft.common.Deadline;
 import io.vecraft.common.rpc.HostAndPort;
@@ -18,6 +19,7 @@ import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.rpc.GrpcPlacementService;
 import io.vecraft.storage.rpc.RemoteCheckpoints;
 import io.vecraft.storage.rpc.StorageRpcSettings;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -121,6 +123,43 @@ class ReplicaMovesTest {
       assertThatThrownBy(() -> peer.copyCheckpoint(shard, into))
           .isInstanceOf(NoSuchFileException.class);
       assertThat(directory.resolve("moved")).doesNotExist();
+    }
+  }
+
+  @Test
+  void theJournalIsKeptOnlyForCopiesThatAreReplayed() throws IOException {
+    StorageNode a = node("a");
+    CollectionState c = journal.create("docs", 2, 1, Map.of());
+    var shard = new ShardId(c.getId(), 0);
+    int partition = c.getPlacements(0).getPartition();
+    Runnable twoCheckpoints =
+        () -> {
+          for (int i = 0; i < 2; i++) {
+            write(c, 1);
+            journal.readers(a, c, journal.barrier());
+            a.checkpoint();
+          }
+        };
+    var service = new GrpcPlacementService(a, StorageRpcSettings.defaults());
+    try (var channels = new InternalChannels(Optional.empty());
+        var server =
+            InternalServer.start(
+                HostAndPort.of("127.0.0.1:0"), Optional.empty(), List.of(service))) {
+      var peer =
+          new RemoteCheckpoints("a", channels.to(new HostAndPort("127.0.0.1", server.port())));
+      twoCheckpoints.run();
+      long asked = peer.lastCheckpoint(shard).orElseThrow().offsets().data();
+      assertThat(
+              peer.copyWithoutReplay(
+                  shard, new ShardDirectory(Files.createDirectory(directory.resolve("x")), shard)))
+          .isPresent();
+      twoCheckpoints.run();
+      assertThat(a.neededOffset(partition)).isGreaterThan(asked);
+
+      var into = new ShardDirectory(Files.createDirectory(directory.resolve("y")), shard);
+      long lent = peer.copyCheckpoint(shard, into).orElseThrow().offsets().data();
+      twoCheckpoints.run();
+      assertThat(a.neededOffset(partition)).isEqualTo(lent);
     }
   }
 
