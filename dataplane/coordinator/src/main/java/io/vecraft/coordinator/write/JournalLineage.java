@@ -3,6 +3,7 @@ package io.vecraft.coordinator.write;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.ClusterAccess;
+import io.vecraft.coordinator.ReplicaFailures;
 import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.api.Tenants;
 import io.vecraft.journal.catalog.Catalog;
@@ -140,6 +141,11 @@ public final class JournalLineage implements Lineage {
    * @param followed a collection that may have been dropped since
    */
   List<DecidedOperation> decided(int partition, Record record, Optional<CollectionState> followed) {
+    return cluster.acrossSplits(() -> decidedNow(partition, record, followed));
+  }
+
+  private List<DecidedOperation> decidedNow(
+      int partition, Record record, Optional<CollectionState> followed) {
     Catalog catalog = cluster.catalogs().current();
     List<Operation> operations =
         ShardIds.served(cluster, withShards(partition, record.getOperationsList(), catalog));
@@ -213,17 +219,25 @@ public final class JournalLineage implements Lineage {
   private Optional<Map<Integer, Kind>> outcomes(
       ShardId shard, List<Operation> operations, long stamp) {
     boolean expired = false;
+    VecraftException failure = null;
     for (ShardReader reader : cluster.replicas().of(shard)) {
       if (reader.frontier() >= stamp) {
         try {
           return Optional.of(OutcomeReader.of(reader, operations, stamp));
         } catch (VecraftException e) {
-          if (e.code() != ErrorCode.SNAPSHOT_EXPIRED) {
+          if (e.code() == ErrorCode.SNAPSHOT_EXPIRED) {
+            expired = true;
+          } else if (ReplicaFailures.isOne(e)) {
+            // The replica may just have been moved, or its node have stopped.
+            failure = e;
+          } else {
             throw e;
           }
-          expired = true;
         }
       }
+    }
+    if (failure != null) {
+      throw failure;
     }
     return expired ? Optional.empty() : Optional.of(Map.of());
   }

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.read.ConsistencyLevel;
 import io.vecraft.coordinator.read.CountRequestSpec;
 import io.vecraft.coordinator.read.GetRequestSpec;
@@ -21,10 +22,15 @@ import io.vecraft.index.filter.FilterParser;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.catalog.ShardHash;
 import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.storage.node.StorageNode;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
+import io.vecraft.storage.read.ShardId;
+import io.vecraft.storage.read.ShardReader;
+import io.vecraft.storage.read.StorageNodeView;
 import io.vecraft.storage.read.TestSearch;
 import io.vecraft.storage.read.VersionView;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -586,5 +592,52 @@ class WritePathTest {
     assertThat(resumed)
         .extracting(Lineage.DecidedRecord::stamp)
         .isEqualTo(seen.subList(11, 22).stream().map(Lineage.DecidedRecord::stamp).toList());
+  }
+
+  @Test
+  void theOutcomesOfARequestComeFromAnotherReplicaIfOneHasGone() {
+    write("1", upsert("a"));
+    long stamp = cluster.lineage.operation("1", o -> true).operations().getFirst().stamp();
+    StorageNode real = cluster.nodes.getFirst();
+    StorageNodeView gone =
+        replacing(
+            StorageNodeView.class,
+            real,
+            "reader",
+            arguments -> real.reader((ShardId) arguments[0]).map(WritePathTest::withoutOutcomes));
+    real.readers().forEach(reader -> reader.awaitFrontier(stamp, soon()));
+
+    assertThat(lineageOver(gone, real).operation("1", o -> true).operations())
+        .extracting(Lineage.DecidedOperation::outcome)
+        .containsExactly("created");
+    assertCode(ErrorCode.UNAVAILABLE, () -> lineageOver(gone).operation("1", o -> true));
+  }
+
+  private Lineage lineageOver(StorageNodeView... nodes) {
+    return new JournalLineage(
+        new ClusterAccess(
+            cluster.journal, cluster.clock, cluster.access.catalogs(), () -> List.of(nodes)));
+  }
+
+  private static ShardReader withoutOutcomes(ShardReader reader) {
+    return replacing(
+        ShardReader.class,
+        reader,
+        "outcomes",
+        arguments -> {
+          throw new VecraftException(ErrorCode.UNAVAILABLE, "the replica has gone");
+        });
+  }
+
+  private static <T> T replacing(
+      Class<T> type, T real, String name, Function<Object[], Object> answer) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (proxy, method, arguments) ->
+                method.getName().equals(name)
+                    ? answer.apply(arguments)
+                    : method.invoke(real, arguments)));
   }
 }
