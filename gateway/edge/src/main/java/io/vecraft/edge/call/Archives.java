@@ -2,6 +2,7 @@ package io.vecraft.edge.call;
 
 import io.vecraft.coordinator.write.Lineage;
 import io.vecraft.journal.api.ArchiveApi;
+import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.ArchiveStatus;
 import io.vecraft.proto.journal.ArchivedSnapshot;
 import io.vecraft.proto.journal.CreateSnapshotRequest;
@@ -9,9 +10,11 @@ import io.vecraft.proto.journal.DeleteSnapshotRequest;
 import io.vecraft.proto.journal.DescribeArchiveResponse;
 import io.vecraft.proto.journal.DiskStatus;
 import io.vecraft.proto.journal.ListSnapshotsRequest;
+import io.vecraft.proto.journal.StatusResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -93,22 +96,38 @@ public final class Archives {
   public Description describe(Call call) {
     call.permit().checkCluster();
     DescribeArchiveResponse moments = archive.describe(call.deadline());
-    List<ArchiveStatus> nodes =
-        moments.getConfigured()
-            ? lineage.status().getDisksList().stream()
-                .filter(DiskStatus::hasArchive)
-                .map(DiskStatus::getArchive)
-                .toList()
-            : List.of();
-    var lags = new TreeMap<Integer, Long>();
-    nodes.forEach(node ->
-        node.getPartitionLagMsMap()
-            .forEach((partition, ms) -> lags.merge(partition, ms, Math::max)));
+    StatusResponse journal =
+        moments.getConfigured() ? lineage.status() : StatusResponse.getDefaultInstance();
+    List<ArchiveStatus> nodes = archives(journal);
     Optional<String> problem =
         Stream.concat(
                 nodes.stream().map(ArchiveStatus::getProblem), Stream.of(moments.getProblem()))
             .filter(text -> !text.isEmpty())
             .findFirst();
-    return new Description(moments, lags, problem);
+    return new Description(moments, lags(journal), problem);
+  }
+
+  private static List<ArchiveStatus> archives(StatusResponse journal) {
+    return journal.getDisksList().stream()
+        .filter(DiskStatus::hasArchive)
+        .map(DiskStatus::getArchive)
+        .toList();
+  }
+
+  /**
+   * A new leader reports no lag until its first run. Its partition then gets that of SYSTEM, which
+   * is the age of the newest moment up to which all partitions are archived.
+   */
+  static SortedMap<Integer, Long> lags(StatusResponse journal) {
+    var lags = new TreeMap<Integer, Long>();
+    archives(journal)
+        .forEach(node ->
+            node.getPartitionLagMsMap()
+                .forEach((partition, ms) -> lags.merge(partition, ms, Math::max)));
+    Long ofAll = lags.get(Partitions.SYSTEM);
+    if (ofAll != null) {
+      journal.getPartitionsList().forEach(one -> lags.putIfAbsent(one.getPartition(), ofAll));
+    }
+    return lags;
   }
 }
