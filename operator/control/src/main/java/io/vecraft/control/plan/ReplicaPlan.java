@@ -229,12 +229,17 @@ public final class ReplicaPlan {
     shard.in(ReplicaStage.JOINING).forEach(name -> join(shard, node(name)));
   }
 
-  /** Takes out what leaves or is gone, once there are enough others. */
+  /**
+   * Takes out what leaves or is gone, once there are enough others. A move from a node that is gone
+   * is called off only if the pool has no node for a repair: it would hold back other moves for
+   * ever.
+   */
   private void takeOut(Shard shard) {
     for (String name : shard.in(ReplicaStage.LEAVING)) {
       if (provenBut(shard, name) >= shard.wanted) {
         shard.remove(name, "has left");
-      } else if (livingBut(shard, name) < shard.wanted && !isGone(name)) {
+      } else if (livingBut(shard, name) < shard.wanted
+          && (!isGone(name) || here(shard.pool).isEmpty())) {
         shard.set(name, ReplicaStage.SERVING, "stays: another is lost");
       }
     }

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
@@ -205,6 +206,11 @@ class ReplicaPlanPropertyTest {
       @ForAll @IntRange(min = 1, max = 3) int zones,
       @ForAll @IntRange(min = 1, max = 3) int pools) {
     noReplicaIsGivenUpTooEarlyAndAllEndsWhereItIsWanted(seed, nodes, zones, pools);
+  }
+
+  @Example
+  void itEndsThoughAShardLosesAllNodesOfItsPoolDuringAMove() {
+    noReplicaIsGivenUpTooEarlyAndAllEndsWhereItIsWanted(-2972139515817L, 3, 1, 3);
   }
 
   @Property(tries = 80)

@@ -480,6 +480,21 @@ class ReplicaPlanTest {
   }
 
   @Test
+  void aMoveEndsWhenAllItsNodesAreGoneAndThePoolHasNoOther() {
+    String state =
+        """
+        in own a b %s
+        a z gone
+        b z gone
+        c z here
+        wants own
+        shard 0: a=leaving b=serving
+        """;
+    assertThat(plan(state.formatted(""))).isEqualTo("0: a=serving b=serving");
+    assertThat(plan(state.formatted("c"))).isEqualTo("0: a=leaving b=serving c=joining");
+  }
+
+  @Test
   void withoutANodeNothingIsPlanned() {
     assertThat(
             plan(
