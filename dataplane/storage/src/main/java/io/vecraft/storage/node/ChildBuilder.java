@@ -170,6 +170,10 @@ final class ChildBuilder implements AutoCloseable {
           node.compactor().insteadOfCompaction(this::build);
         }
       } catch (IOException | UncheckedIOException | DamagedBlockException | VecraftException e) {
+        if (node.registry().newest().collection(collection.getId()).isEmpty()) {
+          // The drop has taken the files away, and the splits of other collections need not wait.
+          return;
+        }
         LOG.warn(
             "shard {} of collection {} is split later: {}",
             parent.getShard(),

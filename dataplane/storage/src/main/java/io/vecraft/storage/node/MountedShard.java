@@ -6,10 +6,11 @@ import io.vecraft.storage.shard.ShardReads;
 import io.vecraft.storage.shard.ShardState;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
- * A shard's state in use. Its memory is freed when it has been retired and the last use of it has
- * ended. Safe for concurrent use.
+ * A shard's state in use. Its memory is freed once, when it has been retired and the last use of it
+ * has ended. Safe for concurrent use.
  */
 final class MountedShard {
   private static final int RETIRED = Integer.MIN_VALUE;
@@ -27,15 +28,33 @@ final class MountedShard {
 
   /** Runs {@code use} while the memory is there; {@code unavailable} once retired. */
   <T> T use(Function<MountedShard, T> use) {
-    if (uses.incrementAndGet() < 0) {
-      leave();
-      throw new VecraftException(ErrorCode.UNAVAILABLE, "shard " + state.id() + " has gone");
+    return useCurrent(() -> this, use);
+  }
+
+  /**
+   * As {@link #use}, with the state that is in use now. A retired one is no reason to refuse if
+   * another has taken its place.
+   */
+  static <T> T useCurrent(Supplier<MountedShard> current, Function<MountedShard, T> use) {
+    MountedShard shard = current.get();
+    while (!shard.enter()) {
+      MountedShard next = current.get();
+      if (next == shard) {
+        throw new VecraftException(
+            ErrorCode.UNAVAILABLE, "shard " + shard.state.id() + " has gone");
+      }
+      shard = next;
     }
     try {
-      return use.apply(this);
+      return use.apply(shard);
     } finally {
-      leave();
+      shard.leave();
     }
+  }
+
+  /** A refused use is not counted: its end would close the state a second time. */
+  private boolean enter() {
+    return uses.getAndUpdate(count -> count < 0 ? count : count + 1) >= 0;
   }
 
   private void leave() {

@@ -91,9 +91,6 @@ final class ReplicaLoader implements ReplicaGroup.Owner {
 
   private void removeStaleFiles(Catalog catalog) {
     try {
-      // An id that is not known yet is left alone: this node may not have seen all of SYSTEM.
-      ShardDirectory.removeCollections(
-          config.directory(), id -> id < catalog.nextId() && catalog.collection(id).isEmpty());
       for (CollectionState collection : catalog.collections()) {
         for (ShardPlacement placement : collection.getPlacementsList()) {
           if (!ReplicaMap.has(placement, config.name())) {
@@ -104,7 +101,7 @@ final class ReplicaLoader implements ReplicaGroup.Owner {
         }
       }
     } catch (IOException e) {
-      LOG.warn("files of dropped collections cannot be removed: {}", e.toString());
+      LOG.warn("files of shards that have left cannot be removed: {}", e.toString());
     }
   }
 
@@ -223,6 +220,10 @@ final class ReplicaLoader implements ReplicaGroup.Owner {
     if (!registry.mayOpen(shard) || registry.isClosing()) {
       return true;
     }
+    LOG.info(
+        "a replica of shard {} of collection {} joins this node",
+        shard.shard(),
+        shard.collectionId());
     Opened opened = opener.joining(collection, shard);
     if (opened.problem().isPresent()) {
       LOG.warn("not opened yet: {}", opened.problem().get().what());

@@ -214,10 +214,6 @@ final class ReplicaMoves implements AutoCloseable {
         if (ReplicaMap.has(placement, node)
             && !host.hasReplica(shard)
             && !host.awaitsBuild(shard, placement)) {
-          LOG.info(
-              "a replica of shard {} of collection {} joins this node",
-              shard.shard(),
-              shard.collectionId());
           missing |= host.join(collection, shard) && !host.hasReplica(shard);
         }
       }

@@ -468,7 +468,7 @@ final class ShardReplica extends ReplicaReads implements CheckpointFiles.Replica
 
   @Override
   public int unlinkedVectors() {
-    return mounted.use(m -> m.state().unlinkedVectors());
+    return MountedShard.useCurrent(this::mounted, m -> m.state().unlinkedVectors());
   }
 
   /** For a shard with tenancy that can be read. */
@@ -480,27 +480,28 @@ final class ShardReplica extends ReplicaReads implements CheckpointFiles.Replica
 
   @Override
   public ShardStats stats() {
-    return mounted.use(m -> {
-      List<ShardVectors> graphs = m.state().graphs();
-      ShardVectors first = m.state().mainGraph();
-      return new ShardStats(
-          m.reads().count(Optional.empty(), frontier()),
-          graphs.stream().mapToLong(ShardVectors::linked).sum(),
-          graphs.stream().mapToLong(ShardVectors::notIndexed).sum(),
-          frontier(),
-          replay.appliedOffset(),
-          m.state().offHeapBytes(),
-          damage(),
-          first.layoutName(),
-          first.quantizationName());
-    });
+    return MountedShard.useCurrent(
+        this::mounted,
+        m -> {
+          List<ShardVectors> graphs = m.state().graphs();
+          ShardVectors first = m.state().mainGraph();
+          return new ShardStats(
+              m.reads().count(Optional.empty(), frontier()),
+              graphs.stream().mapToLong(ShardVectors::linked).sum(),
+              graphs.stream().mapToLong(ShardVectors::notIndexed).sum(),
+              frontier(),
+              replay.appliedOffset(),
+              m.state().offHeapBytes(),
+              damage(),
+              first.layoutName(),
+              first.quantizationName());
+        });
   }
 
   @Override
   <T> T use(Function<MountedShard, T> read) {
-    requireWhole();
     try {
-      return mounted.use(read);
+      return MountedShard.useCurrent(this::mountedWhole, read);
     } catch (DamagedBlockException e) {
       onDamage.accept(this, e);
       throw damaged();
@@ -510,6 +511,11 @@ final class ShardReplica extends ReplicaReads implements CheckpointFiles.Replica
   /** Reports a damaged block of this replica. */
   void reportDamage(DamagedBlockException damage) {
     onDamage.accept(this, damage);
+  }
+
+  private MountedShard mountedWhole() {
+    requireWhole();
+    return mounted;
   }
 
   private void requireWhole() {

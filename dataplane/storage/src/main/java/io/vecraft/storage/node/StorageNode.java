@@ -15,9 +15,11 @@ import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.storage.checkpoint.Manifest;
 import io.vecraft.storage.checkpoint.OpenCheckpoint;
 import io.vecraft.storage.checkpoint.ShardDirectory;
+import io.vecraft.storage.read.EachReplica;
 import io.vecraft.storage.read.ResourceUse;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
+import io.vecraft.storage.read.ShardStats;
 import io.vecraft.storage.read.StorageNodeView;
 import io.vecraft.storage.replay.PartitionReplay;
 import io.vecraft.storage.shard.TenantSpread;
@@ -40,6 +42,7 @@ import org.slf4j.LoggerFactory;
  *   <li>{@link ReplicaRepair}: rebuilds damaged replicas
  *   <li>{@link ReplicaMoves}: opens and closes replicas as the map in SYSTEM says
  *   <li>{@link ChildBuilder}: builds the children of shards that are split
+ *   <li>{@link DroppedFiles}: removes what is left of dropped collections
  *   <li>{@link AutomaticLayouts}: fits the layouts of replicas to the memory
  *   <li>{@link JournalRetention}: what the node still needs of the journal
  * </ul>
@@ -53,6 +56,7 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
   private static final Duration FIRST_ANSWERS = Duration.ofSeconds(1);
   private static final Duration RETRY = Duration.ofSeconds(1);
   private static final Duration RESTORE_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(5);
   private static final long EARLY_REPLAY_MS = 50;
 
   private final StorageConfig config;
@@ -74,6 +78,7 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
   private final ReplicaMoves moves;
   private final JournalRetention retention;
   private final ChildBuilder children;
+  private final DroppedFiles dropped;
 
   /**
    * The groups that exist when {@link #begin} is called; a shard rebuilt since starts its own
@@ -98,6 +103,7 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
             journal,
             clock,
             new VersionsAnywhere(registry::newest, registry::find, config.others()));
+    this.dropped = new DroppedFiles(config.directory(), directory, registry);
     this.linkers = new Linkers(config.linkers(), registry::all);
     this.replays = new Replays(config, journal, clock, resolver, linkers);
     this.tasks =
@@ -107,6 +113,7 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
                 new BackgroundTasks.Task(config.checkpointInterval(), this::checkpoint),
                 new BackgroundTasks.Task(Duration.ofSeconds(1), this::checkpointUrgent),
                 new BackgroundTasks.Task(Duration.ofSeconds(1), this::measure),
+                new BackgroundTasks.Task(SWEEP_INTERVAL, dropped::sweep),
                 new BackgroundTasks.Task(config.scrubInterval(), this::scrub)));
     var opener = new ShardOpener(config, journal, journal.status());
     this.compactor =
@@ -220,6 +227,7 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
   private void prepare() {
     follower.start();
     Catalog first = follower.catalog();
+    dropped.sweep();
     loader.loadAll(first);
     // SYSTEM may have grown since.
     replays.all().forEach(group -> group.announced(follower.catalog()));
@@ -389,6 +397,11 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
   /** All replicas, including those that do not serve yet. */
   public List<ShardReader> replicas() {
     return List.copyOf(registry.all());
+  }
+
+  /** The figures of the replicas that serve. */
+  public List<ShardStats> stats() {
+    return EachReplica.read(this::readers, ShardReader::stats);
   }
 
   /** The memory that the replicas need by formula, and what the node has for them. */

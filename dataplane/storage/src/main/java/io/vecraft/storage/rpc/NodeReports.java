@@ -5,6 +5,7 @@ import io.vecraft.proto.storage.ReplicaReport;
 import io.vecraft.proto.storage.ReportResponse;
 import io.vecraft.storage.node.NodeSizes;
 import io.vecraft.storage.node.StorageNode;
+import io.vecraft.storage.read.EachReplica;
 import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.ShardStats;
 import io.vecraft.storage.shard.TenantSpread;
@@ -17,10 +18,10 @@ public final class NodeReports {
   /** Its replicas and its capacity, without what it needs of the journal. */
   public static ReportResponse.Builder of(StorageNode node) {
     NodeSizes sizes = node.sizes();
-    var report =
-        ReportResponse.newBuilder().setNode(node.name()).setCapacity(wire(sizes.capacity()));
-    node.replicas().forEach(replica -> report.addReplicas(report(node, replica, sizes)));
-    return report;
+    return ReportResponse.newBuilder()
+        .setNode(node.name())
+        .setCapacity(wire(sizes.capacity()))
+        .addAllReplicas(EachReplica.read(node::replicas, replica -> report(node, replica, sizes)));
   }
 
   private static ReplicaReport report(StorageNode node, ShardReader replica, NodeSizes sizes) {

@@ -3,7 +3,6 @@ package io.vecraft.program.assembly;
 import io.vecraft.edge.metrics.Metrics;
 import io.vecraft.storage.node.MemoryBudget;
 import io.vecraft.storage.node.StorageNode;
-import io.vecraft.storage.read.ShardReader;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,8 +31,7 @@ final class LayoutMetrics {
     Map<String, Double> counts = new TreeMap<>();
     LAYOUTS.forEach(layout -> counts.put(layout, 0.0));
     nodes.stream()
-        .flatMap(node -> node.readers().stream())
-        .map(ShardReader::stats)
+        .flatMap(node -> node.stats().stream())
         .forEach(
             stats -> counts.merge(stats.layout() + "/" + stats.quantization(), 1.0, Double::sum));
     return counts;

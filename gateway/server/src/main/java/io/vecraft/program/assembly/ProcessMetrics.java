@@ -39,7 +39,7 @@ public final class ProcessMetrics {
   /** A figure that is summed over the replicas of a storage node. */
   private record ShardSum(String name, String help, ToDoubleFunction<ShardStats> value) {
     double of(StorageNode node) {
-      return node.readers().stream().map(ShardReader::stats).mapToDouble(value).sum();
+      return node.stats().stream().mapToDouble(value).sum();
     }
   }
 

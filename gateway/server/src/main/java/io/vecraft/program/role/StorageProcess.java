@@ -142,8 +142,8 @@ public final class StorageProcess implements AutoCloseable {
             new Health.Check(
                 "replicas",
                 () ->
-                    storage.readers().stream()
-                        .flatMap(r -> r.stats().damage().stream())
+                    storage.stats().stream()
+                        .flatMap(stats -> stats.damage().stream())
                         .findFirst())));
     HostAndPort address = node.settings().advertise(server.port());
     node.register(address, NodeRegistration.newBuilder().setPool(NodePool.stored(settings.pool())));

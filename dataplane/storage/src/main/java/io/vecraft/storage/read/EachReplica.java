@@ -1,0 +1,32 @@
+package io.vecraft.storage.read;
+
+import io.vecraft.common.error.VecraftException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Reads from all replicas of a node in this process, of which any may end meanwhile. */
+public final class EachReplica {
+  private EachReplica() {}
+
+  /**
+   * One result for each replica, except those that were dropped or left before they answered.
+   *
+   * @param replicas lists them, and no longer lists one by the time that it refuses reads
+   */
+  public static <T> List<T> read(
+      Supplier<List<ShardReader>> replicas, Function<ShardReader, T> read) {
+    List<T> results = new ArrayList<>();
+    for (ShardReader replica : replicas.get()) {
+      try {
+        results.add(read.apply(replica));
+      } catch (VecraftException e) {
+        if (replicas.get().contains(replica)) {
+          throw e;
+        }
+      }
+    }
+    return results;
+  }
+}
