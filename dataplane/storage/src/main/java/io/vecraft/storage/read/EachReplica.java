@@ -6,15 +6,11 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Reads from all replicas of a node in this process, of which any may end meanwhile. */
+/** Reads from all replicas of a node, of which any may end meanwhile. */
 public final class EachReplica {
   private EachReplica() {}
 
-  /**
-   * One result for each replica, except those that were dropped or left before they answered.
-   *
-   * @param replicas lists them, and no longer lists one by the time that it refuses reads
-   */
+  /** One result for each replica, except those that fail and are no longer listed by then. */
   public static <T> List<T> read(
       Supplier<List<ShardReader>> replicas, Function<ShardReader, T> read) {
     List<T> results = new ArrayList<>();

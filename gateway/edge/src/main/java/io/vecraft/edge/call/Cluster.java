@@ -8,6 +8,7 @@ import io.vecraft.journal.clock.ClockReading;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.journal.clock.StampClock;
 import io.vecraft.proto.journal.StatusResponse;
+import io.vecraft.storage.read.EachReplica;
 import io.vecraft.storage.read.ResourceUse;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
@@ -140,12 +141,14 @@ public final class Cluster {
         version(),
         List.of("storage"),
         node.catalog().stamp(),
-        node.readers().stream().flatMap(reader -> unlessGone(node, reader).stream()).toList(),
+        EachReplica.read(node::readers, reader -> unlessGone(node, reader)).stream()
+            .flatMap(Optional::stream)
+            .toList(),
         node.resources(),
         node.percentFull());
   }
 
-  /** A replica may be moved, split or dropped while the node is asked for it. */
+  /** A node in another process may still list a replica that was moved, split or dropped. */
   private Optional<Replica> unlessGone(StorageNodeView node, ShardReader reader) {
     ShardId id = reader.shard();
     String collection =
