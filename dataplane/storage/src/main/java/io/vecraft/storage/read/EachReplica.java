@@ -10,7 +10,12 @@ import java.util.function.Supplier;
 public final class EachReplica {
   private EachReplica() {}
 
-  /** One result for each replica, except those that fail and are no longer listed by then. */
+  /**
+   * One result for each replica, except those of this process that have ended since they were
+   * listed.
+   *
+   * @throws VecraftException the first failure of any other replica
+   */
   public static <T> List<T> read(
       Supplier<List<ShardReader>> replicas, Function<ShardReader, T> read) {
     List<T> results = new ArrayList<>();
@@ -18,7 +23,8 @@ public final class EachReplica {
       try {
         results.add(read.apply(replica));
       } catch (VecraftException e) {
-        if (replicas.get().contains(replica)) {
+        // A node in another process lists none while it does not answer.
+        if (replica.isRemote() || replicas.get().contains(replica)) {
           throw e;
         }
       }

@@ -21,6 +21,7 @@ import io.vecraft.proto.storage.SearchRequest;
 import io.vecraft.proto.storage.SearchResponse;
 import io.vecraft.proto.storage.ShardRef;
 import io.vecraft.proto.storage.StorageServiceGrpc;
+import io.vecraft.storage.read.EachReplica;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.SearchHits;
@@ -38,6 +39,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -279,6 +281,19 @@ class RemoteStorageNodeTest {
     // The process is the same: so are its readers.
     assertThat(remote.reader(reader.shard())).containsSame(reader);
     assertThat(reader.count(Optional.empty(), now)).isZero();
+  }
+
+  @Test
+  void theReplicasOfANodeThatStopsAnsweringAreNotLeftOutSilently() throws Exception {
+    ShardReader reader = reader(journal.create("docs", 1, 1, Map.of()), 0, journal.barrier());
+    server.freeze();
+    eventually(() -> remote.readers().isEmpty());
+    Iterator<List<ShardReader>> beforeAndAfter =
+        List.of(List.of(reader), remote.readers()).iterator();
+
+    assertCode(
+        ErrorCode.UNAVAILABLE, () -> EachReplica.read(beforeAndAfter::next, ShardReader::stats));
+    server.thaw();
   }
 
   @Test
