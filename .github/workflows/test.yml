@@ -1,4 +1,4 @@
-# The quick tier answers first and runs on ARM too; the longest tier runs at night or on command.
+# The quick tier answers first and runs on ARM too; the last tier runs at night or on command.
 name: test
 
 on:

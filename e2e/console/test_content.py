@@ -13,7 +13,7 @@ from playwright.sync_api import Page, expect
 from shop import Collection, hits, items, shop
 from tab import Site, Tab
 
-pytestmark = pytest.mark.long
+pytestmark = pytest.mark.last_tier
 
 MARKUP = "<img src=x onerror=alert(1)><script>alert(2)</script></mark>"
 TEXTS = [MARKUP, "\u202eשלום עולם مرحبا", "👩‍👩‍👧‍👦" * 20, "W" * 400, "__proto__", "a.b\\c'\"$"]  # noqa: RUF001

@@ -12,7 +12,7 @@ from playwright.sync_api import Browser
 
 from tab import Site
 
-pytestmark = pytest.mark.long
+pytestmark = pytest.mark.last_tier
 
 Reader = Callable[..., Any]
 

@@ -14,7 +14,7 @@ from shop import Collection, hits, shop
 from tab import Site, Tab
 from test_import import drop, finish
 
-pytestmark = pytest.mark.long
+pytestmark = pytest.mark.last_tier
 
 MARKUP = "<img src=x onerror=alert(1)> \u202egnp 🙂"
 # The hour may have ended since the use.

@@ -65,7 +65,7 @@ def databases(program: Program) -> dict[str, Any]:
     return {database["cluster"]: database for database in listed["databases"]}
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_a_copy_is_refused_until_it_has_its_own_identity(program: Program, tmp_path: Path) -> None:
     server = serve(program, "d")
     write(server, "shared")
@@ -111,7 +111,7 @@ def test_a_copy_is_refused_until_it_has_its_own_identity(program: Program, tmp_p
         assert words in checked
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_a_fork_is_reported_with_the_last_common_version(program: Program, tmp_path: Path) -> None:
     server = serve(program, "d")
     shared = write(server, "shared")
@@ -146,7 +146,7 @@ def test_a_fork_is_reported_with_the_last_common_version(program: Program, tmp_p
     program.run("snapshot", "verify", "--from", "A")
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_a_vanished_archive_is_a_problem(program: Program, tmp_path: Path) -> None:
     place = tmp_path / "A"
     server = serve(program, "d")
@@ -190,7 +190,7 @@ def test_a_vanished_archive_is_a_problem(program: Program, tmp_path: Path) -> No
     assert all("PastJournal" in line for line in verified.stderr.splitlines() if "INFO" in line)
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_a_killed_restore_is_no_empty_database(program: Program, tmp_path: Path) -> None:
     server = serve(program, "d")
     write(server, "first")
@@ -231,7 +231,7 @@ def test_a_killed_restore_is_no_empty_database(program: Program, tmp_path: Path)
     assert "the archive is missing" in server.run("status", "--api-key", reader, code=1).stdout
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_a_cluster_survives_a_killed_restore_and_misses_its_archive(
     program: Program, tmp_path: Path
 ) -> None:

@@ -54,7 +54,7 @@ def failure_of_verify(program: Program, endpoint: str, env: Environment) -> str:
     return done.stderr
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_a_server_archives_and_embeds_through_the_proxy(
     program: Program, company: Company, inside: Environment, tmp_path: Path
 ) -> None:
@@ -94,7 +94,7 @@ def test_a_server_archives_and_embeds_through_the_proxy(
     assert not company.tunnels
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_the_keys_of_an_issuer_come_through_the_proxy(
     program: Program, company: Company, inside: Environment, tmp_path: Path
 ) -> None:
@@ -135,7 +135,7 @@ def test_an_unknown_authority_and_a_wrong_name_are_refused(
     assert not company.signers
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_a_workload_identity_uses_proxy_and_authority(
     program: Program, company: Company, inside: Environment, tmp_path: Path
 ) -> None:
@@ -152,7 +152,7 @@ def test_a_workload_identity_uses_proxy_and_authority(
     assert len(company.tunnels) == 2
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_a_profile_of_single_sign_on(
     program: Program, company: Company, inside: Environment, tmp_path: Path
 ) -> None:

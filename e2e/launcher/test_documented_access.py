@@ -12,7 +12,7 @@ from program import Program
 from test_documented_concepts import follow
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_the_tasks_of_access(program: Program) -> None:
     needs("curl 7.82 or newer", "curl", "--json", "{}", "--version")
     server = program.serve("--data", "data", "--require-keys")

@@ -394,7 +394,7 @@ def follow(page: str, session: Session) -> None:
         session.stop_others()
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_recovery(program: Program) -> None:
     follow("recovery.md", Session(program))
 

@@ -96,7 +96,7 @@ def test_unusual_ids_are_taken_literally(shared_server: Server) -> None:
     assert ids_of(shared_server, "literal") == ["@a"]
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_a_server_under_cron_and_its_weekly_check(program: Program, tmp_path: Path) -> None:
     foreign = {
         **NO_LOCALE,
@@ -173,7 +173,7 @@ def test_an_error_about_a_typed_value_names_no_variable(program: Program) -> Non
     assert "VECRAFT_PORT" not in refused.stderr
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_an_unusable_temporary_directory_is_no_damage(program: Program, tmp_path: Path) -> None:
     program.serve("--data", "data").stop()
     (tmp_path / "file").touch()
@@ -183,7 +183,7 @@ def test_an_unusable_temporary_directory_is_no_damage(program: Program, tmp_path
     assert not (tmp_path / "data/meta.db.damaged").exists()
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_a_server_runs_with_a_noexec_temporary_directory(tmp_path: Path) -> None:
     needs_mounts()
     # The checkout and TMPDIR may be below /tmp, and stay executable.

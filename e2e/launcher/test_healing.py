@@ -103,7 +103,7 @@ def cut_journal(program: Program) -> str:
     return early
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_a_database_whose_journal_was_cut_gets_a_full_backup(
     program: Program, tmp_path: Path
 ) -> None:

@@ -11,7 +11,7 @@ from program import LAUNCHER
 PEERS = ["lancedb", "zvec", "qdrant-edge-py", "qdrant-edge-py:sparse"]
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_every_database_answers_and_the_fastest_peer_is_compared(tmp_path: Path) -> None:
     size = ["--documents=500", "--dimension=16", "--queries=20"]
     files = [f"--work={tmp_path}/work", f"--json={tmp_path}/report.json"]
@@ -33,7 +33,7 @@ def test_every_database_answers_and_the_fastest_peer_is_compared(tmp_path: Path)
         assert ratio["vecraft : peer"] == pytest.approx(rows["vecraft"][figure] / fastest, rel=0.01)
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_an_unknown_peer_is_refused_with_the_known_ones() -> None:
     command = [str(LAUNCHER), "bench", "hybrid", "--peers=zvec,lance"]
     done = subprocess.run(command, text=True, capture_output=True)

@@ -62,7 +62,7 @@ def test_a_missing_library_stops_the_build(tmp_path: Path) -> None:
     assert "libjvm.so needs libelsewhere.so which this machine lacks" in done.stderr
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_the_runtime_starts_and_reads_utf8(program: Program, tmp_path: Path) -> None:
     needs_mounts()
     java = program.run("java-home").stdout.strip()

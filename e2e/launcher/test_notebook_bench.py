@@ -11,7 +11,7 @@ from program import LAUNCHER
 PEERS = ["qdrant-edge-py", "chromadb", "lancedb", "zvec"]
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_every_database_is_measured_and_the_best_peer_is_named(tmp_path: Path) -> None:
     file = tmp_path / "report.json"
     options = ["--quick", "--rounds", "1", "--json", str(file), "--work", str(tmp_path / "work")]

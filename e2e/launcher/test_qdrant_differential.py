@@ -292,7 +292,7 @@ def test_random_requests_agree(
     compare(clients, layout, indexed, points=40, rounds=6)
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 @pytest.mark.parametrize("indexed", [False, True])
 @pytest.mark.parametrize("layout", LAYOUTS)
 def test_many_random_requests_agree(

@@ -75,7 +75,7 @@ def one_round(
 
 
 @pytest.mark.parametrize("indexed", [False, True])
-@pytest.mark.parametrize("rounds", [15, pytest.param(200, marks=pytest.mark.long)])
+@pytest.mark.parametrize("rounds", [15, pytest.param(200, marks=pytest.mark.last_tier)])
 def test_random_requests_agree(
     client: QdrantClient, name: str, tmp_path: Path, indexed: bool, rounds: int
 ) -> None:

@@ -20,7 +20,7 @@ from qdrant_client.http.exceptions import ResponseHandlingException, UnexpectedR
 from program import TIMEOUT_S, Program, until
 from qdrant_face import PROTOCOLS, options
 
-pytestmark = pytest.mark.long
+pytestmark = pytest.mark.last_tier
 
 ANNOUNCED = re.compile(r"^Qdrant's API: (\S+)$", re.MULTILINE)
 

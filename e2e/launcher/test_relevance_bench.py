@@ -23,7 +23,7 @@ def bench(folder: Path, labels: str, *options: str) -> subprocess.CompletedProce
     return subprocess.run(command, text=True, capture_output=True)
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_each_mode_is_scored_against_the_labels(tmp_path: Path) -> None:
     done = bench(tmp_path, "1\tb\t1\n1\tc\t2\n2\ta\t1\n2\tb\t0\n", f"--json={tmp_path}/report.json")
     assert done.returncode == 0, done.stderr
@@ -38,7 +38,7 @@ def test_each_mode_is_scored_against_the_labels(tmp_path: Path) -> None:
     assert [row["texts"] for row in report["embedding"]] == [2, 2]
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_a_wrong_line_of_labels_is_named(tmp_path: Path) -> None:
     done = bench(tmp_path, "1\tb\tgood\n")
     assert done.returncode == 1

@@ -103,7 +103,7 @@ def test_the_first_reads_after_a_start_have_every_acknowledged_write(
     assert {json.loads(line)["id"] for line in exported} == {str(i + 1) for i in range(RECORDS)}
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_the_first_reads_of_a_restored_and_of_a_past_database(program: Program) -> None:
     server = program.serve("--data", "data", "--archive", "archive")
     fill(server)
@@ -147,8 +147,10 @@ def delete_segments(data: Path, copy: Path) -> None:
         (replace, "while it was in use"),
         (overwrite, "was overwritten while it was in use"),
         (delete_segments, "was deleted or moved while it was in use"),
-        pytest.param(delete, "was deleted or moved while it was in use", marks=pytest.mark.long),
-        pytest.param(move, "was deleted or moved while it was in use", marks=pytest.mark.long),
+        pytest.param(
+            delete, "was deleted or moved while it was in use", marks=pytest.mark.last_tier
+        ),
+        pytest.param(move, "was deleted or moved while it was in use", marks=pytest.mark.last_tier),
     ],
 )
 def test_no_write_is_acknowledged_into_files_that_are_gone(

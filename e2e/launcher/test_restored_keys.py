@@ -11,7 +11,7 @@ from program import Program
 OPEN = "this database has keys or identities, but keys are not required"
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_a_restore_proposes_keys_and_a_start_without_them_warns(program: Program) -> None:
     original = program.serve("--data", "data", "--archive", "the archive")
     env = {"VECRAFT_ENDPOINT": original.endpoint}

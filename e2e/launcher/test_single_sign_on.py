@@ -104,7 +104,7 @@ def steps() -> list[Command]:
     return [Command(textwrap.dedent(block)) for block in blocks]
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_people_and_services_of_a_provider(program: Program, provider: Provider) -> None:
     settings, start, grant, use = steps()
     reader = Reader(program)

@@ -115,7 +115,7 @@ def assert_holds(stored: Stored, sample: Sample, route: str, midnight: str = "")
 
 
 @pytest.mark.parametrize(
-    "number", [*range(3), *(pytest.param(n, marks=pytest.mark.long) for n in range(3, 36))]
+    "number", [*range(3), *(pytest.param(n, marks=pytest.mark.last_tier) for n in range(3, 36))]
 )
 def test_import_and_upload_store_a_random_table_with_its_values(
     number: int, target: Target

@@ -111,7 +111,7 @@ def test_an_upsert_is_undone_except_for_what_was_changed_since(server: Server) -
     assert content(server, "upserts") == expected
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_a_delete_by_filter_is_listed_and_undone_whole(server: Server) -> None:
     # A shard's deletes are journaled in parts of 5,000.
     server.call("PUT", "/v1/collections/many", {"dimension": 2, "shards": 1})
@@ -138,7 +138,7 @@ def test_a_delete_by_filter_is_listed_and_undone_whole(server: Server) -> None:
     assert content(server, "many") == expected
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_an_undo_that_was_killed_is_repeated(home: Program, server: Server) -> None:
     upsert(server, "killed", [record(i) for i in range(4000)])
     expected = content(server, "killed")
@@ -177,7 +177,7 @@ def test_requests_are_undone_from_the_newest_on(server: Server) -> None:
     assert len({server.call("GET", path)["version"] for path in paths}) == 1
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_a_record_that_is_written_during_the_undo_is_left(home: Program, server: Server) -> None:
     server.call("PUT", "/v1/collections/race", {"dimension": 2, "shards": 1})
     upsert(server, "race", [record(i) for i in range(3000)])
@@ -198,7 +198,7 @@ def test_a_record_that_is_written_during_the_undo_is_left(home: Program, server:
     assert sorted(values) == [1] * 2999 + [3, 3]
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_a_record_that_no_longer_fits_the_schema_is_left(server: Server) -> None:
     upsert(server, "typed", [record("a", metadata={"n": "one"}), record("b")])
     upsert(server, "typed", [record("a", 2), record("b", 2)], "typed")
@@ -209,7 +209,7 @@ def test_a_record_that_no_longer_fits_the_schema_is_left(server: Server) -> None
     assert {id: found[1]["n"] for id, found in content(server, "typed").items()} == {"a": 2, "b": 1}
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_a_batch_that_writes_records_several_times_is_undone(server: Server) -> None:
     empty = {"id": "empty", "vectors": {}}
     upsert(server, "batch", [empty, *(record(id) for id in ("patched", "again", "matched"))])
@@ -228,7 +228,7 @@ def test_a_batch_that_writes_records_several_times_is_undone(server: Server) -> 
     assert content(server, "batch") == expected
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_a_vector_that_was_dropped_since_does_not_come_back_from_the_archive(
     program: Program,
 ) -> None:
@@ -295,7 +295,7 @@ def test_unknown_requests_and_cut_lists_are_reported(server: Server) -> None:
     assert "continue with --from 2" in server.run("journal", "records", 1, "--limit", 1).stderr
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_beyond_the_time_travel_window_the_archive_is_needed(program: Program) -> None:
     clock = program.directory / "clock"
     clock.write_text("0")
@@ -343,7 +343,7 @@ def test_beyond_the_time_travel_window_the_archive_is_needed(program: Program) -
     assert not [path for path in (program.directory / ".vecraft").rglob("*") if path.is_file()]
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_a_list_of_changes_names_a_gap(program: Program) -> None:
     server = program.serve("--data", "data", "--archive", "A", "--archive-interval-s", 1)
     for value in (1, 2, 3):
@@ -355,7 +355,7 @@ def test_a_list_of_changes_names_a_gap(program: Program) -> None:
     assert "the archive has a gap" in program.run("journal", "changes", "--from", "A").stderr
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_a_request_that_the_journal_has_lost_is_undone_from_the_archive(program: Program) -> None:
     server = program.serve(
         *["--data", "data", "--archive", "A", "--archive-interval-s", 1, "--data-partitions", 1],

@@ -29,7 +29,7 @@ def parse() -> tuple[argparse.Namespace, list[str]]:
     tier = parser.add_mutually_exclusive_group()
     for flag, value, text in (
         ("--quick", Tier.QUICK, "modules and linters; stops at the first failure"),
-        ("--all", Tier.ALL, "the long tests too, with a new seed"),
+        ("--all", Tier.ALL, "the last tier: all tests, with a new seed"),
     ):
         tier.add_argument(flag, dest="tier", action="store_const", const=value, help=text)
     parser.set_defaults(tier=Tier.DEFAULT)
@@ -93,7 +93,8 @@ def main() -> int:
     shutil.rmtree(LOGS, ignore_errors=True)
     LOGS.mkdir(parents=True)
     quick = options.tier is Tier.QUICK
-    runner = Runner(seed, ["slow"] * quick + ["etcd"] * (Need.ETCD in missing), fail_fast=quick)
+    excluded = ["default_tier"] * quick + ["etcd"] * (Need.ETCD in missing)
+    runner = Runner(seed, excluded, fail_fast=quick)
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
         build_and_run(runner, chosen, maven)

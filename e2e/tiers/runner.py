@@ -22,7 +22,7 @@ LOGS = HOME / "target/suites"
 SKIPPED = re.compile(r"^\[ +[1-9]\d* \w+ (skipped|aborted) +\]|\b[1-9]\d* skipped\b.* in [\d.]+s")
 LEFT_OUT = "Left out: "
 TEST_TIMEOUT_S = 15 * 60
-LONG_TEST_TIMEOUT_S = 60 * 60
+LAST_TIER_TIMEOUT_S = 60 * 60
 SUITE_TIMEOUT_FACTOR = 2
 STOP_TIMEOUT_S = 20
 DUMP_S = 5
@@ -62,8 +62,8 @@ class Runner:
                 raise
 
     def _run_suite(self, suite: Suite) -> None:
-        timeout_s = LONG_TEST_TIMEOUT_S if suite.long else TEST_TIMEOUT_S
-        tags = "long" if suite.long else "!long"
+        timeout_s = LAST_TIER_TIMEOUT_S if suite.last else TEST_TIMEOUT_S
+        tags = "last_tier" if suite.last else "!last_tier"
         pytest = f"-m '{tags.replace('!', 'not ')}' --durations=5 -ra" + " -x" * self._fail_fast
         environment = {
             "VECRAFT_SUITE": _file_name(suite.name),
@@ -81,7 +81,7 @@ class Runner:
         name: str,
         arguments: Sequence[str],
         environment: dict[str, str] | None = None,
-        timeout_s: int = LONG_TEST_TIMEOUT_S,
+        timeout_s: int = LAST_TIER_TIMEOUT_S,
     ) -> None:
         """Runs `e2e/run` with the arguments; its output goes to a file in LOGS."""
         result = Result(name, LOGS / f"{_file_name(name)}.log")

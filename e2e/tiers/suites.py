@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import enum
 import re
+import sys
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -28,8 +29,8 @@ class Suite:
     tier: Tier
     needs: frozenset[Need] = frozenset()
     options: tuple[str, ...] = ()
-    long: bool = False
-    """Whether it runs the tests of its target that are tagged `long`, or all the others."""
+    last: bool = False
+    """Whether it runs the tests of its target that are tagged `last_tier`, or all the others."""
     alone: bool = False
     """Whether it needs an idle machine."""
 
@@ -40,8 +41,11 @@ class Suite:
 
     @property
     def name(self) -> str:
-        return f"{self.target}:long" if self.long else self.target
+        return f"{self.target}:last" if self.last else self.target
 
+
+# The tags of JUnit tests. pytest refuses unknown marks itself.
+TAGS = ("default_tier", "last_tier", "etcd", "kubernetes", "volumes")
 
 SIMULATION_SEEDS = {Tier.QUICK: 500, Tier.DEFAULT: 2_000, Tier.ALL: 10_000}
 
@@ -80,7 +84,7 @@ def _interfaces() -> Iterator[Suite]:
     """The suites that use the program from outside."""
     engine, etcd = frozenset([Need.ENGINE]), frozenset([Need.ETCD])
     yield Suite("kubernetes", Tier.DEFAULT, engine)
-    yield Suite("kubernetes", Tier.ALL, engine | {Need.MINIO, Need.CHROMIUM}, long=True)
+    yield Suite("kubernetes", Tier.ALL, engine | {Need.MINIO, Need.CHROMIUM}, last=True)
     yield from _by_tags(Suite("launcher", Tier.DEFAULT), _sources("e2e/launcher/test_*.py"))
     yield from _by_tags(Suite("python", Tier.QUICK), _sources("gateway/*/python/tests/test_*.py"))
     console = Suite("console", Tier.DEFAULT, frozenset([Need.CHROMIUM, Need.NPM]))
@@ -91,7 +95,7 @@ def _interfaces() -> Iterator[Suite]:
     yield Suite("examples", Tier.DEFAULT, frozenset([Need.CURL]))
     yield Suite("package", Tier.ALL)
     yield Suite("cluster", Tier.ALL, etcd)
-    yield Suite("volumes", Tier.ALL, engine, long=True, alone=True)
+    yield Suite("volumes", Tier.ALL, engine, last=True, alone=True)
 
 
 def _end_to_end(tier: Tier) -> Iterator[Suite]:
@@ -103,19 +107,29 @@ def _end_to_end(tier: Tier) -> Iterator[Suite]:
         if path.stem == "SimulationTest":
             seeds = f"-Dvecraft.sim.seeds={SIMULATION_SEEDS[tier]}"
             suite = replace(suite, tier=Tier.QUICK, options=(seeds,))
-        yield from _by_tags(suite, [path.read_text(encoding="utf-8")])
+        yield from _by_tags(suite, [_source(path)])
 
 
 def _by_tags(suite: Suite, tests: list[str]) -> Iterator[Suite]:
-    """Splits a suite: its tests that are tagged `long` belong to the last tier."""
-    if any(not re.search(r'^@Tag\("long"\)', test, re.MULTILINE) for test in tests):
+    """Splits a suite: its tests that are tagged `last_tier` belong to the last tier."""
+    if any(not re.search(r'^@Tag\("last_tier"\)', test, re.MULTILINE) for test in tests):
         yield suite
-    if any('@Tag("long")' in test or "pytest.mark.long" in test for test in tests):
-        yield replace(suite, tier=Tier.ALL, long=True)
+    if any('@Tag("last_tier")' in test or "pytest.mark.last_tier" in test for test in tests):
+        yield replace(suite, tier=Tier.ALL, last=True)
 
 
 def _sources(pattern: str) -> list[str]:
-    return [path.read_text(encoding="utf-8") for path in HOME.glob(pattern)]
+    return [_source(path) for path in HOME.glob(pattern)]
+
+
+def _source(path: Path) -> str:
+    """Reads a test. JUnit ignores a tag that nobody asks for, so it would run in the quick tier."""
+    text = path.read_text(encoding="utf-8")
+    for tag in re.findall(r"@(?:[\w.]+\.)?Tag\((.*?)\)", text):
+        if tag.strip('"') not in TAGS:
+            name = path.relative_to(HOME)
+            sys.exit(f"vecraft: {name} has the unknown tag {tag}; use one of {', '.join(TAGS)}")
+    return text
 
 
 def needs_of(chosen: Iterable[Suite]) -> set[Need]:

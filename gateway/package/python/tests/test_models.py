@@ -51,7 +51,7 @@ def test_a_former_folder_can_name_a_new_one(
     assert _models.name_of(moved) == f"{tmp_path}/old"
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_an_import_may_name_the_folder_to_which_a_model_has_moved(
     db: vecraft.Database, tmp_path: Path
 ) -> None:
@@ -73,7 +73,7 @@ def test_an_address_takes_no_models() -> None:
         vecraft.connect("http://127.0.0.1:1", models=[MODEL])
 
 
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_a_later_connect_needs_neither_the_name_nor_the_network(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

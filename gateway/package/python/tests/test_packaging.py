@@ -48,7 +48,7 @@ def test_a_mac_keeps_its_native_libraries(tmp_path: Path, processor: str, oldest
     ("system", "processor", "suffix"),
     [("Linux", "aarch64", "so"), ("Mac OS X", "aarch64", "dylib")],
 )
-@pytest.mark.long
+@pytest.mark.last_tier
 def test_the_runtime_for_models_stays_out_of_the_wheel(
     tmp_path: Path, system: str, processor: str, suffix: str
 ) -> None:

@@ -36,7 +36,7 @@ import org.springframework.ai.vectorstore.SearchRequest;
 import org.springframework.ai.vectorstore.qdrant.QdrantVectorStore;
 
 /** The published Qdrant stores of LangChain4j and Spring AI, unmodified, against a server. */
-@Tag("long")
+@Tag("last_tier")
 class QdrantStoresTest {
   private static final String SHOES = "red shoes";
   private static final String COAT = "red coat";

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A running cluster gains its audit partition, which follows a journal node's replacement, outlives
  * a gateway that is killed, and is in a cluster that is restored from the archive.
  */
-@Tag("long")
+@Tag("last_tier")
 class AuditedClusterTest {
   private static final String DOCS = "/v1/collections/docs";
 

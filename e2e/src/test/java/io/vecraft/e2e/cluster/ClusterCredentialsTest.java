@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Users, sessions and keys of one gateway hold at the next, also after that was killed. */
-@Tag("long")
+@Tag("last_tier")
 class ClusterCredentialsTest {
   private static final String ANA = "/v1/identities/ana";
   private static final String PASSWORD = "'password':'correct horse battery'";

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * All processes of a cluster are killed while clients write, all data is deleted, and a new cluster
  * is created from the archive. The clients retry throughout.
  */
-@Tag("long")
+@Tag("last_tier")
 class ClusterDisasterTest {
   @TempDir Path directory;
 

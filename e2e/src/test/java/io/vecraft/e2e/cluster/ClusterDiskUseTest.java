@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The data of a cluster is rewritten ten times while its clocks are moved on by two weeks. Journal,
  * checkpoints and archive stay within 1.3 times of what the settings promise.
  */
-@Tag("long")
+@Tag("last_tier")
 class ClusterDiskUseTest {
   private static final double TOLERANCE = 1.3;
   private static final int RECORDS = 1_400;

@@ -67,7 +67,7 @@ class ClusterFaultsTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void promisesHoldWhileProcessesBreak() throws IOException {
     Integer rounds = Integer.getInteger(ROUNDS);
     run(rounds == null ? Plan.EVERYTHING : Plan.RANDOM, rounds == null ? 1 : rounds);

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * named vectors keep their answers. {@code -Dvecraft.faults.rounds=N} runs a tenth of that many,
  * {@code -Dvecraft.seed=N} repeats the choices.
  */
-@Tag("long")
+@Tag("last_tier")
 class ClusterPlacementTest {
   private static final String COLLECTION = "docs";
   private static final int GRACE_S = 2;

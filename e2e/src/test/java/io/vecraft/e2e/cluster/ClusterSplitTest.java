@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Collections grow from one shard to eight under the history checker, while a process is killed at
  * each step of a split. A restore of the result agrees.
  */
-@Tag("long")
+@Tag("last_tier")
 class ClusterSplitTest {
   private static final Duration PATIENCE = ClusterSetup.TIMEOUT;
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * taken from it, its process ends, and no request fails. {@code -Dvecraft.seed=N} repeats the
  * choices.
  */
-@Tag("long")
+@Tag("last_tier")
 class DrainedNodeTest {
   private static final String COLLECTION = "docs";
   private static final int REPLICAS = 2;

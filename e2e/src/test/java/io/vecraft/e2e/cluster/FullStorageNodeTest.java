@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The only storage node has a small disk. It refuses writes while its checkpoints still fit, a
  * larger node relieves it, and writes continue beyond the size of that disk.
  */
-@Tag("long")
+@Tag("last_tier")
 class FullStorageNodeTest {
   private static final String DOCS = "/v1/collections/docs";
   private static final String SMALL = "storage-1";

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The sixth storage node brings a third data partition, and no request fails because of it. */
-@Tag("long")
+@Tag("last_tier")
 class GrowingClusterTest {
   private static final String JOURNAL = "/v1/journal";
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A cluster loses objects of its archive that its journal no longer has. It heals the archive from
  * its storage nodes, a moved shard included, and a new cluster continues with that data.
  */
-@Tag("long")
+@Tag("last_tier")
 class HealedArchiveTest {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final String DOCS = "/v1/collections/docs";

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * that has been cut behind it. Where no small disk can be mounted, a limit in bytes stands in for
  * it.
  */
-@Tag("long")
+@Tag("last_tier")
 class JournalChurnTest {
   private static final int DISK_MIB = 40;
   private static final int DISKS_WRITTEN = 10;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The directories of a storage node and of a journal node are replaced while they run. Both end; no
  * answer lacks records without saying so, and no write is acknowledged.
  */
-@Tag("long")
+@Tag("last_tier")
 class LostDirectoriesTest {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final String DOCS = "/v1/collections/docs";

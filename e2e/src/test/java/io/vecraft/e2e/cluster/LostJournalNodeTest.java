@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * archive, which several leaders have written to by then, has the same data, and so has a cluster
  * that is created from it. {@code -Dvecraft.seed=N} repeats the choices.
  */
-@Tag("long")
+@Tag("last_tier")
 class LostJournalNodeTest {
 
   /** A collection with shards in partitions that were added. */

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * All storage nodes lose their disks after the beginning of the journal has been removed. They
  * rebuild the shards from the archive.
  */
-@Tag("long")
+@Tag("last_tier")
 class LostStorageNodesTest {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final int DATA = 3;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A partition of the journal goes to nodes of its own under clients that read and write, loses one
  * of them and what that knew, and comes back.
  */
-@Tag("long")
+@Tag("last_tier")
 class PlacedPartitionTest {
   private static final int GRACE_S = 3;
   private static final int PARTITION = 3;

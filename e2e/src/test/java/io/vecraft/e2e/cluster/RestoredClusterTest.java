@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server of one process becomes a cluster, by its archive; its clients continue. */
-@Tag("long")
+@Tag("last_tier")
 class RestoredClusterTest {
   private static final String COLLECTION = "/v1/collections/a";
   private static final int RECORDS = 500;

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * promises hold. {@code -Dvecraft.faults.rounds=N} does it a tenth of that many times, {@code
  * -Dvecraft.seed=N} repeats the clients' choices.
  */
-@Tag("long")
+@Tag("last_tier")
 class RollingRestartTest {
   private static final int PACE_MS = 500;
 

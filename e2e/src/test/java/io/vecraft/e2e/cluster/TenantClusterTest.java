@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tenants equal separate collections after their shard has moved and its node was killed. The same
  * cluster then has to answer {@linkplain LikeOneProcess like one process}.
  */
-@Tag("long")
+@Tag("last_tier")
 class TenantClusterTest {
   private static final List<String> TENANTS = List.of("a", "b", "c");
   private static final String SHARED = "/v1/collections/shared";

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * what an operation does not need is killed, and it succeeds; what it needs is killed, and its
  * error says so.
  */
-@Tag("long")
+@Tag("last_tier")
 class WhatNeedsWhatTest {
   /** Of the codes that tell a client to ask again. */
   private static final Set<String> CLEAR =

@@ -28,7 +28,7 @@ class KillRoundsTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void theSameHoldsInMoreRoundsAndDirectories() throws IOException {
     int rounds = Integer.getInteger("vecraft.crash.rounds", ROUNDS);
     run(rounds, rounds > ROUNDS ? DIRECTORIES_OF_LONG_FORM : DIRECTORIES);

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A whole server with many tenants, and one that got the same requests for a single tenant. */
-@Tag("long")
+@Tag("last_tier")
 class ManyTenantsTest {
   private static final int TENANTS = 100_000;
   private static final int REPEATS = 200;

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * now and in the past, after kills, compactions and a restore. {@code -Dvecraft.scores.rounds=N}
  * sets the number of kills and compactions.
  */
-@Tag("long")
+@Tag("last_tier")
 class SearchScoresTest {
   private static final int ROUNDS = Integer.getInteger("vecraft.scores.rounds", 4);
   private static final long SEED = Long.getLong("vecraft.seed", 1);

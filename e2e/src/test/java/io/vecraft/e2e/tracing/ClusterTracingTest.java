@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A request can be followed through the processes that worked for it, under the client's trace. */
-@Tag("long")
+@Tag("last_tier")
 final class ClusterTracingTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final String CLIENT_SPAN = "00f067aa0ba902b7";

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The measurement runs; what it measures is not judged here. */
-@Tag("long")
+@Tag("last_tier")
 final class RaftBenchTest {
   @TempDir Path directory;
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @EnumSource(
     value = Wiring.class,
     names = {"REMOTE_STORAGE", "REMOTE_QUERY"})
-@Tag("slow")
+@Tag("default_tier")
 class FailingReplicasTest {
   private static final int READERS = 3;
 

@@ -59,7 +59,7 @@ class TreeReadsTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void aDeadlineThatPassesWhileAnIndexIsBuiltIsReportedAsNotReady() throws Exception {
     var rounds = new AtomicInteger();
     shard.beforeRound =

@@ -246,7 +246,7 @@ class QueryRoundsTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void anUnresponsiveShardLeavesTheOthersTimeForAPartialAnswer() {
     var released = new CompletableFuture<Boolean>();
     StorageNodeView frozen =
@@ -312,7 +312,7 @@ class QueryRoundsTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void aProcessOfAnEarlierReleaseIsNamedOrPassedOver() {
     StorageNodeView old = wiring.remote(cluster.nodes.getFirst(), "Run");
     assertThatExceptionOfType(VecraftException.class)

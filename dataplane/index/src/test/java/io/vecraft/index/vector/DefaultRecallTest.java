@@ -33,7 +33,7 @@ class DefaultRecallTest {
   }
 
   @ParameterizedTest
-  @Tag("long")
+  @Tag("last_tier")
   @CsvSource({
     "COSINE, 0, 384",
     "L2, 0, 128",

@@ -44,7 +44,7 @@ class KernelBuildTest {
 
   @ParameterizedTest
   @CsvSource({"random_sizes, 5000", "random_edges, 200"})
-  @Tag("long")
+  @Tag("last_tier")
   void theKernelStaysWithinItsMemory(String source, int rounds) throws Exception {
     if (!TestKernels.canBuildAndRun()) {
       return;

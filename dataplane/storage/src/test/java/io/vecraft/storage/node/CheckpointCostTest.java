@@ -72,7 +72,7 @@ class CheckpointCostTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void tenInsertsIntoAMillionRecordsWriteLittle() throws IOException {
     assertThat(bytesOfTenInserts(1_000_000)).isLessThan(5_000_000);
   }

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * checkpoint before, from another node or from the journal, and never answered from. What is
  * compared with is a node that was never damaged.
  */
-@Tag("slow")
+@Tag("default_tier")
 class CheckpointDamageTest {
   /** Magic, version, row bytes, first row, rows, checksum: the end of a file of rows. */
   private static final int TRAILER_BYTES = 36;

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restarts from checkpoints, and damage of every file, against a node that never stopped. */
-@Tag("slow")
+@Tag("default_tier")
 class CheckpointTest {
   @TempDir Path directory;
   private final long seed = Long.getLong("vecraft.seed", 1);
@@ -279,7 +279,7 @@ class CheckpointTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void aFlippedBitOfAnyFileIsFoundAndTheShardRebuilt() throws IOException {
     write(80);
     StorageNode node = open("node");

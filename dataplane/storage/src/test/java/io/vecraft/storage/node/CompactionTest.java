@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Old versions go, answers inside the window stay as they are, memory and disk come back. */
-@Tag("slow")
+@Tag("default_tier")
 class CompactionTest {
   private static final int IDS = 40;
 
@@ -439,7 +439,7 @@ class CompactionTest {
 
   /** Overwriting for ever takes no more than the window and a share of what is dead. */
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void memoryAndDiskStayBoundedUnderEndlessOverwrites() throws IOException {
     long bytesAtFirst = 0;
     for (int round = 0; round < 8; round++) {

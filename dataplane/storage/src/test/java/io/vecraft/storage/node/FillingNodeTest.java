@@ -50,7 +50,7 @@ class FillingNodeTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void halfAMillionVectorsFitIntoOneGibibyte() {
     fill(definition(384), 500_000, 1L << 30, 20);
   }

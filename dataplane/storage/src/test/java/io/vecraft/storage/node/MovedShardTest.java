@@ -189,7 +189,7 @@ class MovedShardTest {
     return LongStream.rangeClosed(1, Long.getLong("vecraft.moves.seeds", 1));
   }
 
-  @Tag("long")
+  @Tag("last_tier")
   @ParameterizedTest
   @ValueSource(longs = {2, 3, 4})
   void replicasFollowShardsWithFurtherSeeds(long seed) {

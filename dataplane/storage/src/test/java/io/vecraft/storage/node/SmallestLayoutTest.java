@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that has no room for the exact values and the payloads of its shard. */
-@Tag("slow")
+@Tag("default_tier")
 class SmallestLayoutTest {
   private static final int DIMENSION = 2_048;
   private static final int COUNT = 12_000;

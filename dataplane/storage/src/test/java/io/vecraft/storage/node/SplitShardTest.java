@@ -94,7 +94,7 @@ class SplitShardTest {
     return journal.catalog().requireCollection("docs");
   }
 
-  @Tag("long")
+  @Tag("last_tier")
   @ParameterizedTest
   @ValueSource(longs = {2, 3, 4, 5, 6})
   void childrenHaveThePastWithFurtherSeeds(long seed) throws InterruptedException {
@@ -299,7 +299,7 @@ class SplitShardTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void whatIsPinnedStaysReadableInParentAndChildren() {
     var window = docs().getDefinition().toBuilder().setTimeTravelWindowS(1);
     var alter = AlterCollection.newBuilder().setCollectionId(docs().getId()).setDefinition(window);

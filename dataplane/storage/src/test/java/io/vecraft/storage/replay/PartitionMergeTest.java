@@ -34,7 +34,7 @@ class PartitionMergeTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void thatHoldsForMoreLogs() {
     replayRandomLogs(60);
   }

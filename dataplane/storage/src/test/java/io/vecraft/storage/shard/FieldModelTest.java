@@ -81,14 +81,14 @@ class FieldModelTest {
     run(declared, 2_600, 25);
   }
 
-  @Tag("long")
+  @Tag("last_tier")
   @ParameterizedTest
   @EnumSource
   void manyReadsEqualTheModel(Declared declared) throws IOException {
     run(declared, 2_600, 200);
   }
 
-  @Tag("long")
+  @Tag("last_tier")
   @ParameterizedTest
   @EnumSource
   void readsEqualTheModelOverSeveralBlocksOfRows(Declared declared) throws IOException {

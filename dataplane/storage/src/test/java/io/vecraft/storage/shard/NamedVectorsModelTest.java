@@ -84,7 +84,7 @@ class NamedVectorsModelTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void shardsAnswerAsTheModelInManyRuns() throws IOException {
     run(16, 50);
   }

@@ -133,7 +133,7 @@ class TenantScaleTest {
       int files, long diskBytes, long allocatedByStart, long offHeapBytes, long compared) {}
 
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void aHundredThousandTenantsCostAsMuchAsOne() throws IOException {
     // The first start also loads classes.
     cost(10, 1_000, "warm");
@@ -189,7 +189,7 @@ class TenantScaleTest {
   /** With topics of its own, half of a tenant's queries are about those of its neighbours. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @Tag("long")
+  @Tag("last_tier")
   void recallHoldsAtEverySize(boolean ownTopics) {
     List<Integer> sizes =
         List.of(

@@ -52,7 +52,7 @@ class TextScoresTest {
 
   /** Posting lists have many blocks here, so that most are skipped. */
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void equalThoseOfAFreshIndexInLargeShards() throws IOException {
     run(Long.getLong("vecraft.seed", 1) + 1, 14, 1_500, 8_000);
   }

@@ -18,7 +18,7 @@ class BenchCommandTest {
   @TempDir Path directory;
 
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void measuresEachPartAndLeavesNothingBehind() throws Exception {
     Path json = directory.resolve("report.json");
     Path work = directory.resolve("work");
@@ -79,7 +79,7 @@ class BenchCommandTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void measuresEachCredentialAndAuditLevel() throws Exception {
     Path json = directory.resolve("report.json");
     Path work = directory.resolve("work");
@@ -103,7 +103,7 @@ class BenchCommandTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void measuresQdrantsApiAgainstTheNativeOne() throws Exception {
     Path json = directory.resolve("report.json");
     Path work = directory.resolve("work");
@@ -125,7 +125,7 @@ class BenchCommandTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void measuresAGrowingCollection() throws Exception {
     Path json = directory.resolve("report.json");
     assertThat(
@@ -148,7 +148,7 @@ class BenchCommandTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void comparesWithOtherLibraries() throws Exception {
     Path json = directory.resolve("report.json");
     int code =
@@ -182,7 +182,7 @@ class BenchCommandTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void measuresTheCellsOfTheMatrix() throws Exception {
     Path json = directory.resolve("matrix.json");
     String work = directory.resolve("matrix").toString();
@@ -199,7 +199,7 @@ class BenchCommandTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void comparesTextQueriesWithLucene() throws Exception {
     Path json = directory.resolve("report.json");
     assertThat(

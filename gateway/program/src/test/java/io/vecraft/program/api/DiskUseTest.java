@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Two weeks in which the data is written again ten times. They take seconds, because the clock of
  * the machine is moved on. What is on disk stays within 1.3 times of what the settings promise.
  */
-@Tag("long")
+@Tag("last_tier")
 class DiskUseTest {
   private static final double TOLERANCE = 1.3;
 

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server of the past shows what the live one had. */
-@Tag("long")
+@Tag("last_tier")
 class PastServerTest {
   private static final int MOMENTS = Integer.getInteger("vecraft.past.moments", 50);
 

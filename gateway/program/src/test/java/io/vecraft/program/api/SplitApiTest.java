@@ -54,7 +54,7 @@ class SplitApiTest extends ComparedCollections {
   }
 
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void alsoAfterManyWrites() {
     run(100);
   }

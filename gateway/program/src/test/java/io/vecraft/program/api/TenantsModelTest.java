@@ -41,7 +41,7 @@ class TenantsModelTest extends ComparedCollections {
   }
 
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void alsoAfterManyWrites() {
     run(100);
   }

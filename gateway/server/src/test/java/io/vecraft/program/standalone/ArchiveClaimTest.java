@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The ways in which a data directory comes to be in another place, or in two. */
-@Tag("long")
+@Tag("last_tier")
 class ArchiveClaimTest {
   @TempDir Path directory;
 

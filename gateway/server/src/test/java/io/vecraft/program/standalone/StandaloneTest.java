@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A standalone as its operator meets it: metadata lost, keys, certificates renewed. */
-@Tag("slow")
+@Tag("default_tier")
 class StandaloneTest {
   private final HttpClient http = HttpClient.newHttpClient();
 
@@ -105,7 +105,7 @@ class StandaloneTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void aDamagedJournalIsRepairedFromItsArchive(@TempDir Path archive) throws Exception {
     int records = 100;
     var config = config().archive(Optional.of(new ArchiveSettings(archive.toString()))).build();
@@ -131,7 +131,7 @@ class StandaloneTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void theSameHoldsForALongerJournal() throws Exception {
     damageAndAcceptLoss(300);
   }

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** The searches that a server sends to itself. */
-@Tag("slow")
+@Tag("default_tier")
 class WarmingTest {
   private static final Duration BUDGET = Duration.ofSeconds(1);
   private static final float[] QUERY = {1, 1};

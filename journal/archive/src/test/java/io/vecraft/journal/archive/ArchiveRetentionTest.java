@@ -41,7 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** An archive that is condensed and cleaned shows the same as one that never is. */
-@Tag("slow")
+@Tag("default_tier")
 class ArchiveRetentionTest {
   private static final int ROUNDS = Integer.getInteger("vecraft.retention.rounds", 2);
   private static final long SEED = Long.getLong("vecraft.seed", 1);
@@ -93,7 +93,7 @@ class ArchiveRetentionTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void theSameHoldsForMoreJournals() {
     compareJournals(ROUNDS);
   }

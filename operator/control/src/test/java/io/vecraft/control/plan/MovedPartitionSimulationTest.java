@@ -280,7 +280,7 @@ class MovedPartitionSimulationTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void theSameHoldsForMoreSeeds() {
     simulate(2_000);
   }

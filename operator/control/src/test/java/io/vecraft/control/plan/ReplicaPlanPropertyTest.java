@@ -199,7 +199,7 @@ class ReplicaPlanPropertyTest {
   }
 
   @Property(tries = 400)
-  @Tag("long")
+  @Tag("last_tier")
   void theSameHoldsInMoreTries(
       @ForAll long seed,
       @ForAll @IntRange(min = 1, max = 7) int nodes,

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @Tag("kubernetes")
 @ExtendWith({OneNode.Given.class, TellWhy.class})
-@Tag("long")
+@Tag("last_tier")
 class ElasticClusterTest implements TellWhy.Teller {
   private static final String NAMESPACE = "elastic";
   private static final String GROWING = "/v1/collections/growing";

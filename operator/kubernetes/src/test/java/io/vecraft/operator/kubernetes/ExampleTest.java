@@ -99,7 +99,7 @@ class ExampleTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void theExampleIsChangedAndHealed() throws Throwable {
     var faults = new SmallClusterFaults(node, NAMESPACE);
     withExample(() -> changeAndHeal(faults));

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The example {@code access.yaml}, with a cluster of two gateways. */
 @Tag("kubernetes")
-@Tag("long")
+@Tag("last_tier")
 @ExtendWith({OneNode.Given.class, TellWhy.class})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KeysAndTokensTest implements TellWhy.Teller {

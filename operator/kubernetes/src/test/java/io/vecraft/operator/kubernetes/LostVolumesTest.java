@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("kubernetes")
 @Tag("volumes")
 @ExtendWith({OneNode.Given.class, TellWhy.class})
-@Tag("long")
+@Tag("last_tier")
 class LostVolumesTest implements TellWhy.Teller {
   private static final String NAMESPACE = "volumes";
   private static final int SHARD_REPLICAS = 2;

@@ -73,7 +73,7 @@ class PlatformUserTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void aBrowserUsesTheConsoleBehindAForwardedPort() throws Throwable {
     withServer(pod -> {
       // The image has no program that could print its first key.

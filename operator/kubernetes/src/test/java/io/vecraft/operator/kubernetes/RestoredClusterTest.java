@@ -39,7 +39,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @Tag("kubernetes")
 @ExtendWith(OneNode.Given.class)
-@Tag("long")
+@Tag("last_tier")
 class RestoredClusterTest {
   private static final String NAMESPACE = "restored";
   private static final String VECTORS = "/v1/collections/documents/vectors";

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * that the API server knows. That it is enough, the tests show in which the operator works.
  */
 @Tag("kubernetes")
-@Tag("long")
+@Tag("last_tier")
 @ExtendWith(OneNode.Given.class)
 class RightsTest {
   private static final String NAMESPACE = "vecraft-system";

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@link EtcdMetaStore} on a real etcd. */
 @Tag("etcd")
-@Tag("slow")
+@Tag("default_tier")
 class EtcdMetaStoreTest extends MetaStoreContract {
   private static final AtomicInteger TESTS = new AtomicInteger();
   @TempDir static Path shared;

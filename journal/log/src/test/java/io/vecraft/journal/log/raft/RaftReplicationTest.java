@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three replicas, and what is done to them. */
-@Tag("slow")
+@Tag("default_tier")
 final class RaftReplicationTest {
   private static final int PARTITION = Partitions.FIRST_DATA;
   private static final PartitionSettings SETTINGS = settings(PARTITION);
@@ -141,7 +141,7 @@ final class RaftReplicationTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void nothingAcknowledgedIsLostWhenLeadersAreGoneOneAfterTheOther() {
     crashLeaders(3);
   }
@@ -456,7 +456,7 @@ final class RaftReplicationTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("last_tier")
   void moreRandomCrashesDoToo() {
     crashAtRandom(6);
   }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The threads of new replicas stall for longer than an election timeout, as on a machine on which
  * many processes start at once. When the stalls end, every replica catches up.
  */
-@Tag("long")
+@Tag("last_tier")
 final class SlowStartTest {
   private static final int ROUNDS = 20;
   private static final Duration STALLING = Duration.ofSeconds(5);

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three journal nodes with replicas of all partitions, whose leaders change as the tests say. */
-@Tag("slow")
+@Tag("default_tier")
 final class ReplicatedJournalTest {
   private static final ClusterIdentity CLUSTER =
       new ClusterIdentity(new UUID(5, 6), 1, new Partitions(1));
