@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.e2e.http.Rest;
 import io.vecraft.index.text.Analysis;
 import io.vecraft.proto.journal.TextField;
-import io.vecraft.storage.shard.TextShards;
+import io.vecraft.storage.shard.task.TextShards;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;

@@ -17,10 +17,10 @@ import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.replay.MergeTarget.Child;
 import io.vecraft.storage.replay.SiblingScan;
-import io.vecraft.storage.shard.Horizon;
-import io.vecraft.storage.shard.ShardCompaction;
-import io.vecraft.storage.shard.ShardShape;
-import io.vecraft.storage.shard.ShardState;
+import io.vecraft.storage.shard.format.ShardShape;
+import io.vecraft.storage.shard.rewrite.Horizon;
+import io.vecraft.storage.shard.rewrite.ShardCompaction;
+import io.vecraft.storage.shard.state.ShardState;
 import java.util.Optional;
 
 /** Splits the one root shard between the two records, and makes children as storage nodes do. */

@@ -17,9 +17,9 @@ import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.replay.MergeTarget;
 import io.vecraft.storage.replay.PartitionMerge;
 import io.vecraft.storage.replay.Undecided;
-import io.vecraft.storage.shard.ShardReads;
-import io.vecraft.storage.shard.ShardShape;
-import io.vecraft.storage.shard.ShardState;
+import io.vecraft.storage.shard.format.ShardShape;
+import io.vecraft.storage.shard.read.ShardReads;
+import io.vecraft.storage.shard.state.ShardState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -307,8 +307,8 @@ final class SimStorage implements AutoCloseable {
     return parts
         .get(shard.shard())
         .state
-        .orElseThrow(() -> new VecraftException(ErrorCode.UNAVAILABLE, "no replica of " + shard))
-        .reads();
+        .map(ShardReads::new)
+        .orElseThrow(() -> new VecraftException(ErrorCode.UNAVAILABLE, "no replica of " + shard));
   }
 
   @Override

@@ -9,10 +9,10 @@ import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.TextField;
 import io.vecraft.proto.storage.ShardTasks;
 import io.vecraft.storage.read.ShardId;
-import io.vecraft.storage.shard.ShardReads;
-import io.vecraft.storage.shard.ShardShape;
-import io.vecraft.storage.shard.ShardState;
-import io.vecraft.storage.shard.TaskRunner;
+import io.vecraft.storage.shard.format.ShardShape;
+import io.vecraft.storage.shard.read.ShardReads;
+import io.vecraft.storage.shard.state.ShardState;
+import io.vecraft.storage.shard.task.TaskRunner;
 import java.util.List;
 
 /** One shard with a text field: statistics of the visible records, visibility, ids and ties. */
@@ -27,7 +27,7 @@ final class ShardTextEngine implements TextEngine {
           new ShardId(1, 0),
           ShardShape.of(
               CollectionDefinition.newBuilder().putTextFields(FIELD, DEFINITION).build()));
-  private final ShardReads reads = shard.reads();
+  private final ShardReads reads = new ShardReads(shard);
 
   /** Opens the index, which also keeps Lucene from logging its start. */
   ShardTextEngine() {

@@ -1,6 +1,8 @@
 package io.vecraft.program;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaCodeUnitAccess;
 import com.tngtech.archunit.core.domain.JavaConstructorCall;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -32,6 +35,8 @@ import org.junit.jupiter.api.Test;
 
 /** Dependencies between the folders go one way: the diagram of docs/architecture.md. */
 class ArchitectureTest {
+  private static final String SHARD = "io.vecraft.storage.shard.";
+
   private static JavaClasses classes;
 
   /** A folder or a part of the server, its packages, and the others that it may use. */
@@ -186,6 +191,47 @@ class ArchitectureTest {
       }
     }
     return makers;
+  }
+
+  @Test
+  void thePackagesOfAShardUseOnlyThoseBeforeThem() {
+    List<String> rooms =
+        Stream.of("format", "state", "read", "task", "rewrite").map(SHARD::concat).toList();
+    for (JavaClass type : classes.that(resideInAPackage(SHARD + "*.."))) {
+      int own = rooms.indexOf(type.getPackageName());
+      assertThat(own).as("the package of %s", type.getName()).isNotNegative();
+      assertThat(type.getDirectDependenciesFromSelf())
+          .noneMatch(used -> rooms.indexOf(used.getTargetClass().getPackageName()) > own);
+    }
+  }
+
+  @Test
+  void readsOfAShardChangeNothing() {
+    var writes = new TreeSet<String>();
+    for (JavaClass type : classes.that(resideInAnyPackage(SHARD + "read", SHARD + "task"))) {
+      type.getCodeUnitAccessesFromSelf().stream()
+          .filter(ArchitectureTest::changesAShard)
+          .forEach(access -> writes.add(access.getDescription()));
+    }
+    assertThat(writes).isEmpty();
+  }
+
+  /**
+   * The compiler protects the tables, whose writing methods are package-private. Of the public
+   * methods of a state and its indexes, those without a result write, and those named here.
+   */
+  private static boolean changesAShard(JavaCodeUnitAccess<?> access) {
+    JavaClass owner = access.getTargetOwner();
+    if (!owner.getPackageName().equals(SHARD + "state")
+        && !owner.getSimpleName().matches("VectorIndex|MetadataIndex|SparsePostings")) {
+      return false;
+    }
+    String name = access.getName();
+    return access.getTarget().getRawReturnType().isEquivalentTo(void.class)
+        ? !name.matches("check|read|readAhead|score")
+        : name.matches(
+            "<init>|create|open|add|append|store.*|cut|commit|checkpoint|releasables|siblings.*"
+                + "|step|follow|link(Some|Next)|(review|encode)Next");
   }
 
   @Test

@@ -1,7 +1,7 @@
 package io.vecraft.storage.checkpoint;
 
 import io.vecraft.index.memory.StoredFile;
-import io.vecraft.storage.shard.ShardContents;
+import io.vecraft.storage.shard.format.ShardContents;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

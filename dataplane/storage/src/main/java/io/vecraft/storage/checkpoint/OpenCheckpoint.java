@@ -1,7 +1,7 @@
 package io.vecraft.storage.checkpoint;
 
 import io.vecraft.index.memory.StoredFile;
-import io.vecraft.storage.shard.TextPart;
+import io.vecraft.storage.shard.state.TextPart;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;

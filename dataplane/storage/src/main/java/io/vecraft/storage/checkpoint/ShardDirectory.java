@@ -4,7 +4,7 @@ import io.vecraft.index.memory.DamagedBlockException;
 import io.vecraft.index.memory.StoredFile;
 import io.vecraft.index.memory.StoredFiles;
 import io.vecraft.storage.read.ShardId;
-import io.vecraft.storage.shard.TextPart;
+import io.vecraft.storage.shard.state.TextPart;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

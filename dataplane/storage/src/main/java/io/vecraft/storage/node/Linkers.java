@@ -2,7 +2,7 @@ package io.vecraft.storage.node;
 
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.memory.DamagedBlockException;
-import io.vecraft.storage.shard.ShardVectors;
+import io.vecraft.storage.shard.state.ShardVectors;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

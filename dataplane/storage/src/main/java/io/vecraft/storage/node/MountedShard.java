@@ -2,8 +2,8 @@ package io.vecraft.storage.node;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.storage.shard.ShardReads;
-import io.vecraft.storage.shard.ShardState;
+import io.vecraft.storage.shard.read.ShardReads;
+import io.vecraft.storage.shard.state.ShardState;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -23,7 +23,7 @@ final class MountedShard {
 
   MountedShard(ShardState state) {
     this.state = state;
-    this.reads = state.reads();
+    this.reads = new ShardReads(state);
   }
 
   /** Runs {@code use} while the memory is there; {@code unavailable} once retired. */

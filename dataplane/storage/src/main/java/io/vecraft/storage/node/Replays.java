@@ -16,7 +16,7 @@ import io.vecraft.storage.replay.PartitionProgress;
 import io.vecraft.storage.replay.PartitionReplay;
 import io.vecraft.storage.replay.ReplaySettings;
 import io.vecraft.storage.replay.Undecided;
-import io.vecraft.storage.shard.ShardText;
+import io.vecraft.storage.shard.state.ShardText;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

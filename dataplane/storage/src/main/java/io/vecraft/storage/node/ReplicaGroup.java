@@ -14,7 +14,7 @@ import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.replay.MergeTarget;
 import io.vecraft.storage.replay.PartitionMerge;
 import io.vecraft.storage.replay.PartitionReplay;
-import io.vecraft.storage.shard.ShardState;
+import io.vecraft.storage.shard.state.ShardState;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -22,7 +22,7 @@ import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.ShardStats;
 import io.vecraft.storage.read.StorageNodeView;
 import io.vecraft.storage.replay.PartitionReplay;
-import io.vecraft.storage.shard.TenantSpread;
+import io.vecraft.storage.shard.read.TenantSpread;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

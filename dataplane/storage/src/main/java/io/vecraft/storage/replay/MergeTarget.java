@@ -5,7 +5,7 @@ import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.ShardPart;
 import io.vecraft.storage.read.ShardId;
-import io.vecraft.storage.shard.ShardState;
+import io.vecraft.storage.shard.state.ShardState;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

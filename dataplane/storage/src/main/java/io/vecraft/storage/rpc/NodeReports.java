@@ -8,7 +8,7 @@ import io.vecraft.storage.node.StorageNode;
 import io.vecraft.storage.read.EachReplica;
 import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.ShardStats;
-import io.vecraft.storage.shard.TenantSpread;
+import io.vecraft.storage.shard.read.TenantSpread;
 import java.util.Optional;
 
 /** What a controller learns of a storage node. */

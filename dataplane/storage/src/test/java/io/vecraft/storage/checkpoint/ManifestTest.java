@@ -10,13 +10,13 @@ import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.replay.PartitionMerge;
-import io.vecraft.storage.shard.Compacted;
-import io.vecraft.storage.shard.Part;
-import io.vecraft.storage.shard.ShardContents;
-import io.vecraft.storage.shard.ShardCut;
-import io.vecraft.storage.shard.ShardReads;
-import io.vecraft.storage.shard.ShardShape;
-import io.vecraft.storage.shard.ShardState;
+import io.vecraft.storage.shard.format.Compacted;
+import io.vecraft.storage.shard.format.Part;
+import io.vecraft.storage.shard.format.ShardContents;
+import io.vecraft.storage.shard.format.ShardShape;
+import io.vecraft.storage.shard.read.ShardReads;
+import io.vecraft.storage.shard.state.ShardCut;
+import io.vecraft.storage.shard.state.ShardState;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
@@ -81,7 +81,7 @@ class ManifestTest {
             shard.path(),
             manifest.contents(),
             manifest.stamp())) {
-      ShardReads reads = state.reads();
+      ShardReads reads = new ShardReads(state);
       long now = manifest.stamp();
       List<RecordView> records =
           reads.scroll(Optional.empty(), Optional.empty(), 10, now, new Include(true, true));

@@ -18,7 +18,7 @@ import io.vecraft.storage.read.ResourceUse.Resource;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.ShardStats;
-import io.vecraft.storage.shard.ShardVectors;
+import io.vecraft.storage.shard.state.ShardVectors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -10,7 +10,7 @@ import io.vecraft.storage.read.ResourceUse;
 import io.vecraft.storage.read.ResourceUse.Resource;
 import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.ShardStats;
-import io.vecraft.storage.shard.ShardVectors;
+import io.vecraft.storage.shard.state.ShardVectors;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

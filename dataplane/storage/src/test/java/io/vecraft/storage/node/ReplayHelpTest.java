@@ -13,7 +13,7 @@ import io.vecraft.storage.replay.PartitionReplay;
 import io.vecraft.storage.replay.ReplayGate;
 import io.vecraft.storage.replay.ReplaySettings;
 import io.vecraft.storage.replay.Undecided;
-import io.vecraft.storage.shard.ShardState;
+import io.vecraft.storage.shard.state.ShardState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

@@ -20,7 +20,7 @@ import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.rpc.GrpcPlacementService;
 import io.vecraft.storage.rpc.RemoteCheckpoints;
 import io.vecraft.storage.rpc.StorageRpcSettings;
-import io.vecraft.storage.shard.Part;
+import io.vecraft.storage.shard.format.Part;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -7,7 +7,7 @@ import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.PullResponse;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.storage.read.ShardId;
-import io.vecraft.storage.shard.ShardState;
+import io.vecraft.storage.shard.state.ShardState;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

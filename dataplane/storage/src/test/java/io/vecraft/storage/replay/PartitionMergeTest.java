@@ -12,7 +12,7 @@ import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.OperationOutcome;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.ShardId;
-import io.vecraft.storage.shard.ShardReads;
+import io.vecraft.storage.shard.read.ShardReads;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -140,7 +140,7 @@ class PartitionMergeTest {
     assertThat(one.shards().keySet()).as("seed %d", seed).isEqualTo(other.shards().keySet());
     one.shards()
         .forEach((id, state) -> {
-          ShardReads reads = state.reads();
+          ShardReads reads = new ShardReads(state);
           for (int i = 0; i < 5; i++) {
             long stamp =
                 i == 0
@@ -150,7 +150,7 @@ class PartitionMergeTest {
             check(seed, logs, id, reads, stamp);
             assertThat(reads.checksum(stamp))
                 .as("seed %d", seed)
-                .isEqualTo(other.shards().get(id).reads().checksum(stamp));
+                .isEqualTo(new ShardReads(other.shards().get(id)).checksum(stamp));
           }
           checkOutcomes(seed, logs, id, reads);
         });

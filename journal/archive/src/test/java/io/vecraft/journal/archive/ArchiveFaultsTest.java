@@ -24,6 +24,7 @@ import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.PutKey;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.storage.read.ShardId;
+import io.vecraft.storage.shard.read.ShardReads;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -84,7 +85,7 @@ class ArchiveFaultsTest {
   private static Map<ShardId, Long> checksums(RecoverablePoint point, long moment) {
     try (Replay replay = Replay.of(ArchivedJournal.at(point, moment))) {
       var sums = new HashMap<ShardId, Long>();
-      replay.shards().forEach((id, state) -> sums.put(id, state.reads().checksum(moment)));
+      replay.shards().forEach((id, state) -> sums.put(id, new ShardReads(state).checksum(moment)));
       return sums;
     }
   }

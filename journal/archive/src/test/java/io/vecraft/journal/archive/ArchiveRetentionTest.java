@@ -23,7 +23,8 @@ import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.proto.journal.Upsert;
 import io.vecraft.proto.journal.WantShardIn;
 import io.vecraft.storage.read.ShardId;
-import io.vecraft.storage.shard.ShardState;
+import io.vecraft.storage.shard.read.ShardReads;
+import io.vecraft.storage.shard.state.ShardState;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -522,9 +523,9 @@ class ArchiveRetentionTest {
                     * 1_000;
             for (long back : new long[] {0, (long) (random.nextDouble() * window), window}) {
               long asOf = back == 0 ? moment : Stamp.of(Stamp.millis(moment) - back, 0, 0);
-              assertThat(shards.get(id).reads().checksum(asOf))
+              assertThat(new ShardReads(shards.get(id)).checksum(asOf))
                   .as("%s: %s as of %d, %d ms earlier", what, id, asOf, back)
-                  .isEqualTo(state.reads().checksum(asOf));
+                  .isEqualTo(new ShardReads(state).checksum(asOf));
             }
           });
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vecraft.journal.archive.store.DirectoryStore;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
+import io.vecraft.storage.shard.read.ShardReads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -67,7 +68,9 @@ class FormerArchiveTest {
 
   private long checksum(long moment) {
     try (Replay replay = Replay.of(ArchivedJournal.at(RecoverablePoint.find(cluster()), moment))) {
-      return replay.shards().values().stream().mapToLong(s -> s.reads().checksum(moment)).sum();
+      return replay.shards().values().stream()
+          .mapToLong(s -> new ShardReads(s).checksum(moment))
+          .sum();
     }
   }
 
@@ -104,8 +107,8 @@ class FormerArchiveTest {
   private List<String> ids(long moment) {
     try (Replay replay = Replay.of(ArchivedJournal.at(RecoverablePoint.find(cluster()), moment))) {
       return replay.shards().values().stream()
-          .flatMap(
-              shard -> shard.reads().get(List.of("r1", "r2", "r3"), moment, Include.ALL).stream())
+          .flatMap(shard ->
+              new ShardReads(shard).get(List.of("r1", "r2", "r3"), moment, Include.ALL).stream())
           .map(RecordView::id)
           .toList();
     }

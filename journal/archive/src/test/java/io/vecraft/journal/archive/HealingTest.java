@@ -21,7 +21,7 @@ import io.vecraft.proto.journal.StatusResponse;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.VersionPage;
-import io.vecraft.storage.shard.ShardReads;
+import io.vecraft.storage.shard.read.ShardReads;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -369,7 +369,8 @@ class HealingTest {
     private static Map<ShardId, Long> checksums(ArchivedJournal journal) {
       try (Replay replay = Replay.of(journal)) {
         return Map.copyOf(
-            Maps.transformValues(replay.shards(), state -> state.reads().checksum(journal.end())));
+            Maps.transformValues(
+                replay.shards(), state -> new ShardReads(state).checksum(journal.end())));
       }
     }
 
@@ -436,7 +437,8 @@ class HealingTest {
     @Override
     public State open(long collectionId, int shard, long stamp, Runnable progress) {
       ShardReads reads =
-          Objects.requireNonNull(replay.shards().get(new ShardId(collectionId, shard))).reads();
+          new ShardReads(
+              Objects.requireNonNull(replay.shards().get(new ShardId(collectionId, shard))));
       return new State() {
         @Override
         public long replacedOperations() {

@@ -29,6 +29,7 @@ import io.vecraft.proto.journal.Upsert;
 import io.vecraft.proto.journal.VectorDefinition;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.replay.Transactions;
+import io.vecraft.storage.shard.read.ShardReads;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -372,7 +373,8 @@ final class RandomJournal implements AutoCloseable {
   private long version(long collection, String id) {
     return state.shards().entrySet().stream()
         .filter(shard -> shard.getKey().collectionId() == collection)
-        .flatMapToLong(shard -> shard.getValue().reads().version(id, Stamp.INFINITY - 1).stream())
+        .flatMapToLong(
+            shard -> new ShardReads(shard.getValue()).version(id, Stamp.INFINITY - 1).stream())
         .findFirst()
         .orElse(1);
   }

@@ -14,7 +14,8 @@ import io.vecraft.storage.replay.LocalShards;
 import io.vecraft.storage.replay.PartitionMerge;
 import io.vecraft.storage.replay.Transactions;
 import io.vecraft.storage.replay.Undecided;
-import io.vecraft.storage.shard.ShardState;
+import io.vecraft.storage.shard.read.ShardReads;
+import io.vecraft.storage.shard.state.ShardState;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -99,7 +100,7 @@ final class Replay implements AutoCloseable {
                 Transactions.decide(
                     u.transaction(),
                     u.catalog(),
-                    (shard, id) -> shards().get(shard).reads().version(id, stamp - 1)))
+                    (shard, id) -> new ShardReads(shards().get(shard)).version(id, stamp - 1)))
         : Optional.empty();
   }
 

@@ -1,8 +1,0 @@
-package io.vecraft.storage.shard;
-
-/** Compares a query with visible rows that have its vector. */
-@FunctionalInterface
-interface RowScores {
-  /** One number for each row, in their order; larger is better. */
-  double[] of(int[] rows);
-}

@@ -1,0 +1,104 @@
+package io.vecraft.storage.shard.format;
+
+import io.vecraft.index.filter.MetadataSchema;
+import io.vecraft.index.vector.Layout;
+import io.vecraft.index.vector.Metric;
+import io.vecraft.index.vector.Quantization;
+import io.vecraft.index.vector.VectorIndexConfig;
+import io.vecraft.journal.api.AutoLayout;
+import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.journal.TextField;
+import io.vecraft.proto.journal.VectorDefinition;
+import io.vecraft.storage.read.CollectionMetric;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * What a collection's definition means for its shards.
+ *
+ * @param vectors shape of the index of the default vector, which stays empty if the collection has
+ *     none; named dense vectors have the same settings
+ * @param schema the metadata fields that are indexed: those of the schema and the indexes
+ * @param automatic whether the node chooses layout and quantization; those of {@code vectors} are
+ *     then only what an empty shard begins with
+ * @param named the other vectors
+ * @param textFields by path in the metadata
+ * @param indexes those fields of {@code schema} by which earlier rows are indexed too
+ * @param vectorDroppedAfter as the definition has it
+ */
+public record ShardShape(
+    VectorIndexConfig vectors,
+    MetadataSchema schema,
+    boolean automatic,
+    Map<String, VectorDefinition> named,
+    Map<String, TextField> textFields,
+    MetadataSchema indexes,
+    long vectorDroppedAfter) {
+  static final int DIMENSION_MAX = 1 << 16;
+  private static final int M_DEFAULT = 16;
+  private static final int EF_CONSTRUCTION_DEFAULT = 100;
+  private static final int M_MIN = 2;
+  private static final int M_MAX = 128;
+  private static final int EF_CONSTRUCTION_MAX = 10_000;
+  private static final int VECTORS_MAX = 1 << 30;
+
+  /**
+   * The shape that a definition asks for; what it leaves out has defaults, and a number out of
+   * range, which the gateway keeps out, counts as the nearest one: a log can always be applied.
+   */
+  public static ShardShape of(CollectionDefinition definition) {
+    // The log of a collection with an unknown metric is applied too; its searches are refused.
+    Metric metric = CollectionMetric.ifKnown(definition).orElse(Metric.COSINE);
+    int m =
+        definition.getHnswM() == 0 ? M_DEFAULT : Math.clamp(definition.getHnswM(), M_MIN, M_MAX);
+    int ef =
+        definition.getHnswEfConstruction() == 0
+            ? EF_CONSTRUCTION_DEFAULT
+            : definition.getHnswEfConstruction();
+    boolean automatic = AutoLayout.isChosen(definition);
+    boolean quantized = !automatic && definition.getQuantization().equals("lvq8");
+    var fields = new HashMap<>(definition.getIndexesMap());
+    fields.putAll(definition.getSchemaMap());
+    return new ShardShape(
+        new VectorIndexConfig(
+            Math.clamp(definition.getDimension(), 1, DIMENSION_MAX),
+            metric,
+            m,
+            Math.clamp(ef, m, EF_CONSTRUCTION_MAX),
+            quantized ? Quantization.LVQ8 : Quantization.NONE,
+            VECTORS_MAX,
+            definition.getLayout().equals("fast") ? Layout.FAST : Layout.COMPACT),
+        MetadataSchema.of(fields),
+        automatic,
+        definition.getVectorsMap(),
+        definition.getTextFieldsMap(),
+        MetadataSchema.of(definition.getIndexesMap()),
+        definition.getVectorDroppedAfter());
+  }
+
+  /** The same with other declared fields. */
+  public ShardShape with(MetadataSchema other) {
+    return new ShardShape(
+        vectors, other, automatic, named, textFields, indexes, vectorDroppedAfter);
+  }
+
+  /** The same for the index of a named dense vector. */
+  public ShardShape with(VectorShape dense) {
+    var config =
+        new VectorIndexConfig(
+            dense.dimension(),
+            dense.metric(),
+            vectors.m(),
+            vectors.efConstruction(),
+            vectors.quantization(),
+            vectors.maxVectors(),
+            vectors.layout());
+    return new ShardShape(
+        config, schema, automatic, named, textFields, indexes, vectorDroppedAfter);
+  }
+
+  /** The same without a choice of the node. */
+  public ShardShape fixed() {
+    return new ShardShape(vectors, schema, false, named, textFields, indexes, vectorDroppedAfter);
+  }
+}

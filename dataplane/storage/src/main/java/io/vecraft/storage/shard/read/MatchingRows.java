@@ -1,0 +1,129 @@
+package io.vecraft.storage.shard.read;
+
+import io.vecraft.common.Deadline;
+import io.vecraft.index.filter.Filter;
+import io.vecraft.storage.shard.state.ShardState;
+import io.vecraft.storage.shard.state.VersionTable;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.IntIterator;
+import org.roaringbitmap.RoaringBitmap;
+import org.roaringbitmap.RoaringBitmapWriter;
+
+/** The rows that are visible at a timestamp and pass a filter. Used by one thread. */
+public final class MatchingRows {
+  /** Few, because one record may have a mebibyte of text to analyse. */
+  private static final int ROWS_PER_LOOK_AT_THE_CLOCK = 32;
+
+  private final VersionTable rows;
+  private final Optional<TenantRows> tenant;
+  private final long asOf;
+  private final Deadline deadline;
+  private final String work;
+  private final Optional<Narrowing> narrowing;
+  private final RoaringBitmap possible;
+  private @Nullable RoaringBitmap all;
+  private int steps;
+
+  public MatchingRows(
+      ShardState state,
+      Optional<TenantRows> tenant,
+      Optional<Filter> filter,
+      long asOf,
+      Deadline deadline) {
+    this.tenant = tenant;
+    this.rows = state.rows();
+    this.asOf = asOf;
+    this.deadline = deadline;
+    this.work = "reading the records of shard " + state.id().shard();
+    this.narrowing = Narrowing.of(state, tenant, filter, asOf, deadline);
+    int end = rows.firstAbove(asOf);
+    this.possible =
+        narrowing
+            .map(n -> n.possibleBelow(end))
+            .orElseGet(() -> RoaringBitmap.bitmapOfRange(0, end));
+  }
+
+  /** The tenant that all of them belong to. */
+  Optional<TenantRows> tenant() {
+    return tenant;
+  }
+
+  /** Keeps only these rows; called before any other method. */
+  public void restrictTo(RoaringBitmap others) {
+    possible.and(others);
+  }
+
+  /** Has every row that is accepted. Not to be changed. */
+  public RoaringBitmap possible() {
+    return possible;
+  }
+
+  /** Whether one of the {@link #possible} rows is visible and passes the filter. */
+  public boolean accepts(int row) {
+    step();
+    if (all != null) {
+      return all.contains(row);
+    }
+    return rows.visible(row, asOf) && (narrowing.isEmpty() || narrowing.get().matches(row));
+  }
+
+  public long count() {
+    return countUpTo(Long.MAX_VALUE);
+  }
+
+  public long countUpTo(long most) {
+    long count = 0;
+    for (IntIterator each = possible.getIntIterator(); count < most && each.hasNext(); ) {
+      count += accepts(each.next()) ? 1 : 0;
+    }
+    return count;
+  }
+
+  /** All accepted rows. Not to be changed. */
+  public RoaringBitmap all() {
+    if (all == null) {
+      all = findAll();
+    }
+    return all;
+  }
+
+  private RoaringBitmap findAll() {
+    RoaringBitmapWriter<RoaringBitmap> accepted = RoaringBitmapWriter.writer().get();
+    possible.forEach((int row) -> {
+      if (accepts(row)) {
+        accepted.add(row);
+      }
+    });
+    return accepted.get();
+  }
+
+  /**
+   * Whether the first {@code limit} by id are found sooner by sorting all possible rows than by
+   * walking the ids of the shard. Records that a filter names by id are never searched for.
+   */
+  boolean areFew(int limit) {
+    long byId = narrowing.map(Narrowing::foundById).orElse(0L);
+    long most = Math.max(byId, (long) Math.sqrt((double) limit * rows.size()));
+    if (possible.getLongCardinality() <= most) {
+      return true;
+    }
+    if (byId == 0 && !narrowing.map(Narrowing::exact).orElse(false)) {
+      return false;
+    }
+    // Most of the rows may have ended, as those that the sweeper of expired records asks for.
+    long visible = 0;
+    IntIterator each = possible.getIntIterator();
+    while (visible <= most && each.hasNext()) {
+      visible += rows.visible(each.next(), asOf) ? 1 : 0;
+    }
+    return visible <= most;
+  }
+
+  /** Counts one step of work, and now and then checks the deadline. */
+  public void step() {
+    if (steps++ % ROWS_PER_LOOK_AT_THE_CLOCK == 0) {
+      deadline.check(work);
+    }
+  }
+}

@@ -1,0 +1,370 @@
+package io.vecraft.storage.shard.read;
+
+import io.vecraft.common.Deadline;
+import io.vecraft.index.vector.Estimate;
+import io.vecraft.index.vector.IntIterator;
+import io.vecraft.index.vector.OrdinalFilter;
+import io.vecraft.index.vector.Quantization;
+import io.vecraft.index.vector.SearchResult;
+import io.vecraft.index.vector.VectorIndex;
+import io.vecraft.index.vector.WalkLimit;
+import io.vecraft.proto.storage.SearchOptions;
+import io.vecraft.storage.read.Include;
+import io.vecraft.storage.read.LargeRecords;
+import io.vecraft.storage.read.SearchHits;
+import io.vecraft.storage.read.SearchSpec;
+import io.vecraft.storage.shard.state.ShardState;
+import io.vecraft.storage.shard.state.ShardVectors;
+import io.vecraft.storage.shard.state.VersionTable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.roaringbitmap.PeekableIntIterator;
+
+/**
+ * One search of a shard at a stamp. The planner estimates how many records match and takes the
+ * graph or an exact scan of the matching ones; vectors that wait for the graph are scanned exactly
+ * beside it; and where the graph finds fewer than k, the scan decides whether more exist. A search
+ * without an {@code ef} is planned again if its query lies among refused records.
+ *
+ * <p>Used once, by one thread.
+ */
+public final class ShardSearch {
+  private static final int NONE = VersionTable.NONE;
+  private static final String SCAN = "scan";
+  private static final int CHECKS_PER_LOOK_AT_THE_CLOCK = 256;
+
+  /** A search without an {@code ef} is planned as one with so many candidates. */
+  private static final int EF_PLANNED = 64;
+
+  private final ShardState state;
+  private final Optional<TenantRows> tenant;
+  private final ShardReads reads;
+  private final VersionTable rows;
+  private final ShardVectors vectors;
+  private final SearchSpec spec;
+  private final SearchOptions options;
+  private final long stamp;
+  private final Deadline deadline;
+  private int checks;
+
+  /** Whether walks of the graph leave exact values unread, and by how much they were wrong. */
+  private boolean estimating;
+
+  private float error;
+
+  public ShardSearch(
+      ShardState state, ShardReads reads, SearchSpec spec, long stamp, Deadline deadline) {
+    this(state, reads, Optional.empty(), state.vectors(), spec, stamp, deadline);
+  }
+
+  /** A search of one of the state's {@link ShardState#graphs}, perhaps for one tenant. */
+  public ShardSearch(
+      ShardState state,
+      ShardReads reads,
+      Optional<TenantRows> tenant,
+      ShardVectors vectors,
+      SearchSpec spec,
+      long stamp,
+      Deadline deadline) {
+    this.tenant = tenant;
+    this.state = state;
+    this.reads = reads;
+    this.rows = state.rows();
+    this.vectors = vectors;
+    this.spec = spec;
+    this.options = spec.options();
+    this.stamp = stamp;
+    this.deadline = deadline;
+  }
+
+  /** Hits as ordinals of the vectors; the rest as in {@link SearchHits}. */
+  public record Found(SearchResult result, boolean exact, String strategy, long visited) {}
+
+  /** Runs it. */
+  public SearchHits run() {
+    return hits(find());
+  }
+
+  /** As {@link RecordReader#searchOrEstimate}. A scan has read its hits by the time it ends. */
+  public SearchHits runOrEstimate() {
+    estimating = hasCoarseCodes();
+    Found found = find();
+    if (!estimating || found.strategy().equals(SCAN)) {
+      return hits(found);
+    }
+    List<Float> distances =
+        IntStream.range(0, found.result().size())
+            .mapToObj(i -> found.result().distances()[i])
+            .toList();
+    var estimates = new SearchHits.Estimates(distances, error);
+    return new SearchHits(
+        List.of(), false, found.strategy(), found.visited(), Optional.of(estimates));
+  }
+
+  private boolean hasCoarseCodes() {
+    return vectors
+        .index()
+        .filter(i -> i.configInUse().quantization() == Quantization.RQ4)
+        .isPresent();
+  }
+
+  /** Runs it without reading the records. */
+  public Found find() {
+    Optional<VectorIndex> index = vectors.index();
+    if (index.isEmpty()) {
+      return new Found(new SearchResult(new int[0], new float[0], 0, 0), true, SCAN, 0);
+    }
+    Optional<Narrowing> narrowing = Narrowing.of(state, tenant, spec.filter(), stamp, deadline);
+    return narrowing.isPresent() ? filtered(index.get(), narrowing.get()) : unfiltered(index.get());
+  }
+
+  private Found unfiltered(VectorIndex index) {
+    OrdinalFilter visible = ordinal -> look() && vectors.visibleRow(ordinal, stamp) != NONE;
+    int size = index.size();
+    if (options.getExact() || SearchPlanner.scanAll(size, effort())) {
+      return scan(index, IntIterator.range(0, size), visible, 0);
+    }
+    SearchResult result = throughGraph(index, visible, WalkLimit.NONE);
+    if (result.size() < Math.min(options.getK(), vectors.visibleAtMost(stamp))) {
+      return scan(index, IntIterator.range(0, size), visible, result.visited());
+    }
+    return new Found(result, false, "graph", result.visited());
+  }
+
+  private Found filtered(VectorIndex index, Narrowing narrowing) {
+    int end = rows.firstAbove(stamp);
+    if (tenant.isPresent() && SearchPlanner.scanTenant(tenant.get().records(), options.getEf())) {
+      return scanMatching(index, narrowing, end, 0);
+    }
+    long possible = narrowing.possibleCount(end);
+    double share;
+    if (SearchPlanner.areFewVectors(index.size(), possible)) {
+      // The rows would say little about the records that have the vector.
+      int size = index.size();
+      possible = size;
+      share = SearchPlanner.sampledShare(size, size, new CountedMatches(narrowing)::accepts);
+    } else {
+      share =
+          narrowing.exact()
+              ? (double) possible / Math.max(1, end)
+              : SearchPlanner.sampledShare(end, possible, row -> accepts(narrowing, row));
+    }
+    return filtered(index, narrowing, end, possible, share);
+  }
+
+  private Found filtered(
+      VectorIndex index, Narrowing narrowing, int end, long possible, double share) {
+    if (options.getExact()
+        || SearchPlanner.scanMatching(index, possible, share, options.getK(), effort())) {
+      return scanMatching(index, narrowing, end, 0);
+    }
+    var matches = new CountedMatches(narrowing);
+    long visitMax = SearchPlanner.visitMax(possible);
+    boolean scanAmongRefused =
+        options.getEf() == 0 && scansAmongRefused(index, possible, share / 2);
+    WalkLimit limit =
+        compared -> compared > visitMax || scanAmongRefused && matches.isClearlyBelow(share);
+    SearchResult result = throughGraph(index, matches, limit);
+    long visited = result.visited();
+    boolean scanAfterAll =
+        options.getEf() == 0
+            && SearchPlanner.isAmongRefused(share, matches.share())
+            && scansAmongRefused(index, possible, matches.share());
+    if (scanAfterAll || result.size() < options.getK()) {
+      return scanMatching(index, narrowing, end, visited);
+    }
+    return new Found(result, false, "graph_filtered", visited);
+  }
+
+  /** A tenant always does: a walk among its neighbours' vectors misses some of its own. */
+  private boolean scansAmongRefused(VectorIndex index, long possible, double met) {
+    return tenant.isPresent()
+        || SearchPlanner.scanAmongRefused(index, possible, met, options.getK(), effort());
+  }
+
+  private boolean accepts(Narrowing narrowing, int row) {
+    return rows.visible(row, stamp) && narrowing.matches(row);
+  }
+
+  private Found scanMatching(VectorIndex index, Narrowing narrowing, int end, long visited) {
+    if (SearchPlanner.areFewVectors(index.size(), narrowing.possibleCount(end))) {
+      IntIterator all = IntIterator.range(0, index.size());
+      return scan(index, all, new CountedMatches(narrowing), visited);
+    }
+    return scan(index, new Matching(narrowing, end), OrdinalFilter.ALL, visited);
+  }
+
+  private Found scan(VectorIndex index, IntIterator ordinals, OrdinalFilter filter, long visited) {
+    SearchResult result =
+        options.getExact()
+            ? index.scan(spec.vector(), options.getK(), ordinals, filter)
+            : index.scanCodes(spec.vector(), options.getK(), ordinals, filter);
+    return new Found(
+        result, options.getExact() || !hasCoarseCodes(), SCAN, visited + result.visited());
+  }
+
+  /** The graph, and exactly the vectors that were not in it when the search began. */
+  private SearchResult throughGraph(VectorIndex index, OrdinalFilter filter, WalkLimit limit) {
+    int ef = options.getEf() > 0 ? options.getEf() : VectorIndex.EF_AUTO;
+    int[] unlinked = index.unlinked();
+    SearchResult graph;
+    if (estimating) {
+      Estimate estimate = index.estimate(spec.vector(), options.getK(), ef, filter, limit);
+      graph = estimate.result();
+      error = estimate.error();
+    } else {
+      graph = index.search(spec.vector(), options.getK(), ef, filter, limit);
+    }
+    // A walk that gave up has no hits; those of the tail alone must not pass for its result.
+    if (unlinked.length == 0 || graph.size() == 0 && unlinked.length < index.size()) {
+      return graph;
+    }
+    SearchResult tail =
+        index.scanCodes(spec.vector(), options.getK(), IntIterator.of(unlinked), filter);
+    return merge(graph, tail);
+  }
+
+  private SearchResult merge(SearchResult graph, SearchResult tail) {
+    int[] ordinals = new int[Math.min(options.getK(), graph.size() + tail.size())];
+    float[] distances = new float[ordinals.length];
+    int size = 0;
+    int g = 0;
+    int t = 0;
+    while (size < ordinals.length && (g < graph.size() || t < tail.size())) {
+      boolean fromGraph = t == tail.size() || g < graph.size() && isBefore(graph, g, tail, t);
+      int ordinal = fromGraph ? graph.ordinals()[g] : tail.ordinals()[t];
+      float distance = fromGraph ? graph.distances()[g++] : tail.distances()[t++];
+      if (isNew(ordinals, size, ordinal)) {
+        ordinals[size] = ordinal;
+        distances[size++] = distance;
+      }
+    }
+    return new SearchResult(ordinals, distances, size, graph.visited() + tail.visited());
+  }
+
+  /** The order of {@link SearchResult}: of equally near ones the smaller ordinal first. */
+  private static boolean isBefore(SearchResult a, int i, SearchResult b, int j) {
+    int nearer = Float.compare(a.distances()[i], b.distances()[j]);
+    return nearer < 0 || nearer == 0 && a.ordinals()[i] <= b.ordinals()[j];
+  }
+
+  /** A vector linked while the search ran may come from both sides, at places close together. */
+  private static boolean isNew(int[] ordinals, int size, int ordinal) {
+    for (int i = size - 1; i >= 0; i--) {
+      if (ordinals[i] == ordinal) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private SearchHits hits(Found found) {
+    SearchResult result = found.result();
+    List<SearchHits.Hit> hits = new ArrayList<>(result.size());
+    Include include = Include.of(options.getInclude());
+    int[] visible = new int[result.size()];
+    for (int i = 0; i < visible.length; i++) {
+      visible[i] = vectors.visibleRow(result.ordinals()[i], stamp);
+      state.payloads().readAhead(rows.payload(visible[i]));
+    }
+    var large = new LargeRecords();
+    for (int i = 0; i < visible.length; i++) {
+      hits.add(
+          new SearchHits.Hit(
+              large.admit(reads.view(visible[i], include), "k"), result.distances()[i]));
+    }
+    return new SearchHits(hits, found.exact(), found.strategy(), found.visited());
+  }
+
+  private int effort() {
+    return Math.max(options.getK(), options.getEf() > 0 ? options.getEf() : EF_PLANNED);
+  }
+
+  /** Looks at the clock once in a while; always true. */
+  private boolean look() {
+    if (++checks % CHECKS_PER_LOOK_AT_THE_CLOCK == 0) {
+      deadline.check("searching shard " + state.id().shard());
+    }
+    return true;
+  }
+
+  /** Accepts the vectors of visible records that match, and counts them. */
+  private final class CountedMatches implements OrdinalFilter {
+    private final Narrowing narrowing;
+    private long met;
+    private long accepted;
+
+    CountedMatches(Narrowing narrowing) {
+      this.narrowing = narrowing;
+    }
+
+    @Override
+    public boolean accepts(int ordinal) {
+      look();
+      int row = vectors.visibleRow(ordinal, stamp);
+      if (row == NONE) {
+        return false;
+      }
+      met++;
+      boolean matches = narrowing.matches(row);
+      accepted += matches ? 1 : 0;
+      return matches;
+    }
+
+    double share() {
+      return (double) accepted / Math.max(1, met);
+    }
+
+    boolean isClearlyBelow(double share) {
+      return SearchPlanner.isClearlyAmongRefused(share, met, accepted);
+    }
+  }
+
+  /** The ordinals of the visible records that match, found by their rows. */
+  private final class Matching implements IntIterator {
+    private final Narrowing narrowing;
+    private final int end;
+    private final PeekableIntIterator possible;
+    private int uncovered;
+    private int ahead = NONE;
+
+    Matching(Narrowing narrowing, int end) {
+      this.narrowing = narrowing;
+      this.end = end;
+      this.possible = narrowing.possible();
+      this.uncovered = narrowing.bound();
+    }
+
+    @Override
+    public boolean hasNext() {
+      while (ahead == NONE) {
+        int row;
+        if (possible.hasNext()) {
+          row = possible.next();
+        } else if (uncovered < end) {
+          row = uncovered++;
+        } else {
+          return false;
+        }
+        look();
+        if (row < end && vectors.ordinal(row) != NONE && accepts(narrowing, row)) {
+          ahead = vectors.ordinal(row);
+        }
+      }
+      return true;
+    }
+
+    @Override
+    public int next() {
+      if (!hasNext()) {
+        throw new NoSuchElementException();
+      }
+      int ordinal = ahead;
+      ahead = NONE;
+      return ordinal;
+    }
+  }
+}

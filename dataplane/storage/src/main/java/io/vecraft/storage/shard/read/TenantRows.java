@@ -1,0 +1,73 @@
+package io.vecraft.storage.shard.read;
+
+import io.vecraft.common.Deadline;
+import io.vecraft.storage.shard.state.ShardState;
+import io.vecraft.storage.shard.state.TenantIndex;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+import org.roaringbitmap.RoaringBitmapWriter;
+
+/** The rows of one tenant up to a timestamp. For one thread. */
+public final class TenantRows {
+  private final ShardState state;
+  private final String name;
+  private final byte[] prefix;
+  private final long asOf;
+  private final int last;
+  private @Nullable RoaringBitmap versions;
+  private @Nullable RoaringBitmap visible;
+
+  public TenantRows(ShardState state, String name, long asOf, Deadline deadline) {
+    this.state = state;
+    this.name = name;
+    this.prefix = TenantIndex.prefix(name);
+    this.asOf = asOf;
+    this.last = state.tenants().lastRow(prefix, state.rows().firstAbove(asOf), deadline);
+  }
+
+  String name() {
+    return name;
+  }
+
+  /** What its stored ids begin with; it sorts before all of them. Not to be changed. */
+  byte[] prefix() {
+    return prefix;
+  }
+
+  boolean owns(byte[] storedId) {
+    return storedId.length >= prefix.length
+        && Arrays.equals(storedId, 0, prefix.length, prefix, 0, prefix.length);
+  }
+
+  public int records() {
+    return state.tenants().records(last);
+  }
+
+  /** The versions that have begun, also those that have ended. Not to be changed. */
+  public RoaringBitmap versions() {
+    if (versions == null) {
+      versions = state.tenants().versions(name, last);
+    }
+    return versions;
+  }
+
+  /** The versions that a read sees. Not to be changed. */
+  public RoaringBitmap visible() {
+    if (visible == null) {
+      visible = versions().getCardinality() == records() ? versions() : withoutEnded();
+    }
+    return visible;
+  }
+
+  private RoaringBitmap withoutEnded() {
+    RoaringBitmapWriter<RoaringBitmap> current = RoaringBitmapWriter.writer().get();
+    versions()
+        .forEach((int row) -> {
+          if (state.rows().end(row) > asOf) {
+            current.add(row);
+          }
+        });
+    return current.get();
+  }
+}

@@ -1,0 +1,314 @@
+package io.vecraft.storage.shard.rewrite;
+
+import io.vecraft.index.memory.Releasable;
+import io.vecraft.journal.api.RecordHashes;
+import io.vecraft.journal.catalog.ShardSplits;
+import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.ShardPart;
+import io.vecraft.proto.journal.ShardPlacement;
+import io.vecraft.storage.read.ShardId;
+import io.vecraft.storage.shard.format.Compacted;
+import io.vecraft.storage.shard.format.RowKind;
+import io.vecraft.storage.shard.read.ShardReads;
+import io.vecraft.storage.shard.state.RowCopier;
+import io.vecraft.storage.shard.state.ShardState;
+import io.vecraft.storage.shard.state.ShardVectors;
+import io.vecraft.storage.shard.state.VersionTable;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/**
+ * Removes from a shard what can no longer be read: versions that ended at or below a stamp (the
+ * horizon), tombstones that had come by then, operations without effect, and with them their
+ * vectors and places in the graph. Outcomes of operations are kept longer than versions: such a row
+ * keeps the id alone. What is left is copied, in its order, into a new state, while the old one is
+ * still applied to and read; its memory is freed once the new one has taken its place and the last
+ * read of it has ended.
+ *
+ * <p>Answers at stamps from the horizon on do not change: rows keep their stamps, and the count of
+ * operations goes on from those removed. A graph is built anew of the vectors that are left, rather
+ * than mended around those that are gone, so that its quality does not depend on what has been
+ * deleted. While it runs the shard takes its memory twice, except for what its layout leaves to
+ * files: that is stored as it is copied.
+ *
+ * <p>A {@linkplain #ofChild child} of a split is made in the same way, of a part of the records. A
+ * compaction can also {@linkplain #continuing continue} what another replica has compacted.
+ *
+ * <p>One thread drives it; others may call {@link #linkSome}. {@link #copy} and {@link #link} run
+ * beside the applying thread of the old state; {@link #finish} while that stands still.
+ */
+public final class ShardCompaction implements AutoCloseable {
+  /** What a row takes beyond its payload, vector and links, rounded up. */
+  private static final int ROW_BYTES = 150;
+
+  /** Rows between two looks at whether to stop. */
+  private static final int ROWS_PER_LOOK = 1024;
+
+  private final ShardState from;
+  private final Consumer<Releasable> release;
+  private final long horizon;
+  private final long outcomesHorizon;
+  private final ShardState to;
+  private final RowCopier copier;
+  private final Optional<Child> child;
+  private long operationsBelow;
+  private int next;
+  private int keptBelow;
+  private boolean finished;
+
+  /**
+   * @param horizon its versions at most at the safe point and the frontier; nothing is read below
+   *     that any more
+   * @param release has a part of the copy {@linkplain Releasable#storeReleasable release} its
+   *     memory
+   */
+  public ShardCompaction(ShardState from, Horizon horizon, Consumer<Releasable> release) {
+    this(from, horizon, release, Optional.empty());
+  }
+
+  /** What a child has of its parent: a part of the records, up to a timestamp. */
+  private record Child(ShardId id, ShardPart part, long stamp) {}
+
+  /**
+   * Makes the state of a child from that of its parent.
+   *
+   * @param stamp up to which the parent has applied everything; not below the horizon
+   */
+  public static ShardCompaction ofChild(
+      ShardState parent,
+      CollectionState collection,
+      ShardPlacement child,
+      long stamp,
+      Horizon horizon,
+      Consumer<Releasable> release) {
+    var id = new ShardId(collection.getId(), child.getShard());
+    ShardPart part = ShardSplits.part(collection, child).orElseThrow();
+    var copy =
+        new ShardCompaction(parent, horizon, release, Optional.of(new Child(id, part, stamp)));
+    // Removed operations have no ids any more. One child counts them, so their sum stays.
+    boolean first = ShardSplits.leads(collection, child, parent.id().shard());
+    copy.operationsBelow = first ? parent.compacted().operations() - parent.compacted().rows() : 0;
+    return copy;
+  }
+
+  /**
+   * Adds to the state of another replica what this one has applied since.
+   *
+   * @param compacted the caller's until this returns; {@link #agree}s with {@code from}
+   */
+  public static ShardCompaction continuing(
+      ShardState from, ShardState compacted, Consumer<Releasable> release) {
+    return new ShardCompaction(from, compacted, release);
+  }
+
+  private ShardCompaction(ShardState from, ShardState compacted, Consumer<Releasable> release) {
+    this.from = from;
+    this.release = release;
+    this.child = Optional.empty();
+    this.to = compacted;
+    this.horizon = compacted.compacted().stamp();
+    this.outcomesHorizon = compacted.compacted().outcomes();
+    this.operationsBelow = compacted.compacted().operations();
+    this.keptBelow = compacted.compacted().rows();
+    this.copier = new RowCopier(from, to, horizon);
+    this.next = from.rows().firstAbove(compacted.appliedStamp());
+  }
+
+  /**
+   * Whether two states have the same records at the last timestamp of the one that was compacted
+   * later, and as many versions since its horizon. Reads all values of both.
+   */
+  public static boolean agree(ShardState state, ShardState compacted) {
+    long stamp = compacted.appliedStamp();
+    long horizon = compacted.compacted().stamp();
+    return state.rows().firstAbove(stamp) - state.rows().firstAbove(horizon)
+            == compacted.size() - compacted.rows().firstAbove(horizon)
+        && new ShardReads(state).checksum(stamp) == new ShardReads(compacted).checksum(stamp);
+  }
+
+  private ShardCompaction(
+      ShardState from, Horizon horizon, Consumer<Releasable> release, Optional<Child> child) {
+    if (horizon.versions() < from.compacted().stamp()) {
+      throw new IllegalArgumentException(
+          "horizon " + horizon.versions() + " is below the last, " + from.compacted().stamp());
+    }
+    this.from = from;
+    this.release = release;
+    this.child = child;
+    this.horizon = horizon.versions();
+    this.outcomesHorizon = Math.max(horizon.outcomes(), from.compacted().outcomes());
+    this.operationsBelow = new ShardReads(from).operationsApplied(this.horizon);
+    // The copy makes no choice of its own until it is finished: it follows the layout.
+    this.to = ShardState.create(child.map(Child::id).orElse(from.id()), from.shape().fixed());
+    this.copier = new RowCopier(from, to, this.horizon);
+  }
+
+  /**
+   * Whether a compaction would free enough; reads the rows up to the horizon.
+   *
+   * @param share part of what the shard holds that must be removable; outcomes that are kept do not
+   *     count
+   * @param rowsMin so many rows must be removable
+   */
+  public static boolean isDue(ShardState state, Horizon horizon, double share, int rowsMin) {
+    // Cheap first: what cannot be removed are the records that there are.
+    if (state.size() - state.records() < rowsMin) {
+      return false;
+    }
+    VersionTable rows = state.rows();
+    int end = rows.firstAbove(horizon.versions());
+    int removable = 0;
+    int outcomes = 0;
+    for (int row = 0; row < end; row++) {
+      if (rows.isOutcomeOnly(row) && rows.begin(row) > horizon.outcomes()) {
+        outcomes++;
+      } else if (!rows.visible(row, horizon.versions())) {
+        removable++;
+      }
+    }
+    return removable >= Math.max(rowsMin, share * (state.size() - outcomes));
+  }
+
+  /** Whether no version ends after one timestamp and up to another. */
+  public static boolean endsNothingBetween(ShardState state, long after, long upTo) {
+    VersionTable rows = state.rows();
+    return IntStream.range(rows.firstAbove(after), rows.firstAbove(upTo))
+        .allMatch(row -> rows.kind(row) == RowKind.CREATED || !rows.kind(row).effective());
+  }
+
+  /** About the memory that the new state takes while the old one is held, too. */
+  public static long bytesOfCopy(ShardState state, Horizon horizon) {
+    VersionTable rows = state.rows();
+    int end = rows.firstAbove(horizon.versions());
+    long kept = rows.size() - end + (end == 0 ? 0 : rows.live(end - 1));
+    long values = state.named().bytes() + state.text().offHeapBytes();
+    long payloads = kept * (state.payloads().size() / Math.max(1, rows.size()));
+    long bytes = kept * (values / Math.max(1, rows.size()) + ROW_BYTES);
+    bytes += ShardState.residentPayloads(state.mainGraph().config(), payloads);
+    for (ShardVectors graph : state.graphs()) {
+      long vectors = Math.min(graph.size(), kept);
+      // The codes of the copy can be cached in the room that those of the original have left.
+      bytes += graph.config().residentBytes(vectors) - vectors * graph.releasedCodeBytes();
+    }
+    return bytes;
+  }
+
+  /** The state that is being filled. */
+  public ShardState to() {
+    return to;
+  }
+
+  /** Rows of the old state that have not been copied yet. */
+  public int behind() {
+    return from.rows().size() - next;
+  }
+
+  /** Copies what there is now; ends early, and returns false, when told to stop. */
+  public boolean copy(BooleanSupplier stop) {
+    return copy(stop, this::releaseToFiles);
+  }
+
+  private boolean copy(BooleanSupplier stop, Runnable nowAndThen) {
+    VersionTable rows = from.rows();
+    int end = child.isPresent() ? rows.firstAbove(child.get().stamp()) : rows.size();
+    // After the size: the vectors of these rows are defined by now.
+    copier.followLayout();
+    for (; next < end; next++) {
+      if (next % ROWS_PER_LOOK == 0) {
+        copier.followLayout();
+        nowAndThen.run();
+        if (stop.getAsBoolean()) {
+          return false;
+        }
+      }
+      if (child.isPresent()) {
+        byte[] id = from.payloads().id(rows.payload(next));
+        if (!RecordHashes.contains(child.get().part(), new String(id, StandardCharsets.UTF_8))) {
+          continue;
+        }
+        operationsBelow += rows.begin(next) > horizon ? 0 : 1;
+      }
+      if (rows.begin(next) > horizon) {
+        copier.copyRow(next);
+      } else if (rows.visible(next, horizon)) {
+        copier.copyRow(next);
+        keptBelow++;
+      } else if (rows.begin(next) > outcomesHorizon) {
+        copier.copyOutcome(next);
+        keptBelow++;
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Puts what has been copied into the graphs and the text index; ends early, and returns false,
+   * when told to stop.
+   */
+  public boolean link(BooleanSupplier stop) {
+    for (ShardVectors graph : to.graphs()) {
+      for (int links = 0; graph.linkNext(); links++) {
+        copier.followLayout();
+        if (links % ROWS_PER_LOOK == 0) {
+          // The shard may have stepped down since its rows were copied.
+          releaseToFiles();
+        }
+        if (stop.getAsBoolean()) {
+          return false;
+        }
+      }
+    }
+    // Otherwise the first read of the new state would have to index all its rows.
+    while (copier.indexTenants()) {
+      if (stop.getAsBoolean()) {
+        return false;
+      }
+    }
+    while (to.text().backlog() > 0) {
+      to.text().follow(/* wait= */ true);
+      copier.followLayout();
+      if (stop.getAsBoolean()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Takes part in {@link #link} on another thread; false if no vector waits. */
+  public boolean linkSome() {
+    boolean linked = false;
+    for (ShardVectors graph : to.graphs()) {
+      linked |= graph.linkSome(() -> {});
+    }
+    return linked;
+  }
+
+  private void releaseToFiles() {
+    to.releasables().stream().filter(part -> part.releasableBytes() > 0).forEach(release);
+  }
+
+  /**
+   * Copies the rest while nothing is applied to the old state. The new state is whole then, and the
+   * caller's to close.
+   */
+  public ShardState finish() {
+    // Writes wait meanwhile, so nothing goes to the disk.
+    copy(() -> false, () -> {});
+    copier.finish(
+        child.map(Child::stamp).orElse(from.appliedStamp()),
+        new Compacted(horizon, operationsBelow, keptBelow, outcomesHorizon));
+    finished = true;
+    return to;
+  }
+
+  /** Frees the new state unless it was finished. */
+  @Override
+  public void close() {
+    if (!finished) {
+      to.close();
+    }
+  }
+}

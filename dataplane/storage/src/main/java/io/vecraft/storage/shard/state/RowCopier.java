@@ -1,0 +1,123 @@
+package io.vecraft.storage.shard.state;
+
+import io.vecraft.storage.shard.format.Compacted;
+import io.vecraft.storage.shard.format.RowKind;
+
+/**
+ * Appends rows of one state to another that nobody reads yet. Besides the replay, this is the only
+ * way to add rows to a state. One thread uses it, and gives it the rows in their order.
+ */
+public final class RowCopier {
+  private static final int NONE = VersionTable.NONE;
+
+  private final ShardState from;
+  private final ShardState to;
+  private final long horizon;
+  private long oldContext = -1;
+  private long newContext;
+  private long noContext = -1;
+
+  /**
+   * @param horizon a row that is copied from at or below it is the first version of its record
+   */
+  public RowCopier(ShardState from, ShardState to, long horizon) {
+    this.from = from;
+    this.to = to;
+    this.horizon = horizon;
+  }
+
+  /** A node that steps the shard down, perhaps because of this copy, needs the copy to shrink. */
+  public void followLayout() {
+    to.vectors().follow(from.vectors());
+    to.named().follow(from.named(), to.shape());
+    to.text().defineAs(from.text());
+  }
+
+  /** Copies a row with its metadata and vectors. */
+  public void copyRow(int row) {
+    VersionTable rows = from.rows();
+    RowKind kind = rows.kind(row);
+    PayloadLog.Version version = from.payloads().version(rows.payload(row));
+    long payload = to.payloads().append(context(row), version.id(), version.metadata());
+    int operation = rows.operation(row);
+    if (!kind.effective()) {
+      to.rows().append(rows.begin(row), payload, NONE, NONE, operation, kind);
+      return;
+    }
+    // Rows of a record are copied in their order: its newest here is the one before this, if kept.
+    int before = to.ids().find(version.id());
+    int ordinal = ordinal(row, before);
+    to.named().assign(rows.begin(row), before, from.named().read(row), /* keepOthers= */ false);
+    int copied =
+        rows.begin(row) > horizon
+            ? to.rows().append(rows.begin(row), payload, before, ordinal, operation, kind)
+            : to.rows().append(rows.begin(row), payload, before, ordinal, operation, kind, 1);
+    if (kind != RowKind.DELETED) {
+      to.index(copied, version.metadata());
+    }
+    if (ordinal != NONE) {
+      to.vectors().point(ordinal, copied);
+    }
+    to.named().index(copied, before);
+    if (before != NONE) {
+      to.rows().setEnd(before, rows.begin(row));
+    }
+    to.ids().put(version.id(), before, copied);
+  }
+
+  /** Copies only the id and the outcome of a row. */
+  public void copyOutcome(int row) {
+    VersionTable rows = from.rows();
+    if (noContext < 0) {
+      noContext = to.payloads().appendContext("", "");
+    }
+    byte[] id = from.payloads().id(rows.payload(row));
+    int copied =
+        to.rows()
+            .append(
+                rows.begin(row),
+                to.payloads().append(noContext, id, PayloadLog.EMPTY),
+                VersionTable.OUTCOME_ONLY,
+                NONE,
+                rows.operation(row),
+                rows.kind(row),
+                0);
+    if (rows.end(row) != VersionTable.CURRENT) {
+      to.rows().setEnd(copied, rows.end(row));
+    }
+  }
+
+  private int ordinal(int row, int before) {
+    int ordinal = from.rows().ordinal(row);
+    if (ordinal == NONE) {
+      return NONE;
+    }
+    int previous = from.rows().previous(row);
+    if (before != NONE && previous != NONE && from.rows().ordinal(previous) == ordinal) {
+      return to.rows().ordinal(before);
+    }
+    return to.vectors().store(from.vectors().read(ordinal));
+  }
+
+  private long context(int row) {
+    long context = from.payloads().context(from.rows().payload(row));
+    if (context != oldContext) {
+      PayloadLog.Request request = from.payloads().request(from.rows().payload(row));
+      newContext = to.payloads().appendContext(request.requestId(), request.principal());
+      oldContext = context;
+    }
+    return newContext;
+  }
+
+  /** Indexes some rows by tenant if the original does so; false if none was left. */
+  public boolean indexTenants() {
+    return from.tenants().isUsed() && to.tenants().follow();
+  }
+
+  /** Makes the copy a state that has applied everything up to a stamp. */
+  public void finish(long upTo, Compacted removed) {
+    followLayout();
+    to.define(from.shape());
+    to.copied(upTo, removed);
+  }
+}

@@ -1,0 +1,406 @@
+package io.vecraft.storage.shard.state;
+
+import com.google.protobuf.ByteString;
+import io.vecraft.index.memory.ChunkEditor;
+import io.vecraft.index.memory.RowFormat;
+import io.vecraft.index.memory.RowStore;
+import io.vecraft.index.memory.StoredFile;
+import io.vecraft.index.vector.LayoutSteps;
+import io.vecraft.index.vector.VectorIndex;
+import io.vecraft.index.vector.VectorIndexConfig;
+import io.vecraft.storage.shard.format.Floats;
+import io.vecraft.storage.shard.format.ShardShape;
+import java.io.IOException;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The dense vectors of one name in a shard, and for each the newest row that it belongs to. A
+ * change of metadata alone gives the vector another newest row and leaves the vector and its place
+ * in the graph as they are.
+ *
+ * <p>One thread stores and points; {@link #linkNext} and reads may run on any thread. Memory for
+ * vectors is taken when the first one comes.
+ */
+public final class ShardVectors implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ShardVectors.class);
+  private static final int NONE = VersionTable.NONE;
+  private static final RowFormat NEWEST = new RowFormat("newest", Integer.BYTES, false);
+  private static final int STEP = 1024;
+  private static final int LINKS_PER_TURN = 32;
+
+  /** A step of the review may scan all vectors, while other shards, writes or a stop wait. */
+  static final Duration TURN = Duration.ofMillis(100);
+
+  private final VersionTable rows;
+  private final RowOrdinals ordinals;
+  private final RowStore newest;
+  private final int[] backlog;
+  private final AtomicInteger backlogNext = new AtomicInteger();
+  private final AtomicInteger next;
+  private final AtomicInteger linking = new AtomicInteger();
+
+  // Written under the lock of this object.
+  private volatile boolean automatic;
+  private volatile VectorIndexConfig config;
+  private volatile Optional<VectorIndex> index;
+
+  private ShardVectors(
+      VectorIndexConfig config,
+      VersionTable rows,
+      RowOrdinals ordinals,
+      RowStore newest,
+      Optional<VectorIndex> index) {
+    this.config = config;
+    this.rows = rows;
+    this.ordinals = ordinals;
+    this.newest = newest;
+    this.index = index;
+    this.backlog = index.map(VectorIndex::unlinked).orElseGet(() -> new int[0]);
+    this.next = new AtomicInteger(index.map(VectorIndex::size).orElse(0));
+  }
+
+  static ShardVectors create(VectorIndexConfig config, VersionTable rows, RowOrdinals ordinals) {
+    return new ShardVectors(config, rows, ordinals, RowStore.create(NEWEST), Optional.empty());
+  }
+
+  static ShardVectors open(
+      ShardShape shape,
+      VersionTable rows,
+      RowOrdinals ordinals,
+      Path directory,
+      List<StoredFile> indexFiles,
+      List<StoredFile> newestFiles,
+      int count)
+      throws IOException {
+    if (count == 0) {
+      return create(shape.vectors(), rows, ordinals);
+    }
+    // An automatic one continues in the step of its checkpoint, so nothing is encoded again.
+    VectorIndexConfig config =
+        shape.automatic()
+            ? VectorIndex.asStored(shape.vectors(), directory, indexFiles)
+            : shape.vectors();
+    RowStore newest = RowStore.open(NEWEST, directory, newestFiles, count);
+    try {
+      VectorIndex index = VectorIndex.open(config, directory, indexFiles);
+      return new ShardVectors(config, rows, ordinals, newest, Optional.of(index));
+    } catch (IOException | RuntimeException e) {
+      newest.close();
+      throw e;
+    }
+  }
+
+  /** The shape of the index, with the layout and quantization that it has or is changing to. */
+  public VectorIndexConfig config() {
+    return config;
+  }
+
+  /** The layout that searches use now, as definitions name it. */
+  public String layoutName() {
+    return configInUse().layout().name().toLowerCase(Locale.ROOT);
+  }
+
+  /** The quantization that searches use now, as definitions name it. */
+  public String quantizationName() {
+    return configInUse().quantization().name().toLowerCase(Locale.ROOT);
+  }
+
+  VectorIndexConfig configInUse() {
+    return index.map(VectorIndex::configInUse).orElse(config);
+  }
+
+  /** Whether the node chooses layout and quantization. */
+  public boolean isAutomatic() {
+    return automatic;
+  }
+
+  /** Takes a definition into use. An automatic one leaves the index as it is until a step. */
+  synchronized void define(ShardShape shape) {
+    automatic = shape.automatic();
+    if (!automatic) {
+      change(shape.vectors());
+    }
+  }
+
+  /**
+   * Takes a step of the automatic choice; on any thread.
+   *
+   * @param from the {@link #config} that the step was planned with
+   * @return false, and nothing happens, if that or the definition has changed since
+   */
+  public synchronized boolean step(VectorIndexConfig from, VectorIndexConfig to) {
+    if (!automatic || !config.equals(from)) {
+      return false;
+    }
+    change(to);
+    return true;
+  }
+
+  /** Takes over the layout and the quantization of a shape. */
+  private synchronized void change(VectorIndexConfig to) {
+    if (to.layout() != config.layout() || to.quantization() != config.quantization()) {
+      config = config.with(to.layout()).with(to.quantization());
+      index.ifPresent(present -> present.change(to.layout(), to.quantization()));
+    }
+  }
+
+  /** Keeps as much in memory as the vectors that these are a copy of. */
+  void follow(ShardVectors original) {
+    change(original.config());
+    if (original.releasedCodeBytes() > 0) {
+      index.ifPresent(VectorIndex::releaseCodes);
+    }
+  }
+
+  /** As {@link VectorIndex#releasedCodeBytes}, unless other codes are about to replace them. */
+  public int releasedCodeBytes() {
+    return index
+        .filter(i -> i.configInUse().equals(config))
+        .map(VectorIndex::releasedCodeBytes)
+        .orElse(0);
+  }
+
+  /** The index; empty while no record has had a vector. */
+  public Optional<VectorIndex> index() {
+    return index;
+  }
+
+  /**
+   * Stores a vector and returns its ordinal. What is not a vector of the collection, which the
+   * gateway keeps out, counts as none, on every replica alike.
+   */
+  int store(ByteString bytes) {
+    if (bytes.isEmpty()) {
+      return NONE;
+    }
+    if (bytes.size() != config.dimension() * Float.BYTES) {
+      LOG.warn("a vector of {} bytes is not one of {} numbers", bytes.size(), config.dimension());
+      return NONE;
+    }
+    float[] vector = Floats.of(bytes);
+    for (float number : vector) {
+      if (!Float.isFinite(number)) {
+        LOG.warn("a vector holds {}", number);
+        return NONE;
+      }
+    }
+    return store(vector);
+  }
+
+  /** As {@link #store}, but returns the ordinal {@code before}, or none, if it is the same. */
+  int storeUnlessSame(int before, ByteString bytes) {
+    return holds(before, bytes) ? before : store(bytes);
+  }
+
+  /** Stores a vector of the collection and returns its ordinal. */
+  int store(float[] vector) {
+    if (index.isEmpty()) {
+      createIndex();
+    }
+    // First: a search asks for the row of a vector as soon as it is in the index.
+    int ordinal = index.get().size();
+    if (newest.capacity() <= ordinal) {
+      newest.ensure(ordinal + (long) STEP);
+    }
+    index.get().append(vector);
+    if (ordinal + 1 == LayoutSteps.CODED_VECTORS_MIN && automatic) {
+      // Now, not at the node's next look: by then an import has linked thousands without codes.
+      VectorIndexConfig small = config;
+      step(small, LayoutSteps.of(small, ordinal + 1).getFirst());
+    }
+    return ordinal;
+  }
+
+  private synchronized void createIndex() {
+    index = Optional.of(VectorIndex.create(config));
+  }
+
+  /** Whether a vector is bit by bit what {@code bytes} say; no vector equals no bytes. */
+  boolean holds(int ordinal, ByteString bytes) {
+    if (ordinal == NONE || bytes.size() != config.dimension() * Float.BYTES) {
+      return ordinal == NONE && bytes.isEmpty();
+    }
+    float[] stored = read(ordinal);
+    var floats = bytes.asReadOnlyByteBuffer().order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer();
+    for (float number : stored) {
+      if (Float.floatToRawIntBits(number) != Float.floatToRawIntBits(floats.get())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** A vector as it was written. */
+  public float[] read(int ordinal) {
+    float[] vector = new float[config.dimension()];
+    index.orElseThrow().read(ordinal, vector);
+    return vector;
+  }
+
+  /** Makes {@code row} the newest row of a vector. */
+  void point(int ordinal, int row) {
+    VarHandle.releaseFence();
+    newest.setInt(ordinal, 0, row + 1);
+  }
+
+  /** The row with that vector that is visible at {@code stamp}, or none. */
+  public int visibleRow(int ordinal, long stamp) {
+    int row = newest.getInt(ordinal, 0) - 1;
+    VarHandle.acquireFence();
+    while (row != NONE && rows.begin(row) > stamp) {
+      row = rows.previous(row);
+      if (row != NONE && ordinals.ordinal(row) != ordinal) {
+        return NONE;
+      }
+    }
+    return row != NONE && rows.end(row) > stamp ? row : NONE;
+  }
+
+  /** The vector of a row, or none. */
+  public int ordinal(int row) {
+    return ordinals.ordinal(row);
+  }
+
+  /** At most so many records that are visible at {@code stamp} have a vector. */
+  public int visibleAtMost(long stamp) {
+    int end = rows.firstAbove(stamp);
+    return end == 0 ? 0 : Math.min(size(), ordinals.live(end - 1));
+  }
+
+  /** Vectors stored. */
+  public int size() {
+    return index.map(VectorIndex::size).orElse(0);
+  }
+
+  /** Vectors in the graph. */
+  public int linked() {
+    return index.map(VectorIndex::linkedCount).orElse(0);
+  }
+
+  /** Vectors that wait for the graph or are on their way into it. */
+  public int unlinked() {
+    return Math.max(0, size() - linked());
+  }
+
+  /**
+   * Vectors that wait for the graph, for its review, or for the codes of a start or a change of the
+   * layout.
+   */
+  public int notIndexed() {
+    long inGraph = index.map(i -> Math.max(i.unencoded(), i.unreviewed())).orElse(0);
+    return (int) Math.min(size(), unlinked() + inGraph);
+  }
+
+  /** Calls {@link #linkNext} for a short turn; false if there was nothing to do. */
+  public boolean linkSome(Runnable afterEach) {
+    long end = System.nanoTime() + TURN.toNanos();
+    int steps = 0;
+    while (linkNext()) {
+      afterEach.run();
+      if (++steps == LINKS_PER_TURN || System.nanoTime() - end >= 0) {
+        break;
+      }
+    }
+    return steps > 0;
+  }
+
+  /**
+   * Puts the next waiting vector into the graph, and writes some of the codes that are missing
+   * after a start or a change of the layout. If none waits, it continues the review of the graph.
+   * False if there is nothing to do.
+   */
+  public boolean linkNext() {
+    Optional<VectorIndex> into = index;
+    if (into.isEmpty()) {
+      return false;
+    }
+    // In turns with links, or searches would do without the codes as long as an import lasts.
+    boolean encoded = into.get().encodeNext();
+    int ordinal;
+    if (backlogNext.get() < backlog.length) {
+      int at = backlogNext.getAndIncrement();
+      if (at >= backlog.length) {
+        return true;
+      }
+      ordinal = backlog[at];
+    } else {
+      ordinal = next.get();
+      if (ordinal >= into.get().size()) {
+        return encoded || into.get().reviewNext();
+      }
+      if (!next.compareAndSet(ordinal, ordinal + 1)) {
+        return ordinal < into.get().size();
+      }
+    }
+    linking.incrementAndGet();
+    try {
+      into.get().link(ordinal);
+    } finally {
+      linking.decrementAndGet();
+    }
+    return true;
+  }
+
+  /**
+   * Whether the graph was made by an older version and has to be built again, because many equal
+   * vectors may hide others in it. Compares vectors; short if that was done before.
+   *
+   * @param stop ends it early when true, without a result to rely on
+   */
+  public boolean needsNewGraph(BooleanSupplier stop) {
+    Optional<VectorIndex> present = index;
+    return present.isPresent() && present.get().unchecked() && !present.get().check(stop);
+  }
+
+  List<StoredFile> writeIndex(Path directory, long generation, int count) throws IOException {
+    return count == 0 ? List.of() : index.orElseThrow().checkpoint(directory, generation, count);
+  }
+
+  /** Stores the newest rows of the first {@code count} vectors as of {@code rowCount} rows. */
+  List<StoredFile> writeNewest(Path directory, long generation, int count, int rowCount)
+      throws IOException {
+    if (count == 0) {
+      return List.of();
+    }
+    var layout = ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+    ChunkEditor asOf =
+        (copy, first, n) -> {
+          boolean differs = false;
+          for (long i = 0; i < n; i++) {
+            int now = newest.getInt(first + i, 0) - 1;
+            VarHandle.acquireFence();
+            int then = now;
+            while (then >= rowCount) {
+              int before = rows.previous(then);
+              boolean same = before != NONE && ordinals.ordinal(before) == first + i;
+              then = same ? before : NONE;
+            }
+            copy.set(layout, i * Integer.BYTES, then + 1);
+            differs |= then != now;
+          }
+          return differs;
+        };
+    return newest.write(directory, generation, count, asOf);
+  }
+
+  long offHeapBytes() {
+    return newest.offHeapBytes() + index.map(VectorIndex::offHeapBytes).orElse(0L);
+  }
+
+  @Override
+  public void close() {
+    newest.close();
+    index.ifPresent(VectorIndex::close);
+  }
+}

@@ -1,0 +1,101 @@
+package io.vecraft.storage.shard.state;
+
+import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.storage.shard.format.Part;
+import io.vecraft.storage.shard.format.ShardContents;
+import io.vecraft.storage.shard.format.ShardShape;
+import io.vecraft.storage.shard.format.VectorShape;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** One named vector of a shard. It takes no memory before its first value. */
+public record VectorColumn(String name, VectorShape shape, SlotTable slots, NamedValues values)
+    implements AutoCloseable {
+  private static final String FIRST = "first";
+  private static final String END = "end";
+
+  static VectorColumn create(String name, VectorShape shape, ShardShape shard, VersionTable rows) {
+    SlotTable slots = SlotTable.create();
+    NamedValues values =
+        switch (shape.kind()) {
+          case DENSE ->
+              new DenseValues(ShardVectors.create(shard.with(shape).vectors(), rows, slots));
+          case SPARSE -> SparseValues.create();
+          case MULTI -> new MultiValues(shape.dimension(), ValueLog.create());
+        };
+    return new VectorColumn(name, shape, slots, values);
+  }
+
+  /**
+   * Opens the vector of a part of slots.
+   *
+   * @param opened receives what the caller has to close if this or a later step fails
+   */
+  static VectorColumn open(
+      Part part,
+      ShardShape shard,
+      VersionTable rows,
+      Path directory,
+      ShardContents contents,
+      List<AutoCloseable> opened)
+      throws IOException {
+    String name = part.vector();
+    VectorShape shape = VectorShape.of(part);
+    SlotTable slots =
+        SlotTable.open(directory, part.files(), (int) part.number(FIRST), (int) part.number(END));
+    opened.add(slots);
+    NamedValues values =
+        switch (shape.kind()) {
+          case DENSE -> DenseValues.open(name, shard.with(shape), rows, slots, directory, contents);
+          case SPARSE -> SparseValues.open(name, directory, contents, opened);
+          case MULTI ->
+              new MultiValues(shape.dimension(), ValueLog.open(name, directory, contents));
+        };
+    opened.add(values);
+    return new VectorColumn(name, shape, slots, values);
+  }
+
+  /** The graph of a dense vector. */
+  Optional<ShardVectors> graph() {
+    return values instanceof DenseValues dense ? Optional.of(dense.vectors()) : Optional.empty();
+  }
+
+  /** The value of a row. */
+  public Optional<NamedVector> read(int row) {
+    long slot = slots.slot(row);
+    return slot == SlotTable.NONE
+        ? Optional.empty()
+        : Optional.of(values.read(slot).setName(name).build());
+  }
+
+  /** What a checkpoint of so many rows holds; no part while no record has had a value. */
+  NamedValues.Cut cut(int rows) {
+    int end = slots.end();
+    if (end == 0) {
+      return (_, _) -> List.of();
+    }
+    Map<String, Long> numbers = new HashMap<>(shape.numbers());
+    numbers.put(FIRST, (long) slots.first());
+    numbers.put(END, (long) end);
+    NamedValues.Cut rest = values.cut(name, rows);
+    return (directory, generation) -> {
+      List<Part> parts = new ArrayList<>();
+      parts.add(
+          Part.required(
+              ShardContents.SLOTS, name, numbers, slots.write(directory, generation, end)));
+      parts.addAll(rest.write(directory, generation));
+      return parts;
+    };
+  }
+
+  @Override
+  public void close() {
+    values.close();
+    slots.close();
+  }
+}

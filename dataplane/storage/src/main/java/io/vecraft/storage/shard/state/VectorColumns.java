@@ -1,0 +1,231 @@
+package io.vecraft.storage.shard.state;
+
+import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.proto.journal.VectorDefinition;
+import io.vecraft.storage.read.NamedVectors;
+import io.vecraft.storage.read.VectorKind;
+import io.vecraft.storage.shard.format.Part;
+import io.vecraft.storage.shard.format.ShardContents;
+import io.vecraft.storage.shard.format.ShardShape;
+import io.vecraft.storage.shard.format.VectorShape;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The named vectors of a shard. Names are added and dropped, and never changed.
+ *
+ * <p>One thread defines and writes; any number read without a lock. A version takes three steps:
+ * {@link #assign}, the append of its row, {@link #index}. So a compaction finds the values of every
+ * row that it sees, and a search the row of every value.
+ */
+public final class VectorColumns implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(VectorColumns.class);
+
+  /**
+   * The files of all vectors lie in one directory and have the same prefixes, so each vector of a
+   * checkpoint adds another multiple of this to the generation in their names.
+   */
+  private static final long GENERATIONS = 1_000_000_000_000L;
+
+  private final VersionTable rows;
+
+  /** By name; replaced as a whole. */
+  private volatile List<VectorColumn> columns = List.of();
+
+  /** Reads may still use them, so they are freed with the state, which a compaction replaces. */
+  private final List<VectorColumn> dropped = new CopyOnWriteArrayList<>();
+
+  /** Of the newest definition that was seen. */
+  private long droppedAfter;
+
+  VectorColumns(VersionTable rows) {
+    this.rows = rows;
+  }
+
+  /**
+   * Opens the vectors that a checkpoint has.
+   *
+   * @param opened receives what the caller has to close if this or a later step fails
+   */
+  static VectorColumns open(
+      ShardShape shape,
+      VersionTable rows,
+      Path directory,
+      ShardContents contents,
+      List<AutoCloseable> opened)
+      throws IOException {
+    var all = new VectorColumns(rows);
+    for (Part part : contents.parts()) {
+      if (part.kind().equals(ShardContents.SLOTS) && !part.optional()) {
+        all.add(VectorColumn.open(part, shape, rows, directory, contents, opened), shape);
+      }
+    }
+    return all;
+  }
+
+  /** Follows the names, and passes a changed layout on to the graphs. */
+  void define(ShardShape shape) {
+    columns.forEach(column -> define(column, shape));
+    defineNames(shape.named(), shape.vectorDroppedAfter(), shape);
+  }
+
+  /**
+   * Removes the names that were dropped, and adds those that are new. The definition may be older
+   * than the state, so a name that it lacks was not always dropped.
+   */
+  void defineNames(Map<String, VectorDefinition> named, long vectorDroppedAfter, ShardShape shape) {
+    if (vectorDroppedAfter < droppedAfter) {
+      return;
+    }
+    if (vectorDroppedAfter > droppedAfter) {
+      droppedAfter = vectorDroppedAfter;
+      dropIf(column -> {
+        long since = column.shape().since();
+        VectorDefinition defined = named.get(column.name());
+        return since <= vectorDroppedAfter && (defined == null || defined.getSinceStamp() != since);
+      });
+    }
+    named.forEach((name, definition) -> {
+      if (find(name).isEmpty()) {
+        VectorShape.of(definition)
+            .ifPresent(vector -> add(VectorColumn.create(name, vector, shape, rows), shape));
+      }
+    });
+  }
+
+  private void dropIf(Predicate<VectorColumn> isDropped) {
+    columns.stream().filter(isDropped).forEach(dropped::add);
+    columns = columns.stream().filter(isDropped.negate()).toList();
+  }
+
+  private static void define(VectorColumn column, ShardShape shape) {
+    column.graph().ifPresent(graph -> graph.define(shape.with(column.shape())));
+  }
+
+  private void add(VectorColumn column, ShardShape shape) {
+    define(column, shape);
+    List<VectorColumn> more = new ArrayList<>(columns);
+    more.add(column);
+    more.sort(Comparator.comparing(VectorColumn::name));
+    columns = List.copyOf(more);
+  }
+
+  /** For the copy of a compaction: takes over the names and the layouts of the original. */
+  void follow(VectorColumns original, ShardShape shape) {
+    List<VectorColumn> wanted = original.columns;
+    dropIf(mine ->
+        wanted.stream()
+            .noneMatch(
+                other -> other.name().equals(mine.name()) && other.shape().equals(mine.shape())));
+    for (VectorColumn column : wanted) {
+      if (find(column.name()).isEmpty()) {
+        add(VectorColumn.create(column.name(), column.shape(), shape, rows), shape);
+      }
+      Optional<ShardVectors> mine = find(column.name()).flatMap(VectorColumn::graph);
+      column.graph().ifPresent(graph -> mine.orElseThrow().follow(graph));
+    }
+  }
+
+  int size() {
+    return columns.size();
+  }
+
+  public Optional<VectorColumn> find(String name) {
+    for (VectorColumn column : columns) {
+      if (column.name().equals(name)) {
+        return Optional.of(column);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The graphs of the dense ones, by name. */
+  List<ShardVectors> graphs() {
+    return columns.stream().flatMap(column -> column.graph().stream()).toList();
+  }
+
+  /**
+   * Stores the values of the version that is appended next.
+   *
+   * @param stamp of the version
+   * @param previous row of the record's previous version, or none
+   * @param given one without a value removes that vector
+   * @param keepOthers whether the vectors that are not given stay
+   */
+  void assign(long stamp, int previous, List<NamedVector> given, boolean keepOthers) {
+    List<VectorColumn> all = columns;
+    for (int i = 0; i < all.size(); i++) {
+      VectorColumn column = all.get(i);
+      long before = column.slots().slot(previous);
+      long slot = keepOthers ? before : SlotTable.NONE;
+      Optional<NamedVector> vector = NamedVectors.find(given, column.name());
+      if (vector.isPresent() && stamp > column.shape().since()) {
+        slot = column.values().store(vector.get(), before);
+        if (slot == SlotTable.NONE && VectorKind.of(vector.get()).isPresent()) {
+          LOG.warn("a value of vector {} does not fit its definition", column.name());
+        }
+      }
+      if (slot != SlotTable.NONE || before != SlotTable.NONE) {
+        int change = (slot == SlotTable.NONE ? 0 : 1) - (before == SlotTable.NONE ? 0 : 1);
+        column.slots().set(rows.size(), slot, change);
+      }
+    }
+  }
+
+  /** Indexes the values of a version that was just appended. */
+  void index(int row, int previous) {
+    List<VectorColumn> all = columns;
+    for (int i = 0; i < all.size(); i++) {
+      SlotTable slots = all.get(i).slots();
+      all.get(i).values().index(row, slots.slot(row), slots.slot(previous));
+    }
+  }
+
+  /** The values of a row, by name. */
+  public List<NamedVector> read(int row) {
+    List<VectorColumn> all = columns;
+    return all.isEmpty()
+        ? List.of()
+        : all.stream().flatMap(column -> column.read(row).stream()).toList();
+  }
+
+  /** What a checkpoint of this moment holds; called while no other thread applies. */
+  NamedValues.Cut cut() {
+    List<NamedValues.Cut> cuts = columns.stream().map(column -> column.cut(rows.size())).toList();
+    return (directory, generation) -> {
+      List<Part> parts = new ArrayList<>();
+      for (int i = 0; i < cuts.size(); i++) {
+        parts.addAll(cuts.get(i).write(directory, (i + 1) * GENERATIONS + generation));
+      }
+      return parts;
+    };
+  }
+
+  /** Bytes in use, without those of the {@link #graphs}; known after {@link #close} too. */
+  public long bytes() {
+    return held().mapToLong(c -> c.slots().bytes() + c.values().bytes()).sum();
+  }
+
+  long offHeapBytes() {
+    return held().mapToLong(c -> c.slots().offHeapBytes() + c.values().offHeapBytes()).sum();
+  }
+
+  private Stream<VectorColumn> held() {
+    return Stream.concat(columns.stream(), dropped.stream());
+  }
+
+  @Override
+  public void close() {
+    held().forEach(VectorColumn::close);
+  }
+}

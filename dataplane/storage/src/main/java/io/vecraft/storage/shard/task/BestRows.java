@@ -1,0 +1,61 @@
+package io.vecraft.storage.shard.task;
+
+import io.vecraft.proto.storage.RankedIds;
+import io.vecraft.storage.shard.state.ShardState;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+
+/** The records with the highest scores; equal ones by id, also at the cut. Not thread-safe. */
+final class BestRows {
+  private static final Comparator<Entry> BEST_FIRST =
+      (a, b) ->
+          a.score != b.score ? Float.compare(b.score, a.score) : Arrays.compareUnsigned(a.id, b.id);
+
+  private final ShardState state;
+  private final int limit;
+  private final PriorityQueue<Entry> worstFirst = new PriorityQueue<>(BEST_FIRST.reversed());
+
+  private record Entry(byte[] id, float score, float distance) {}
+
+  /** Keeps at most {@code limit} records, one or more. */
+  BestRows(ShardState state, int limit) {
+    this.state = state;
+    this.limit = limit;
+  }
+
+  /** Whether a record with that score may be kept. */
+  boolean admits(float score) {
+    return worstFirst.size() < limit || score >= worstFirst.element().score;
+  }
+
+  /**
+   * Offers the record of a row.
+   *
+   * @param distance NaN for all rows or for none
+   */
+  void add(int row, float score, float distance) {
+    if (admits(score)) {
+      worstFirst.add(new Entry(state.payloads().id(state.rows().payload(row)), score, distance));
+      if (worstFirst.size() > limit) {
+        worstFirst.remove();
+      }
+    }
+  }
+
+  RankedIds ranked(boolean exact, long visited) {
+    List<Entry> entries = new ArrayList<>(worstFirst);
+    entries.sort(BEST_FIRST);
+    var ranked = RankedIds.newBuilder().setExact(exact).setVisited(visited);
+    for (Entry entry : entries) {
+      ranked.addIds(new String(entry.id, StandardCharsets.UTF_8)).addScores(entry.score);
+      if (!Float.isNaN(entry.distance)) {
+        ranked.addDistances(entry.distance);
+      }
+    }
+    return ranked.build();
+  }
+}

@@ -1,0 +1,63 @@
+package io.vecraft.storage.shard.task;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.vecraft.index.filter.FieldPath;
+import io.vecraft.index.metadata.Projection;
+import io.vecraft.proto.storage.FetchTask;
+import io.vecraft.proto.storage.FetchedRecords;
+import io.vecraft.proto.storage.RankedIds;
+import io.vecraft.proto.storage.StoredRecord;
+import io.vecraft.storage.read.AnswerSize;
+import io.vecraft.storage.read.Include;
+import io.vecraft.storage.read.RecordView;
+import io.vecraft.storage.shard.format.Floats;
+import io.vecraft.storage.shard.read.ShardReads;
+import java.util.List;
+
+/** Reads the records that one round of a query asks for, up to the {@link AnswerSize}. */
+final class FetchTasks {
+  private final ShardReads reads;
+  private final long asOf;
+  private final WorkLimit limit;
+  private long bytes;
+
+  FetchTasks(ShardReads reads, long asOf, WorkLimit limit) {
+    this.limit = limit;
+    this.reads = reads;
+    this.asOf = asOf;
+  }
+
+  FetchedRecords fetch(FetchTask task, RankedIds preceding) {
+    var include = new Include(task.getMetadata(), task.getVectors());
+    Projection fields =
+        Projection.of(
+            task.getFieldsList().stream().map(path -> new FieldPath(path.getKeysList())).toList());
+    var found = FetchedRecords.newBuilder();
+    // One record at a time, because the whole list might not fit into the heap.
+    for (String id : task.getIdsCount() > 0 ? task.getIdsList() : preceding.getIdsList()) {
+      for (RecordView view : reads.get(List.of(id), asOf, include)) {
+        limit.spend((view.metadata().length + view.vectorBytes()) / WorkLimit.RECORD_BYTES);
+        StoredRecord record = record(view, task, fields);
+        bytes += record.getSerializedSize();
+        AnswerSize.check(bytes);
+        found.addRecords(record);
+      }
+    }
+    return found.build();
+  }
+
+  private static StoredRecord record(RecordView view, FetchTask task, Projection fields) {
+    var record =
+        StoredRecord.newBuilder()
+            .setId(view.id())
+            .setVersion(view.version())
+            .setMetadata(UnsafeByteOperations.unsafeWrap(fields.apply(view.metadata())));
+    if (task.getOnlyVector().isEmpty()) {
+      record.setVector(Floats.bytes(view.vector()));
+    }
+    view.vectors().stream()
+        .filter(vector -> !task.hasOnlyVector() || vector.getName().equals(task.getOnlyVector()))
+        .forEach(record::addVectors);
+    return record.build();
+  }
+}

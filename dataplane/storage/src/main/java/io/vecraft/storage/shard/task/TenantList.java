@@ -1,0 +1,43 @@
+package io.vecraft.storage.shard.task;
+
+import com.google.common.primitives.Bytes;
+import io.vecraft.common.Deadline;
+import io.vecraft.journal.api.Tenants;
+import io.vecraft.proto.storage.TenantCounts;
+import io.vecraft.proto.storage.TenantsTask;
+import io.vecraft.storage.shard.read.ShardReads;
+import io.vecraft.storage.shard.state.ShardState;
+import io.vecraft.storage.shard.state.TenantIndex;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/** Lists the tenants of a shard. Their ids are ranges, so it skips from one range to the next. */
+final class TenantList {
+  /** UTF-8 has no such byte, so after a prefix it sorts above all ids of the tenant. */
+  private static final byte[] ABOVE_ALL = {(byte) 0xFF};
+
+  private TenantList() {}
+
+  static TenantCounts of(ShardState state, TenantsTask task, long asOf, Deadline deadline) {
+    int end = state.rows().firstAbove(asOf);
+    var counts = TenantCounts.newBuilder();
+    Optional<byte[]> prefix =
+        task.hasAfter() ? Optional.of(TenantIndex.prefix(task.getAfter())) : Optional.empty();
+    while (counts.getEntriesCount() < task.getLimit()) {
+      deadline.check("listing the tenants of a shard");
+      prefix =
+          new ShardReads(state)
+              .idAbove(prefix.map(p -> Bytes.concat(p, ABOVE_ALL)), end)
+              .map(TenantIndex::prefixOf);
+      if (prefix.isEmpty()) {
+        break;
+      }
+      int records = state.tenants().records(state.tenants().lastRow(prefix.get(), end, deadline));
+      if (records > 0) {
+        String tenant = Tenants.tenantOf(new String(prefix.get(), StandardCharsets.UTF_8));
+        counts.addEntriesBuilder().setTenant(tenant).setRecords(records);
+      }
+    }
+    return counts.build();
+  }
+}

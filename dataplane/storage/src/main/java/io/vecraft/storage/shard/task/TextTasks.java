@@ -1,0 +1,194 @@
+package io.vecraft.storage.shard.task;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.vecraft.common.Deadline;
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.index.filter.Filter;
+import io.vecraft.index.text.FieldStatistics;
+import io.vecraft.index.text.IndexedField;
+import io.vecraft.index.text.RankingQuery;
+import io.vecraft.index.text.TextSearch;
+import io.vecraft.index.text.TextView;
+import io.vecraft.proto.storage.RankedIds;
+import io.vecraft.proto.storage.TextQuery;
+import io.vecraft.proto.storage.TextStatistics;
+import io.vecraft.proto.storage.TextTask;
+import io.vecraft.storage.read.WireFilters;
+import io.vecraft.storage.shard.read.Narrowing;
+import io.vecraft.storage.shard.read.TenantRows;
+import io.vecraft.storage.shard.state.ShardState;
+import io.vecraft.storage.shard.state.ShardText;
+import io.vecraft.storage.shard.state.VersionTable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.roaringbitmap.PeekableIntIterator;
+import org.roaringbitmap.RoaringBitmap;
+
+/** The tasks of a query that read the text index, at one stamp. Used by one thread. */
+final class TextTasks {
+  /** A filter that passes at most one row in so many leads the search; another is asked last. */
+  private static final int SELECTIVE = 16;
+
+  private final ShardState state;
+  private final Optional<TenantRows> tenant;
+  private final VersionTable rows;
+  private final long asOf;
+  private final int end;
+  private final Deadline deadline;
+  private final WorkLimit limit;
+
+  TextTasks(ShardState state, long asOf, Deadline deadline) {
+    this(state, Optional.empty(), asOf, deadline, WorkLimit.NONE);
+  }
+
+  TextTasks(
+      ShardState state,
+      Optional<TenantRows> tenant,
+      long asOf,
+      Deadline deadline,
+      WorkLimit limit) {
+    this.tenant = tenant;
+    this.limit = limit;
+    this.state = state;
+    this.rows = state.rows();
+    this.asOf = asOf;
+    this.end = rows.firstAbove(asOf);
+    this.deadline = deadline;
+  }
+
+  TextStatistics textStatistics(TextQuery query) {
+    var statistics = TextStatistics.newBuilder();
+    for (FieldStatistics field : search(query, this::statistics)) {
+      statistics
+          .addFieldsBuilder()
+          .setDocuments(field.documents())
+          .setTokens(field.tokens())
+          .addAllDocumentFrequencies(field.frequencies());
+    }
+    return statistics.build();
+  }
+
+  RankedIds text(TextTask task) {
+    Optional<Filter> asked =
+        task.hasFilter() ? Optional.of(WireFilters.fromWire(task.getFilter())) : Optional.empty();
+    Optional<Narrowing> filter = Narrowing.of(state, tenant, asked, asOf, deadline);
+    var visible = new Visible(filter);
+    TextSearch.Hits found =
+        search(
+            task.getQuery(),
+            search ->
+                search.best(
+                    task.getLimit(),
+                    task.hasStatistics() ? given(task) : statistics(search),
+                    filter.flatMap(this::fewRows),
+                    visible));
+    // Postings are scored in blocks, whose sizes would show how often other tenants use a word.
+    long visited = tenant.isPresent() ? visible.asked : found.visited();
+    var ranked = RankedIds.newBuilder().setExact(true).setVisited(visited);
+    for (TextSearch.Hit hit : found.hits()) {
+      ranked.addIdsBytes(UnsafeByteOperations.unsafeWrap(hit.id())).addScores(hit.score());
+    }
+    return ranked.build();
+  }
+
+  /** The words of one tenant do not weigh on the scores of another. */
+  private List<FieldStatistics> statistics(TextSearch search) {
+    if (tenant.isEmpty()) {
+      return search.statistics();
+    }
+    // Counting walks the postings, as the search itself does.
+    limit.spend(search.postings());
+    return search.statistics(tenant.get().visible());
+  }
+
+  /** The rows up to the stamp that match, visible or not. */
+  RoaringBitmap rows(TextQuery query) {
+    return search(query, TextSearch::rows);
+  }
+
+  private <T> T search(TextQuery query, Function<TextSearch, T> work) {
+    List<RankingQuery.Terms> fields = query.getFieldsList().stream().map(TextTasks::terms).toList();
+    var ranking =
+        new RankingQuery(
+            fields, query.hasAllOf() ? Optional.of(query.getAllOf()) : Optional.empty());
+    ShardText text = state.text();
+    try (TextView view = view(fields)) {
+      TextSearch search = view.search(ranking, () -> text.check(deadline));
+      limit.spend(search.postings());
+      return work.apply(search);
+    }
+  }
+
+  private TextView view(List<RankingQuery.Terms> fields) {
+    List<IndexedField> indexed = new ArrayList<>(fields.size());
+    for (RankingQuery.Terms field : fields) {
+      limit.spend((long) WorkLimit.TERM * field.terms().size());
+      indexed.add(field.field());
+    }
+    return limit.applies()
+        ? state.text().refreshedView(indexed, end).orElseThrow(WorkLimit.Exceeded::new)
+        : state.text().view(indexed, end, deadline);
+  }
+
+  private static RankingQuery.Terms terms(TextQuery.Field field) {
+    IndexedField indexed;
+    try {
+      indexed = ShardText.field(field.getField(), field.getDefinition());
+    } catch (IllegalArgumentException e) {
+      throw new VecraftException(
+          ErrorCode.UNAVAILABLE, "text field " + field.getField() + ": " + e.getMessage());
+    }
+    float weight = field.getDefinition().getWeight();
+    return new RankingQuery.Terms(indexed, weight == 0 ? 1 : weight, field.getTermsList());
+  }
+
+  private static List<FieldStatistics> given(TextTask task) {
+    List<FieldStatistics> fields = new ArrayList<>();
+    for (TextStatistics.Field field : task.getStatistics().getFieldsList()) {
+      fields.add(
+          new FieldStatistics(
+              field.getDocuments(), field.getTokens(), field.getDocumentFrequenciesList()));
+    }
+    return fields;
+  }
+
+  private Optional<RoaringBitmap> fewRows(Narrowing filter) {
+    // The rows of a tenant always lead, so that no row of a neighbour counts as visited.
+    if (tenant.isEmpty() && filter.possibleCount(end) > end / SELECTIVE) {
+      return Optional.empty();
+    }
+    var few = new RoaringBitmap();
+    for (PeekableIntIterator possible = filter.possible(); possible.hasNext(); ) {
+      few.add(possible.next());
+    }
+    few.add((long) Math.min(filter.bound(), end), (long) end);
+    return Optional.of(few);
+  }
+
+  private final class Visible implements TextSearch.Records {
+    private final Optional<Narrowing> filter;
+    private final boolean noneEnded = end == 0 || rows.live(end - 1) == end;
+    private long asked;
+
+    Visible(Optional<Narrowing> filter) {
+      this.filter = filter;
+    }
+
+    @Override
+    public boolean accepts(int row) {
+      asked++;
+      // A row with terms below the bound is a version that has begun, so only its end is read.
+      return (noneEnded || rows.end(row) > asOf) && (filter.isEmpty() || filter.get().matches(row));
+    }
+
+    @Override
+    public byte[] id(int row) {
+      // Any number of rows may tie at the cut.
+      limit.spend(WorkLimit.ID);
+      return state.payloads().id(rows.payload(row));
+    }
+  }
+}
