@@ -2,6 +2,7 @@ package io.vecraft.common;
 
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -10,11 +11,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repeats a task on a virtual thread until it is stopped, with a pause before each run.
+ * Repeats a task on a thread of its own until it is stopped, with a pause before each run.
  *
- * <p>A run that throws does not end the loop. The first failure of a kind, which is the class of
- * its exception, is logged with its stack trace; repetitions are logged at debug level until a run
- * succeeds.
+ * <p>Nothing that a run throws ends the loop, and each failure is {@linkplain Threads#failures
+ * counted}. The first failure of a kind, which is the class of its exception, is logged with its
+ * stack trace; repetitions are logged at debug level until a run succeeds. If the loop itself
+ * fails, the process ends.
  *
  * <p>Runs never overlap, and none starts after the loop was stopped. Safe for concurrent use.
  */
@@ -24,19 +26,16 @@ public final class BackgroundLoop implements AutoCloseable {
   private final String name;
   private final Supplier<Duration> pause;
   private final Task task;
-  private final Thread thread;
+
   private final Semaphore wakeups = new Semaphore(0);
   private final Set<Class<?>> failures = new HashSet<>(); // of the thread
+  private volatile Optional<Thread> thread = Optional.empty();
   private volatile boolean stopped;
 
   /** One run. */
   @FunctionalInterface
   public interface Task {
-    /**
-     * Runs once.
-     *
-     * @throws InterruptedException to end the loop
-     */
+    /** Runs once. */
     void run() throws InterruptedException;
   }
 
@@ -55,12 +54,23 @@ public final class BackgroundLoop implements AutoCloseable {
     this.name = name;
     this.pause = pause;
     this.task = task;
-    this.thread = Thread.ofVirtual().name(name).unstarted(this::run);
   }
 
-  /** Starts the thread; the first run comes after a pause, or at once after {@link #wake}. */
+  /** Starts a virtual thread; the first run comes after a pause, or at once after {@link #wake}. */
   public BackgroundLoop start() {
-    thread.start();
+    return start(Threads.virtual(name));
+  }
+
+  /** The same on a platform thread, for runs that compute for long or must be punctual. */
+  public BackgroundLoop startOnPlatform() {
+    return start(Threads.platform(name));
+  }
+
+  private BackgroundLoop start(Thread.Builder builder) {
+    assert thread.isEmpty() : name + " is started twice";
+    builder.uncaughtExceptionHandler((_, e) -> Threads.halt(name + " cannot be repeated", e));
+    thread = Optional.of(builder.unstarted(this::run));
+    thread.get().start();
     return this;
   }
 
@@ -73,36 +83,39 @@ public final class BackgroundLoop implements AutoCloseable {
   }
 
   private void run() {
-    try {
-      while (true) {
+    while (!stopped) {
+      Duration paused = pause.get();
+      try {
         // Whether it was woken makes no difference.
-        boolean unused = wakeups.tryAcquire(pause.get().toNanos(), TimeUnit.NANOSECONDS);
+        boolean unused = wakeups.tryAcquire(paused.toNanos(), TimeUnit.NANOSECONDS);
         wakeups.drainPermits();
-        if (stopped) {
-          return;
+        if (!stopped) {
+          runOnce();
         }
-        runOnce();
+      } catch (Throwable e) {
+        report(e);
       }
-    } catch (InterruptedException e) {
-      LOG.debug("{} was interrupted and ends", name);
     }
   }
 
   private void runOnce() throws InterruptedException {
-    try {
-      task.run();
-      if (!failures.isEmpty()) {
-        failures.clear();
-        LOG.info("{} succeeds again", name);
-      }
-    } catch (RuntimeException | Error e) {
-      if (stopped) {
-        LOG.debug("{} failed while it was being stopped", name, e);
-      } else if (failures.add(e.getClass())) {
-        LOG.warn("{} failed; it is repeated every {} ms", name, pause.get().toMillis(), e);
-      } else {
-        LOG.debug("{} failed again", name, e);
-      }
+    task.run();
+    if (!failures.isEmpty()) {
+      failures.clear();
+      LOG.info("{} succeeds again", name);
+    }
+  }
+
+  private void report(Throwable failure) {
+    if (stopped) {
+      LOG.debug("{} failed while it was being stopped", name, failure);
+      return;
+    }
+    Threads.FAILURES.increment();
+    if (failures.add(failure.getClass())) {
+      LOG.warn("{} failed and is repeated", name, failure);
+    } else {
+      LOG.debug("{} failed again", name, failure);
     }
   }
 
@@ -137,17 +150,18 @@ public final class BackgroundLoop implements AutoCloseable {
    */
   public boolean interrupt(Duration patience) {
     stop();
-    thread.interrupt();
+    thread.ifPresent(Thread::interrupt);
     return join(patience);
   }
 
   private boolean join(Duration patience) {
-    assert Thread.currentThread() != thread : name + " waits for itself";
-    if (thread.getState() == Thread.State.NEW) {
+    Thread running = thread.orElse(null);
+    assert Thread.currentThread() != running : name + " waits for itself";
+    if (running == null || running.getState() == Thread.State.NEW) {
       return true;
     }
     try {
-      return thread.join(patience);
+      return running.join(patience);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;

@@ -116,6 +116,29 @@ class BackgroundLoopTest {
   }
 
   @Test
+  void errorsAndStrayInterruptsAreCountedAndDoNotEndTheLoop() {
+    long before = Threads.failures();
+    var loop =
+        new BackgroundLoop(
+            "test",
+            SHORT,
+            () -> {
+              switch (runs.incrementAndGet()) {
+                case 1, 2 -> throw new InternalError("a fault in a mapped file");
+                case 3 -> throw new InterruptedException("of something else");
+                case 5 -> Thread.currentThread().interrupt();
+                default -> {}
+              }
+            });
+    try (loop) {
+      loop.startOnPlatform();
+      await().until(() -> runs.get() > 6);
+    }
+    assertThat(Threads.failures() - before).isEqualTo(4);
+    assertThat(warnings()).isEqualTo(3);
+  }
+
+  @Test
   void closingWaitsForTheRunInProgressAndDoesNotInterruptIt() throws Exception {
     var inside = new CountDownLatch(1);
     var go = new CountDownLatch(1);

@@ -1,0 +1,124 @@
+package io.vecraft.common;
+
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The one place where threads are made, so that no work ends in silence: whatever a thread or a
+ * callback throws is logged and {@linkplain #failures counted}. {@link BackgroundLoop} repeats
+ * work. No thread of this class keeps the process alive.
+ */
+public final class Threads {
+  private static final Logger LOG = LoggerFactory.getLogger(Threads.class);
+  private static final int EXIT_FATAL = 70;
+  private static final long IDLE_SECONDS = 60;
+
+  static final LongAdder FAILURES = new LongAdder();
+
+  private Threads() {}
+
+  /** Does something once, on a virtual thread. */
+  public static Thread start(String name, Runnable work) {
+    return virtual(name).start(work);
+  }
+
+  /** The same on a platform thread, for work that computes for long. */
+  public static Thread startOnPlatform(String name, Runnable work) {
+    return platform(name).start(work);
+  }
+
+  /** Runs each task on a virtual thread of its own. */
+  public static ExecutorService executor(String name) {
+    return Executors.newThreadPerTaskExecutor(virtual(name).factory());
+  }
+
+  /** At most so many platform threads, which end when they are idle. */
+  public static ThreadPoolExecutor pool(String name, int threads, BlockingQueue<Runnable> queue) {
+    var factory = platform(name).name(name + "-", 0).factory();
+    var pool =
+        new ThreadPoolExecutor(threads, threads, IDLE_SECONDS, TimeUnit.SECONDS, queue, factory);
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
+  }
+
+  /**
+   * A platform thread, not yet started, without which its owner cannot work.
+   *
+   * @param ifItDies gets what the work has thrown, and must stop the owner or the process
+   */
+  public static Thread essential(String name, Runnable work, Consumer<Throwable> ifItDies) {
+    return platform(name)
+        .uncaughtExceptionHandler((thread, failure) -> {
+          try {
+            uncaught(thread, failure);
+          } finally {
+            ifItDies.accept(failure);
+          }
+        })
+        .unstarted(work);
+  }
+
+  /** Does something when the process is told to end. */
+  public static Thread atExit(Runnable work) {
+    Thread hook = platform("shutdown").unstarted(work);
+    Runtime.getRuntime().addShutdownHook(hook);
+    return hook;
+  }
+
+  /**
+   * Calls back with the value or the failure of a future, the other being null. Unlike {@code
+   * whenComplete}, it reports what the callback throws.
+   */
+  public static <T> void whenDone(CompletionStage<T> future, BiConsumer<T, Throwable> callback) {
+    future.whenComplete((value, failure) -> {
+      try {
+        callback.accept(value, failure);
+      } catch (Throwable e) {
+        failed("a callback", e);
+      }
+    });
+  }
+
+  /** Reports the failure of work for which nobody waits. */
+  public static void failed(String what, Throwable failure) {
+    FAILURES.increment();
+    LOG.error("{} has failed", what, failure);
+  }
+
+  /** Reports the end of a thread. As the default handler, it covers the threads of libraries. */
+  public static void uncaught(Thread thread, Throwable failure) {
+    FAILURES.increment();
+    LOG.error("uncaught exception in thread {}", thread, failure);
+  }
+
+  /** How many threads, callbacks and runs of a {@link BackgroundLoop} have failed. */
+  public static long failures() {
+    return FAILURES.sum();
+  }
+
+  /** Ends the process with status 70, without running anything that could write more. */
+  public static void halt(String what, Throwable cause) {
+    try {
+      LOG.error("fatal: {}: {}; the process ends", what, cause.getMessage(), cause);
+    } finally {
+      Runtime.getRuntime().halt(EXIT_FATAL);
+    }
+  }
+
+  static Thread.Builder virtual(String name) {
+    return Thread.ofVirtual().name(name).uncaughtExceptionHandler(Threads::uncaught);
+  }
+
+  static Thread.Builder platform(String name) {
+    return Thread.ofPlatform().name(name).daemon().uncaughtExceptionHandler(Threads::uncaught);
+  }
+}
