@@ -47,6 +47,7 @@ enum Wiring {
     final Map<String, GrpcStorageService> services = new HashMap<>();
     private final FakeCluster cluster;
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
+    private final List<InternalServer> queryServers = new ArrayList<>();
     private final InternalChannels channels = new InternalChannels(Optional.empty());
 
     private Wired(Wiring wiring, FakeCluster cluster, QueryConfig config) {
@@ -114,7 +115,7 @@ enum Wiring {
     private Channel serve(io.grpc.BindableService service) {
       InternalServer server =
           InternalServer.start(new HostAndPort("127.0.0.1", 0), Optional.empty(), List.of(service));
-      open.push(server);
+      queryServers.add(server);
       return channels.to(new HostAndPort("127.0.0.1", server.port()));
     }
 
@@ -151,6 +152,8 @@ enum Wiring {
       services.values().forEach(GrpcStorageService::close);
       servers.values().forEach(FreezableServer::close);
       channels.close();
+      // A server waits for the calls of open channels before it stops.
+      queryServers.forEach(InternalServer::close);
     }
   }
 }
