@@ -1,12 +1,14 @@
-"""The end of a run's output: durations, failures, and what was left out."""
+"""The end of a run's output: durations, failures, what was left out and what remains."""
 
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Sequence
 
+from progress import Outcome, Progress
 from runner import LOGS, Result
-from suites import HOME
+from suites import HOME, Suite
 
 FAILURE_LINES = 80
 LINE_LENGTH = 400
@@ -27,6 +29,19 @@ def report(results: Sequence[Result], left_out: Sequence[str], seconds: float) -
         print("\nLeft out:", *left_out, sep="\n  ")
     print(f"\nThe run took {seconds // 60:.0f} min {seconds % 60:.0f} s.")
     print(f"Suites: {len(results) - len(failed)} passed, {len(failed)} failed")
+
+
+def report_progress(shown: Sequence[Suite], listed: Sequence[Suite], progress: Progress) -> None:
+    """Prints the outcomes of some suites, and a last line about all of them."""
+    for suite in shown:
+        print(f"{progress.outcome(suite.name):<8} {suite.name}")
+    counts = Counter(progress.outcome(suite.name) for suite in listed)
+    where = "on this tree" + f" with --seed {progress.seed}" * progress.has_begun()
+    if counts[Outcome.PASSED] == len(listed):
+        print(f"All {len(listed)} suites have passed {where}.")
+    else:
+        parts = [f"{counts[outcome]} {outcome}" for outcome in Outcome if counts[outcome]]
+        print(f"The last tier is not finished {where}: {', '.join(parts)}.")
 
 
 def _passed_tests(result: Result) -> int:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import os
 import re
 import signal
@@ -10,21 +9,24 @@ import subprocess
 import sys
 import threading
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import IO
 
-from suites import HOME, Suite
+from needs import Need
+from suites import HOME, Suite, file_name
 
 LOGS = HOME / "target/suites"
+BUILD = "build"
+GUARD = Path(__file__).with_name("guard.py")
 # The summaries of JUnit and of pytest. JUnit reports a failed assumption as aborted.
 SKIPPED = re.compile(r"^\[ +[1-9]\d* \w+ (skipped|aborted) +\]|\b[1-9]\d* skipped\b.* in [\d.]+s")
 LEFT_OUT = "Left out: "
 TEST_TIMEOUT_S = 15 * 60
 LAST_TIER_TIMEOUT_S = 60 * 60
 SUITE_TIMEOUT_FACTOR = 2
-STOP_TIMEOUT_S = 20
 DUMP_S = 5
 
 
@@ -39,42 +41,59 @@ class Result:
     left_out: list[str] = field(default_factory=list)
 
 
+@dataclass
 class Runner:
-    """With `fail_fast`, the first failure ends the suites that run and starts no further one."""
-
-    def __init__(self, seed: int | None, excluded_tags: Sequence[str], fail_fast: bool) -> None:
-        self._seed = seed
-        self._excluded_tags = excluded_tags
-        self._fail_fast = fail_fast
-        self._lock = threading.Lock()
-        self._running: set[subprocess.Popen[str]] = set()
-        self._stopped = False
-        self.results: list[Result] = []
+    seed: int | None
+    quick: bool
+    missing: set[Need]
+    checkout_lock: IO[str]
+    """The guards inherit it, so the next run waits until the processes of this one have ended."""
+    continues_after: Callable[[Result], bool]
+    """Gets each result. If it returns false, running suites are ended and no further one starts."""
+    results: list[Result] = field(default_factory=list)
+    _lock: threading.Lock = field(default_factory=threading.Lock)
+    _running: set[subprocess.Popen[bytes]] = field(default_factory=set)
+    _stopped: bool = False
 
     def run_suites(self, suites: Sequence[Suite], workers: int) -> None:
+        """The parts of a group run one after the other, because they share files or an engine."""
+        groups: dict[str, list[Suite]] = {}
+        for suite in suites:
+            groups.setdefault(suite.group, []).append(suite)
         with ThreadPoolExecutor(workers) as pool, ThreadPoolExecutor(1) as beside:
             try:
-                runs = [(beside if s.waits else pool).submit(self._run_suite, s) for s in suites]
+                runs = [
+                    (beside if parts[0].waits else pool).submit(self._run_parts, parts)
+                    for parts in groups.values()
+                ]
                 for run in runs:
                     run.result()
             except BaseException:
                 self.stop()
                 raise
 
-    def _run_suite(self, suite: Suite) -> None:
+    def _run_parts(self, parts: Sequence[Suite]) -> None:
+        for suite in parts:
+            self.run_suite(suite)
+
+    def run_suite(self, suite: Suite) -> None:
         timeout_s = LAST_TIER_TIMEOUT_S if suite.last else TEST_TIMEOUT_S
         tags = "last_tier" if suite.last else "!last_tier"
-        pytest = f"-m '{tags.replace('!', 'not ')}' --durations=5 -ra" + " -x" * self._fail_fast
+        pytest = f"-m '{tags.replace('!', 'not ')}' --durations=5 -ra" + " -x" * self.quick
+        no_etcd = suite.tagged_etcd and Need.ETCD in self.missing
         environment = {
-            "VECRAFT_SUITE": _file_name(suite.name),
-            "VECRAFT_TAGS": " & !".join([tags, *self._excluded_tags]),
+            "VECRAFT_SUITE": file_name(suite.name),
+            "VECRAFT_TAGS": tags + " & !default_tier" * self.quick + " & !etcd" * no_etcd,
+            "VECRAFT_PART": suite.part,
             "VECRAFT_TEST_TIMEOUT": f"{timeout_s}s",
             "PYTEST_ADDOPTS": pytest if suite.target in ("python", "launcher", "console") else "",
             "PYTEST_TIMEOUT": str(timeout_s),
         }
-        if self._seed is not None:
-            environment["VECRAFT_SEED"] = str(self._seed)
-        self.run(suite.name, ["suite", suite.target, *suite.options], environment, timeout_s)
+        if self.seed is not None:
+            environment["VECRAFT_SEED"] = str(self.seed)
+        left_out = [f"the tests tagged etcd: {Need.ETCD.value}"] * no_etcd
+        arguments = ["suite", suite.target, *suite.options]
+        self.run(suite.name, arguments, environment, timeout_s, left_out)
 
     def run(
         self,
@@ -82,79 +101,67 @@ class Runner:
         arguments: Sequence[str],
         environment: dict[str, str] | None = None,
         timeout_s: int = LAST_TIER_TIMEOUT_S,
+        left_out: Sequence[str] = (),
     ) -> None:
         """Runs `e2e/run` with the arguments; its output goes to a file in LOGS."""
-        result = Result(name, LOGS / f"{_file_name(name)}.log")
+        result = Result(name, LOGS / f"{file_name(name)}.log")
         began = time.monotonic()
         with self._lock:
             if self._stopped:
                 return
-            # In a session of its own, so that its servers can be ended with it.
+            # In a separate session, the guard outlives a signal to the runner's process group.
             with result.log.open("w") as log:
-                process = subprocess.Popen(
-                    [HOME / "e2e/run", *arguments],
+                guard = subprocess.Popen(
+                    [sys.executable, GUARD, HOME / "e2e/run", *arguments],
                     env=os.environ | (environment or {}),
-                    stdin=subprocess.DEVNULL,
+                    stdin=subprocess.PIPE,
                     stdout=log,
                     stderr=subprocess.STDOUT,
-                    text=True,
+                    pass_fds=[self.checkout_lock.fileno()],
                     start_new_session=True,
                 )
-            self._running.add(process)
+            self._running.add(guard)
         _say(f"[{name}] started")
-        try:
-            result.passed = process.wait(timeout_s * SUITE_TIMEOUT_FACTOR) == 0
-        except subprocess.TimeoutExpired:
-            result.hung = True
-            _dump_threads(process)
-        finally:
-            _end(process)
+        # Leaving this block closes the guard's input and waits for its end.
+        with guard:
+            try:
+                result.passed = guard.wait(timeout_s * SUITE_TIMEOUT_FACTOR) == 0
+            except subprocess.TimeoutExpired:
+                result.hung = True
+                guard.send_signal(signal.SIGQUIT)
+                time.sleep(DUMP_S)
         result.seconds = time.monotonic() - began
+        result.left_out = [f"{name}: {line}" for line in [*left_out, *_left_out(result.log)]]
         with self._lock:
-            self._running.remove(process)
+            self._running.remove(guard)
             if self._stopped:
                 return
-            result.left_out = _left_out(result)
             self.results.append(result)
+            continues = self.continues_after(result)
         _say(f"[{name}] {'passed' if result.passed else 'FAILED'} after {result.seconds:.0f} s")
-        if self._fail_fast and not result.passed:
+        if not continues:
             self.stop()
 
     def stop(self) -> None:
+        """Returns when the processes of all suites have ended."""
         with self._lock:
             self._stopped = True
             running = list(self._running)
-        for process in running:
-            _end(process)
+        for guard in running:
+            assert guard.stdin
+            guard.stdin.close()
+        for guard in running:
+            guard.wait()
 
 
-def _left_out(result: Result) -> list[str]:
+def _left_out(log: Path) -> list[str]:
     found = []
-    for line in result.log.read_text(errors="replace").splitlines():
+    for line in log.read_text(errors="replace").splitlines():
         if line.startswith(LEFT_OUT):
-            found.append(f"{result.name}: {line.removeprefix(LEFT_OUT)}")
+            found.append(line.removeprefix(LEFT_OUT))
         elif SKIPPED.search(line) or line.startswith("SKIPPED "):
-            found.append(f"{result.name}: {line.strip('[] ')}")
+            found.append(line.strip("[] "))
     return list(dict.fromkeys(found))
-
-
-def _dump_threads(process: subprocess.Popen[str]) -> None:
-    """Has each JVM of the suite print its threads."""
-    with contextlib.suppress(ProcessLookupError):
-        os.killpg(process.pid, signal.SIGQUIT)
-    time.sleep(DUMP_S)
-
-
-def _end(process: subprocess.Popen[str]) -> None:
-    """Ends the process with everything that it has started."""
-    for how in (signal.SIGTERM, signal.SIGKILL):
-        with contextlib.suppress(ProcessLookupError, PermissionError, subprocess.TimeoutExpired):
-            os.killpg(process.pid, how)
-            process.wait(STOP_TIMEOUT_S)
-
-
-def _file_name(name: str) -> str:
-    return re.sub("[/:]", "-", name)
 
 
 def _say(text: str) -> None:

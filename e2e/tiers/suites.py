@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 import enum
+import functools
 import re
 import sys
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
 from needs import Need
 
 HOME = Path(__file__).resolve().parents[2]
+WORK = HOME / ".vecraft"
 
 
 class Tier(enum.IntEnum):
@@ -31,6 +33,10 @@ class Suite:
     options: tuple[str, ...] = ()
     last: bool = False
     """Whether it runs the tests of its target that are tagged `last_tier`, or all the others."""
+    part: str = ""
+    """The only test class or Python file of the target that it runs."""
+    tagged_etcd: bool = False
+    """Whether it has tests that need etcd, while the others run without."""
     alone: bool = False
     """Whether it needs an idle machine."""
 
@@ -40,9 +46,15 @@ class Suite:
         return self.target in WAITING
 
     @property
-    def name(self) -> str:
+    def group(self) -> str:
         return f"{self.target}:last" if self.last else self.target
 
+    @property
+    def name(self) -> str:
+        return f"{self.group}:{self.part}" if self.part else self.group
+
+
+LINT = Suite("lint", Tier.QUICK)
 
 # The tags of JUnit tests. pytest refuses unknown marks itself.
 TAGS = ("default_tier", "last_tier", "etcd", "kubernetes", "volumes")
@@ -61,30 +73,38 @@ WAITING = (
 )
 
 # Begun late, one of these would run alone at the end.
-LONGEST = ("kubernetes", "launcher", "ClusterFaultsTest")
+LONGEST = ("compat", "launcher", "kubernetes", "ClusterFaultsTest")
 
 
 def suites(tier: Tier) -> list[Suite]:
     """Returns the suites of a tier: the quick ones first, within a tier the longest ones."""
-    listed = [Suite("error-prone", Tier.QUICK), *_modules(), *_interfaces(), *_end_to_end(tier)]
+    checks = [LINT, Suite("error-prone", Tier.QUICK)]
+    listed = [*checks, *_modules(), *_interfaces(), *_end_to_end(tier)]
     chosen = [suite for suite in listed if suite.tier <= tier]
     return sorted(chosen, key=lambda suite: (suite.tier, suite.target not in LONGEST))
 
 
 def _modules() -> Iterator[Suite]:
-    modules = re.findall(r"<module>(.*)</module>", (HOME / "pom.xml").read_text())
-    for module in dict.fromkeys([*CHECKS_FIRST, *modules]):
+    for module in dict.fromkeys([*CHECKS_FIRST, *_module_names()]):
         if module != "e2e":
             tests = _sources(f"{module}/src/test/**/*Test.java")
-            own = [test for test in tests if '@Tag("kubernetes")' not in test]
-            yield from _by_tags(Suite(module, Tier.QUICK), own)
+            own = {name: test for name, test in tests.items() if '@Tag("kubernetes")' not in test}
+            etcd = any('@Tag("etcd")' in test for test in own.values())
+            yield from _by_tags(Suite(module, Tier.QUICK, tagged_etcd=etcd), own)
 
 
 def _interfaces() -> Iterator[Suite]:
     """The suites that use the program from outside."""
     engine, etcd = frozenset([Need.ENGINE]), frozenset([Need.ETCD])
     yield Suite("kubernetes", Tier.DEFAULT, engine)
-    yield Suite("kubernetes", Tier.ALL, engine | {Need.MINIO, Need.CHROMIUM}, last=True)
+    yield from _last_tier(
+        Suite("kubernetes", Tier.ALL, engine | {Need.MINIO, Need.CHROMIUM}),
+        {
+            name: test
+            for name, test in _sources("operator/kubernetes/src/test/**/*Test.java").items()
+            if '@Tag("kubernetes")' in test and '@Tag("volumes")' not in test
+        },
+    )
     yield from _by_tags(Suite("launcher", Tier.DEFAULT), _sources("e2e/launcher/test_*.py"))
     yield from _by_tags(Suite("python", Tier.QUICK), _sources("gateway/*/python/tests/test_*.py"))
     console = Suite("console", Tier.DEFAULT, frozenset([Need.CHROMIUM, Need.NPM]))
@@ -107,19 +127,46 @@ def _end_to_end(tier: Tier) -> Iterator[Suite]:
         if path.stem == "SimulationTest":
             seeds = f"-Dvecraft.sim.seeds={SIMULATION_SEEDS[tier]}"
             suite = replace(suite, tier=Tier.QUICK, options=(seeds,))
-        yield from _by_tags(suite, [_source(path)])
+        yield from _by_tags(suite, {path.stem: _source(path)})
 
 
-def _by_tags(suite: Suite, tests: list[str]) -> Iterator[Suite]:
+def _by_tags(suite: Suite, tests: dict[str, str]) -> Iterator[Suite]:
     """Splits a suite: its tests that are tagged `last_tier` belong to the last tier."""
-    if any(not re.search(r'^@Tag\("last_tier"\)', test, re.MULTILINE) for test in tests):
+    if any(not re.search(r'^@Tag\("last_tier"\)', test, re.MULTILINE) for test in tests.values()):
         yield suite
-    if any('@Tag("last_tier")' in test or "pytest.mark.last_tier" in test for test in tests):
-        yield replace(suite, tier=Tier.ALL, last=True)
+    yield from _last_tier(suite, tests)
 
 
-def _sources(pattern: str) -> list[str]:
-    return [_source(path) for path in HOME.glob(pattern)]
+def _last_tier(suite: Suite, tests: dict[str, str]) -> Iterator[Suite]:
+    """Each class or file is a part, so that an interruption loses little."""
+    parts = [name for name, test in tests.items() if _has_last_tier(test)]
+    # A class of e2e is a suite already, and the Python packages have one script for all tests.
+    if parts and suite.target in (*parts, "python"):
+        parts = [""]
+    return (replace(suite, tier=Tier.ALL, last=True, part=part) for part in parts)
+
+
+def _has_last_tier(test: str) -> bool:
+    """A Java class also has the tests that it inherits."""
+    parents = re.findall(r"^(?:\w+ )*class \w+\s+extends (\w+)", test, re.MULTILINE)
+    inherited = (_source(path) for path in _java_tests() if path.stem in parents)
+    own = '@Tag("last_tier")' in test or "mark.last_tier" in test
+    return own or any(map(_has_last_tier, inherited))
+
+
+@functools.cache
+def _java_tests() -> list[Path]:
+    return [
+        path for module in _module_names() for path in HOME.glob(f"{module}/src/test/**/*.java")
+    ]
+
+
+def _module_names() -> list[str]:
+    return re.findall(r"<module>(.*)</module>", (HOME / "pom.xml").read_text())
+
+
+def _sources(pattern: str) -> dict[str, str]:
+    return {path.stem: _source(path) for path in sorted(HOME.glob(pattern))}
 
 
 def _source(path: Path) -> str:
@@ -132,6 +179,10 @@ def _source(path: Path) -> str:
     return text
 
 
-def needs_of(chosen: Iterable[Suite]) -> set[Need]:
-    """Every tier needs etcd, because some tests of the modules are tagged `etcd`."""
-    return {Need.ETCD}.union(*(suite.needs for suite in chosen))
+def needs_of(chosen: Sequence[Suite]) -> set[Need]:
+    needs = {need for suite in chosen for need in suite.needs}
+    return needs | {Need.ETCD for suite in chosen if suite.tagged_etcd}
+
+
+def file_name(suite: str) -> str:
+    return re.sub("[/:]", "-", suite)
