@@ -1,5 +1,6 @@
 package io.vecraft.coordinator;
 
+import io.vecraft.common.BackgroundLoop;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -23,44 +24,35 @@ public final class ClockSampler implements AutoCloseable {
   private static final Duration CLOSE = Duration.ofSeconds(5);
 
   private final SamplingClock clock;
-  private final Duration pause;
-  private final Thread thread;
+  private final BackgroundLoop loop;
+  private int pauses = QUIET;
 
   private ClockSampler(SamplingClock clock, Duration pause) {
     this.clock = clock;
-    this.pause = pause;
-    this.thread = Thread.ofVirtual().name("clock-samples").unstarted(this::run);
+    this.loop = new BackgroundLoop("clock-samples", pause, this::askIfDue);
   }
 
   /** Begins to ask. */
   public static ClockSampler start(SamplingClock clock, Duration pause) {
     var sampler = new ClockSampler(clock, pause);
-    sampler.thread.start();
+    sampler.loop.start().wake();
     return sampler;
   }
 
-  private void run() {
+  private void askIfDue() throws InterruptedException {
+    if (!clock.samples().takeRead() && ++pauses < QUIET) {
+      return;
+    }
+    pauses = 0;
     try {
-      while (true) {
-        try {
-          var unused = clock.agreed().get(ANSWER_SECONDS, TimeUnit.SECONDS);
-        } catch (ExecutionException | TimeoutException | RuntimeException e) {
-          LOG.debug("the clock does not answer", e);
-        }
-        int pauses = 0;
-        do {
-          Thread.sleep(pause);
-          pauses++;
-        } while (!clock.samples().takeRead() && pauses < QUIET);
-      }
-    } catch (InterruptedException e) {
-      LOG.debug("the clock is not asked any more");
+      var unused = clock.agreed().get(ANSWER_SECONDS, TimeUnit.SECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.debug("the clock does not answer", e);
     }
   }
 
   @Override
-  public void close() throws InterruptedException {
-    thread.interrupt();
-    thread.join(CLOSE);
+  public void close() {
+    loop.interrupt(CLOSE);
   }
 }

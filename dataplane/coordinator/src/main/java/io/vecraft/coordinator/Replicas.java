@@ -1,6 +1,7 @@
 package io.vecraft.coordinator;
 
 import io.vecraft.common.Deadline;
+import io.vecraft.common.Threads;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.clock.Stamp;
@@ -289,9 +290,8 @@ public final class Replicas {
     }
     var ends = new LinkedBlockingQueue<Optional<VecraftException>>();
     for (StorageNodeView node : nodes) {
-      Thread.ofVirtual()
-          .name("await-catalog")
-          .start(() -> ends.add(failure(() -> node.awaitCatalog(stamp, deadline))));
+      Threads.start(
+          "await-catalog", () -> ends.add(failure(() -> node.awaitCatalog(stamp, deadline))));
     }
     VecraftException last = new VecraftException(ErrorCode.UNAVAILABLE, "no storage node is known");
     boolean reached = false;

@@ -3,6 +3,7 @@ package io.vecraft.edge;
 import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.grpc.GrpcService;
 import io.opentelemetry.context.Context;
+import io.vecraft.common.Threads;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.edge.audit.AuditWriter;
 import io.vecraft.edge.auth.Authenticator;
@@ -47,7 +48,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
@@ -97,7 +97,7 @@ public final class GatewayServer implements AutoCloseable {
           var unusedServer = Server.builder();
           var unusedService = GrpcService.builder();
         },
-        task -> Thread.ofPlatform().name("preload").daemon().start(task));
+        task -> Threads.startOnPlatform("preload", task));
   }
 
   /** Starts it; returns once the port is open. */
@@ -123,7 +123,7 @@ public final class GatewayServer implements AutoCloseable {
             System::currentTimeMillis);
     writer.register(parts.metrics());
     Services services = services(config, parts, keys, writer, closing, logged);
-    ExecutorService blocking = Context.taskWrapping(Executors.newVirtualThreadPerTaskExecutor());
+    ExecutorService blocking = Context.taskWrapping(Threads.executor("request"));
     var newKeys =
         new NewKeys(keys, new KeyRefresh(parts.catalogs(), blocking), parts.lineage(), blocking);
     RestService rest = RestInterface.build(services, blocking, closing::get);

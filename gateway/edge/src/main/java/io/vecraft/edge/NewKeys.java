@@ -6,6 +6,7 @@ import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.server.DecoratingHttpServiceFunction;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import io.vecraft.common.Threads;
 import io.vecraft.coordinator.write.Lineage;
 import io.vecraft.edge.auth.Authenticator;
 import io.vecraft.edge.auth.KeyRefresh;
@@ -44,8 +45,8 @@ final class NewKeys implements DecoratingHttpServiceFunction {
     if (keys.signedTokens().lacksKeyOf(key)) {
       return keys.signedTokens().fetchKeyOf(key);
     }
-    return CompletableFuture.runAsync(() -> keys.lookUp(key), blocking)
-        .exceptionally(failure -> null)
+    return Threads.ended(
+            "looking up a token", CompletableFuture.runAsync(() -> keys.lookUp(key), blocking))
         .thenCompose(
             _ -> keys.needsCatalog(key) ? refresh.join() : CompletableFuture.completedFuture(null))
         .thenCompose(

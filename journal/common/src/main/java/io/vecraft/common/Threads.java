@@ -1,6 +1,8 @@
 package io.vecraft.common;
 
+import io.vecraft.common.error.VecraftException;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -21,6 +23,11 @@ public final class Threads {
   private static final Logger LOG = LoggerFactory.getLogger(Threads.class);
   private static final int EXIT_FATAL = 70;
   private static final long IDLE_SECONDS = 60;
+
+  /** The name of {@link #failures} as a metric, in every process. */
+  public static final String METRIC = "vecraft_process_background_failures_total";
+
+  public static final String METRIC_HELP = "Threads, callbacks and periodic runs that have failed";
 
   static final LongAdder FAILURES = new LongAdder();
 
@@ -92,6 +99,23 @@ public final class Threads {
   public static void failed(String what, Throwable failure) {
     FAILURES.increment();
     LOG.error("{} has failed", what, failure);
+  }
+
+  /** The same, unless it is a {@link VecraftException}, such as that of a process that is away. */
+  public static void reportUnexpected(String what, Throwable failure) {
+    if (Waits.cause(failure) instanceof VecraftException expected) {
+      LOG.debug("{} has failed", what, expected);
+    } else {
+      failed(what, Waits.cause(failure));
+    }
+  }
+
+  /** A future that succeeds when this one has ended, having reported an unexpected failure. */
+  public static CompletableFuture<Void> ended(String what, CompletableFuture<Void> future) {
+    return future.exceptionally(failure -> {
+      reportUnexpected(what, failure);
+      return null;
+    });
   }
 
   /** Reports the end of a thread. As the default handler, it covers the threads of libraries. */

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -67,6 +69,16 @@ class ThreadsTest {
       assertThat(causes()).containsOnly(FAULT);
       assertThat(Threads.failures() - before).isEqualTo(ways.size());
     }
+  }
+
+  @Test
+  void ofAFutureThatNobodyReadsOnlyAnUnexpectedFailureIsCounted() {
+    long before = Threads.failures();
+    var away = new VecraftException(ErrorCode.UNAVAILABLE, "away");
+    assertThat(Threads.ended("test", CompletableFuture.failedFuture(away))).isCompleted();
+    Threads.ended("test", CompletableFuture.runAsync(ThreadsTest::fault)).join();
+    assertThat(Threads.failures() - before).isOne();
+    assertThat(causes()).contains(FAULT);
   }
 
   @Test

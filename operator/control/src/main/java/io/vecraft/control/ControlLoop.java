@@ -1,5 +1,6 @@
 package io.vecraft.control;
 
+import io.vecraft.common.BackgroundLoop;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.control.plan.ObservedNode;
@@ -8,6 +9,7 @@ import io.vecraft.control.plan.ReplicaPlan;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.CatalogSource;
 import io.vecraft.journal.catalog.store.LeaderElection;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -44,7 +46,7 @@ final class ControlLoop implements AutoCloseable {
   private final Control.Settings settings;
   private final AtomicLong changes = new AtomicLong();
   private final AtomicLong failures = new AtomicLong();
-  private final Thread thread;
+  private final BackgroundLoop passes;
   private volatile long epoch; // set by the thread; 0 when this process has not taken over
   private String trouble = ""; // of the thread
   private volatile Optional<Observation> observed = Optional.empty();
@@ -64,7 +66,7 @@ final class ControlLoop implements AutoCloseable {
     this.writer = writer;
     this.splitter = splitter;
     this.settings = settings;
-    this.thread = around.thread("control", this::run);
+    this.passes = around.loop("control", settings.interval(), this::pass);
   }
 
   static ControlLoop start(
@@ -76,19 +78,8 @@ final class ControlLoop implements AutoCloseable {
       Splitter splitter,
       Control.Settings settings) {
     var loop = new ControlLoop(around, election, catalogs, observer, writer, splitter, settings);
-    loop.thread.start();
+    loop.passes.start().wake();
     return loop;
-  }
-
-  private void run() {
-    try {
-      while (!closed) {
-        pass();
-        Thread.sleep(settings.interval());
-      }
-    } catch (InterruptedException e) {
-      LOG.debug("the control loop ends");
-    }
   }
 
   private void pass() throws InterruptedException {
@@ -124,9 +115,9 @@ final class ControlLoop implements AutoCloseable {
         LOG.info("nothing is controlled for now: {}", e.reason());
       }
       trouble = e.reason();
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       failures.incrementAndGet();
-      LOG.error("a pass of control failed", e);
+      throw e;
     }
   }
 
@@ -176,11 +167,6 @@ final class ControlLoop implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    thread.interrupt();
-    try {
-      thread.join(TimeUnit.NANOSECONDS.toMillis(FRESH_NANOS));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    passes.interrupt(Duration.ofNanos(FRESH_NANOS));
   }
 }

@@ -1,9 +1,11 @@
 package io.vecraft.control;
 
+import io.vecraft.common.BackgroundLoop;
 import io.vecraft.common.rpc.InternalChannels;
 import io.vecraft.journal.catalog.store.ClusterRegistry;
 import io.vecraft.journal.catalog.store.MetaStore;
 import io.vecraft.journal.clock.MachineTime;
+import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.MDC;
 
@@ -28,13 +30,14 @@ public record ControllerContext(
     return new ClusterRegistry(meta);
   }
 
-  /** A thread whose log lines have the cluster's name, where there may be several. */
-  Thread thread(String purpose, Runnable body) {
-    return Thread.ofVirtual()
-        .name(purpose)
-        .unstarted(() -> {
+  /** A loop whose log lines have the cluster's name, where there may be several. */
+  BackgroundLoop loop(String purpose, Duration pause, BackgroundLoop.Task pass) {
+    return new BackgroundLoop(
+        purpose,
+        pause,
+        () -> {
           cluster.ifPresent(name -> MDC.put(MARK, name));
-          body.run();
+          pass.run();
         });
   }
 }

@@ -1,5 +1,6 @@
 package io.vecraft.control;
 
+import io.vecraft.common.BackgroundLoop;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.control.plan.JournalPlan;
@@ -71,7 +72,7 @@ final class JournalLoop implements AutoCloseable {
   private final ClockOffsets offsets;
   private final Control.Settings settings;
   private final AutoCloseable mirror;
-  private final Thread thread;
+  private final BackgroundLoop passes;
   private final Map<String, Long> missedNanos = new HashMap<>(); // of the thread
   private String trouble = ""; // of the thread
   private volatile List<NodeRegistration> registered = List.of();
@@ -93,7 +94,7 @@ final class JournalLoop implements AutoCloseable {
     this.settings = settings;
     this.replicas = new JournalReplicas(around.channels(), settings.maxClockOffset());
     this.mirror = around.registry().follow("journal", nodes -> registered = List.copyOf(nodes));
-    this.thread = around.thread("control-journal", this::run);
+    this.passes = around.loop("control-journal", settings.interval(), this::pass);
   }
 
   /**
@@ -111,19 +112,8 @@ final class JournalLoop implements AutoCloseable {
       ClockOffsets offsets,
       Control.Settings settings) {
     var loop = new JournalLoop(around, cluster, catalogs, control, writer, offsets, settings);
-    loop.thread.start();
+    loop.passes.start();
     return loop;
-  }
-
-  private void run() {
-    try {
-      while (true) {
-        Thread.sleep(settings.interval());
-        pass();
-      }
-    } catch (InterruptedException e) {
-      LOG.debug("the journal loop has stopped");
-    }
   }
 
   private void pass() throws InterruptedException {
@@ -164,8 +154,6 @@ final class JournalLoop implements AutoCloseable {
       tell(e.reason());
     } catch (MetaStoreException e) {
       tell(String.valueOf(e.getMessage()));
-    } catch (RuntimeException e) {
-      LOG.error("a pass over the journal's nodes failed", e);
     }
   }
 
@@ -271,8 +259,7 @@ final class JournalLoop implements AutoCloseable {
 
   @Override
   public void close() throws Exception {
-    thread.interrupt();
-    thread.join(Duration.ofMillis(CLOSE_MS));
+    passes.interrupt(Duration.ofMillis(CLOSE_MS));
     mirror.close();
   }
 }

@@ -30,8 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -249,21 +248,9 @@ final class JournalReplicas {
 
   private Map<HostAndPort, DescribeReplicasResponse> ask(Set<HostAndPort> addresses)
       throws InterruptedException {
-    Map<HostAndPort, FutureTask<DescribeReplicasResponse>> asked = new HashMap<>();
-    for (HostAndPort address : addresses) {
-      var task = new FutureTask<>(() -> describe(address));
-      asked.put(address, task);
-      Thread.ofVirtual().name("describe-" + address).start(task);
-    }
-    Map<HostAndPort, DescribeReplicasResponse> told = new HashMap<>();
-    for (Map.Entry<HostAndPort, FutureTask<DescribeReplicasResponse>> one : asked.entrySet()) {
-      try {
-        told.put(one.getKey(), one.getValue().get());
-      } catch (ExecutionException e) {
-        LOG.debug("{} does not answer: {}", one.getKey(), String.valueOf(e.getCause()));
-      }
-    }
-    return told;
+    Map<HostAndPort, Callable<DescribeReplicasResponse>> questions = new HashMap<>();
+    addresses.forEach(address -> questions.put(address, () -> describe(address)));
+    return Questions.ask(questions);
   }
 
   private DescribeReplicasResponse describe(HostAndPort address) {

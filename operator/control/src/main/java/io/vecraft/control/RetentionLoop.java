@@ -1,9 +1,6 @@
 package io.vecraft.control;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.vecraft.common.BackgroundLoop;
-import io.vecraft.common.Waits;
 import io.vecraft.common.rpc.HostAndPort;
 import io.vecraft.control.plan.RetentionPlan;
 import io.vecraft.journal.catalog.Catalog;
@@ -28,8 +25,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -69,7 +64,7 @@ final class RetentionLoop implements AutoCloseable {
         around.registry().follow("storage", nodes -> storages = List.copyOf(nodes));
     this.journalMirror =
         around.registry().follow("journal", nodes -> journals = List.copyOf(nodes));
-    this.loop = new BackgroundLoop("control-retention", interval, this::pass);
+    this.loop = around.loop("control-retention", interval, this::pass);
   }
 
   /**
@@ -114,7 +109,7 @@ final class RetentionLoop implements AutoCloseable {
     Map<String, Callable<ReportResponse>> asked = new TreeMap<>();
     nodes.forEach(node -> asked.put(node.getName(), () -> report(node, stamp)));
     Map<String, RetentionPlan.Report> reports = new HashMap<>();
-    answers(asked)
+    Questions.ask(asked)
         .forEach((name, report) -> {
           // A node of an earlier release does not say what it needs.
           if (report.getNode().equals(name) && report.hasJournalNeeds()) {
@@ -141,7 +136,7 @@ final class RetentionLoop implements AutoCloseable {
         .all()
         .forEach(member -> ask(member.getAddress(), request, asked));
     journals.forEach(node -> ask(node.getAddress(), request, asked));
-    answers(asked)
+    Questions.ask(asked)
         .forEach((address, answer) -> {
           if (answer.getSegments() > 0) {
             LOG.info("the journal node at {} removed {} segments", address, answer.getSegments());
@@ -157,35 +152,6 @@ final class RetentionLoop implements AutoCloseable {
             JournalAdminServiceGrpc.newBlockingStub(around.channels().to(HostAndPort.of(address)))
                 .withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS)
                 .truncate(request));
-  }
-
-  /** Asks all at once; leaves out those that fail. */
-  private static <T> Map<String, T> answers(Map<String, Callable<T>> asked)
-      throws InterruptedException {
-    Map<String, FutureTask<T>> tasks = new TreeMap<>();
-    asked.forEach((name, question) -> {
-      var task = new FutureTask<>(question);
-      tasks.put(name, task);
-      Thread.ofVirtual().name("retention-" + name).start(task);
-    });
-    Map<String, T> answers = new TreeMap<>();
-    for (Map.Entry<String, FutureTask<T>> task : tasks.entrySet()) {
-      try {
-        answers.put(task.getKey(), task.getValue().get());
-      } catch (ExecutionException e) {
-        if (isOfEarlierRelease(Waits.cause(e))) {
-          LOG.info("{} is of an earlier release and removes no segments", task.getKey());
-        } else {
-          LOG.debug("{} does not answer", task.getKey(), e);
-        }
-      }
-    }
-    return answers;
-  }
-
-  private static boolean isOfEarlierRelease(Throwable failure) {
-    return failure instanceof StatusRuntimeException status
-        && status.getStatus().getCode() == Status.Code.UNIMPLEMENTED;
   }
 
   @Override

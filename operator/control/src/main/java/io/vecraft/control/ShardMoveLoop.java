@@ -1,5 +1,7 @@
 package io.vecraft.control;
 
+import io.vecraft.common.BackgroundLoop;
+import io.vecraft.common.Threads;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.JournalApi;
@@ -30,9 +32,9 @@ final class ShardMoveLoop implements AutoCloseable {
   private final CatalogSource catalogs;
   private final Supplier<OptionalLong> control;
   private final ShardMove move;
-  private final Duration interval;
+
   private final AtomicLong moved = new AtomicLong();
-  private final Thread thread;
+  private final BackgroundLoop passes;
   private String trouble = ""; // of the thread
 
   private ShardMoveLoop(
@@ -44,8 +46,7 @@ final class ShardMoveLoop implements AutoCloseable {
     this.catalogs = catalogs;
     this.control = control;
     this.move = new ShardMove(journal, catalogs::refresh, "control/" + around.name(), ANSWER);
-    this.interval = interval;
-    this.thread = around.thread("control-shards", this::run);
+    this.passes = around.loop("control-shards", interval, this::pass);
   }
 
   /**
@@ -60,19 +61,8 @@ final class ShardMoveLoop implements AutoCloseable {
       Supplier<OptionalLong> control,
       Duration interval) {
     var loop = new ShardMoveLoop(around, journal, catalogs, control, interval);
-    loop.thread.start();
+    loop.passes.start();
     return loop;
-  }
-
-  private void run() {
-    try {
-      while (true) {
-        Thread.sleep(interval);
-        pass();
-      }
-    } catch (InterruptedException e) {
-      LOG.debug("shards are not moved any more");
-    }
   }
 
   private void pass() throws InterruptedException {
@@ -118,7 +108,7 @@ final class ShardMoveLoop implements AutoCloseable {
       }
       trouble = now;
     } catch (RuntimeException e) {
-      LOG.error("moving a shard failed", e);
+      Threads.failed("moving a shard", e);
     }
   }
 
@@ -128,8 +118,7 @@ final class ShardMoveLoop implements AutoCloseable {
   }
 
   @Override
-  public void close() throws Exception {
-    thread.interrupt();
-    thread.join(Duration.ofMillis(CLOSE_MS));
+  public void close() {
+    passes.interrupt(Duration.ofMillis(CLOSE_MS));
   }
 }

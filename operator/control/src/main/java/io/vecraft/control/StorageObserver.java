@@ -22,8 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
@@ -147,25 +147,17 @@ final class StorageObserver implements AutoCloseable {
   }
 
   private Map<String, ReportResponse> ask() throws InterruptedException {
-    Map<String, FutureTask<ReportResponse>> asked = new TreeMap<>();
-    known.forEach((name, registration) -> {
-      var task = new FutureTask<>(() -> ask(registration));
-      asked.put(name, task);
-      Thread.ofVirtual().name("report-" + name).start(task);
-    });
+    Map<String, Callable<ReportResponse>> questions = new TreeMap<>();
+    known.forEach((name, registration) -> questions.put(name, () -> ask(registration)));
     Map<String, ReportResponse> reports = new HashMap<>();
-    for (Map.Entry<String, FutureTask<ReportResponse>> one : asked.entrySet()) {
-      try {
-        ReportResponse report = one.getValue().get();
-        if (report.getNode().equals(one.getKey())) {
-          reports.put(one.getKey(), report);
-        } else {
-          LOG.warn("at the address of {} is {}", one.getKey(), report.getNode());
-        }
-      } catch (ExecutionException e) {
-        LOG.debug("{} does not answer: {}", one.getKey(), String.valueOf(e.getCause()));
-      }
-    }
+    Questions.ask(questions)
+        .forEach((name, report) -> {
+          if (report.getNode().equals(name)) {
+            reports.put(name, report);
+          } else {
+            LOG.warn("at the address of {} is {}", name, report.getNode());
+          }
+        });
     return reports;
   }
 

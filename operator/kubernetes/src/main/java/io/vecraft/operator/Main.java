@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import io.vecraft.common.Threads;
 import io.vecraft.operator.cluster.layout.OperatorPods;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -12,7 +13,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
-import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -87,9 +87,7 @@ public final class Main implements Callable<Integer> {
     // gRPC logs through java.util.logging.
     SLF4JBridgeHandler.removeHandlersForRootLogger();
     SLF4JBridgeHandler.install();
-    Thread.setDefaultUncaughtExceptionHandler((thread, failure) ->
-        LoggerFactory.getLogger(Main.class)
-            .error("uncaught exception in thread {}", thread, failure));
+    Thread.setDefaultUncaughtExceptionHandler(Threads::uncaught);
     System.exit(new CommandLine(new Main()).execute(arguments));
   }
 
@@ -130,8 +128,7 @@ public final class Main implements Callable<Integer> {
     try (KubernetesClient client =
             new KubernetesClientBuilder().withKubernetesSerialization(tolerant()).build();
         VecraftOperator operator = VecraftOperator.start(client, settings())) {
-      Thread closing = Thread.ofPlatform().unstarted(operator::close);
-      Runtime.getRuntime().addShutdownHook(closing);
+      Threads.atExit(operator::close);
       end.await();
     }
     return 0;

@@ -2,6 +2,7 @@ package io.vecraft.coordinator.read;
 
 import io.grpc.Context;
 import io.vecraft.common.Deadline;
+import io.vecraft.common.Threads;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.ReplicaFailures;
@@ -160,7 +161,7 @@ final class HedgedParts<T> {
         };
     // The context of this thread: its caller's going away ends the calls.
     Runnable traced = io.opentelemetry.context.Context.current().wrap(run);
-    slot.calls.add(Thread.ofVirtual().name("shard-part").start(Context.current().wrap(traced)));
+    slot.calls.add(Threads.start("shard-part", Context.current().wrap(traced)));
   }
 
   /** The next end of a call; empty at the deadline, or when it is time to look for slow parts. */

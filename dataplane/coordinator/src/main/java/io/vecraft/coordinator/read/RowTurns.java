@@ -3,10 +3,10 @@ package io.vecraft.coordinator.read;
 import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.Context;
+import io.vecraft.common.Threads;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -28,10 +28,10 @@ final class RowTurns {
    * Platform threads, which the operating system interrupts for other requests. Virtual threads
    * that compute would occupy all carriers, and stop every request that needs one.
    */
-  private static final Executor COMPUTING = pool();
+  private static final Executor COMPUTING =
+      Threads.pool("batch-search", CORES, new LinkedBlockingQueue<>());
 
-  private static final Executor WAITING =
-      task -> Thread.ofVirtual().name("batch-search").start(task);
+  private static final Executor WAITING = Threads.executor("batch-search");
 
   private final int rows;
   private final IntConsumer work;
@@ -48,19 +48,6 @@ final class RowTurns {
         Context.current()
             .fixedContextExecutor(io.opentelemetry.context.Context.current().wrap(threads));
     this.lanes = new CountDownLatch(lanes);
-  }
-
-  private static Executor pool() {
-    var pool =
-        new ThreadPoolExecutor(
-            CORES,
-            CORES,
-            1,
-            TimeUnit.MINUTES,
-            new LinkedBlockingQueue<>(),
-            Thread.ofPlatform().name("batch-search-", 0).daemon().factory());
-    pool.allowCoreThreadTimeOut(true);
-    return pool;
   }
 
   /**

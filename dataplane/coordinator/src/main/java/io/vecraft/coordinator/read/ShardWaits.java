@@ -2,6 +2,7 @@ package io.vecraft.coordinator.read;
 
 import io.opentelemetry.context.Context;
 import io.vecraft.common.Deadline;
+import io.vecraft.common.Threads;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.Replicas;
@@ -35,7 +36,7 @@ final class ShardWaits {
   }
 
   private static void start(FutureTask<Target> wait) {
-    Thread.ofVirtual().name("await-shard").start(Context.current().wrap(wait));
+    Threads.start("await-shard", Context.current().wrap(wait));
   }
 
   /** Lets none of them wait for the thread that wants the targets. */

@@ -1,6 +1,7 @@
 package io.vecraft.coordinator.write;
 
 import io.vecraft.common.Deadline;
+import io.vecraft.common.Threads;
 import io.vecraft.common.Waits;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
@@ -110,7 +111,7 @@ public final class AuditPartition {
             .build();
     var found =
         CompletableFuture.supplyAsync(
-            () -> cluster.journal().trace(request), Thread::startVirtualThread);
+            () -> cluster.journal().trace(request), Threads.executor("audit-trace"));
     return Waits.await(found, deadline, "the audit log").getRecordsList().stream()
         .map(TracedRecord::getRecord)
         .toList();

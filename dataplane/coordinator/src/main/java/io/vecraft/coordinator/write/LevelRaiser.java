@@ -1,6 +1,7 @@
 package io.vecraft.coordinator.write;
 
 import io.vecraft.common.Deadline;
+import io.vecraft.common.Threads;
 import io.vecraft.common.Waits;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
@@ -197,7 +198,7 @@ final class LevelRaiser implements LevelGate {
   private Optional<String> olderNodes(Caller caller, int level, Catalog catalog) {
     CompletableFuture<List<String>> asked =
         CompletableFuture.supplyAsync(
-            () -> nodes.below(level, catalog), Thread::startVirtualThread);
+            () -> nodes.below(level, catalog), Threads.executor("levels"));
     try {
       List<String> older = Waits.await(asked, patience(caller), NO_ANSWER);
       return older.isEmpty()

@@ -1,6 +1,7 @@
 package io.vecraft.storage.replay;
 
 import io.vecraft.common.Deadline;
+import io.vecraft.common.Threads;
 import io.vecraft.common.Waits;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
@@ -133,10 +134,7 @@ public final class PartitionReplay implements AutoCloseable {
     this.reader = partitions.reader(sources);
     this.appliedOffset = merge.appliedOffset();
     this.thread =
-        Thread.ofPlatform()
-            .name("replay-" + merge.dataPartition())
-            .daemon()
-            .unstarted(this::runInBackground);
+        Threads.essential("replay-" + merge.dataPartition(), this::runInBackground, this::fail);
   }
 
   /** Starts to follow the journal in the background, unless it is closed already. */
@@ -170,7 +168,9 @@ public final class PartitionReplay implements AutoCloseable {
         helping = hooks.helpToLink();
       }
     } catch (InterruptedException e) {
-      // Closing.
+      if (!closed) {
+        fail(e);
+      }
     }
   }
 

@@ -2,9 +2,11 @@ package io.vecraft.storage.rpc;
 
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
+import io.vecraft.common.BackgroundLoop;
 import io.vecraft.common.rpc.InternalServer;
 import io.vecraft.storage.read.StorageNodeView;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -26,8 +28,8 @@ public final class GrpcStorageService implements BindableService, AutoCloseable 
   private final NodeStates states;
   private final PinLeases pins;
   private final StorageCallHandler calls;
-  private final Thread teller;
-  private volatile boolean closed;
+  private final BackgroundLoop teller;
+  private long changedNanos = System.nanoTime(); // of the teller
 
   /** A service for the node. */
   public GrpcStorageService(StorageNodeView node, StorageRpcSettings settings) {
@@ -35,7 +37,7 @@ public final class GrpcStorageService implements BindableService, AutoCloseable 
     this.states = new NodeStates(node, startId());
     this.pins = new PinLeases(settings.pinLease().toNanos());
     this.calls = new StorageCallHandler(node, settings, states, pins);
-    this.teller = Thread.ofPlatform().name("storage-watch").daemon().start(this::tellUntilClosed);
+    this.teller = new BackgroundLoop("storage-watch", this::pause, this::tell).startOnPlatform();
   }
 
   private static long startId() {
@@ -43,22 +45,17 @@ public final class GrpcStorageService implements BindableService, AutoCloseable 
     return id == 0 ? 1 : id;
   }
 
-  private void tellUntilClosed() {
-    long changedNanos = System.nanoTime();
-    while (!closed) {
-      long now = System.nanoTime();
-      if (states.watchers() > 0 && states.look()) {
-        changedNanos = now;
-      }
-      pins.expire();
-      long quiet = now - changedNanos;
-      int pauses = quiet > IDLE_AFTER_NANOS ? 40 : quiet > QUIET_AFTER_NANOS ? 10 : 1;
-      try {
-        Thread.sleep(settings.watchInterval().multipliedBy(pauses));
-      } catch (InterruptedException e) {
-        return;
-      }
+  private void tell() {
+    if (states.watchers() > 0 && states.look()) {
+      changedNanos = System.nanoTime();
     }
+    pins.expire();
+  }
+
+  private Duration pause() {
+    long quiet = System.nanoTime() - changedNanos;
+    int pauses = quiet > IDLE_AFTER_NANOS ? 40 : quiet > QUIET_AFTER_NANOS ? 10 : 1;
+    return settings.watchInterval().multipliedBy(pauses);
   }
 
   @Override
@@ -84,8 +81,7 @@ public final class GrpcStorageService implements BindableService, AutoCloseable 
   /** Ends watches and pins; the node goes on. */
   @Override
   public void close() {
-    closed = true;
-    teller.interrupt();
+    teller.stop();
     states.end();
     pins.close();
   }

@@ -6,6 +6,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
+import io.vecraft.common.BackgroundLoop;
 import io.vecraft.proto.storage.StorageServiceGrpc;
 import io.vecraft.proto.storage.WatchRequest;
 import io.vecraft.proto.storage.WatchResponse;
@@ -14,8 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a watch of a storage node open: opens it again when it breaks or is silent for too long, on
@@ -26,14 +25,12 @@ import org.slf4j.LoggerFactory;
  * from then.
  */
 final class NodeWatch implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(NodeWatch.class);
-
   private final String name;
   private final Channel channel;
   private final RemoteStorageSettings settings;
   private final Listener listener;
-  private final Thread thread;
-  private volatile boolean closed;
+  private final BackgroundLoop loop;
+  private long waitMs; // of the loop; 0 before the first watch
 
   /** Who is told; never two calls at a time from one watch. Must not block. */
   interface Listener {
@@ -57,39 +54,33 @@ final class NodeWatch implements AutoCloseable {
     this.channel = channel;
     this.settings = settings;
     this.listener = listener;
-    this.thread = Thread.ofPlatform().name("watch-" + name).daemon().start(this::run);
+    this.loop = new BackgroundLoop("watch-" + name, this::pause, this::watch).startOnPlatform();
   }
 
-  private void run() {
-    long waitMs = 0;
+  private Duration pause() {
+    return Duration.ofMillis(ThreadLocalRandom.current().nextLong(waitMs / 2, waitMs + 1));
+  }
+
+  private void watch() throws InterruptedException {
+    if (waitMs > 0 && channel instanceof ManagedChannel managed) {
+      managed.resetConnectBackoff();
+    }
+    long shortestMs = settings.reconnectMin().toMillis();
+    waitMs = Math.clamp(2 * waitMs, shortestMs, settings.reconnectMax().toMillis());
+    var stream = new Stream();
+    int heartbeatMs = Math.toIntExact(settings.heartbeat().toMillis());
+    StorageServiceGrpc.newStub(channel)
+        .withExecutor(MoreExecutors.directExecutor())
+        .watch(WatchRequest.newBuilder().setHeartbeatMs(heartbeatMs).build(), stream);
+    String why;
     try {
-      while (!closed) {
-        var stream = new Stream();
-        StorageServiceGrpc.newStub(channel)
-            .withExecutor(MoreExecutors.directExecutor())
-            .watch(
-                WatchRequest.newBuilder()
-                    .setHeartbeatMs(Math.toIntExact(settings.heartbeat().toMillis()))
-                    .build(),
-                stream);
-        String why = stream.awaitEnd();
-        stream.end();
-        listener.lost(why);
-        waitMs =
-            stream.heard
-                ? settings.reconnectMin().toMillis()
-                : Math.clamp(
-                    2 * waitMs,
-                    settings.reconnectMin().toMillis(),
-                    settings.reconnectMax().toMillis());
-        Thread.sleep(
-            Duration.ofMillis(ThreadLocalRandom.current().nextLong(waitMs / 2, waitMs + 1)));
-        if (channel instanceof ManagedChannel managed) {
-          managed.resetConnectBackoff();
-        }
-      }
-    } catch (InterruptedException e) {
-      LOG.debug("the watch of storage node {} was closed", name);
+      why = stream.awaitEnd();
+    } finally {
+      stream.end();
+    }
+    listener.lost(why);
+    if (stream.heard) {
+      waitMs = shortestMs;
     }
   }
 
@@ -170,7 +161,6 @@ final class NodeWatch implements AutoCloseable {
 
   @Override
   public void close() {
-    closed = true;
-    thread.interrupt();
+    loop.interrupt(Duration.ZERO);
   }
 }

@@ -3,6 +3,7 @@ package io.vecraft.program.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.common.Threads;
 import io.vecraft.program.cli.connection.ConsistencyOptions;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.output.Output;
@@ -103,15 +104,13 @@ final class QuickstartCommand implements Callable<Integer> {
     step("Start a server with durable data in " + directory);
     DetachedServer server = DetachedServer.findOrStart(LAUNCHER, directory);
     boolean stop = !keep && !server.found();
-    Thread hook = new Thread(() -> stopQuietly(server), "stop-server");
-    if (stop) {
-      Runtime.getRuntime().addShutdownHook(hook);
-    }
+    Optional<Thread> hook =
+        stop ? Optional.of(Threads.atExit(() -> stopQuietly(server))) : Optional.empty();
     out.line(
         "%s at %s (process %d)",
         server.found() ? "Still running" : "Started", server.endpoint(), server.pid());
     run(server.endpoint(), home, Optional.of(DetachedServer.dataIn(directory)));
-    end(server, stop, hook);
+    end(server, hook);
     out.line("Done in %.1f s.", (System.nanoTime() - began) / 1e9);
     return ExitCodes.OK;
   }
@@ -134,10 +133,10 @@ final class QuickstartCommand implements Callable<Integer> {
     }
   }
 
-  private void end(DetachedServer server, boolean stop, Thread hook) throws IOException {
-    if (stop) {
+  private void end(DetachedServer server, Optional<Thread> hook) throws IOException {
+    if (hook.isPresent()) {
       server.stop();
-      Runtime.getRuntime().removeShutdownHook(hook);
+      Runtime.getRuntime().removeShutdownHook(hook.get());
       out.line("");
       out.line(
           "The server is stopped; its data stays. Run it again with --keep for searches of your"

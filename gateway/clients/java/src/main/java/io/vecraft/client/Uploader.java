@@ -162,6 +162,8 @@ final class Uploader {
         }
       } catch (RuntimeException e) {
         failure = e;
+      } catch (Error e) {
+        failure = new IllegalStateException("the outcome of a batch was lost: " + e, e);
       } finally {
         free.release();
       }

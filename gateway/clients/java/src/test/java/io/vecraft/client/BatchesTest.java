@@ -181,6 +181,20 @@ class BatchesTest {
   }
 
   @Test
+  void anErrorWhileABatchIsCountedFailsTheUpload() {
+    var fault = new InternalError("planted");
+    UploadOptions options =
+        UploadOptions.create()
+            .onProgress(report -> {
+              throw fault;
+            });
+    try (VecraftClient client = server.client()) {
+      assertThatThrownBy(() -> client.upload("c", records(3).stream(), options))
+          .hasRootCause(fault);
+    }
+  }
+
+  @Test
   void ofRecordsWithOneIdTheLastIsWrittenLast() {
     Stream<Upsert> records = Stream.of("a", "b", "a", "c", "b", "b").map(id -> Upsert.of(id, 1f));
     try (VecraftClient client = server.client()) {

@@ -3,6 +3,7 @@ package io.vecraft.edge.auth;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.protobuf.ByteString;
+import io.vecraft.common.Threads;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.PullResponse;
 import java.util.Optional;
@@ -42,11 +43,11 @@ public final class FormerKeys {
   public synchronized CompletableFuture<Void> follow(
       LongFunction<PullResponse> system, Executor blocking) {
     if (reading.isDone()) {
-      reading = CompletableFuture.runAsync(() -> read(system), blocking);
+      reading =
+          Threads.ended(
+              "reading former keys", CompletableFuture.runAsync(() -> read(system), blocking));
     }
-    return reading
-        .exceptionally(failure -> null)
-        .completeOnTimeout(null, WAIT_MS, TimeUnit.MILLISECONDS);
+    return reading.copy().completeOnTimeout(null, WAIT_MS, TimeUnit.MILLISECONDS);
   }
 
   private void read(LongFunction<PullResponse> system) {

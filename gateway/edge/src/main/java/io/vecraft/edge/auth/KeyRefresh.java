@@ -1,5 +1,6 @@
 package io.vecraft.edge.auth;
 
+import io.vecraft.common.Threads;
 import io.vecraft.journal.catalog.CatalogSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -35,12 +36,10 @@ public final class KeyRefresh {
   public synchronized CompletableFuture<Void> join() {
     if (next.isEmpty()) {
       long wait = Math.max(0, startNanos + PAUSE_NANOS - System.nanoTime());
+      Executor later = CompletableFuture.delayedExecutor(wait, TimeUnit.NANOSECONDS, blocking);
       next =
           Optional.of(
-              CompletableFuture.runAsync(
-                      this::refresh,
-                      CompletableFuture.delayedExecutor(wait, TimeUnit.NANOSECONDS, blocking))
-                  .exceptionally(failure -> null));
+              Threads.ended("refreshing keys", CompletableFuture.runAsync(this::refresh, later)));
     }
     return next.get();
   }

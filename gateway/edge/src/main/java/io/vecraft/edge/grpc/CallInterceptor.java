@@ -17,6 +17,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.opentelemetry.context.Scope;
 import io.vecraft.common.Deadline;
+import io.vecraft.common.Threads;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.auth.Permit;
@@ -154,7 +155,7 @@ final class CallInterceptor implements ServerInterceptor {
       super(server);
       this.place = place;
       this.grpc = grpc;
-      ServiceRequestContext.current().log().whenComplete().thenAccept(log -> end(0));
+      Threads.whenDone(ServiceRequestContext.current().log().whenComplete(), (_, _) -> end(0));
     }
 
     @Override

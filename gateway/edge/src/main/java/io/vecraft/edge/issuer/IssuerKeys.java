@@ -1,5 +1,6 @@
 package io.vecraft.edge.issuer;
 
+import io.vecraft.common.Threads;
 import io.vecraft.edge.issuer.Issuer.KeyPlace;
 import io.vecraft.edge.issuer.KeyTexts.Found;
 import java.io.IOException;
@@ -30,7 +31,7 @@ final class IssuerKeys {
   static final Duration PAUSE = Duration.ofSeconds(2);
 
   private static final Logger LOG = LoggerFactory.getLogger(IssuerKeys.class);
-  private static final Executor BLOCKING = Thread::startVirtualThread;
+  private static final Executor BLOCKING = Threads.executor("issuer-keys");
 
   private final KeyPlace place;
   private final KeyReader reader;
@@ -94,11 +95,8 @@ final class IssuerKeys {
     if (waiting.isEmpty()) {
       long wait = Math.max(0, startNanos + PAUSE.toNanos() - nanos.getAsLong());
       // One request follows the other, so that an older answer never replaces a newer one.
-      last =
-          last.thenRunAsync(
-                  this::begin,
-                  CompletableFuture.delayedExecutor(wait, TimeUnit.NANOSECONDS, BLOCKING))
-              .exceptionally(failure -> null);
+      Executor later = CompletableFuture.delayedExecutor(wait, TimeUnit.NANOSECONDS, BLOCKING);
+      last = Threads.ended("fetching the keys of an issuer", last.thenRunAsync(this::begin, later));
       waiting = Optional.of(last);
     }
     return waiting.get();

@@ -1,5 +1,6 @@
 package io.vecraft.edge.issuer;
 
+import io.vecraft.common.BackgroundLoop;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.edge.auth.SignedTokens;
@@ -18,9 +19,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -56,9 +54,8 @@ public final class Issuers implements SignedTokens {
   private final LongSupplier nanos;
   private final KeyReader reader;
   private final AtomicLong generation = new AtomicLong();
-  private final ScheduledExecutorService poller =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().name("issuers").daemon().factory());
+  private final BackgroundLoop poller =
+      new BackgroundLoop("issuers", Duration.ofSeconds(1), this::poll);
 
   /** The first parts of tokens that were valid: their keys are known, which saves parsing them. */
   private final Set<String> knownHeaders = ConcurrentHashMap.newKeySet();
@@ -94,7 +91,7 @@ public final class Issuers implements SignedTokens {
         "1 while the settings or the keys of an issuer cannot be read",
         "issuer",
         issuers::stale);
-    var unused = issuers.poller.scheduleWithFixedDelay(issuers::poll, 0, 1, TimeUnit.SECONDS);
+    issuers.poller.startOnPlatform().wake();
     return issuers;
   }
 
@@ -274,6 +271,6 @@ public final class Issuers implements SignedTokens {
 
   @Override
   public void close() {
-    poller.shutdown();
+    poller.stop();
   }
 }

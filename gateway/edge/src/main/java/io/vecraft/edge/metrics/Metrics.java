@@ -6,6 +6,7 @@ import io.prometheus.client.CounterMetricFamily;
 import io.prometheus.client.GaugeMetricFamily;
 import io.prometheus.client.exporter.common.TextFormat;
 import io.prometheus.client.hotspot.DefaultExports;
+import io.vecraft.common.Threads;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -25,6 +26,7 @@ public final class Metrics {
   /** Metrics with those of the Java runtime already in them. */
   public Metrics() {
     DefaultExports.register(registry);
+    counter(Threads.METRIC, Threads.METRIC_HELP, Threads::failures);
   }
 
   /** A counter that callers raise. */

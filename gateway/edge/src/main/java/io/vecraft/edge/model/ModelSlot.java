@@ -2,6 +2,7 @@ package io.vecraft.edge.model;
 
 import com.google.common.base.Throwables;
 import io.vecraft.common.Deadline;
+import io.vecraft.common.Threads;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -168,7 +169,7 @@ final class ModelSlot {
       if (running == null || running.isCompletedExceptionally()) {
         running =
             CompletableFuture.supplyAsync(
-                work, task -> Thread.ofPlatform().daemon().name("model-load").start(task));
+                work, task -> Threads.startOnPlatform("model-load", task));
       }
       return running;
     }

@@ -2,6 +2,7 @@ package io.vecraft.edge.model;
 
 import com.google.common.base.Throwables;
 import io.vecraft.common.Deadline;
+import io.vecraft.common.Threads;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -23,32 +24,21 @@ final class ModelThreads implements AutoCloseable {
   /** Up to so many texts a call is small. */
   static final int FEW_TEXTS = 8;
 
-  private static final long IDLE_SECONDS = 60;
-
   private final ThreadPoolExecutor queries;
   private final ThreadPoolExecutor documents;
   private final AtomicLong batches = new AtomicLong();
 
   /** Starts at most that many threads for queries, and as many for documents. */
   ModelThreads(int threads) {
-    queries = pool("model-query-", threads);
-    documents = pool("model-", threads);
+    queries = pool("model-query", threads);
+    documents = pool("model", threads);
   }
 
   private static ThreadPoolExecutor pool(String name, int threads) {
     var queue =
         new PriorityBlockingQueue<Runnable>(
             16, Comparator.comparingLong(task -> ((Task) task).rank));
-    var pool =
-        new ThreadPoolExecutor(
-            threads,
-            threads,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            queue,
-            Thread.ofPlatform().daemon().name(name, 1).factory());
-    pool.allowCoreThreadTimeOut(true);
-    return pool;
+    return Threads.pool(name, threads, queue);
   }
 
   private static final class Task extends FutureTask<Boolean> {

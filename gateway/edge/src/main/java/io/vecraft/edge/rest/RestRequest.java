@@ -9,6 +9,7 @@ import com.linecorp.armeria.common.util.TimeoutMode;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.netty.util.AttributeKey;
 import io.opentelemetry.context.Scope;
+import io.vecraft.common.Threads;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.edge.call.HeaderNames;
@@ -154,7 +155,8 @@ final class RestRequest {
               stream.abort();
               throw e;
             }
-            stream.whenComplete().whenComplete((ok, e) -> call.end(e == null ? 200 : CLIENT_GONE));
+            Threads.whenDone(
+                stream.whenComplete(), (ok, e) -> call.end(e == null ? 200 : CLIENT_GONE));
             response.complete(stream.mapHeaders(this::inSession));
           } catch (Throwable e) {
             response.complete(failed(e));

@@ -1,5 +1,6 @@
 package io.vecraft.program.role;
 
+import io.vecraft.common.Threads;
 import io.vecraft.journal.catalog.JournalLayout;
 import io.vecraft.proto.journal.JournalGroup;
 import java.util.Optional;
@@ -53,9 +54,9 @@ final class JournalNodeReplacement {
 
   private void withdraw() {
     registration.ifPresent(r ->
-        Thread.ofVirtual()
-            .name("withdraw-" + id)
-            .start(() -> {
+        Threads.start(
+            "withdraw-" + id,
+            () -> {
               try {
                 r.close();
               } catch (Exception e) {

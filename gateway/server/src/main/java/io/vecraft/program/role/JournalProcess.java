@@ -1,5 +1,6 @@
 package io.vecraft.program.role;
 
+import io.vecraft.common.Threads;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.common.rpc.HostAndPort;
@@ -170,7 +171,7 @@ public final class JournalProcess implements AutoCloseable {
     String id = ReplicaSetup.id(node, directory, own);
     RaftMember self = self(node.settings(), settings, cluster, id);
     FileClockBound bound = node.add(FileClockBound.open(directory));
-    var member = new LocalClockMember(id, bound, node.time(), Thread.ofVirtual()::start);
+    var member = new LocalClockMember(id, bound, node.time(), Threads.executor("clock-bound"));
     refuseReplaced(cluster, id, member.epoch(), directory);
     if (own.isEmpty() && member.epoch() == 0 && isFirst(cluster, id)) {
       member.install(cluster.getClockEpoch(), RestoredCluster.floor(cluster)).join();

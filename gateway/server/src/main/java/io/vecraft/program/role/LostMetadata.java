@@ -1,5 +1,6 @@
 package io.vecraft.program.role;
 
+import io.vecraft.common.Threads;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.common.rpc.HostAndPort;
 import io.vecraft.journal.client.Attempts;
@@ -7,7 +8,6 @@ import io.vecraft.journal.client.GrpcJournalApi;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 
 /**
  * A metadata store that has lost its content, seen by a journal node without data. To that node the
@@ -43,7 +43,7 @@ final class LostMetadata {
   }
 
   private static boolean anyServes(Node node, List<HostAndPort> others) {
-    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+    try (var threads = Threads.executor("ask-journal")) {
       return others.stream()
           .map(other -> CompletableFuture.supplyAsync(() -> serves(node, other), threads))
           .toList()

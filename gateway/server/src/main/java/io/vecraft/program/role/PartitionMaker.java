@@ -1,5 +1,6 @@
 package io.vecraft.program.role;
 
+import io.vecraft.common.Threads;
 import io.vecraft.journal.catalog.JournalLayout;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.client.JournalGroups;
@@ -12,7 +13,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +41,7 @@ final class PartitionMaker implements JournalGroups.Listener, AutoCloseable {
   private final boolean shared;
   private final CountDownLatch closing = new CountDownLatch(1);
   private final ExecutorService thread =
-      Executors.newSingleThreadExecutor(Thread.ofVirtual().name("journal-partitions").factory());
+      Threads.pool("journal-partitions", 1, new LinkedBlockingQueue<>());
 
   private final Map<Integer, Long> done = new ConcurrentHashMap<>();
 
@@ -118,7 +119,7 @@ final class PartitionMaker implements JournalGroups.Listener, AutoCloseable {
           try {
             change.run();
             return;
-          } catch (RuntimeException e) {
+          } catch (RuntimeException | Error e) {
             LOG.warn("partition {} cannot be taken up or given away yet", partition, e);
           }
         } while (!closing.await(AGAIN_MS, TimeUnit.MILLISECONDS));

@@ -1,6 +1,7 @@
 package io.vecraft.program.role;
 
 import com.google.common.base.Suppliers;
+import io.vecraft.common.Threads;
 import io.vecraft.common.rpc.HostAndPort;
 import io.vecraft.common.rpc.InternalServer;
 import io.vecraft.coordinator.SamplingClock;
@@ -32,18 +33,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A storage node as a process of its own. It has replicas of the shards that SYSTEM places on it.
  */
 public final class StorageProcess implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(StorageProcess.class);
-
-  /** Exit status of a process whose storage could have become wrong. */
-  private static final int EXIT_FATAL = 70;
-
   private final Node node;
   private final HostAndPort address;
 
@@ -159,8 +153,7 @@ public final class StorageProcess implements AutoCloseable {
   }
 
   private static void endProcess(Throwable cause) {
-    LOG.error("the storage node has failed; the process ends", cause);
-    Runtime.getRuntime().halt(EXIT_FATAL);
+    Threads.halt("the storage node has failed", cause);
   }
 
   /** Where the others find it. */

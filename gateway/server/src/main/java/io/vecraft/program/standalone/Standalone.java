@@ -1,6 +1,7 @@
 package io.vecraft.program.standalone;
 
 import io.vecraft.common.CloseStack;
+import io.vecraft.common.Threads;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.control.LocalSplits;
 import io.vecraft.coordinator.ClusterAccess;
@@ -35,8 +36,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A whole Vecraft in one process: journal, metadata store, storage nodes, query processor and
@@ -51,13 +50,8 @@ import org.slf4j.LoggerFactory;
  * that fails half-way closes what it had opened.
  */
 public final class Standalone implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Standalone.class);
-
   /** How often replicas of a shard are compared, which reads all of their records. */
   private static final Duration COMPARISON_INTERVAL = Duration.ofMinutes(10);
-
-  /** Exit status of a process that must not continue: its storage may be wrong. */
-  private static final int EXIT_FATAL = 70;
 
   private final CloseStack opened;
   private final GatewayServer gateway;
@@ -220,8 +214,7 @@ public final class Standalone implements AutoCloseable {
   }
 
   private static void endProcess(Throwable cause) {
-    LOG.error("a storage node has failed: the process ends", cause);
-    Runtime.getRuntime().halt(EXIT_FATAL);
+    Threads.halt("a storage node has failed", cause);
   }
 
   /** The port it listens on. */

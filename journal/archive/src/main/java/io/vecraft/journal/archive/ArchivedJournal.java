@@ -1,5 +1,6 @@
 package io.vecraft.journal.archive;
 
+import io.vecraft.common.Threads;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.JournalApi;
@@ -309,28 +310,35 @@ public final class ArchivedJournal implements JournalApi {
   @Override
   public Subscription tail(TailRequest request, TailListener listener) {
     var closed = new AtomicBoolean();
-    Thread.ofVirtual()
-        .name("archived-tail")
-        .start(() -> {
-          if (request.getPositionsOnly()) {
-            listener.onRecords(position(request.getPartition()));
-            return;
-          }
-          long next = Math.max(1, request.getFromOffset());
-          long last = partition(request.getPartition()).lastOffset();
-          while (next <= last && !closed.get()) {
-            PullResponse batch =
-                pull(
-                    PullRequest.newBuilder()
-                        .setPartition(request.getPartition())
-                        .setFromOffset(next)
-                        .setFilter(request.getFilter())
-                        .build());
-            listener.onRecords(batch);
-            next = batch.getNextOffset();
+    Threads.start(
+        "archived-tail",
+        () -> {
+          try {
+            passOn(request, listener, closed);
+          } catch (Throwable e) {
+            listener.onEnd(e);
+            throw e;
           }
         });
     return () -> closed.set(true);
+  }
+
+  private void passOn(TailRequest request, TailListener listener, AtomicBoolean closed) {
+    if (request.getPositionsOnly()) {
+      listener.onRecords(position(request.getPartition()));
+      return;
+    }
+    long next = Math.max(1, request.getFromOffset());
+    long last = partition(request.getPartition()).lastOffset();
+    var rest =
+        PullRequest.newBuilder()
+            .setPartition(request.getPartition())
+            .setFilter(request.getFilter());
+    while (next <= last && !closed.get()) {
+      PullResponse batch = pull(rest.setFromOffset(next).build());
+      listener.onRecords(batch);
+      next = batch.getNextOffset();
+    }
   }
 
   private PullResponse position(int number) {

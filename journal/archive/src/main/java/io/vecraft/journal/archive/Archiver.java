@@ -2,6 +2,7 @@ package io.vecraft.journal.archive;
 
 import com.google.common.base.Ticker;
 import io.vecraft.common.BackgroundLoop;
+import io.vecraft.common.Threads;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.JournalApi;
@@ -368,7 +369,7 @@ public final class Archiver implements AutoCloseable {
     loop.stop();
     confirming.stop();
     // Not interrupted when it takes too long: that would close files of the journal.
-    Thread last = Thread.ofVirtual().name("archiver-end").start(this::runLast);
+    Thread last = Threads.start("archiver-end", this::runLast);
     if (!last.join(CLOSE_TIMEOUT)) {
       LOG.warn(
           "the archive has not responded in {} s: the newest records are archived after the next"

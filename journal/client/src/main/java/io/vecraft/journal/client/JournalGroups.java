@@ -82,7 +82,7 @@ public final class JournalGroups implements AutoCloseable {
                       .setRecordsOnly(true)
                       .build(),
                   new Records()));
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       again(e);
     }
   }

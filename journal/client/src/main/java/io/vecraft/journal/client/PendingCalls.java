@@ -1,6 +1,7 @@
 package io.vecraft.journal.client;
 
 import io.opentelemetry.context.Context;
+import io.vecraft.common.Threads;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.JournalApi;
@@ -28,7 +29,7 @@ final class PendingCalls<Q, A> {
   /** How long an attempt waits for one node. */
   static final Duration ATTEMPT = Duration.ofSeconds(2);
 
-  private static final Executor THREADS = Thread::startVirtualThread;
+  private static final Executor THREADS = Threads.executor("journal-retry");
 
   private final BiFunction<JournalApi, Q, CompletableFuture<A>> method;
   private final ErrorCode ifLate;

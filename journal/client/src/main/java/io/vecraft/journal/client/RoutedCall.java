@@ -1,6 +1,7 @@
 package io.vecraft.journal.client;
 
 import io.opentelemetry.context.Context;
+import io.vecraft.common.Threads;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.JournalApi;
@@ -101,24 +102,26 @@ final class RoutedCall<T> {
     CompletableFuture<T> sent;
     try {
       sent = call.apply(api);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       sent = CompletableFuture.failedFuture(e);
     }
-    sent.whenComplete((value, failure) -> {
-      if (failure == null) {
-        leaders.learn(partition, node);
-        answer.complete(value);
-        return;
-      }
-      VecraftException error = RetryPolicy.error(failure, ErrorCode.UNAVAILABLE);
-      if (!RetryPolicy.elsewhere(error.code())) {
-        answer.completeExceptionally(error);
-        return;
-      }
-      last = error;
-      redirect(node, error);
-      next();
-    });
+    Threads.whenDone(
+        sent,
+        (value, failure) -> {
+          if (failure == null) {
+            leaders.learn(partition, node);
+            answer.complete(value);
+            return;
+          }
+          VecraftException error = RetryPolicy.error(failure, ErrorCode.UNAVAILABLE);
+          if (!RetryPolicy.elsewhere(error.code())) {
+            answer.completeExceptionally(error);
+            return;
+          }
+          last = error;
+          redirect(node, error);
+          next();
+        });
   }
 
   /** Takes the hint of a node that does not lead. */

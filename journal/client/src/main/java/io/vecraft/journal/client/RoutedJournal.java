@@ -1,6 +1,7 @@
 package io.vecraft.journal.client;
 
 import io.opentelemetry.context.Context;
+import io.vecraft.common.Threads;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.JournalApi;
@@ -34,7 +35,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -56,8 +56,7 @@ public final class RoutedJournal implements JournalApi, AutoCloseable {
   private final Supplier<Partitions> partitions;
   private final RetryPolicy policy;
   private final Leaders leaders = new Leaders();
-  private final ExecutorService threads =
-      Context.taskWrapping(Executors.newVirtualThreadPerTaskExecutor());
+  private final ExecutorService threads = Context.taskWrapping(Threads.executor("journal-call"));
 
   /**
    * A journal behind its nodes.

@@ -171,7 +171,7 @@ final class RoutedTail implements Subscription {
     try {
       leg.subscription =
           Optional.of(api.tail(request.toBuilder().setFromOffset(nextOffset).build(), leg));
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       leg.onEnd(e);
     }
   }

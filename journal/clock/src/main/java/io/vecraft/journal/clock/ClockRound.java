@@ -1,5 +1,6 @@
 package io.vecraft.journal.clock;
 
+import io.vecraft.common.Threads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -31,7 +32,7 @@ final class ClockRound {
       ClockGroup group, Function<ClockMember, CompletableFuture<ClockAnswer>> question) {
     var round = new ClockRound(group);
     for (ClockMember member : group.members()) {
-      var unused = question.apply(member).whenComplete(round::received);
+      Threads.whenDone(question.apply(member), round::received);
     }
     return round.outcome;
   }

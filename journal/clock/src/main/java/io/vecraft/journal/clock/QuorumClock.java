@@ -1,5 +1,6 @@
 package io.vecraft.journal.clock;
 
+import io.vecraft.common.Threads;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.clock.ClockRound.Outcome;
@@ -115,7 +116,7 @@ public final class QuorumClock implements StampClock {
 
   /** The clock of a cluster that is this process alone. */
   public static QuorumClock single(ClockBound bound, MachineTime machine) {
-    var member = new LocalClockMember("local", bound, machine, r -> Thread.ofVirtual().start(r));
+    var member = new LocalClockMember("local", bound, machine, Threads.executor("clock-bound"));
     if (member.epoch() == 0) {
       member.install(1, 0).join();
     }

@@ -1,8 +1,9 @@
 package io.vecraft.journal.clock;
 
+import io.vecraft.common.Threads;
+import io.vecraft.common.Waits;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 
@@ -42,27 +43,23 @@ final class SharedRounds<T> {
   }
 
   private void start(Gathering<T> round) {
-    var unused =
-        send.apply(round.input())
-            .whenComplete((answer, failure) -> {
-              Optional<Gathering<T>> following;
-              synchronized (this) {
-                following = next;
-                next = Optional.empty();
-                underway = following.isPresent();
-              }
-              following.ifPresent(this::start);
-              if (failure == null) {
-                round.answer().complete(answer);
-              } else {
-                round.answer().completeExceptionally(unwrapped(failure));
-              }
-            });
-  }
-
-  private static Throwable unwrapped(Throwable failure) {
-    return failure instanceof CompletionException e && e.getCause() != null
-        ? e.getCause()
-        : failure;
+    // A round that cannot be sent must end too, or no other would begin.
+    var sent = CompletableFuture.completedFuture(round.input()).thenCompose(send);
+    Threads.whenDone(
+        sent,
+        (answer, failure) -> {
+          Optional<Gathering<T>> following;
+          synchronized (this) {
+            following = next;
+            next = Optional.empty();
+            underway = following.isPresent();
+          }
+          following.ifPresent(this::start);
+          if (failure == null) {
+            round.answer().complete(answer);
+          } else {
+            round.answer().completeExceptionally(Waits.cause(failure));
+          }
+        });
   }
 }

@@ -8,12 +8,12 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.vecraft.common.BackgroundLoop;
+import io.vecraft.common.Threads;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -47,7 +47,7 @@ public final class InternalChannels implements AutoCloseable {
   private final ChannelCredentials credentials;
   private final Optional<String> name;
   private final Tracing tracing;
-  private final ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor();
+  private final ExecutorService calls = Threads.executor("internal-answer");
   private final ConcurrentHashMap<HostAndPort, ManagedChannel> channels = new ConcurrentHashMap<>();
   private final BackgroundLoop reconnecting =
       new BackgroundLoop("internal-channels", RECONNECT_INTERVAL, this::reconnect);

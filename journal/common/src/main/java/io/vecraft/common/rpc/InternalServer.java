@@ -6,6 +6,7 @@ import io.grpc.Server;
 import io.grpc.ServerCredentials;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.util.MutableHandlerRegistry;
+import io.vecraft.common.Threads;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.common.net.Listening;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -77,7 +77,7 @@ public final class InternalServer implements AutoCloseable {
     }
     ServerCredentials credentials =
         tls.map(InternalTls::server).orElseGet(InsecureServerCredentials::create);
-    ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor();
+    ExecutorService calls = Threads.executor("internal-call");
     var registry = new MutableHandlerRegistry();
     var roles = new RoleCheck(callers);
     services.forEach(service -> registry.addService(roles.methods(service)));

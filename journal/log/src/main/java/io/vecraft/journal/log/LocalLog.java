@@ -1,6 +1,7 @@
 package io.vecraft.journal.log;
 
 import com.google.protobuf.ByteString;
+import io.vecraft.common.Threads;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.log.partition.Decision;
@@ -104,7 +105,7 @@ public final class LocalLog implements PartitionLog {
     this.state = opened.state();
     this.fatal = fatal;
     this.committed = new StoredLog(name, store, cacheBytes, decidedPosition());
-    this.writer = Thread.ofPlatform().name(name).daemon().unstarted(this::run);
+    this.writer = Threads.essential(name, this::run, e -> fatal.die(name + " has failed", e));
     writer.start();
   }
 

@@ -15,7 +15,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,6 +34,10 @@ final class LocalLogTest extends ReplicatedLogContract {
   }
 
   private void open(long segmentBytes) {
+    open(segmentBytes, FatalError.HALT);
+  }
+
+  private void open(long segmentBytes, FatalError fatal) {
     var settings =
         new SegmentSettings(
             directory, new UUID(1, 2), 1, PARTITION, segmentBytes, Duration.ofHours(1), false);
@@ -40,7 +47,7 @@ final class LocalLogTest extends ReplicatedLogContract {
             SegmentStore.open(
                 settings, SETTINGS, new DiskFiles(), FatalError.HALT, MachineTime.SYSTEM),
             1000,
-            FatalError.HALT);
+            fatal);
   }
 
   @ParameterizedTest
@@ -59,6 +66,22 @@ final class LocalLogTest extends ReplicatedLogContract {
     assertThat(log.committed().read(1, Integer.MAX_VALUE, Long.MAX_VALUE)).isEqualTo(before);
     assertThat(append(large("r0"))).isInstanceOf(Decision.Duplicate.class);
     assertThat(append(large("next"))).isInstanceOf(Decision.Accepted.class);
+  }
+
+  @Test
+  void aWriterThatDiesIsFatal() throws Exception {
+    log.close();
+    var death = new CompletableFuture<Throwable>();
+    open(8 << 10, (_, cause) -> death.complete(cause));
+    var fault = new InternalError("planted");
+    log.committed()
+        .onMove(() -> {
+          throw fault;
+        });
+    var unanswered =
+        log.append(new Proposal(Stamp.of(1_000_000, 0, 0), List.of(Appends.open(1, 0))));
+    assertThat(death.get(1, TimeUnit.MINUTES)).isSameAs(fault);
+    assertThat(unanswered).isNotDone();
   }
 
   private static Append large(String requestId) {

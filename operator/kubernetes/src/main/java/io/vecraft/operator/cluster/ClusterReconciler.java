@@ -18,6 +18,7 @@ import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.javaoperatorsdk.operator.processing.event.source.inbound.SimpleInboundEventSource;
 import io.javaoperatorsdk.operator.processing.event.source.informer.InformerEventSource;
 import io.javaoperatorsdk.operator.processing.event.source.informer.Mappers;
+import io.vecraft.common.Threads;
 import io.vecraft.crd.cluster.ClusterStatus;
 import io.vecraft.crd.cluster.ManagedEtcdSpec;
 import io.vecraft.crd.cluster.VecraftCluster;
@@ -153,7 +154,7 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
     this.controls = controls;
     this.pods = pods;
     this.etcd = etcd;
-    this.reports = new GatewayPolls<>(clock, Thread.ofVirtual().name("node-reports")::start);
+    this.reports = new GatewayPolls<>(clock, Threads.executor("node-reports"));
   }
 
   @Override

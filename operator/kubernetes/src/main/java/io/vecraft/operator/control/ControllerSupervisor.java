@@ -1,5 +1,6 @@
 package io.vecraft.operator.control;
 
+import io.vecraft.common.Threads;
 import io.vecraft.control.ControlFigures;
 import io.vecraft.operator.control.ControlStarter.Running;
 import io.vecraft.operator.control.ControllerSupervisors.Resources;
@@ -41,7 +42,8 @@ final class ControllerSupervisor {
   private volatile Optional<Running> running = Optional.empty();
   private volatile boolean ended;
 
-  private ControllerSupervisor(
+  /** Starts to supervise. */
+  ControllerSupervisor(
       ControlStarter starter,
       ControlledCluster cluster,
       ControllerSettings wanted,
@@ -50,17 +52,7 @@ final class ControllerSupervisor {
     this.cluster = cluster;
     this.wanted = wanted;
     this.resources = resources;
-    this.thread = Thread.ofVirtual().name("host-" + cluster).unstarted(this::run);
-  }
-
-  static ControllerSupervisor start(
-      ControlStarter starter,
-      ControlledCluster cluster,
-      ControllerSettings wanted,
-      Resources resources) {
-    var host = new ControllerSupervisor(starter, cluster, wanted, resources);
-    host.thread.start();
-    return host;
+    this.thread = Threads.start("host-" + cluster, this::run);
   }
 
   /** Updates the desired settings. */
@@ -108,7 +100,7 @@ final class ControllerSupervisor {
       while (goesOn()) {
         try {
           once();
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
           LOG.warn("{}: the controller cannot run", cluster, e);
           report(ControllerState.failed(e));
           Thread.sleep(RETRY);
@@ -129,9 +121,9 @@ final class ControllerSupervisor {
       ControllerFiles written = ControllerFiles.write(files, begun);
       var started = new CompletableFuture<Running>();
       Thread starting =
-          Thread.ofVirtual()
-              .name("start-" + cluster)
-              .start(() -> {
+          Threads.start(
+              "start-" + cluster,
+              () -> {
                 try {
                   started.complete(starter.start(cluster, begun.fixed(), written));
                 } catch (RuntimeException | Error e) {
@@ -181,14 +173,16 @@ final class ControllerSupervisor {
     starting.interrupt();
     // Not on this thread, which may be interrupted and could then not notify other processes.
     Thread closing =
-        Thread.ofVirtual()
-            .name("stop-" + cluster)
-            .start(() ->
-                started.whenComplete((running, e) -> {
-                  if (running != null) {
-                    running.close();
-                  }
-                }));
+        Threads.start(
+            "stop-" + cluster,
+            () ->
+                Threads.whenDone(
+                    started,
+                    (running, e) -> {
+                      if (running != null) {
+                        running.close();
+                      }
+                    }));
     boolean interrupted = Thread.interrupted();
     try {
       if (!(starting.join(GIVE_UP) && closing.join(GIVE_UP))) {

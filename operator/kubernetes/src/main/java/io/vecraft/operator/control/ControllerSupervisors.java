@@ -65,7 +65,7 @@ public final class ControllerSupervisors implements AutoCloseable {
     if (closed || hosts.size() >= CLUSTERS_MAX) {
       return ControllerState.refused(CLUSTERS_MAX);
     }
-    ControllerSupervisor host = ControllerSupervisor.start(starter, cluster, hosting, resources);
+    ControllerSupervisor host = new ControllerSupervisor(starter, cluster, hosting, resources);
     hosts.put(cluster, host);
     return host.state();
   }

@@ -2,16 +2,19 @@ package io.vecraft.operator.ops;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.prometheus.client.Collector;
 import io.prometheus.client.CollectorRegistry;
+import io.prometheus.client.CounterMetricFamily;
 import io.prometheus.client.exporter.common.TextFormat;
 import io.prometheus.client.hotspot.DefaultExports;
+import io.vecraft.common.Threads;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Serves {@code /healthz}, {@code /readyz} and {@code /metrics}. Safe for concurrent use. */
@@ -21,7 +24,7 @@ public final class OperatorOpsServer implements AutoCloseable {
   private final HttpServer server;
   private final CollectorRegistry metrics;
   private final AtomicBoolean ready = new AtomicBoolean();
-  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final ExecutorService threads = Threads.executor("ops");
 
   private OperatorOpsServer(HttpServer server, CollectorRegistry metrics) {
     this.server = server;
@@ -36,6 +39,14 @@ public final class OperatorOpsServer implements AutoCloseable {
    */
   public static OperatorOpsServer start(int port, CollectorRegistry metrics) {
     DefaultExports.register(metrics);
+    metrics.register(
+        new Collector() {
+          @Override
+          public List<MetricFamilySamples> collect() {
+            return List.of(
+                new CounterMetricFamily(Threads.METRIC, Threads.METRIC_HELP, Threads.failures()));
+          }
+        });
     try {
       var ops = new OperatorOpsServer(HttpServer.create(new InetSocketAddress(port), 0), metrics);
       // The default is one thread, which a client could block with half a request.

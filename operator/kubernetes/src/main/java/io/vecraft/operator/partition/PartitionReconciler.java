@@ -10,6 +10,7 @@ import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.javaoperatorsdk.operator.processing.event.source.informer.InformerEventSource;
+import io.vecraft.common.Threads;
 import io.vecraft.crd.cluster.VecraftCluster;
 import io.vecraft.crd.common.ConditionStatus;
 import io.vecraft.crd.partition.JournalPartition;
@@ -51,7 +52,7 @@ public final class PartitionReconciler implements Reconciler<JournalPartition> {
   public PartitionReconciler(Clock clock, Shutdown shutdown) {
     this.clock = clock;
     this.shutdown = shutdown;
-    this.answers = new RecentAnswers(clock, Thread.ofVirtual().name("partitions")::start);
+    this.answers = new RecentAnswers(clock, Threads.executor("partitions"));
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.vecraft.operator.ops;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.prometheus.client.CollectorRegistry;
+import io.vecraft.common.Threads;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -38,6 +39,18 @@ class OperatorOpsServerTest {
     ops.ready(true);
     assertThat(get("/readyz").statusCode()).isEqualTo(200);
     assertThat(get("/metrics").body()).contains("jvm_memory");
+  }
+
+  @Test
+  void aThreadThatFailsIsCounted() throws Exception {
+    Threads.start(
+            "test",
+            () -> {
+              throw new InternalError("planted");
+            })
+        .join();
+    assertThat(get("/metrics").body())
+        .containsPattern("vecraft_process_background_failures_total [1-9]");
   }
 
   @Test

@@ -6,10 +6,12 @@ import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.vecraft.common.BackgroundLoop;
 import io.vecraft.proto.query.PingRequest;
 import io.vecraft.proto.query.PingResponse;
 import io.vecraft.proto.query.QueryServiceGrpc;
 import io.vecraft.storage.rpc.OpenCalls;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,19 +29,19 @@ import java.util.function.Supplier;
  * it end, and it comes last until it speaks. Safe for concurrent use.
  */
 final class QueryPeers implements AutoCloseable {
-  private static final long PING_EVERY_MS = 250;
+  private static final Duration PING_EVERY = Duration.ofMillis(250);
   private static final long PING_TIMEOUT_MS = 750;
   private static final int SILENT_AFTER = 2;
 
   private final Supplier<List<Channel>> channels;
   private final Map<Channel, Peer> peers = new ConcurrentHashMap<>();
   private final AtomicInteger turn = new AtomicInteger();
-  private final Thread prober;
-  private volatile boolean closed;
+  private final BackgroundLoop prober;
 
   QueryPeers(Supplier<List<Channel>> channels) {
     this.channels = channels;
-    this.prober = Thread.ofPlatform().name("query-peers").daemon().start(this::probe);
+    this.prober = new BackgroundLoop("query-peers", PING_EVERY, this::probe);
+    prober.startOnPlatform().wake();
   }
 
   /** One query process. */
@@ -147,23 +149,15 @@ final class QueryPeers implements AutoCloseable {
   }
 
   private void probe() {
-    try {
-      while (!closed) {
-        List<Peer> now = current();
-        if (now.size() < peers.size()) {
-          peers.values().retainAll(Set.copyOf(now));
-        }
-        now.forEach(Peer::ping);
-        Thread.sleep(PING_EVERY_MS);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    List<Peer> now = current();
+    if (now.size() < peers.size()) {
+      peers.values().retainAll(Set.copyOf(now));
     }
+    now.forEach(Peer::ping);
   }
 
   @Override
   public void close() {
-    closed = true;
-    prober.interrupt();
+    prober.stop();
   }
 }

@@ -1,6 +1,7 @@
 package io.vecraft.program.cli.mcp;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vecraft.common.Threads;
 import io.vecraft.mcp.Envelope;
 import io.vecraft.mcp.McpFace;
 import java.io.BufferedInputStream;
@@ -11,7 +12,6 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 
 /**
@@ -41,7 +41,7 @@ final class StdioBridge {
   void run(InputStream input) throws IOException, InterruptedException {
     var in = new BufferedInputStream(input);
     var line = new ByteArrayOutputStream();
-    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+    try (ExecutorService threads = Threads.executor("mcp-request")) {
       for (boolean more = true; more; line.reset()) {
         more = readLine(in, line);
         byte[] message = line.toByteArray();
@@ -100,7 +100,7 @@ final class StdioBridge {
         write(answer);
         return;
       }
-    } catch (IOException | InterruptedException | RuntimeException e) {
+    } catch (IOException | InterruptedException | RuntimeException | Error e) {
       reason = Objects.requireNonNullElse(e.getMessage(), e.toString());
     }
     fail(message, Envelope.INTERNAL_ERROR, reason);

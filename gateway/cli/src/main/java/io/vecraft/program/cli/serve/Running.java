@@ -1,5 +1,6 @@
 package io.vecraft.program.cli.serve;
 
+import io.vecraft.common.Threads;
 import io.vecraft.program.cli.output.ExitCodes;
 import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
@@ -16,7 +17,7 @@ public final class Running {
   /** Sees to it that the server is closed when the process is told to end. */
   public static Running closing(AutoCloseable server) {
     var running = new Running();
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> running.close(server), "shutdown"));
+    Threads.atExit(() -> running.close(server));
     return running;
   }
 

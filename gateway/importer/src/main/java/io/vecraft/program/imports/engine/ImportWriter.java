@@ -41,7 +41,7 @@ public final class ImportWriter implements AutoCloseable {
   private final BiConsumer<Batch, JsonNode> warned;
   private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-  private final AtomicReference<Optional<RuntimeException>> failure =
+  private final AtomicReference<Optional<Throwable>> failure =
       new AtomicReference<>(Optional.empty());
 
   /** Whether the server is of a release that takes no vectors as base64. */
@@ -110,18 +110,23 @@ public final class ImportWriter implements AutoCloseable {
     inFlight.addAll(batch.ids());
     threads.execute(() -> {
       try {
-        deliver(batch);
-        done.accept(batch);
-        batch.ids().forEach(inFlight::remove);
-      } catch (ApiException e) {
-        ApiException reported = refused.apply(batch, e);
-        failure.updateAndGet(first -> first.or(() -> Optional.of(reported)));
-      } catch (RuntimeException e) {
+        write(batch);
+      } catch (Throwable e) {
         failure.updateAndGet(first -> first.or(() -> Optional.of(e)));
       } finally {
         free.release();
       }
     });
+  }
+
+  private void write(Batch batch) {
+    try {
+      deliver(batch);
+      done.accept(batch);
+      batch.ids().forEach(inFlight::remove);
+    } catch (ApiException e) {
+      throw refused.apply(batch, e);
+    }
   }
 
   /** Waits until everything handed over is acknowledged. */
@@ -142,7 +147,9 @@ public final class ImportWriter implements AutoCloseable {
     failure
         .get()
         .ifPresent(e -> {
-          throw e;
+          throw e instanceof RuntimeException known
+              ? known
+              : new IllegalStateException("a batch was not written: " + e, e);
         });
   }
 

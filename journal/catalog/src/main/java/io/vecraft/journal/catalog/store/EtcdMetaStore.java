@@ -22,6 +22,7 @@ import io.etcd.jetcd.watch.WatchResponse;
 import io.grpc.Status;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.vecraft.common.Threads;
 import io.vecraft.common.tls.RenewedTls;
 import io.vecraft.journal.catalog.store.Transaction.Change;
 import io.vecraft.journal.catalog.store.Transaction.Condition;
@@ -304,7 +305,7 @@ public final class EtcdMetaStore implements MetaStore {
     private void lose() {
       if (ended.compareAndSet(false, true)) {
         // Not here: the client's own lock may be held.
-        watcher.thenAcceptAsync(io.etcd.jetcd.Watch.Watcher::close);
+        Threads.start("etcd-watch-end", this::close);
         listener.lost();
       }
     }
@@ -312,7 +313,7 @@ public final class EtcdMetaStore implements MetaStore {
     @Override
     public void close() {
       ended.set(true);
-      watcher.thenAccept(io.etcd.jetcd.Watch.Watcher::close);
+      Threads.whenDone(watcher, (opened, _) -> opened.close());
     }
   }
 

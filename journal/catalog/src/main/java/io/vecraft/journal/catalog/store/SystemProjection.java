@@ -1,5 +1,6 @@
 package io.vecraft.journal.catalog.store;
 
+import io.vecraft.common.Threads;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
@@ -107,9 +108,9 @@ public final class SystemProjection {
   /** Tries once, in the background, to bring the store to where the catalog is. */
   private void catchUp() {
     if (catchingUp.compareAndSet(false, true)) {
-      Thread.ofVirtual()
-          .name("catalog-store")
-          .start(() -> {
+      Threads.start(
+          "catalog-store",
+          () -> {
             try {
               while (isBehind()) {
                 StoredCatalog.Position wanted = position();

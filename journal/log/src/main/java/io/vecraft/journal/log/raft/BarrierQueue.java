@@ -1,11 +1,12 @@
 package io.vecraft.journal.log.raft;
 
+import io.vecraft.common.Threads;
+import io.vecraft.common.Waits;
 import io.vecraft.journal.log.Position;
 import io.vecraft.journal.log.raft.Replica.Applied;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 
@@ -60,12 +61,16 @@ final class BarrierQueue {
       } finally {
         lock.unlock();
       }
-      CompletableFuture<Applied> entry = propose.apply(new Command.Close(stamp));
+      // A proposal that throws must be answered too, or no other would follow.
+      CompletableFuture<Applied> entry =
+          CompletableFuture.completedFuture(new Command.Close(stamp)).thenCompose(propose);
       if (!entry.isDone()) {
-        entry.whenComplete((applied, error) -> {
-          answer(sharing, entry);
-          pump();
-        });
+        Threads.whenDone(
+            entry,
+            (applied, error) -> {
+              answer(sharing, entry);
+              pump();
+            });
         return;
       }
       answer(sharing, entry);
@@ -76,11 +81,7 @@ final class BarrierQueue {
       List<CompletableFuture<Position>> sharing, CompletableFuture<Applied> entry) {
     for (CompletableFuture<Position> one : sharing) {
       if (entry.isCompletedExceptionally()) {
-        Throwable error = entry.exceptionNow();
-        one.completeExceptionally(
-            error instanceof CompletionException && error.getCause() != null
-                ? error.getCause()
-                : error);
+        one.completeExceptionally(Waits.cause(entry.exceptionNow()));
       } else {
         one.complete(entry.resultNow().position());
       }

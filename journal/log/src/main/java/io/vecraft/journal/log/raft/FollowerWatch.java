@@ -1,6 +1,7 @@
 package io.vecraft.journal.log.raft;
 
 import io.vecraft.common.BackgroundLoop;
+import io.vecraft.common.Threads;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -51,8 +52,9 @@ final class FollowerWatch implements AutoCloseable {
     Set<String> last = before.put(log, now);
     if (!now.isEmpty() && now.equals(last)) {
       LOG.warn("{}: nothing is sent to {}; the leadership is transferred", log, now);
-      log.transferLeadership(Optional.empty())
-          .whenComplete((done, error) -> {
+      Threads.whenDone(
+          log.transferLeadership(Optional.empty()),
+          (done, error) -> {
             if (error != null) {
               LOG.info("{}: the leadership is not transferred yet: {}", log, error.toString());
             }

@@ -1,5 +1,6 @@
 package io.vecraft.journal.log.raft;
 
+import io.vecraft.common.Threads;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.log.raft.Replica.Applied;
@@ -65,11 +66,11 @@ final class Proposals {
       return CompletableFuture.failedFuture(refused.get());
     }
     CompletableFuture<Applied> answer = call.answer();
-    answer.whenComplete((done, error) -> leave(bytes));
+    Threads.whenDone(answer, (done, error) -> leave(bytes));
     try {
-      entrance
-          .submitClientRequestAsync(request(call))
-          .whenComplete((reply, error) -> replied(call, reply, error));
+      Threads.whenDone(
+          entrance.submitClientRequestAsync(request(call)),
+          (reply, error) -> replied(call, reply, error));
     } catch (IOException | RuntimeException e) {
       answer.completeExceptionally(failure(e, call));
     }

@@ -1,5 +1,6 @@
 package io.vecraft.journal.log.raft;
 
+import io.vecraft.common.Threads;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.common.net.Listening;
@@ -349,7 +350,7 @@ public final class RaftNode implements AutoCloseable {
     followers.ifPresent(FollowerWatch::close);
     // Side by side: Ratis takes up to a second for each.
     List<Thread> closing =
-        logs.values().stream().map(log -> Thread.ofVirtual().start(log::close)).toList();
+        logs.values().stream().map(log -> Threads.start("journal-close", log::close)).toList();
     closing.forEach(RaftNode::join);
     machines.values().forEach(ReplicaMachine::closing);
     try {

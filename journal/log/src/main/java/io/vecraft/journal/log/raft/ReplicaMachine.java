@@ -1,5 +1,6 @@
 package io.vecraft.journal.log.raft;
 
+import io.vecraft.common.Threads;
 import io.vecraft.journal.log.raft.Replica.Applied;
 import io.vecraft.journal.log.segment.FatalError;
 import io.vecraft.journal.log.segment.FileAccess;
@@ -116,12 +117,12 @@ final class ReplicaMachine extends BaseStateMachine {
     RaftPeerProto leader = role.getFollowerInfo().getLeaderInfo().getId();
     var fetched = new CompletableFuture<TermIndex>();
     // Whatever fails there: an exception from here would leave Ratis waiting for good.
-    Thread.ofVirtual()
-        .name("journal-fetch")
-        .start(() -> {
+    Threads.start(
+        "journal-fetch",
+        () -> {
           try {
             fetched.complete(fetch(leader, firstAvailable));
-          } catch (IOException | RuntimeException e) {
+          } catch (Throwable e) {
             warnOfFailedFetch(leader, e);
             fetched.completeExceptionally(e);
           }
@@ -130,7 +131,7 @@ final class ReplicaMachine extends BaseStateMachine {
   }
 
   /** Once a minute: the leader asks again several times a second. */
-  private void warnOfFailedFetch(RaftPeerProto leader, Exception cause) {
+  private void warnOfFailedFetch(RaftPeerProto leader, Throwable cause) {
     long now = System.nanoTime();
     if (now - nextWarningNanos >= 0) {
       nextWarningNanos = now + TimeUnit.MINUTES.toNanos(1);

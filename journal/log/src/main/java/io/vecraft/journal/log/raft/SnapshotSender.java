@@ -1,6 +1,7 @@
 package io.vecraft.journal.log.raft;
 
 import com.google.protobuf.ByteString;
+import io.vecraft.common.Threads;
 import io.vecraft.journal.log.segment.FileAccess.OpenFile;
 import io.vecraft.journal.log.segment.SegmentFile;
 import io.vecraft.journal.log.segment.SegmentStore;
@@ -63,12 +64,12 @@ final class SnapshotSender {
     var ready = new Semaphore(0);
     call.setOnReadyHandler(ready::release);
     call.setOnCancelHandler(ready::release);
-    Thread.ofVirtual()
-        .name("journal-copy")
-        .start(() -> {
+    Threads.start(
+        "journal-copy",
+        () -> {
           try {
             copy(ReplicaFilesRequest.parseFrom(bytes), call, ready);
-          } catch (IOException | RuntimeException e) {
+          } catch (Throwable e) {
             log.warn("cannot copy files to another replica", e);
             if (!call.isCancelled()) {
               call.onError(Status.UNAVAILABLE.withDescription(e.toString()).asRuntimeException());
@@ -97,7 +98,7 @@ final class SnapshotSender {
       try {
         send(call, ready, replica, copy);
         hold.complete();
-      } catch (IOException | RuntimeException e) {
+      } catch (Throwable e) {
         hold.release();
         throw e;
       }

@@ -1,7 +1,6 @@
 package io.vecraft.journal.log.segment;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.vecraft.common.Threads;
 
 /**
  * What happens when going on could break a promise: the process ends. After a failed write or sync
@@ -9,14 +8,8 @@ import org.slf4j.LoggerFactory;
  */
 @FunctionalInterface
 public interface FatalError {
-
   /** Ends the process, without running what could write more. */
-  FatalError HALT =
-      (what, cause) -> {
-        Logger log = LoggerFactory.getLogger(FatalError.class);
-        log.error("fatal: {}: {}; the process ends", what, cause.getMessage(), cause);
-        Runtime.getRuntime().halt(70);
-      };
+  FatalError HALT = Threads::halt;
 
   /** Does not return normally, but in tests. */
   void die(String what, Throwable cause);

@@ -1,5 +1,6 @@
 package io.vecraft.journal.log.server;
 
+import io.vecraft.common.Threads;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.clock.Stamp;
@@ -83,10 +84,12 @@ public final class AppendPipeline {
       List<Waiting> closed = batch;
       CompletableFuture<Long> ask = ask();
       if (!ask.isDone()) {
-        ask.whenComplete((stamp, error) -> {
-          asked(closed, ask);
-          pump();
-        });
+        Threads.whenDone(
+            ask,
+            (stamp, error) -> {
+              asked(closed, ask);
+              pump();
+            });
         return;
       }
       asked(closed, ask);
@@ -138,13 +141,15 @@ public final class AppendPipeline {
                   return decisions;
                 });
         CompletableFuture<Void> storing = store(lastStamp(proposal));
-        decided.whenComplete((decisions, error) -> {
-          if (error == null) {
-            store(batch, decisions, storing);
-          } else {
-            fail(batch, orUnknown(error));
-          }
-        });
+        Threads.whenDone(
+            decided,
+            (decisions, error) -> {
+              if (error == null) {
+                store(batch, decisions, storing);
+              } else {
+                fail(batch, orUnknown(error));
+              }
+            });
       }
     } finally {
       // Only now: proposals keep the order in which their batches were closed.
@@ -178,9 +183,9 @@ public final class AppendPipeline {
               });
     }
     long last = stamp;
-    storing
-        .thenCompose(done -> store(last))
-        .whenComplete((done, error) -> {
+    Threads.whenDone(
+        storing.thenCompose(done -> store(last)),
+        (done, error) -> {
           for (int i = 0; i < batch.size(); i++) {
             batch.get(i).answer.complete(result(decisions.get(i), error != null));
           }

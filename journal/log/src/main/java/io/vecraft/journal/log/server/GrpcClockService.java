@@ -2,6 +2,7 @@ package io.vecraft.journal.log.server;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.vecraft.common.Threads;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.WireErrors;
@@ -73,14 +74,16 @@ public final class GrpcClockService extends ClockServiceGrpc.ClockServiceImplBas
     } catch (RuntimeException e) {
       answer = CompletableFuture.failedFuture(e);
     }
-    answer.whenComplete((value, failure) -> {
-      if (failure == null) {
-        observer.onNext(reply(value));
-        observer.onCompleted();
-      } else {
-        observer.onError(toGrpc(failure));
-      }
-    });
+    Threads.whenDone(
+        answer,
+        (value, failure) -> {
+          if (failure == null) {
+            observer.onNext(reply(value));
+            observer.onCompleted();
+          } else {
+            observer.onError(toGrpc(failure));
+          }
+        });
   }
 
   private static ClockReply reply(ClockAnswer answer) {

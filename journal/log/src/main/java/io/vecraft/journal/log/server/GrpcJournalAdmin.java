@@ -1,6 +1,7 @@
 package io.vecraft.journal.log.server;
 
 import io.grpc.stub.StreamObserver;
+import io.vecraft.common.Threads;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.WireErrors;
@@ -120,14 +121,16 @@ public final class GrpcJournalAdmin extends JournalAdminServiceGrpc.JournalAdmin
     } catch (RuntimeException e) {
       done = CompletableFuture.failedFuture(e);
     }
-    done.whenComplete((nothing, failure) -> {
-      if (failure == null) {
-        observer.onNext(answer);
-        observer.onCompleted();
-      } else {
-        observer.onError(WireErrors.toGrpc(error(failure)));
-      }
-    });
+    Threads.whenDone(
+        done,
+        (nothing, failure) -> {
+          if (failure == null) {
+            observer.onNext(answer);
+            observer.onCompleted();
+          } else {
+            observer.onError(WireErrors.toGrpc(error(failure)));
+          }
+        });
   }
 
   private CompletableFuture<Void> replace(ReplaceReplicaRequest request) {

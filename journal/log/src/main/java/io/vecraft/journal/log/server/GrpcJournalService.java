@@ -3,6 +3,7 @@ package io.vecraft.journal.log.server;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.vecraft.common.Threads;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.api.JournalApi;
@@ -145,14 +146,16 @@ public final class GrpcJournalService extends JournalServiceGrpc.JournalServiceI
       observer.onError(toGrpc(e));
       return;
     }
-    future.whenComplete((value, error) -> {
-      if (error == null) {
-        observer.onNext(value);
-        observer.onCompleted();
-      } else {
-        observer.onError(toGrpc(error));
-      }
-    });
+    Threads.whenDone(
+        future,
+        (value, error) -> {
+          if (error == null) {
+            observer.onNext(value);
+            observer.onCompleted();
+          } else {
+            observer.onError(toGrpc(error));
+          }
+        });
   }
 
   private static RuntimeException toGrpc(Throwable error) {

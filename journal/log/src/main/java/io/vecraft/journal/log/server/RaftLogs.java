@@ -1,5 +1,6 @@
 package io.vecraft.journal.log.server;
 
+import io.vecraft.common.Threads;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.clock.MachineTime;
@@ -239,8 +240,7 @@ final class RaftLogs implements LogOpener {
             held.of(number).map(PartitionAssignments.Entry::first).orElseGet(replica::members),
             held.floor(number),
             config.limits().tailCacheBytes(),
-            () ->
-                Thread.ofVirtual().name("journal-lead-" + number).start(() -> storeStamp(number)));
+            () -> Threads.start("journal-lead-" + number, () -> storeStamp(number)));
     logs.put(number, opened);
     return opened;
   }

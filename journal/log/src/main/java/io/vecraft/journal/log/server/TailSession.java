@@ -1,5 +1,6 @@
 package io.vecraft.journal.log.server;
 
+import io.vecraft.common.Threads;
 import io.vecraft.journal.api.JournalApi.Subscription;
 import io.vecraft.journal.api.JournalApi.TailListener;
 import io.vecraft.journal.log.CommittedLog;
@@ -11,6 +12,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One open tail: a virtual thread that pulls and calls the listener, and sleeps at the end of the
@@ -26,7 +28,8 @@ final class TailSession implements Subscription {
   private final TailListener listener;
   private final Runnable onEnd;
   private final AtomicBoolean closeSeen = new AtomicBoolean();
-  private final Thread thread;
+  private final String name;
+  private volatile @Nullable Thread thread;
   private volatile long nextOffset;
   private volatile boolean closed;
   private volatile Throwable cause = new CancellationException("closed");
@@ -53,15 +56,16 @@ final class TailSession implements Subscription {
     this.pull = pull;
     this.listener = listener;
     this.onEnd = onEnd;
-    this.thread = Thread.ofVirtual().name(name).unstarted(this::run);
+    this.name = name;
   }
 
   TailSession start() {
-    thread.start();
+    Threads.start(name, this::run);
     return this;
   }
 
   private void run() {
+    thread = Thread.currentThread();
     Runnable unsubscribe = log.onMove(this::moved);
     try {
       deliver();

@@ -1,6 +1,7 @@
 package io.vecraft.journal.log.server;
 
 import io.vecraft.common.BackgroundLoop;
+import io.vecraft.common.Threads;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.StampClock;
 import io.vecraft.journal.log.Position;
@@ -13,8 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Closes the partitions that this node leads and that receive no writes, so that writes to other
@@ -43,7 +42,6 @@ import org.slf4j.LoggerFactory;
  * only, until one of them moves.
  */
 final class Ticker implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Ticker.class);
   private static final long LOOK_MS = 50;
   private static final long DOZE_MS = 500;
   private static final long DATA_MS = 500;
@@ -175,18 +173,15 @@ final class Ticker implements AutoCloseable {
   }
 
   private CompletableFuture<?> close(List<RaftLog> partitions, CompletableFuture<Long> stamp) {
-    return stamp
-        .thenCompose(at -> clock.store(at).thenApply(done -> at))
-        .thenCompose(at ->
-            CompletableFuture.allOf(
-                partitions.stream()
-                    .map(l -> l.barrier(at).thenAccept(p -> {}))
-                    .toArray(CompletableFuture[]::new)))
-        .whenComplete((done, error) -> {
-          if (error != null) {
-            LOG.debug("idle partitions are not closed yet", error);
-          }
-        });
+    return Threads.ended(
+        "closing idle partitions",
+        stamp
+            .thenCompose(at -> clock.store(at).thenApply(done -> at))
+            .thenCompose(at ->
+                CompletableFuture.allOf(
+                    partitions.stream()
+                        .map(l -> l.barrier(at))
+                        .toArray(CompletableFuture[]::new))));
   }
 
   /**
