@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Where the replicas of a node stand, as its watchers know it.
@@ -25,6 +27,8 @@ import java.util.function.Supplier;
  * values may be smaller. Safe for concurrent use.
  */
 final class NodeStates {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeStates.class);
+
   private final StorageNodeView node;
   private final long startId;
   private final Map<ShardId, Replica> replicas = new ConcurrentHashMap<>(); // changed under this
@@ -215,8 +219,13 @@ final class NodeStates {
         replica = new Replica(reader, ++instances);
         replicas.put(reader.shard(), replica);
       }
-      if (replica.look()) {
-        moved.add(replica.state);
+      try {
+        if (replica.look()) {
+          moved.add(replica.state);
+        }
+      } catch (VecraftException e) {
+        // The replica has ended during this look. The changes of the others must still be sent.
+        LOG.debug("{} cannot be looked at", reader.shard(), e);
       }
     }
     List<ShardId> removed =

@@ -3,6 +3,8 @@ package io.vecraft.storage.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vecraft.common.Deadline;
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.storage.WatchResponse;
@@ -21,6 +23,7 @@ class NodeStatesTest {
   private static final ShardId SHARD = new ShardId(1, 0);
 
   private long frontier = 10;
+  private boolean gone;
   private boolean compacting;
   private boolean textOverloaded;
   private boolean graphOverloaded;
@@ -39,7 +42,12 @@ class NodeStatesTest {
                       case "currentFrom" -> 0L;
                       case "isCompacting" -> compacting;
                       case "unchangedSince" -> OptionalLong.of(1);
-                      case "isTextOverloaded" -> textOverloaded;
+                      case "isTextOverloaded" -> {
+                        if (gone) {
+                          throw new VecraftException(ErrorCode.UNAVAILABLE, "the shard has gone");
+                        }
+                        yield textOverloaded;
+                      }
                       case "isGraphOverloaded" -> graphOverloaded;
                       case "safePoint", "operationsApplied", "versionsBound" -> 1L;
                       default -> throw new UnsupportedOperationException(method.getName());
@@ -109,6 +117,16 @@ class NodeStatesTest {
     int before = watcher.received.size();
     states.look();
     assertThat(watcher.received).hasSize(before);
+  }
+
+  @Test
+  void aReplicaThatEndsDuringALookDoesNotSilenceTheNode() {
+    var states = new NodeStates(new OneReplica(), 1);
+    var watcher = new Watcher();
+    states.watch(watcher, 0);
+    gone = true;
+    states.look();
+    assertThat(watcher.received).as("everything, then a heartbeat").hasSize(2);
   }
 
   @Test
