@@ -231,7 +231,7 @@ public final class Replicas {
 
   /**
    * Waits until every replica that serves the shard has reached {@code stamp}; one that ceases to
-   * serve meanwhile is waited for no more.
+   * serve meanwhile, or answers nothing because it is damaged, is waited for no more.
    */
   public void awaitAll(ShardId shard, long stamp, Deadline deadline) {
     for (ShardReader reader : of(shard)) {
@@ -242,6 +242,9 @@ public final class Replicas {
           reader.awaitFrontier(stamp, deadline);
           reached = true;
         } catch (VecraftException e) {
+          if (e.code() == ErrorCode.DATA_DAMAGED) {
+            break;
+          }
           if (System.nanoTime() - patienceEnds >= 0 || !PASSING.contains(e.code())) {
             throw e;
           }

@@ -6,7 +6,7 @@ import io.vecraft.program.assembly.MovedClock;
 import io.vecraft.program.standalone.CleanupSettings;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
-import io.vecraft.storage.node.CompactionSettings;
+import io.vecraft.storage.node.config.CompactionSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

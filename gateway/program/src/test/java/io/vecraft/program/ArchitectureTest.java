@@ -1,8 +1,10 @@
 package io.vecraft.program;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +15,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnitAccess;
 import com.tngtech.archunit.core.domain.JavaConstructorCall;
 import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.domain.JavaType;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.vecraft.coordinator.AliasGuard;
@@ -23,18 +26,30 @@ import io.vecraft.coordinator.write.Lineage;
 import io.vecraft.coordinator.write.WriteContext;
 import io.vecraft.coordinator.write.WritePath;
 import io.vecraft.edge.auth.CallScope;
+import io.vecraft.storage.checkpoint.ShardDirectory;
+import io.vecraft.storage.node.feed.ReplicaGroup;
+import io.vecraft.storage.node.life.ReplicaLife;
+import io.vecraft.storage.node.replica.CheckpointFiles;
+import io.vecraft.storage.node.replica.Feed;
+import io.vecraft.storage.node.replica.ReplicaMemory;
+import io.vecraft.storage.node.replica.ReplicaRegistry;
+import io.vecraft.storage.node.replica.ShardReplica;
+import io.vecraft.storage.shard.state.ShardState;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Dependencies between the folders go one way: the diagram of docs/architecture.md. */
 class ArchitectureTest {
+  private static final String NODE = "io.vecraft.storage.node.";
   private static final String SHARD = "io.vecraft.storage.shard.";
 
   private static JavaClasses classes;
@@ -195,14 +210,94 @@ class ArchitectureTest {
 
   @Test
   void thePackagesOfAShardUseOnlyThoseBeforeThem() {
-    List<String> rooms =
-        Stream.of("format", "state", "read", "task", "rewrite").map(SHARD::concat).toList();
-    for (JavaClass type : classes.that(resideInAPackage(SHARD + "*.."))) {
+    useOnlyThoseBefore(SHARD, "format", "state", "read", "task", "rewrite");
+  }
+
+  private static void useOnlyThoseBefore(String parent, String... names) {
+    List<String> rooms = Stream.of(names).map(parent::concat).toList();
+    for (JavaClass type : classes.that(resideInAPackage(parent + "*.."))) {
       int own = rooms.indexOf(type.getPackageName());
       assertThat(own).as("the package of %s", type.getName()).isNotNegative();
       assertThat(type.getDirectDependenciesFromSelf())
           .noneMatch(used -> rooms.indexOf(used.getTargetClass().getPackageName()) > own);
     }
+  }
+
+  @Test
+  void thePackagesOfANodeUseOnlyThoseBeforeThem() {
+    useOnlyThoseBefore(
+        NODE, "life", "budget", "config", "replica", "feed", "fetch", "supervisor", "job");
+  }
+
+  @Test
+  void theLifeOfAReplicaIsAPureFunction() {
+    noClasses()
+        .that()
+        .resideInAPackage(NODE + "life")
+        .should()
+        .dependOnClassesThat(
+            resideOutsideOfPackages(
+                    NODE + "life",
+                    "java.lang..",
+                    "java.util",
+                    "java.util.function",
+                    "org.jspecify..")
+                .or(belongToAnyOf(System.class, Thread.class, Random.class)))
+        .check(classes);
+  }
+
+  @Test
+  void onlyTheSupervisorChangesWhatAReplicaConsistsOf() {
+    assertThat(callers(ReplicaLife.class, "on")).containsExactly("Slot");
+    assertThat(callers(ShardReplica.class, "<init>|mount|refuse")).containsExactly("Slot");
+    assertThat(callers(ReplicaRegistry.class, "add|remove")).containsExactly("Slot");
+    assertThat(callers(ReplicaGroup.class, "add|release")).containsExactly("Slot");
+    assertThat(callers(Feed.class, "<init>|next")).containsExactly("Slot");
+    assertThat(callers(ReplicaMemory.class, "<init>|retire")).containsExactly("Removals", "Slot");
+    assertThat(callers(CheckpointFiles.class, "setAside|restored")).containsExactly("Fetches");
+    assertThat(callers(ShardDirectory.class, "remove|removeCollections"))
+        .containsExactly("Removals");
+  }
+
+  @Test
+  void onlyALeaseReachesTheMemoryOfAReplica() {
+    var holders = new TreeSet<String>();
+    for (JavaClass type : classes.that(resideInAPackage(NODE + "."))) {
+      if (type.getFields().stream().anyMatch(field -> mentionsState(field.getType()))
+          || type.getMethods().stream()
+              .filter(method -> !method.getModifiers().contains(JavaModifier.PRIVATE))
+              .anyMatch(method -> mentionsState(method.getReturnType()))) {
+        holders.add(type.getSimpleName());
+      }
+    }
+
+    assertThat(holders)
+        .containsExactlyInAnyOrder(
+            "ReplicaMemory",
+            "Lease",
+            // The replay asks it, and it has the leases of its feeds.
+            "ReplicaGroup",
+            // These have a state that is no replica's yet, or a lease for as long as they exist.
+            "Opened",
+            "SharedCompaction",
+            "Due",
+            "Parent");
+    assertThat(callers(ReplicaMemory.class, "lease")).containsExactly("Feed", "ShardReplica");
+    assertThat(callers(Feed.class, "lease")).containsExactly("Hooks", "ReplicaGroup");
+  }
+
+  private static boolean mentionsState(JavaType type) {
+    return !type.toErasure().getPackageName().equals("java.util.function")
+        && type.getAllInvolvedRawTypes().stream().anyMatch(t -> t.isEquivalentTo(ShardState.class));
+  }
+
+  /** The other classes that use some methods or constructors of a type. */
+  private static Set<String> callers(Class<?> type, String names) {
+    return classes.get(type).getAccessesToSelf().stream()
+        .filter(access -> access.getName().matches(names))
+        .map(access -> access.getOriginOwner().getSimpleName())
+        .filter(caller -> !caller.equals(type.getSimpleName()))
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   @Test

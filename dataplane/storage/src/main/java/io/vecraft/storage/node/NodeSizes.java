@@ -2,6 +2,8 @@ package io.vecraft.storage.node;
 
 import io.vecraft.index.vector.LayoutSteps;
 import io.vecraft.index.vector.VectorIndexConfig;
+import io.vecraft.storage.node.budget.MemoryBudget;
+import io.vecraft.storage.node.replica.ShardReplica;
 import io.vecraft.storage.read.ResourceUse;
 import io.vecraft.storage.read.ResourceUse.Resource;
 import io.vecraft.storage.read.ShardId;
@@ -26,7 +28,9 @@ public record NodeSizes(Map<ShardId, Size> replicas, Size capacity) {
   static NodeSizes of(Collection<ShardReplica> replicas, List<ResourceUse> uses) {
     Map<ShardId, Size> sizes = new HashMap<>();
     for (ShardReplica replica : replicas) {
-      sizes.put(replica.shard(), new Size(memory(replica.state()), replica.files().bytes()));
+      replica
+          .measure(state -> new Size(memory(state), replica.files().bytes()))
+          .ifPresent(size -> sizes.put(replica.shard(), size));
     }
     long stored = sizes.values().stream().mapToLong(Size::disk).sum();
     long disk =

@@ -1,11 +1,13 @@
 package io.vecraft.storage.node;
 
+import io.vecraft.common.BackgroundLoop;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +27,7 @@ public final class ReplicaComparison implements AutoCloseable {
   private static final long CATCH_UP_MS = 10_000;
 
   private final List<StorageNode> nodes;
-  private final BackgroundTasks upkeep;
+  private final BackgroundLoop upkeep;
 
   /** What a node has of a shard at a stamp. */
   private record Sum(StorageNode node, long checksum) {}
@@ -36,19 +38,19 @@ public final class ReplicaComparison implements AutoCloseable {
    */
   public ReplicaComparison(List<StorageNode> nodes, Duration interval) {
     this.nodes = nodes;
-    this.upkeep =
-        new BackgroundTasks(
-            "comparison", List.of(new BackgroundTasks.Task(interval, this::compare)));
+    this.upkeep = new BackgroundLoop("comparison", interval, this::compare);
   }
 
   /** Compares again and again, in the background. */
   public void start() {
-    upkeep.start();
+    upkeep.startOnPlatform();
   }
 
   /** Compares all shards once; returns how many replicas were set aside. */
   public int compare() {
-    var shards = new TreeSet<ShardId>(ShardOpener.ORDER);
+    var shards =
+        new TreeSet<>(
+            Comparator.comparingLong(ShardId::collectionId).thenComparingInt(ShardId::shard));
     nodes.forEach(node -> node.readers().forEach(reader -> shards.add(reader.shard())));
     return shards.stream().mapToInt(this::compare).sum();
   }

@@ -1,27 +1,44 @@
 package io.vecraft.storage.node;
 
+import io.vecraft.common.BackgroundLoop;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.HeldDirectory;
-import io.vecraft.common.error.VecraftException;
-import io.vecraft.index.memory.DamagedBlockException;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.ReplicaMap;
 import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.journal.clock.StampClock;
-import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.ReplicaStage;
 import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.storage.checkpoint.Manifest;
 import io.vecraft.storage.checkpoint.OpenCheckpoint;
 import io.vecraft.storage.checkpoint.ShardDirectory;
+import io.vecraft.storage.node.budget.MemoryBudget;
+import io.vecraft.storage.node.config.CheckpointSource;
+import io.vecraft.storage.node.config.StorageConfig;
+import io.vecraft.storage.node.feed.CatalogFollower;
+import io.vecraft.storage.node.feed.Linkers;
+import io.vecraft.storage.node.feed.OutcomeResolver;
+import io.vecraft.storage.node.feed.Replays;
+import io.vecraft.storage.node.feed.ReplicaGroup;
+import io.vecraft.storage.node.feed.VersionsAnywhere;
+import io.vecraft.storage.node.fetch.JournalRetention;
+import io.vecraft.storage.node.fetch.ShardOpener;
+import io.vecraft.storage.node.job.AutomaticLayouts;
+import io.vecraft.storage.node.job.NodeParts;
+import io.vecraft.storage.node.job.Upkeep;
+import io.vecraft.storage.node.life.JobKind;
+import io.vecraft.storage.node.replica.CheckpointFiles;
+import io.vecraft.storage.node.replica.ReplicaRegistry;
+import io.vecraft.storage.node.replica.ShardReplica;
+import io.vecraft.storage.node.supervisor.Job;
+import io.vecraft.storage.node.supervisor.Supervisor;
 import io.vecraft.storage.read.EachReplica;
 import io.vecraft.storage.read.ResourceUse;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.ShardStats;
 import io.vecraft.storage.read.StorageNodeView;
-import io.vecraft.storage.replay.PartitionReplay;
 import io.vecraft.storage.shard.read.TenantSpread;
 import java.io.IOException;
 import java.time.Duration;
@@ -29,34 +46,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A storage node: a replica of every shard that the SYSTEM log places on it, fed from the journal.
- * This class starts and stops the parts and answers for them:
- *
- * <ul>
- *   <li>{@link ReplicaRegistry}: which replicas exist and serve
- *   <li>{@link ReplicaLoader}: creates replicas and connects them to their replays
- *   <li>{@link ReplicaRepair}: rebuilds damaged replicas
- *   <li>{@link ReplicaMoves}: opens and closes replicas as the map in SYSTEM says
- *   <li>{@link ChildBuilder}: builds the children of shards that are split
- *   <li>{@link DroppedFiles}: removes what is left of dropped collections
- *   <li>{@link AutomaticLayouts}: fits the layouts of replicas to the memory
- *   <li>{@link JournalRetention}: what the node still needs of the journal
- * </ul>
- *
- * <p>For each DATA partition one {@link PartitionReplay} feeds the shards that are placed there; a
- * shard that is rebuilt after damage gets a dedicated replay, and so does one that joins, until it
- * has caught up. Safe for concurrent use.
+ * This class starts and stops the parts and answers for them. The {@link Supervisor} owns the
+ * replicas, and {@link Upkeep} maintains them. Safe for concurrent use.
  */
 public final class StorageNode implements StorageNodeView, CheckpointSource, AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(StorageNode.class);
   private static final Duration FIRST_ANSWERS = Duration.ofSeconds(1);
-  private static final Duration RETRY = Duration.ofSeconds(1);
-  private static final Duration RESTORE_INTERVAL = Duration.ofSeconds(5);
-  private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration MEASURE_INTERVAL = Duration.ofSeconds(1);
   private static final long EARLY_REPLAY_MS = 50;
 
   private final StorageConfig config;
@@ -66,25 +64,15 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
   private final ReplicaRegistry registry;
   private final Linkers linkers;
   private final Replays replays;
-  private final BackgroundTasks tasks;
-
-  /** Apart from the others: a checkpoint that is copied may take hours. */
-  private final BackgroundTasks repairs;
-
-  private final Compactor compactor;
-  private final AutomaticLayouts layouts;
-  private final ReplicaLoader loader;
-  private final ReplicaRepair repair;
-  private final ReplicaMoves moves;
   private final JournalRetention retention;
-  private final ChildBuilder children;
-  private final DroppedFiles dropped;
+  private final Supervisor supervisor;
+  private final Upkeep upkeep;
+  private final BackgroundLoop measuring;
 
-  /**
-   * The groups that exist when {@link #begin} is called; a shard rebuilt since starts its own
-   * replay. Written once, by {@link #prepare()}.
-   */
-  private volatile List<ReplicaGroup> prepared = List.of();
+  /** Runs {@link #begin} after the first answers. */
+  private final BackgroundLoop beginning;
+
+  private boolean hasAppliedEarly; // of that loop
 
   private volatile boolean checkpointsAtClose;
   private volatile OptionalInt percentFull = OptionalInt.empty();
@@ -93,6 +81,7 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
   private volatile long unsaved;
 
   private StorageNode(StorageConfig config, JournalApi journal, StampClock clock) {
+    var opener = new ShardOpener(config, journal, journal.status());
     this.config = config;
     this.directory = HeldDirectory.open(config.directory());
     this.follower = new CatalogFollower(journal, config.partitions(), this::changed);
@@ -103,50 +92,15 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
             journal,
             clock,
             new VersionsAnywhere(registry::newest, registry::find, config.others()));
-    this.dropped = new DroppedFiles(config.directory(), directory, registry);
-    this.linkers = new Linkers(config.linkers(), registry::all);
+    this.linkers = new Linkers(config.linkers(), registry::all, config.onFailure());
     this.replays = new Replays(config, journal, clock, resolver, linkers);
-    this.tasks =
-        new BackgroundTasks(
-            config.name(),
-            List.of(
-                new BackgroundTasks.Task(config.checkpointInterval(), this::checkpoint),
-                new BackgroundTasks.Task(Duration.ofSeconds(1), this::checkpointUrgent),
-                new BackgroundTasks.Task(Duration.ofSeconds(1), this::measure),
-                new BackgroundTasks.Task(SWEEP_INTERVAL, dropped::sweep),
-                new BackgroundTasks.Task(config.scrubInterval(), this::scrub)));
-    var opener = new ShardOpener(config, journal, journal.status());
-    this.compactor =
-        new Compactor(
-            config,
-            directory,
-            new SharedCompaction(config, directory, opener),
-            registry::all,
-            linkers,
-            this::checkpoint,
-            shard -> registry.splitBegun(shard) != 0);
-    this.layouts =
-        new AutomaticLayouts(config, registry::all, compactor::waitsForMemory, linkers::announce);
-
-    this.loader = new ReplicaLoader(config, opener, registry, replays, new ForLoader());
-    this.repairs =
-        new BackgroundTasks(
-            "repair-" + config.name(),
-            List.of(new BackgroundTasks.Task(RESTORE_INTERVAL, this::restoreLost)));
-    this.repair = new ReplicaRepair(registry, opener, loader, replays, repairs);
-    this.moves = new ReplicaMoves(config.name(), new ForMoves());
     this.retention = new JournalRetention(registry, replays::undecidedOffsets);
-    this.children =
-        new ChildBuilder(
-            config,
-            new ChildBuilder.Node(
-                directory,
-                registry,
-                opener,
-                retention,
-                compactor,
-                linkers,
-                () -> moves.announce(0)));
+    this.supervisor =
+        new Supervisor(config, directory, registry, opener, replays, this::checkpointSoon);
+    var parts = new NodeParts(config, directory, registry, supervisor, opener, retention, linkers);
+    this.upkeep = new Upkeep(parts);
+    this.measuring = parts.loop("measure", MEASURE_INTERVAL, this::measure);
+    this.beginning = parts.loop("begin", FIRST_ANSWERS, this::beginStep);
   }
 
   /** {@link #prepare} and {@link #begin}. */
@@ -165,90 +119,29 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
   public static StorageNode prepare(StorageConfig config, JournalApi journal, StampClock clock) {
     StorageNode node = new StorageNode(config, journal, clock);
     try {
-      node.prepare();
+      node.follower.start();
+      node.supervisor.load();
     } catch (RuntimeException e) {
-      node.directory.close();
+      node.close();
       throw e;
     }
     return node;
   }
 
-  /** Called by the follower with each newer catalog, one call at a time. */
   private void changed(Catalog catalog) {
-    boolean grown = !catalog.partitions().equals(registry.newest().partitions());
-    registry.announce(catalog);
-    replays.all().forEach(group -> group.announced(catalog));
-    moves.announce(catalog.stamp());
-    if (grown && !prepared.isEmpty()) {
-      tasks.later(this::openAdded);
-    }
+    supervisor.announce(catalog);
   }
 
-  /** Replays partitions that were added while this node runs, from their beginning. */
-  private void openAdded() {
-    try {
-      synchronized (replays) {
-        for (int partition : registry.newest().partitions().data()) {
-          if (replays.common(partition).isEmpty() && !registry.isClosing()) {
-            // Shards that were placed there since the partition was added are opened by it.
-            follow(loader.addPartition(partition, 0));
-            LOG.info("partition {} is replayed", partition);
-          }
-        }
-      }
-      moves.announce(registry.newest().stamp());
-    } catch (VecraftException e) {
-      LOG.info("partitions that were added cannot be read yet: {}", e.reason());
-      tasks.later(RETRY, this::openAdded);
-    }
-  }
-
-  private void follow(ReplicaGroup group) {
-    group.announced(registry.newest());
-    group.replay().start();
-  }
-
-  private void restoreLost() {
-    repair.restoreLost();
-  }
-
-  /** The journal was cut while this node was away: what the group fed starts from other nodes. */
-  private void cutOff(ReplicaGroup group, String why) {
-    LOG.warn("partition {} cannot be replayed from where it was: {}", group.partition(), why);
-    synchronized (replays) {
-      replays.end(group);
-      group.fed().forEach(replica -> repair.cutOff(replica, why));
-      if (group.takesNew() && !registry.isClosing()) {
-        follow(loader.addPartition(group.partition(), registry.newest().stamp()));
-      }
-    }
-  }
-
-  private void prepare() {
-    follower.start();
-    Catalog first = follower.catalog();
-    dropped.sweep();
-    loader.loadAll(first);
-    // SYSTEM may have grown since.
-    replays.all().forEach(group -> group.announced(follower.catalog()));
-    prepared = replays.all();
-    if (!follower.catalog().partitions().equals(first.partitions())) {
-      tasks.later(this::openAdded);
-    }
+  private void checkpointSoon(ShardId shard) {
+    upkeep.checkpoints().soon(shard);
   }
 
   /** Starts to replay, to put vectors into the graph and to write checkpoints. Called once. */
   public void begin() {
-    prepared.forEach(group -> group.replay().start());
+    supervisor.start();
     linkers.start();
-    tasks.start();
-    repairs.start();
-    repairs.later(this::restoreLost);
-    compactor.start();
-    children.start();
-    layouts.start();
-    moves.start();
-    moves.announce(0);
+    upkeep.start();
+    measuring.startOnPlatform();
   }
 
   /**
@@ -257,15 +150,24 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
    * compiled yet.
    */
   public void beginAfterFirstAnswers() {
-    if (!loader.restored()) {
+    if (registry.all().stream().allMatch(replica -> replica.files().last().isEmpty())) {
       begin();
       return;
     }
-    tasks.later(() -> {
-      Deadline soon = Deadline.afterMillis(EARLY_REPLAY_MS);
-      prepared.forEach(group -> group.replay().applySome(soon));
-    });
-    tasks.later(FIRST_ANSWERS, this::begin);
+    beginning.wake();
+    beginning.startOnPlatform();
+  }
+
+  /** The first step applies a short log at once, and the second begins. */
+  private void beginStep() {
+    if (hasAppliedEarly) {
+      beginning.stop();
+      begin();
+      return;
+    }
+    hasAppliedEarly = true;
+    Deadline soon = Deadline.afterMillis(EARLY_REPLAY_MS);
+    replays.all().forEach(group -> group.replay().applySome(soon));
   }
 
   /**
@@ -283,95 +185,9 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
     checkpointsAtClose = true;
   }
 
-  /** What the loader of replicas asks for. */
-  private final class ForLoader implements ReplicaLoader.Node {
-    @Override
-    public void later(Runnable action) {
-      tasks.later(action);
-    }
-
-    @Override
-    public void checkpoint(ShardReplica replica) {
-      StorageNode.this.checkpoint(replica);
-    }
-
-    @Override
-    public void damaged(ShardReplica replica, DamagedBlockException damage) {
-      repair.damaged(replica, damage);
-    }
-
-    @Override
-    public void damagedUnfed(ShardReplica replica, DamagedBlockException damage) {
-      repair.damagedUnfed(replica, damage);
-    }
-
-    @Override
-    public void cutOff(ReplicaGroup group, String why) {
-      repairs.later(() -> StorageNode.this.cutOff(group, why));
-    }
-
-    @Override
-    public void separated(long catalogStamp) {
-      moves.announce(catalogStamp);
-    }
-  }
-
-  /** What the moves of replicas ask for. */
-  private final class ForMoves implements ReplicaMoves.Host {
-    @Override
-    public Catalog catalog() {
-      return follower.catalog();
-    }
-
-    @Override
-    public List<ShardReplica> replicas() {
-      return List.copyOf(registry.all());
-    }
-
-    @Override
-    public boolean hasReplica(ShardId shard) {
-      return registry.find(shard).isPresent();
-    }
-
-    @Override
-    public boolean awaitsBuild(ShardId shard, ShardPlacement placement) {
-      return children.isDue(shard, placement);
-    }
-
-    @Override
-    public boolean join(CollectionState collection, ShardId shard) {
-      return loader.join(collection, shard);
-    }
-
-    @Override
-    public boolean isApart(ShardReplica replica) {
-      return replays.feeding(replica).filter(group -> !group.takesNew()).isPresent()
-          && replica.damage().isEmpty();
-    }
-
-    @Override
-    public void settle(ShardReplica replica) {
-      replays.settle(replica);
-    }
-
-    @Override
-    public void release(ShardReplica replica) {
-      registry.beginLeaving(replica);
-      replays.feedNoMore(replica);
-    }
-
-    @Override
-    public void remove(ShardReplica replica) {
-      replica.drop();
-      ReplicaLoader.removeFiles(replica);
-      replays.endIfIdle(replica.replay());
-      registry.endLeaving(replica.shard());
-    }
-  }
-
   /** A replica differs from the others of its shard: it is rebuilt from the journal. */
   void diverged(ShardId shard, String how) {
-    repair.diverged(shard, how);
+    supervisor.diverged(shard, how);
   }
 
   @Override
@@ -406,7 +222,7 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
 
   /** The memory that the replicas need by formula, and what the node has for them. */
   public MemoryBudget memoryBudget() {
-    return layouts.budget();
+    return upkeep.layouts().budget();
   }
 
   /** How the records of a replica are spread over its tenants. */
@@ -425,7 +241,7 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
   }
 
   private void measure() {
-    unsaved = registry.all().stream().mapToLong(r -> r.files().behind(r.state())).sum();
+    unsaved = registry.all().stream().mapToLong(r -> r.measure(r.files()::behind).orElse(0L)).sum();
     Catalog catalog = registry.newest();
     percentFull = OptionalInt.of(sizes().percentFull(shard -> stays(catalog, shard)));
   }
@@ -448,19 +264,15 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
   }
 
   AutomaticLayouts layouts() {
-    return layouts;
+    return upkeep.layouts();
   }
 
   ReplicaRegistry registry() {
     return registry;
   }
 
-  Optional<ReplicaGroup> feeding(ShardReplica replica) {
-    return replays.feeding(replica);
-  }
-
-  ReplicaLoader loader() {
-    return loader;
+  Supervisor supervisor() {
+    return supervisor;
   }
 
   List<ReplicaGroup> groups() {
@@ -492,13 +304,17 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
 
   @Override
   public Optional<Manifest> copyCheckpoint(ShardId shard, ShardDirectory into) throws IOException {
-    Optional<ShardReplica> whole = whole(shard);
-    return whole.isPresent() ? whole.get().files().copyTo(into) : Optional.empty();
+    return lend(shard, files -> files.copyTo(into));
   }
 
   @Override
   public Optional<Manifest> lastCheckpoint(ShardId shard) {
-    return whole(shard).flatMap(replica -> replica.files().last());
+    return lendable(shard).flatMap(replica -> replica.files().last());
+  }
+
+  @Override
+  public boolean isInThisProcess() {
+    return true;
   }
 
   /**
@@ -508,21 +324,35 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
    */
   public Optional<OpenCheckpoint> openCheckpoint(ShardId shard, boolean withoutReplay)
       throws IOException {
-    Optional<ShardReplica> whole = whole(shard);
-    Optional<OpenCheckpoint> open =
-        whole.isPresent() ? whole.get().files().open() : Optional.empty();
+    Optional<OpenCheckpoint> open = lend(shard, CheckpointFiles::open);
     if (!withoutReplay) {
       open.ifPresent(checkpoint -> checkpoint.onClose(retention.lend(checkpoint.manifest())));
     }
     return open;
   }
 
+  private interface Reading<T> {
+    Optional<T> read(CheckpointFiles files) throws IOException;
+  }
+
+  private <T> Optional<T> lend(ShardId shard, Reading<T> reading) throws IOException {
+    Optional<Job> loan = lendable(shard).flatMap(_ -> supervisor.begin(shard, JobKind.LOAN));
+    if (loan.isEmpty()) {
+      return Optional.empty();
+    }
+    try (Job job = loan.get()) {
+      return reading.read(job.replica().files());
+    }
+  }
+
   /** The replica whose checkpoint another node may copy. */
-  private Optional<ShardReplica> whole(ShardId shard) {
+  private Optional<ShardReplica> lendable(ShardId shard) {
     Optional<ShardReplica> whole =
         registry.find(shard).filter(replica -> replica.damage().isEmpty());
     // Children cannot be built from a checkpoint that is older than their split.
-    whole.filter(r -> r.files().stamp() < registry.splitBegun(shard)).ifPresent(this::checkpoint);
+    if (whole.filter(r -> r.files().stamp() < registry.splitBegun(shard)).isPresent()) {
+      upkeep.checkpoints().write(shard);
+    }
     return whole;
   }
 
@@ -536,28 +366,7 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
 
   /** Writes checkpoints of all shards that have changed and returns when they are durable. */
   public void checkpoint() {
-    registry.all().forEach(this::checkpoint);
-  }
-
-  private void checkpoint(ShardReplica replica) {
-    try {
-      // Files are written by name, and a directory that took the place of ours is another node's.
-      directory.requireInPlace();
-      replica.checkpoint();
-    } catch (DamagedBlockException e) {
-      repair.damaged(replica, e);
-    } catch (IOException | VecraftException e) {
-      LOG.warn("no checkpoint of shard {}: {}", replica.shard(), e.toString());
-    }
-  }
-
-  private void checkpointUrgent() {
-    for (ShardReplica replica : registry.all()) {
-      if (replica.files().behind(replica.state()) > config.checkpointBytes()
-          || layouts.needsCheckpoint(replica)) {
-        checkpoint(replica);
-      }
-    }
+    upkeep.checkpoints().writeAll();
   }
 
   /**
@@ -565,36 +374,32 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
    * number of these shards.
    */
   public int compact() {
-    return compactor.compactAll();
+    return upkeep.compactor().compactAll();
   }
 
   @Override
   public void compact(long collectionId) {
-    compactor.request(collectionId);
+    upkeep.compactor().request(collectionId);
   }
 
   /** Reads all files of all checkpoints and compares them with their checksums. */
   public void scrub() {
-    repair.scrub();
+    upkeep.checkpoints().scrub();
   }
 
   @Override
   public void close() {
-    registry.beginClosing();
-    moves.close();
-    compactor.close();
-    children.close();
-    layouts.close();
-    repairs.close();
-    tasks.close();
+    beginning.close();
+    supervisor.beginClosing();
+    measuring.close();
+    upkeep.close();
     linkers.close();
     if (checkpointsAtClose) {
       checkpointsAtClose = false;
-      LastCheckpoint.write(replays.all(), registry.all(), this::checkpoint);
+      upkeep.checkpoints().writeLast(replays.all());
     }
     follower.close();
-    replays.close();
-    registry.dropAll();
+    supervisor.close();
     directory.close();
   }
 }

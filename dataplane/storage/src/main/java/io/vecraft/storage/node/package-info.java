@@ -1,4 +1,8 @@
-/** The storage node: which shard replicas it has, their threads, checkpoints and reads. */
+/**
+ * The storage node as other modules see it. Each package below it uses only those before it: {@code
+ * life}, {@code budget}, {@code config}, {@code replica}, {@code feed}, {@code fetch}, {@code
+ * supervisor}, {@code job}.
+ */
 @NullMarked
 package io.vecraft.storage.node;
 

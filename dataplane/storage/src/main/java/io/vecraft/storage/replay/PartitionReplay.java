@@ -137,11 +137,11 @@ public final class PartitionReplay implements AutoCloseable {
         Threads.essential("replay-" + merge.dataPartition(), this::runInBackground, this::fail);
   }
 
-  /** Starts to follow the journal in the background, unless it is closed already. */
+  /** Starts to follow the journal in the background, unless it does so already or is closed. */
   public void start() {
     lock.lock();
     try {
-      if (closed) {
+      if (closed || thread.getState() != Thread.State.NEW) {
         return;
       }
       reader.start();

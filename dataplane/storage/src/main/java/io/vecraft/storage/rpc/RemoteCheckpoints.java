@@ -9,7 +9,7 @@ import io.vecraft.proto.storage.CopyCheckpointRequest;
 import io.vecraft.proto.storage.PlacementServiceGrpc;
 import io.vecraft.storage.checkpoint.Manifest;
 import io.vecraft.storage.checkpoint.ShardDirectory;
-import io.vecraft.storage.node.CheckpointSource;
+import io.vecraft.storage.node.config.CheckpointSource;
 import io.vecraft.storage.read.ShardId;
 import java.io.IOException;
 import java.io.InterruptedIOException;

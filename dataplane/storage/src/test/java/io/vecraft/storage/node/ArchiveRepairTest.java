@@ -15,6 +15,8 @@ import io.vecraft.proto.journal.Precondition;
 import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.PullResponse;
 import io.vecraft.proto.journal.StatusResponse;
+import io.vecraft.storage.node.config.StorageConfig;
+import io.vecraft.storage.node.replica.ShardReplica;
 import io.vecraft.storage.read.ShardId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -149,7 +151,7 @@ class ArchiveRepairTest {
               () -> children.stream().allMatch(c -> c.damage().isEmpty() && c.frontier() >= now));
       assertThat(children)
           .hasSize(2)
-          .allMatch(c -> c.state().compacted().stamp() == condensedStamp);
+          .allMatch(c -> Inside.state(c).compacted().stamp() == condensedStamp);
       assertThat(children.stream().mapToLong(c -> c.count(Optional.empty(), now)).sum())
           .isEqualTo(RECORDS);
     }
@@ -160,10 +162,8 @@ class ArchiveRepairTest {
     firstOffset = CUT_OFFSET;
     readableOffset = CONDENSED_OFFSET;
     StorageNode node = prepare("node", List.of());
-    // The rebuild begins before the shared replay has given the lost replica a frontier.
-    replica(node).replay().close();
     node.begin();
-    await().atMost(PATIENCE).until(() -> replica(node).replay().appliedOffset() > CUT_OFFSET);
+    await().atMost(PATIENCE).until(() -> replica(node).stats().appliedOffset() > CUT_OFFSET);
     return node;
   }
 
@@ -184,7 +184,7 @@ class ArchiveRepairTest {
     ShardReplica replica = replica(node);
     await().atMost(PATIENCE).until(() -> replica.damage().isEmpty());
     assertThat(replica.count(Optional.empty(), replica.frontier())).isEqualTo(RECORDS);
-    assertThat(replica.state().compacted().stamp())
+    assertThat(Inside.state(replica).compacted().stamp())
         .as("the state comes from the archive")
         .isEqualTo(condensedStamp);
   }

@@ -13,6 +13,10 @@ import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Patch;
 import io.vecraft.proto.journal.VectorDefinition;
 import io.vecraft.storage.checkpoint.ShardDirectory;
+import io.vecraft.storage.node.config.CompactionSettings;
+import io.vecraft.storage.node.config.StorageConfig;
+import io.vecraft.storage.node.feed.Linkers;
+import io.vecraft.storage.node.replica.ShardReplica;
 import io.vecraft.storage.read.ResourceUse;
 import io.vecraft.storage.read.ResourceUse.Resource;
 import io.vecraft.storage.read.ShardId;
@@ -116,11 +120,12 @@ class AutomaticLayoutsTest {
   }
 
   private ShardVectors vectors(StorageNode node, CollectionState collection) {
-    return ((ShardReplica) reader(node, collection)).state().vectors();
+    return Inside.state(reader(node, collection)).vectors();
   }
 
   private void adjust(StorageNode node) {
-    nanos += StepPause.FIRST.toNanos();
+    // That is the first pause after a step down.
+    nanos += Duration.ofSeconds(10).toNanos();
     node.layouts().adjust(nanos);
   }
 
@@ -272,7 +277,7 @@ class AutomaticLayoutsTest {
         // Each call links some vectors or writes some codes.
       }
     }
-    return replica.state().graphs().stream()
+    return Inside.state(replica).graphs().stream()
         .map(graph -> graph.layoutName() + "/" + graph.quantizationName())
         .toList();
   }

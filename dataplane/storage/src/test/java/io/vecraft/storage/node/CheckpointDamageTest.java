@@ -9,6 +9,7 @@ import io.vecraft.index.filter.FilterParser;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Operation;
+import io.vecraft.storage.node.config.StorageConfig;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;

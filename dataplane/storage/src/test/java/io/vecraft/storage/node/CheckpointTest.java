@@ -13,6 +13,7 @@ import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.DropCollection;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Precondition;
+import io.vecraft.storage.node.config.StorageConfig;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.ShardId;

@@ -5,6 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.storage.node.config.CompactionSettings;
+import io.vecraft.storage.node.config.StorageConfig;
+import io.vecraft.storage.node.replica.ShardReplica;
 import io.vecraft.storage.read.ResourceUse;
 import io.vecraft.storage.read.ResourceUse.Resource;
 import io.vecraft.storage.read.ShardReader;
@@ -91,12 +94,13 @@ class CompactionMemoryTest {
     node.close();
     long left = filesOfExactValues();
     node = open();
-    if (replica().state().compacted().stamp() == 0) {
+    if (Inside.state(replica()).compacted().stamp() == 0) {
       assertThat(left).as("after a compaction that was stopped").isLessThanOrEqualTo(stored);
     }
     assertThat(checksum()).isEqualTo(checksum);
 
-    long resident = Math.max(measured, replica().state().vectors().config().residentBytes(COUNT));
+    long resident =
+        Math.max(measured, Inside.state(replica()).vectors().config().residentBytes(COUNT));
     long limit = resident * 22 / 10;
     assertThat(limit).isLessThan(resident + (long) COUNT * DIMENSION * Float.BYTES);
     resources = List.of(new ResourceUse(Resource.MEMORY, resident, limit, limit));
@@ -121,7 +125,7 @@ class CompactionMemoryTest {
     node.close();
     node = open();
     node.scrub();
-    assertThat(replica().state().compacted().stamp()).isPositive();
+    assertThat(Inside.state(replica()).compacted().stamp()).isPositive();
     assertThat(checksum()).isEqualTo(checksum);
     assertThat(shard().resolveSibling("shard-0.damaged")).doesNotExist();
   }

@@ -11,6 +11,9 @@ import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Operation;
+import io.vecraft.storage.node.config.CompactionSettings;
+import io.vecraft.storage.node.config.StorageConfig;
+import io.vecraft.storage.node.replica.ShardReplica;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.ResourceUse;
@@ -207,11 +210,11 @@ class CompactionTest {
   }
 
   private int versions() {
-    return replicas().stream().mapToInt(r -> r.state().size()).sum();
+    return replicas().stream().mapToInt(r -> Inside.state(r).size()).sum();
   }
 
   private int vectors() {
-    return replicas().stream().mapToInt(r -> r.state().vectors().size()).sum();
+    return replicas().stream().mapToInt(r -> Inside.state(r).vectors().size()).sum();
   }
 
   private static void isExpired(Runnable read) {
@@ -337,7 +340,7 @@ class CompactionTest {
     readers(journal.barrier());
     assertThat(node.compact()).as("seed %d", seed).isPositive();
     for (ShardReplica reader : replicas()) {
-      if (reader.state().compacted().stamp() > 0) {
+      if (Inside.state(reader).compacted().stamp() > 0) {
         isExpired(() -> reader.outcomes(first));
       }
     }

@@ -8,6 +8,7 @@ import io.vecraft.index.filter.FilterParser;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Operation;
+import io.vecraft.storage.node.config.StorageConfig;
 import io.vecraft.storage.read.SearchHits;
 import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.TestSearch;
@@ -74,7 +75,7 @@ class CorrelatedFilterTest {
       try (var node = StorageNode.prepare(config, journal.api(), journal.clock)) {
         long now = journal.barrier();
         ShardReader reader = journal.readers(node, c, now).getFirst();
-        var vectors = node.registry().all().iterator().next().state().vectors();
+        var vectors = Inside.state(node.replicas().getFirst()).vectors();
         while (vectors.unlinked() > CLUSTERS * PER_CLUSTER / 10) {
           vectors.linkNext();
         }

@@ -11,8 +11,17 @@ import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.DropCollection;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.storage.checkpoint.ShardDirectory;
+import io.vecraft.storage.node.config.StorageConfig;
+import io.vecraft.storage.node.feed.ReplicaGroup;
+import io.vecraft.storage.node.life.JobKind;
+import io.vecraft.storage.node.life.ReplicaEvent;
+import io.vecraft.storage.node.replica.Lease;
+import io.vecraft.storage.node.replica.ReplicaMemory;
+import io.vecraft.storage.node.replica.ShardReplica;
+import io.vecraft.storage.node.supervisor.Job;
 import io.vecraft.storage.read.EachReplica;
 import io.vecraft.storage.read.ShardId;
+import io.vecraft.storage.replay.PartitionMerge;
 import io.vecraft.storage.shard.format.ShardShape;
 import io.vecraft.storage.shard.state.ShardState;
 import java.io.IOException;
@@ -21,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -80,33 +90,71 @@ class EndedReplicaTest {
    */
   @Test
   void aStateIsClosedOnceThoughOthersAskForItMeanwhile() {
-    var mounted = new AtomicReference<>(new MountedShard(emptyState()));
+    var memory = new AtomicReference<>(new ReplicaMemory(emptyState(), 0));
     Runnable ask =
-        () -> {
-          try {
-            assertThat(mounted.get().<Integer>use(m -> m.state().records())).isZero();
-          } catch (VecraftException e) {
-            assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE);
-          }
-        };
+        () ->
+            memory
+                .get()
+                .lease()
+                .ifPresent(lease -> {
+                  try (lease) {
+                    assertThat(lease.state().records()).isZero();
+                  }
+                });
 
     repeatWhileOthers(
         ask,
         () -> {
-          mounted.get().retire();
-          mounted.set(new MountedShard(emptyState()));
+          assertThat(memory.get().retire()).succeedsWithin(PATIENCE);
+          memory.set(new ReplicaMemory(emptyState(), 0));
         });
 
-    mounted.get().retire();
+    memory.get().retire();
   }
 
   @Test
   void aReplicaAnswersWhileItsStateIsReplaced() {
     ShardReplica replica = replica();
 
-    repeatWhileOthers(
-        () -> assertThat(replica.stats().records()).isZero(),
-        () -> assertThat(replica.replace(replica.mounted(), this::emptyState)).isTrue());
+    try (Job job = node.supervisor().begin(replica.shard(), JobKind.COMPACTION).orElseThrow()) {
+      repeatWhileOthers(
+          () -> assertThat(replica.stats().records()).isZero(),
+          () -> assertThat(job.offer(this::emptyState)).isTrue());
+    }
+  }
+
+  @Test
+  void aLeaseKeepsTheMemoryAndTheFilesOfADroppedReplica() {
+    journal.write(docs, journal.upsert(docs, "a", "{}", TestJournal.always(), 1, 2), "a");
+    journal.readers(node, docs, journal.barrier());
+    node.checkpoint();
+    Path files = replica().files().directory().path();
+
+    try (Lease lease = replica().lease().orElseThrow()) {
+      ShardReplica dropped = replica();
+      drop();
+      await().atMost(PATIENCE).until(() -> dropped.lease().map(this::end).isEmpty());
+      assertThat(lease.state().records()).isEqualTo(1);
+      assertThat(files).isNotEmptyDirectory();
+    }
+
+    await().atMost(PATIENCE).until(() -> Files.notExists(files));
+  }
+
+  private boolean end(Lease lease) {
+    lease.close();
+    return true;
+  }
+
+  @Test
+  void catalogsAreMergedInTheirOrder() {
+    journal.readers(node, docs, journal.barrier());
+    int partition = docs.getPlacements(0).getPartition();
+    ReplicaGroup group =
+        node.groups().stream().filter(g -> g.partition() == partition).findFirst().orElseThrow();
+
+    assertThatThrownBy(() -> group.merged(node.catalog(), PartitionMerge.Offsets.START))
+        .isInstanceOf(AssertionError.class);
   }
 
   private static void repeatWhileOthers(Runnable ask, Runnable change) {
@@ -140,9 +188,9 @@ class EndedReplicaTest {
             node::readers,
             reader -> {
               if (reader.shard().collectionId() == docs.getId()) {
-                node.loader().dropped(replica());
+                replica().report(new ReplicaEvent.DropReplayed());
               }
-              assertThat(reader.stats().records()).isZero();
+              assertThat(reader.count(Optional.empty(), reader.frontier())).isZero();
               return reader.shard().collectionId();
             });
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.vecraft.index.vector.VectorIndex;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.storage.node.config.StorageConfig;
 import io.vecraft.storage.read.ResourceUse;
 import io.vecraft.storage.read.ResourceUse.Resource;
 import io.vecraft.storage.read.ShardReader;
@@ -75,7 +76,7 @@ class FillingNodeTest {
                 journal.clock)) {
       CollectionState collection = journal.create(definition.build());
       ShardReader reader = journal.readers(node, collection, journal.barrier()).getFirst();
-      ShardVectors vectors = ((ShardReplica) reader).state().vectors();
+      ShardVectors vectors = Inside.state(reader).vectors();
       var records = new GeneratedRecords(journal, definition.getDimension());
       var sampled = new AtomicInteger();
       var writer =

@@ -23,6 +23,7 @@ import io.vecraft.proto.journal.Precondition;
 import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.proto.journal.WantShardIn;
+import io.vecraft.storage.node.config.StorageConfig;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.ShardId;

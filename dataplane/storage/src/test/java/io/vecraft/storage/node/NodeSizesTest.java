@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.ReplicaPlacement;
 import io.vecraft.proto.journal.ReplicaStage;
+import io.vecraft.storage.node.config.StorageConfig;
 import io.vecraft.storage.read.ResourceUse;
 import io.vecraft.storage.read.ResourceUse.Resource;
 import io.vecraft.storage.read.ShardId;

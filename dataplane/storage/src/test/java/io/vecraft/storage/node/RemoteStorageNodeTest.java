@@ -21,6 +21,7 @@ import io.vecraft.proto.storage.SearchRequest;
 import io.vecraft.proto.storage.SearchResponse;
 import io.vecraft.proto.storage.ShardRef;
 import io.vecraft.proto.storage.StorageServiceGrpc;
+import io.vecraft.storage.node.config.StorageConfig;
 import io.vecraft.storage.read.EachReplica;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;

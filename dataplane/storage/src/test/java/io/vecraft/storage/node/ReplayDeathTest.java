@@ -2,6 +2,7 @@ package io.vecraft.storage.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vecraft.storage.node.config.StorageConfig;
 import io.vecraft.storage.replay.ReplayGate;
 import java.nio.file.Path;
 import java.util.Map;

@@ -3,10 +3,15 @@ package io.vecraft.storage.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Record;
+import io.vecraft.storage.node.config.StorageConfig;
+import io.vecraft.storage.node.life.JobKind;
+import io.vecraft.storage.node.replica.ShardReplica;
+import io.vecraft.storage.node.supervisor.Job;
 import io.vecraft.storage.read.ShardReader;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,12 +70,12 @@ class ReplicaComparisonTest {
     replica.whileStill(merge -> {
       Record record =
           Record.newBuilder()
-              .setStamp(replica.state().appliedStamp() + 1)
+              .setStamp(Inside.state(replica).appliedStamp() + 1)
               .setRequestId("nobody")
               .addOperations(
                   journal.upsert(collection, "r7", "{\"n\":1}", TestJournal.always(), 9, 9))
               .build();
-      replica.state().apply(record, List.of(0), new int[0]);
+      Inside.state(replica).apply(record, List.of(0), new int[0]);
       return true;
     });
     node.checkpoint();
@@ -80,7 +85,7 @@ class ReplicaComparisonTest {
     long now = journal.barrier();
     long expected = -1;
     for (StorageNode node : nodes) {
-      ShardReader reader = journal.readers(node, collection, now).getFirst();
+      ShardReader reader = node.readers().getFirst();
       Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> answers(reader, now));
       assertThat(reader.count(java.util.Optional.empty(), now)).isEqualTo(30);
       expected = expected == -1 ? reader.checksum(now) : expected;
@@ -90,6 +95,7 @@ class ReplicaComparisonTest {
 
   private static boolean answers(ShardReader reader, long now) {
     try {
+      reader.awaitFrontier(now, Deadline.afterMillis(60_000));
       reader.checksum(now);
       return true;
     } catch (VecraftException e) {
@@ -131,9 +137,13 @@ class ReplicaComparisonTest {
   void whatIsSetAsideDoesNotAnswer() {
     nodes(1);
     ShardReplica replica = (ShardReplica) nodes.getFirst().readers().getFirst();
-    assertThat(replica.setAside("for a test")).isTrue();
-    assertThatThrownBy(() -> replica.checksum(replica.frontier()))
-        .isInstanceOfSatisfying(
-            VecraftException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DATA_DAMAGED));
+    // The repair waits for this job.
+    try (Job _ =
+        nodes.getFirst().supervisor().begin(replica.shard(), JobKind.SCRUB).orElseThrow()) {
+      nodes.getFirst().diverged(replica.shard(), "for a test");
+      assertThatThrownBy(() -> replica.checksum(replica.frontier()))
+          .isInstanceOfSatisfying(
+              VecraftException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DATA_DAMAGED));
+    }
   }
 }

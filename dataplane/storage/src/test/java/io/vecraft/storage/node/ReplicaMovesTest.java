@@ -13,6 +13,8 @@ import io.vecraft.proto.journal.Precondition;
 import io.vecraft.proto.journal.ReplicaPlacement;
 import io.vecraft.proto.journal.ReplicaStage;
 import io.vecraft.storage.checkpoint.ShardDirectory;
+import io.vecraft.storage.node.config.CheckpointSource;
+import io.vecraft.storage.node.config.StorageConfig;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vecraft.common.Deadline;
 import io.vecraft.index.memory.DamagedBlockException;
 import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.storage.node.config.StorageConfig;
+import io.vecraft.storage.node.feed.ReplicaGroup;
+import io.vecraft.storage.node.replica.ShardReplica;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.replay.PartitionReplay;
 import io.vecraft.storage.replay.ReplayGate;
@@ -23,9 +26,17 @@ import org.junit.jupiter.api.io.TempDir;
 class ReplicaRepairTest {
   @TempDir Path directory;
   private final List<Throwable> failures = new ArrayList<>();
+  private final AtomicBoolean held = new AtomicBoolean();
+  private final ReplayGate gate =
+      new ReplayGate() {
+        @Override
+        public boolean mayApply(int partition, Deadline deadline) {
+          return !held.get();
+        }
+      };
 
-  private static DamagedBlockException damage(String what) {
-    return new DamagedBlockException(Path.of("rows"), 0, what);
+  private static boolean isFedByAnother(ShardReplica replica, PartitionReplay before) {
+    return replica.replay().filter(replay -> replay != before).isPresent();
   }
 
   private static void write(TestJournal journal, CollectionState collection, int from, int to) {
@@ -43,26 +54,30 @@ class ReplicaRepairTest {
     CollectionState collection = journal.create("c", 2, 1, Map.of());
     try (StorageNode node =
         StorageNode.open(
-            StorageConfig.of("node", directory.resolve("node"), journal.partitions, failures::add),
+            StorageConfig.of("node", directory.resolve("node"), journal.partitions, failures::add)
+                .withGate(gate),
             journal.api(),
             journal.clock)) {
       write(journal, collection, 0, 30);
       journal.readers(node, collection, journal.barrier());
       ShardReplica replica = node.registry().find(new ShardId(collection.getId(), 0)).orElseThrow();
-      PartitionReplay before = replica.replay();
-      node.loader().damaged(replica, damage("first"));
-      await(() -> replica.replay() != before && node.feeding(replica).isPresent());
-      PartitionReplay rebuilding = replica.replay();
-      ReplicaGroup group = node.feeding(replica).orElseThrow();
-      boolean done =
-          rebuilding.whileStill(merge -> {
-            group.damaged(replica.state(), damage("second"));
-            return true;
-          });
-      assertThat(done).isTrue();
+      PartitionReplay before = replica.replay().orElseThrow();
+      held.set(true);
+      Inside.damage(replica, "first");
+      await(() -> isFedByAnother(replica, before));
+      PartitionReplay rebuilding = replica.replay().orElseThrow();
+      ReplicaGroup group =
+          node.groups().stream().filter(g -> g.replay() == rebuilding).findFirst().orElseThrow();
+      assertThat(replica.damage()).isPresent();
+      replica.whileStill(_ -> {
+        group.damaged(
+            Inside.state(replica), new DamagedBlockException(Path.of("rows"), 0, "second"));
+        return true;
+      });
+      held.set(false);
       write(journal, collection, 30, 40);
       long now = journal.barrier();
-      await(() -> replica.replay() != rebuilding);
+      await(() -> isFedByAnother(replica, rebuilding));
       replica.awaitFrontier(now, Deadline.afterMillis(60_000));
       assertThat(replica.count(Optional.empty(), now)).isEqualTo(40);
     }
@@ -75,14 +90,7 @@ class ReplicaRepairTest {
     TestJournal journal = new TestJournal(directory.resolve("journal"));
     CollectionState collection = journal.create("c", 2, 1, Map.of());
     write(journal, collection, 0, 30);
-    var held = new AtomicBoolean(true);
-    ReplayGate gate =
-        new ReplayGate() {
-          @Override
-          public boolean mayApply(int partition, Deadline deadline) {
-            return !held.get();
-          }
-        };
+    held.set(true);
     StorageConfig config =
         StorageConfig.of("node", directory.resolve("node"), journal.partitions, failures::add);
     try (StorageNode node = StorageNode.open(config.withGate(gate), journal.api(), journal.clock)) {
@@ -95,9 +103,9 @@ class ReplicaRepairTest {
 
       held.set(true);
       write(journal, collection, 30, 40);
-      PartitionReplay before = replica.replay();
-      node.loader().damaged(replica, damage("rows"));
-      await(() -> replica.replay() != before);
+      PartitionReplay before = replica.replay().orElseThrow();
+      Inside.damage(replica, "rows");
+      await(() -> isFedByAnother(replica, before));
       assertThat(replica.isCurrent()).isFalse();
       held.set(false);
       await(replica::isCurrent);

@@ -15,6 +15,7 @@ import io.vecraft.proto.storage.CopyCheckpointRequest;
 import io.vecraft.proto.storage.PlacementServiceGrpc;
 import io.vecraft.storage.checkpoint.Manifest;
 import io.vecraft.storage.checkpoint.ShardDirectory;
+import io.vecraft.storage.node.config.StorageConfig;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.rpc.GrpcPlacementService;
 import io.vecraft.storage.rpc.RemoteCheckpoints;

@@ -14,6 +14,10 @@ import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.TextField;
+import io.vecraft.storage.node.config.CheckpointSource;
+import io.vecraft.storage.node.config.CompactionSettings;
+import io.vecraft.storage.node.config.StorageConfig;
+import io.vecraft.storage.node.replica.ShardReplica;
 import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.TestSearch;
 import io.vecraft.storage.rpc.GrpcPlacementService;
@@ -92,7 +96,8 @@ class SharedCompactionTest {
     replica(1);
     assertThat(nodes.get(1).compact()).isOne();
     // Its own horizon would be later.
-    assertThat(replica(1).state().compacted()).isEqualTo(replica(0).state().compacted());
+    assertThat(Inside.state(replica(1)).compacted())
+        .isEqualTo(Inside.state(replica(0)).compacted());
     assertAgrees(1);
     assertAgrees(2);
 
@@ -100,7 +105,8 @@ class SharedCompactionTest {
     assertAgrees(1);
     nodes.get(1).close();
     nodes.set(1, open(1));
-    assertThat(replica(1).state().compacted()).isEqualTo(replica(0).state().compacted());
+    assertThat(Inside.state(replica(1)).compacted())
+        .isEqualTo(Inside.state(replica(0)).compacted());
     assertAgrees(1);
     nodes.get(1).scrub();
     assertThat(replica(1).damage()).isEmpty();
@@ -112,8 +118,10 @@ class SharedCompactionTest {
     altered.whileStill(_ -> {
       Operation wrong = journal.upsert(collection, "r7", "{}", TestJournal.always(), 9, 9);
       var record =
-          Record.newBuilder().setStamp(altered.state().appliedStamp() + 1).addOperations(wrong);
-      altered.state().apply(record.build(), List.of(0), new int[0]);
+          Record.newBuilder()
+              .setStamp(Inside.state(altered).appliedStamp() + 1)
+              .addOperations(wrong);
+      Inside.state(altered).apply(record.build(), List.of(0), new int[0]);
       return true;
     });
     awaitWindow();

@@ -20,6 +20,7 @@ import io.vecraft.proto.journal.ReplicaPlacement;
 import io.vecraft.proto.journal.ReplicaStage;
 import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.proto.journal.WantShardIn;
+import io.vecraft.storage.node.config.StorageConfig;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.ShardId;
@@ -273,25 +274,6 @@ class SplitShardTest {
             () -> List.of(directory.resolve("b/collection-1").toFile().list()),
             List.of("shard-1")::equals);
     await().atMost(PATIENCE).until(() -> !Files.exists(directory.resolve("a/collection-1")));
-  }
-
-  @Test
-  void nodesWithTheParentBuildItsChildrenInTurnsUnlessTheOtherIsNotConnected() {
-    journal.place(docs(), 0, serving("a"), serving("b"));
-    reader(node("a"), 0);
-    reader(node("b"), 0);
-    ShardPlacement parent = docs().getPlacements(0);
-    var id = new ShardId(docs().getId(), 0);
-    var ofA = new ChildTurns("a", () -> nodes);
-    var ofB = new ChildTurns("b", () -> nodes);
-    ShardPlacement first = parent.toBuilder().setShard(1).build();
-    ShardPlacement second = parent.toBuilder().setShard(2).build();
-
-    assertThat(List.of(ofA.leaves(id, parent, first), ofA.leaves(id, parent, second)))
-        .containsExactly(true, false);
-    assertThat(List.of(ofB.leaves(id, parent, first), ofB.leaves(id, parent, second)))
-        .containsExactly(false, true);
-    assertThat(new ChildTurns("a", List::of).leaves(id, parent, first)).isFalse();
   }
 
   private static ReplicaPlacement serving(String node) {

@@ -10,6 +10,7 @@ import io.vecraft.index.filter.Filter;
 import io.vecraft.index.filter.FilterParser;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Precondition;
+import io.vecraft.storage.node.config.StorageConfig;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.OperationOutcome;
 import io.vecraft.storage.read.RecordView;

@@ -50,14 +50,14 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /** A real journal on real files, with what a gateway would do to write and to read strongly. */
-final class TestJournal implements AutoCloseable {
-  final Partitions partitions;
+public final class TestJournal implements AutoCloseable {
+  public final Partitions partitions;
   final FileClockBound bound;
-  final QuorumClock clock;
+  public final QuorumClock clock;
   final JournalServer server;
   private final AtomicLong requests = new AtomicLong(System.nanoTime());
 
-  TestJournal(Path directory) {
+  public TestJournal(Path directory) {
     this(directory, config -> config);
   }
 
@@ -73,7 +73,7 @@ final class TestJournal implements AutoCloseable {
     server = JournalServer.open(changes.apply(config), clock);
   }
 
-  JournalApi api() {
+  public JournalApi api() {
     return server;
   }
 
@@ -108,7 +108,8 @@ final class TestJournal implements AutoCloseable {
     return result;
   }
 
-  CollectionState create(String name, int dimension, int shards, Map<String, String> schema) {
+  public CollectionState create(
+      String name, int dimension, int shards, Map<String, String> schema) {
     return create(
         CollectionDefinition.newBuilder()
             .setName(name)
@@ -119,7 +120,7 @@ final class TestJournal implements AutoCloseable {
             .build());
   }
 
-  CollectionState create(CollectionDefinition definition) {
+  public CollectionState create(CollectionDefinition definition) {
     append(
         Partitions.SYSTEM,
         List.of(
@@ -145,7 +146,7 @@ final class TestJournal implements AutoCloseable {
     return collection;
   }
 
-  void place(CollectionState c, int shard, ReplicaPlacement... replicas) {
+  public void place(CollectionState c, int shard, ReplicaPlacement... replicas) {
     var change =
         PlaceReplicas.newBuilder()
             .setCollectionId(c.getId())
@@ -193,7 +194,7 @@ final class TestJournal implements AutoCloseable {
     append(Partitions.SYSTEM, List.of(Operation.newBuilder().setFinishSplit(split).build()));
   }
 
-  Catalog catalog() {
+  public Catalog catalog() {
     Catalog catalog = Catalog.empty(partitions);
     for (var record :
         server
@@ -267,7 +268,7 @@ final class TestJournal implements AutoCloseable {
   }
 
   /** S of a strong read: everything acknowledged before lies at or below it. */
-  long barrier() {
+  public long barrier() {
     long now = clock.ask().join();
     clock.store(now).join();
     for (int partition : partitions.all()) {
@@ -280,7 +281,7 @@ final class TestJournal implements AutoCloseable {
   }
 
   /** A reader of each shard of a collection that has caught up with {@code stamp}. */
-  List<ShardReader> readers(StorageNode node, CollectionState c, long stamp) {
+  public List<ShardReader> readers(StorageNode node, CollectionState c, long stamp) {
     Deadline deadline = Deadline.afterMillis(60_000);
     node.awaitCatalog(stamp, deadline);
     return IntStream.range(0, c.getDefinition().getShards())

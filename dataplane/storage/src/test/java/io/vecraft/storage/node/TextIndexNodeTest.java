@@ -16,6 +16,9 @@ import io.vecraft.proto.storage.RankedIds;
 import io.vecraft.proto.storage.ShardTasks;
 import io.vecraft.storage.checkpoint.Manifest;
 import io.vecraft.storage.checkpoint.ShardDirectory;
+import io.vecraft.storage.node.config.CheckpointSource;
+import io.vecraft.storage.node.config.StorageConfig;
+import io.vecraft.storage.node.replica.ShardReplica;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.rpc.GrpcPlacementService;
 import io.vecraft.storage.rpc.RemoteCheckpoints;
@@ -81,13 +84,13 @@ class TextIndexNodeTest {
     journal.readers(node, collection, journal.barrier());
     Awaitility.await()
         .atMost(Duration.ofMinutes(2))
-        .until(() -> replica().state().text().backlog() == 0);
+        .until(() -> Inside.state(replica()).text().backlog() == 0);
     node.checkpoint();
     List<Path> stored = textFiles();
     assertThat(stored).isNotEmpty();
     node.close();
     node = open("node");
-    assertThat(replica().state().text().backlog()).isZero();
+    assertThat(Inside.state(replica()).text().backlog()).isZero();
     assertThat(search(node, "7").getIdsList()).containsExactly("r7");
     node.checkpoint();
     assertThat(textFiles()).isEqualTo(stored);
@@ -117,13 +120,13 @@ class TextIndexNodeTest {
     assertThat(search(node, "red", "7")).isEqualTo(before);
 
     node.checkpoint();
-    replica().files().verify();
+    replica().files().verify(() -> false);
     damage();
     node.scrub();
     assertThat(replica().damage()).isEmpty();
     assertThat(search(node, "red", "7")).isEqualTo(before);
     node.checkpoint();
-    replica().files().verify();
+    replica().files().verify(() -> false);
     assertThat(replica().files().directory().path().resolveSibling("shard-0.damaged"))
         .doesNotExist();
   }

@@ -15,6 +15,7 @@ import io.vecraft.proto.journal.PlaceReplicas;
 import io.vecraft.proto.journal.ReplicaPlacement;
 import io.vecraft.proto.journal.ReplicaStage;
 import io.vecraft.proto.journal.TextField;
+import io.vecraft.storage.node.config.StorageConfig;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.replay.ReplayGate;
@@ -312,7 +313,7 @@ class TruncatedJournalTest {
       Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> tries(node));
       assertThat(node.registry().all())
           .hasSize(2)
-          .allSatisfy(r -> assertThat(r.state().shape().textFields()).containsOnlyKeys("t"));
+          .allSatisfy(r -> assertThat(Inside.state(r).shape().textFields()).containsOnlyKeys("t"));
     }
   }
 

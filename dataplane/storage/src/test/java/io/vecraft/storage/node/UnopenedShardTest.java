@@ -7,6 +7,7 @@ import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.storage.node.config.StorageConfig;
 import io.vecraft.storage.read.ResourceUse;
 import io.vecraft.storage.read.ResourceUse.Resource;
 import io.vecraft.storage.read.ShardId;

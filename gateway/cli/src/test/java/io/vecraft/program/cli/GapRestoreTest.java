@@ -13,7 +13,7 @@ import io.vecraft.program.rest.RestClient;
 import io.vecraft.program.standalone.CleanupSettings;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
-import io.vecraft.storage.node.CompactionSettings;
+import io.vecraft.storage.node.config.CompactionSettings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;

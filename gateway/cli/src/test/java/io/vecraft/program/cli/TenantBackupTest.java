@@ -15,7 +15,7 @@ import io.vecraft.program.rest.RestClient;
 import io.vecraft.program.standalone.CleanupSettings;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
-import io.vecraft.storage.node.CompactionSettings;
+import io.vecraft.storage.node.config.CompactionSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

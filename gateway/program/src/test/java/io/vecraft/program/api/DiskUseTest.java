@@ -16,7 +16,7 @@ import io.vecraft.program.recovery.Past;
 import io.vecraft.program.standalone.CleanupSettings;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
-import io.vecraft.storage.node.CompactionSettings;
+import io.vecraft.storage.node.config.CompactionSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitResult;

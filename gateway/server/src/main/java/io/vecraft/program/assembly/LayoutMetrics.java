@@ -1,8 +1,8 @@
 package io.vecraft.program.assembly;
 
 import io.vecraft.edge.metrics.Metrics;
-import io.vecraft.storage.node.MemoryBudget;
 import io.vecraft.storage.node.StorageNode;
+import io.vecraft.storage.node.budget.MemoryBudget;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,7 +1,7 @@
 package io.vecraft.program.standalone;
 
 import io.vecraft.journal.archive.ArchiveRetention;
-import io.vecraft.storage.node.CompactionSettings;
+import io.vecraft.storage.node.config.CompactionSettings;
 import java.time.Duration;
 
 /**

@@ -21,7 +21,7 @@ import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.PartitionStatus;
 import io.vecraft.proto.journal.StatusResponse;
 import io.vecraft.proto.journal.Upsert;
-import io.vecraft.storage.node.CompactionSettings;
+import io.vecraft.storage.node.config.CompactionSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

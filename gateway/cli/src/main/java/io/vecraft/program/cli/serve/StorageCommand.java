@@ -7,7 +7,7 @@ import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.role.StorageProcess;
 import io.vecraft.program.standalone.StandaloneConfig;
-import io.vecraft.storage.node.CompactionSettings;
+import io.vecraft.storage.node.config.CompactionSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,0 +1,57 @@
+package io.vecraft.storage.node.budget;
+
+import com.sun.management.OperatingSystemMXBean;
+import io.vecraft.storage.read.ResourceUse;
+import io.vecraft.storage.read.ResourceUse.Resource;
+import java.lang.management.ManagementFactory;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The memory of a storage node's replicas, in bytes.
+ *
+ * @param needed by formula, in their present layouts. Measurements would not do: after a restart
+ *     everything is mapped from files, which count as free.
+ * @param available to them before writes are refused
+ */
+public record MemoryBudget(long needed, long available) {
+  /** What a process takes besides its heap and its replicas: code, threads, buffers. */
+  private static final long PROCESS_BYTES = 512L << 20;
+
+  /**
+   * What is left of the limit for writes. The heap and the process are set aside, or more if more
+   * than that is in use by something else than the replicas.
+   *
+   * @param releasable bytes that replicas hold beyond the formula, until their next checkpoints
+   * @param nodes that share the process
+   */
+  public static MemoryBudget of(List<ResourceUse> uses, long needed, long releasable, int nodes) {
+    ResourceUse memory = memory(uses);
+    long measured = memory.limit() - (memory.used() - needed - releasable);
+    return new MemoryBudget(needed, Math.clamp(measured, 0, byFormula(uses) / nodes));
+  }
+
+  /** The limit without the heap and the process, whatever is in use now. */
+  public static long byFormula(List<ResourceUse> uses) {
+    long limit = memory(uses).limit();
+    long process =
+        find(uses, Resource.HEAP).map(heap -> heap.capacity() + PROCESS_BYTES).orElse(0L);
+    // A heap that is large for its machine seldom fills; if it does, that is measured.
+    return limit - Math.min(process, limit / 2);
+  }
+
+  private static ResourceUse memory(List<ResourceUse> uses) {
+    return find(uses, Resource.MEMORY).orElseGet(MemoryBudget::halfOfTheMachine);
+  }
+
+  private static Optional<ResourceUse> find(List<ResourceUse> uses, Resource resource) {
+    return uses.stream().filter(use -> use.resource() == resource).findFirst();
+  }
+
+  /** For systems that do not report what is in use. */
+  private static ResourceUse halfOfTheMachine() {
+    long total =
+        ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+    return new ResourceUse(Resource.MEMORY, 0, total / 2, total);
+  }
+}

@@ -1,0 +1,132 @@
+package io.vecraft.storage.node.budget;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * How much memory there is and how much of it is used, from the files of Linux: of the machine, and
+ * of each control group (version 1 or 2) that the process is in. Pages of files are not counted as
+ * used: the system takes them back before it kills a process.
+ */
+final class MemoryFigures {
+  private static final long KIB = 1024;
+
+  private final Path root;
+
+  /**
+   * @param root the directory that has {@code proc} and {@code sys}
+   */
+  MemoryFigures(Path root) {
+    this.root = root;
+  }
+
+  /** Bytes. */
+  record Figures(long used, long capacity) {
+    private double share() {
+      return (double) used / capacity;
+    }
+  }
+
+  /** The figures of what is closest to its end; empty where none can be read. */
+  Optional<Figures> tightest() {
+    List<Figures> all = new ArrayList<>();
+    machine().ifPresent(all::add);
+    Map<String, String> groups = groups();
+    Optional.ofNullable(groups.get(""))
+        .map(group -> upwards(root.resolve("sys/fs/cgroup"), group))
+        .orElse(List.of())
+        .forEach(group -> group(group, "memory.max", "memory.current", "").ifPresent(all::add));
+    Optional.ofNullable(groups.get("memory"))
+        .map(group -> upwards(root.resolve("sys/fs/cgroup/memory"), group))
+        .orElse(List.of())
+        .forEach(group ->
+            group(group, "memory.limit_in_bytes", "memory.usage_in_bytes", "total_")
+                .ifPresent(all::add));
+    return all.stream().max(Comparator.comparingDouble(Figures::share));
+  }
+
+  private Optional<Figures> machine() {
+    Map<String, Long> info = numbers(root.resolve("proc/meminfo"));
+    long total = info.getOrDefault("MemTotal:", 0L) * KIB;
+    long available = info.getOrDefault("MemAvailable:", -1L);
+    if (total == 0 || available < 0) {
+      return Optional.empty();
+    }
+    long free = (available + info.getOrDefault("SwapFree:", 0L)) * KIB;
+    return Optional.of(new Figures(Math.max(0, total - free), total));
+  }
+
+  /** The group of the process by controller; that of version 2 has no controller. */
+  private Map<String, String> groups() {
+    Map<String, String> groups = new HashMap<>();
+    for (String line : lines(root.resolve("proc/self/cgroup"))) {
+      String[] parts = line.split(":", 3);
+      if (parts.length == 3) {
+        for (String controller : parts[1].split(",", -1)) {
+          groups.put(controller, parts[2]);
+        }
+      }
+    }
+    return groups;
+  }
+
+  /** The directory of a group and those above it: each may have a limit. */
+  private static List<Path> upwards(Path top, String group) {
+    List<Path> found = new ArrayList<>();
+    Path at = top.resolve(group.replaceFirst("^/+", "")).normalize();
+    while (at != null && at.startsWith(top)) {
+      found.add(at);
+      at = at.getParent();
+    }
+    return found.isEmpty() ? List.of(top) : found;
+  }
+
+  private static Optional<Figures> group(Path group, String limit, String usage, String prefix) {
+    Optional<Long> capacity = number(group.resolve(limit));
+    Optional<Long> current = number(group.resolve(usage));
+    if (capacity.isEmpty() || capacity.get() <= 0 || current.isEmpty()) {
+      return Optional.empty();
+    }
+    Map<String, Long> stat = numbers(group.resolve("memory.stat"));
+    long files =
+        stat.getOrDefault(prefix + "active_file", 0L)
+            + stat.getOrDefault(prefix + "inactive_file", 0L);
+    return Optional.of(new Figures(Math.max(0, current.get() - files), capacity.get()));
+  }
+
+  /** The first number of a file; empty for another text, such as {@code max}. */
+  static Optional<Long> number(Path file) {
+    return lines(file).stream()
+        .findFirst()
+        .map(String::strip)
+        .filter(text -> text.matches("\\d{1,18}"))
+        .map(Long::parseLong);
+  }
+
+  private static Map<String, Long> numbers(Path file) {
+    Map<String, Long> numbers = new HashMap<>();
+    for (String line : lines(file)) {
+      String[] words = line.split("\\s+");
+      if (words.length > 1 && words[1].matches("\\d{1,18}")) {
+        numbers.put(words[0], Long.parseLong(words[1]));
+      }
+    }
+    return numbers;
+  }
+
+  private static List<String> lines(Path file) {
+    try {
+      return Files.exists(file) ? Files.readAllLines(file) : List.of();
+    } catch (IOException e) {
+      // Not readable in some sandboxes: as if it did not exist.
+      return List.of();
+    }
+  }
+}

@@ -1,0 +1,142 @@
+package io.vecraft.storage.node.feed;
+
+import io.vecraft.common.Threads;
+import io.vecraft.index.memory.DamagedBlockException;
+import io.vecraft.storage.node.replica.Lease;
+import io.vecraft.storage.node.replica.ShardReplica;
+import io.vecraft.storage.shard.state.ShardVectors;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Threads that put waiting vectors of all shards into their graphs, and texts into their index.
+ * While nothing waits, they help a compaction.
+ */
+public final class Linkers implements AutoCloseable {
+  private static final int YIELDING_BACKLOG_MAX = 256;
+  private static final long IDLE_MS = 1_000;
+
+  private final Supplier<Collection<ShardReplica>> replicas;
+  private final List<Thread> threads = new ArrayList<>();
+
+  // Guarded by `signal`.
+  private final Object signal = new Object();
+  private long announced;
+
+  private volatile Optional<SharedWork> spare = Optional.empty();
+  private volatile boolean closed;
+
+  public Linkers(
+      int count, Supplier<Collection<ShardReplica>> replicas, Consumer<Throwable> onFailure) {
+    this.replicas = replicas;
+    for (int i = 0; i < count; i++) {
+      threads.add(Threads.essential("linker-" + i, this::run, onFailure));
+    }
+  }
+
+  public void start() {
+    threads.forEach(Thread::start);
+  }
+
+  /** New vectors or texts wait. */
+  public void announce() {
+    synchronized (signal) {
+      announced++;
+      signal.notifyAll();
+    }
+  }
+
+  /** Offers work for idle times, in the place of what was offered before. */
+  public void offer(Optional<SharedWork> work) {
+    spare = work;
+    announce();
+  }
+
+  private void run() {
+    while (!closed) {
+      long now;
+      synchronized (signal) {
+        now = announced;
+      }
+      boolean worked = false;
+      for (ShardReplica replica : replicas.get()) {
+        worked |= turn(replica, /* waitForText= */ false);
+      }
+      if (!worked && !spare.map(SharedWork::help).orElse(false) && !awaitAfter(now)) {
+        return;
+      }
+    }
+  }
+
+  /**
+   * Indexes some vectors and texts of one shard, so that no shard waits for another; whether any
+   * waited.
+   *
+   * @param waitForText one thread at a time indexes texts; whether to wait for that one
+   */
+  public static boolean turn(ShardReplica replica, boolean waitForText) {
+    Optional<Lease> leased = replica.replay().flatMap(_ -> replica.lease());
+    if (leased.isEmpty()) {
+      return false;
+    }
+    try (Lease lease = leased.get()) {
+      try {
+        boolean worked = lease.state().text().follow(waitForText);
+        for (ShardVectors vectors : lease.state().graphs()) {
+          worked |= vectors.linkSome(() -> giveWay(vectors.unlinked()));
+        }
+        return worked;
+      } catch (DamagedBlockException e) {
+        replica.report(lease.damaged(e));
+        return false;
+      }
+    } catch (RuntimeException | Error e) {
+      Threads.failed("the indexing of shard " + replica.shard(), e);
+      // The next turn may fail too, and must not fill the log.
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(IDLE_MS));
+      return false;
+    }
+  }
+
+  /**
+   * Lets a request that waits for this core run now, not after a time slice of milliseconds. Only
+   * while few vectors wait: under constant load, a thread that always yields falls behind.
+   */
+  private static void giveWay(int unlinked) {
+    if (unlinked > 0 && unlinked < YIELDING_BACKLOG_MAX) {
+      Thread.yield();
+    }
+  }
+
+  private boolean awaitAfter(long seen) {
+    synchronized (signal) {
+      try {
+        if (announced == seen && !closed) {
+          signal.wait(IDLE_MS);
+        }
+        return true;
+      } catch (InterruptedException e) {
+        return false;
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    announce();
+    for (Thread thread : threads) {
+      try {
+        thread.join();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+}

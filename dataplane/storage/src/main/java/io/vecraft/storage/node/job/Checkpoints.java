@@ -1,0 +1,111 @@
+package io.vecraft.storage.node.job;
+
+import io.vecraft.common.BackgroundLoop;
+import io.vecraft.index.memory.DamagedBlockException;
+import io.vecraft.storage.node.feed.ReplicaGroup;
+import io.vecraft.storage.node.life.JobKind;
+import io.vecraft.storage.node.replica.Lease;
+import io.vecraft.storage.node.replica.ShardReplica;
+import io.vecraft.storage.node.supervisor.Job;
+import io.vecraft.storage.read.ShardId;
+import io.vecraft.storage.shard.state.ShardState;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** When the checkpoints of a node are written and verified. Safe for concurrent use. */
+public final class Checkpoints {
+  private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
+  private static final Duration URGENT_INTERVAL = Duration.ofSeconds(1);
+
+  private final NodeParts node;
+  private final Predicate<ShardState> releasesMemory;
+  private final Set<ShardId> requested = ConcurrentHashMap.newKeySet();
+  private final BackgroundLoop urgent;
+
+  /**
+   * @param releasesMemory whether a checkpoint would release memory that the node needs
+   */
+  Checkpoints(NodeParts node, Predicate<ShardState> releasesMemory) {
+    this.node = node;
+    this.releasesMemory = releasesMemory;
+    this.urgent = node.loop("urgent-checkpoint", URGENT_INTERVAL, this::writeUrgent);
+  }
+
+  List<BackgroundLoop> loops() {
+    return List.of(
+        urgent,
+        node.loop("checkpoint", node.config().checkpointInterval(), this::writeAll),
+        node.loop("scrub", node.config().scrubInterval(), this::scrub));
+  }
+
+  /** Writes a checkpoint of a shard if it has changed. */
+  public void write(ShardId shard) {
+    node.supervisor()
+        .run(
+            shard,
+            JobKind.CHECKPOINT,
+            job -> {
+              // Files are written by name, and a directory in the place of ours is another node's.
+              node.directory().requireInPlace();
+              job.replica().files().write(job.replica());
+              return true;
+            });
+  }
+
+  public void writeAll() {
+    node.registry().all().forEach(replica -> write(replica.shard()));
+  }
+
+  /** Has one written on another thread. */
+  public void soon(ShardId shard) {
+    requested.add(shard);
+    urgent.wake();
+  }
+
+  /** Writes as many as a few seconds allow, when the node closes. */
+  public void writeLast(List<ReplicaGroup> groups) {
+    LastCheckpoint.write(groups, node.registry().all(), this::write);
+  }
+
+  private void writeUrgent() {
+    for (ShardReplica replica : node.registry().all()) {
+      long bytesMax = node.config().checkpointBytes();
+      if (requested.remove(replica.shard())
+          || replica
+              .measure(
+                  state -> replica.files().behind(state) > bytesMax || releasesMemory.test(state))
+              .orElse(false)) {
+        write(replica.shard());
+      }
+    }
+  }
+
+  /** Compares all files of all checkpoints with their checksums. */
+  public void scrub() {
+    for (ShardReplica replica : node.registry().all()) {
+      node.supervisor().run(replica.shard(), JobKind.SCRUB, Checkpoints::scrub);
+    }
+  }
+
+  private static boolean scrub(Job job) throws IOException {
+    ShardReplica replica = job.replica();
+    try {
+      replica.files().verify(job::isCancelled);
+    } catch (DamagedBlockException e) {
+      if (!replica.files().isOfText(e)) {
+        throw e;
+      }
+      LOG.error("the text index of shard {} is rebuilt: {}", replica.shard(), e.getMessage());
+      try (Lease lease = job.lease()) {
+        lease.state().text().rebuild();
+      }
+    }
+    return true;
+  }
+}

@@ -1,0 +1,353 @@
+package io.vecraft.storage.node.job;
+
+import io.vecraft.common.BackgroundLoop;
+import io.vecraft.common.Deadline;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.index.memory.DamagedBlockException;
+import io.vecraft.index.memory.Releasable;
+import io.vecraft.index.vector.LayoutSteps;
+import io.vecraft.journal.catalog.ShardSplits;
+import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.ShardPlacement;
+import io.vecraft.storage.checkpoint.Manifest;
+import io.vecraft.storage.checkpoint.ShardDirectory;
+import io.vecraft.storage.node.budget.CopyBudget;
+import io.vecraft.storage.node.budget.CpuShare;
+import io.vecraft.storage.node.config.StorageConfig;
+import io.vecraft.storage.node.feed.SharedWork;
+import io.vecraft.storage.node.life.JobKind;
+import io.vecraft.storage.node.replica.CheckpointFiles;
+import io.vecraft.storage.node.replica.Lease;
+import io.vecraft.storage.node.replica.ShardReplica;
+import io.vecraft.storage.node.supervisor.Job;
+import io.vecraft.storage.read.ShardId;
+import io.vecraft.storage.shard.format.Compacted;
+import io.vecraft.storage.shard.format.ShardContents;
+import io.vecraft.storage.shard.format.ShardShape;
+import io.vecraft.storage.shard.rewrite.Horizon;
+import io.vecraft.storage.shard.rewrite.ShardCompaction;
+import io.vecraft.storage.shard.state.ShardCut;
+import io.vecraft.storage.shard.state.ShardState;
+import io.vecraft.storage.shard.state.ShardVectors;
+import io.vecraft.storage.shard.state.TextPart;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the first checkpoints of the children that a split places on this node, on a separate
+ * thread. The supervisor then opens them like any replica that joins.
+ *
+ * <p>Each child has one node that builds it, and the others wait for a while to copy it. It is made
+ * from the replica of its parent here, or from a copy of another node's checkpoint of the parent.
+ * That copy is only mapped, so the node needs memory for its children alone. After a crash the work
+ * begins again.
+ *
+ * <p>Invariant: the parent's state is from after the beginning of the split. Each later transaction
+ * that the child cannot decide alone has an outcome in the log.
+ */
+final class ChildBuilder {
+  private static final Logger LOG = LoggerFactory.getLogger(ChildBuilder.class);
+
+  private static final Duration INTERVAL = Duration.ofMillis(250);
+  private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
+
+  /** A growing shard waits for its split, so that gets more cores than a compaction may. */
+  private static final double CPU_MIN = 0.5;
+
+  private final StorageConfig config;
+  private final NodeParts node;
+  private final Compactor compactor;
+  private final ChildTurns turns;
+
+  /** Of the thread. */
+  private Deadline pause = Deadline.afterMillis(0);
+
+  /**
+   * A state of a parent.
+   *
+   * @param place in the logs up to which it is used; its files do not matter
+   * @param isLate whether replay needs the cores
+   */
+  private record Parent(
+      ShardState state, Manifest place, BooleanSupplier isLate, BooleanSupplier isCancelled) {}
+
+  ChildBuilder(NodeParts node, Compactor compactor) {
+    this.config = node.config();
+    this.node = node;
+    this.compactor = compactor;
+    this.turns = new ChildTurns(config.name(), config.others());
+  }
+
+  BackgroundLoop loop() {
+    return node.loop("split", INTERVAL, this::buildAll);
+  }
+
+  private void buildAll() {
+    for (CollectionState collection : node.registry().catalog().collections()) {
+      if (!ShardSplits.hasChildren(collection)) {
+        continue;
+      }
+      for (ShardPlacement parent : collection.getPlacementsList()) {
+        if (ShardSplits.isSplitting(parent) && pause.passed()) {
+          new Split(collection, parent).run();
+        }
+      }
+    }
+  }
+
+  /** One attempt at the children of one shard. */
+  private final class Split {
+    private final CollectionState collection;
+    private final ShardPlacement parent;
+    private final ShardId parentId;
+    private final ShardDirectory ofParent;
+
+    Split(CollectionState collection, ShardPlacement parent) {
+      this.collection = collection;
+      this.parent = parent;
+      this.parentId = id(parent);
+      this.ofParent = node.opener().directory(parentId);
+    }
+
+    private ShardId id(ShardPlacement shard) {
+      return new ShardId(collection.getId(), shard.getShard());
+    }
+
+    private List<ShardPlacement> missing() {
+      return ShardSplits.children(collection, parent).stream()
+          .filter(child -> node.supervisor().admits(id(child), JobKind.BUILD))
+          .filter(child -> node.opener().isUnbuilt(id(child), child))
+          .toList();
+    }
+
+    private List<ShardPlacement> toBuild() {
+      return missing().stream().filter(child -> !turns.leaves(parentId, parent, child)).toList();
+    }
+
+    void run() {
+      if (missing().isEmpty()) {
+        turns.forget(parentId);
+        return;
+      }
+      try {
+        node.directory().requireInPlace();
+        missing().forEach(child -> asJob(child, _ -> copy(child)));
+        if (!toBuild().isEmpty()) {
+          compactor.insteadOfCompaction(this::build);
+        }
+      } catch (IOException | UncheckedIOException | DamagedBlockException | VecraftException e) {
+        if (node.registry().newest().collection(collection.getId()).isEmpty()) {
+          // The drop has taken the files away, and the splits of other collections need not wait.
+          return;
+        }
+        LOG.warn(
+            "shard {} of collection {} is split later: {}",
+            parent.getShard(),
+            collection.getDefinition().getName(),
+            e.toString());
+        pause = Deadline.afterMillis(AFTER_FAILURE.toMillis());
+      }
+    }
+
+    private void asJob(ShardPlacement child, Consumer<Job> work) {
+      node.supervisor()
+          .begin(id(child), JobKind.BUILD)
+          .ifPresent(job -> {
+            try (job) {
+              if (!job.isCancelled()) {
+                work.accept(job);
+              }
+            }
+          });
+    }
+
+    private void copy(ShardPlacement child) {
+      node.opener()
+          .fromPeers(collection, id(child), node.opener().directory(id(child)))
+          .ifPresent(opened -> {
+            opened.state().close();
+            // Until the replica is opened and says what it needs.
+            node.retention().lend(opened.manifest().orElseThrow()).run();
+          });
+    }
+
+    private void build(CopyBudget memory) {
+      Optional<Job> here =
+          node.registry()
+              .serving(parentId)
+              .flatMap(_ -> node.supervisor().begin(parentId, JobKind.SPLIT));
+      if (here.isEmpty()) {
+        fromCheckpoint(memory);
+        return;
+      }
+      try (Job job = here.get()) {
+        if (job.replica().frontier() >= ShardSplits.begunStamp(collection, parent)) {
+          fromReplica(job, memory);
+        }
+      }
+    }
+
+    /** No compaction replaces the state meanwhile, so the place is that of the lease. */
+    private void fromReplica(Job job, CopyBudget memory) {
+      ShardReplica replica = job.replica();
+      try (Lease lease = job.lease()) {
+        replica
+            .whileStill(place -> manifest(place, replica.safePoint()))
+            .ifPresent(place ->
+                build(new Parent(lease.state(), place, replica::isLate, job::isCancelled), memory));
+      } catch (DamagedBlockException e) {
+        job.damaged(e);
+      }
+    }
+
+    private Manifest manifest(ShardReplica.LogPlace place, long safePoint) {
+      return new Manifest(
+          "",
+          0,
+          parentId,
+          0,
+          place.stamp(),
+          place.catalogStamp(),
+          safePoint,
+          place.partition(),
+          place.offsets(),
+          new ShardContents(Compacted.NOTHING, List.of()));
+    }
+
+    private void fromCheckpoint(CopyBudget memory) {
+      ShardDirectory copy = ofParent.source();
+      long begun = ShardSplits.begunStamp(collection, parent);
+      try {
+        Optional<Manifest> copied =
+            node.opener()
+                .copy(
+                    collection,
+                    parentId,
+                    copy,
+                    (_, m) -> Optional.of(m).filter(_ -> m.stamp() >= begun));
+        if (copied.isEmpty()) {
+          return;
+        }
+        Manifest manifest = copied.get();
+        ShardShape shape = ShardShape.of(collection.getDefinition());
+        ShardContents rows = TextPart.without(manifest.contents());
+        try (ShardState state =
+            ShardCut.open(parentId, shape, copy.path(), rows, manifest.stamp())) {
+          // This node may have less memory than the other. It steps the children up if it can.
+          state.graphs().stream().filter(ShardVectors::isAutomatic).forEach(ChildBuilder::stepDown);
+          build(new Parent(state, manifest, () -> false, () -> false), memory);
+        }
+        if (!toBuild().isEmpty()) {
+          // Each attempt copies the whole checkpoint.
+          pause = Deadline.afterMillis(AFTER_FAILURE.toMillis());
+        }
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      } finally {
+        discard(copy);
+      }
+    }
+
+    private void build(Parent source, CopyBudget memory) {
+      Manifest place = source.place();
+      long safePoint = Math.max(place.safePoint(), source.state().compacted().stamp());
+      Horizon horizon = Horizon.of(safePoint, place.stamp(), config.outcomeWindow());
+      long bytes = ShardCompaction.bytesOfCopy(source.state(), horizon) / parent.getChildrenCount();
+      Runnable endLoan = node.retention().lend(place);
+      try {
+        for (ShardPlacement child : toBuild()) {
+          if (memory.fits(parentId, bytes, "split")) {
+            asJob(child, job -> write(source, horizon, child, job));
+          }
+        }
+      } finally {
+        endLoan.run();
+      }
+    }
+
+    private void write(Parent source, Horizon horizon, ShardPlacement child, Job job) {
+      ShardDirectory scratch = ofParent.forChild(id(child));
+      CheckpointFiles files = node.opener().files(scratch);
+      try (ShardCompaction copy =
+          ShardCompaction.ofChild(
+              source.state(),
+              collection,
+              child,
+              source.place().stamp(),
+              horizon,
+              part -> store(files, part))) {
+        if (!fill(copy, source, job)) {
+          return;
+        }
+        int records;
+        try (ShardState state = copy.finish()) {
+          node.directory().requireInPlace();
+          files.writeFirst(state, source.place());
+          records = state.records();
+        }
+        node.opener().directory(id(child)).adopt(scratch);
+        LOG.info(
+            "shard {} of collection {} is built from shard {}: {} records",
+            child.getShard(),
+            collection.getDefinition().getName(),
+            parent.getShard(),
+            records);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      } finally {
+        discard(scratch);
+      }
+    }
+
+    /** Returns false if the job of the child or of its parent is cancelled. */
+    private boolean fill(ShardCompaction copy, Parent source, Job job) {
+      var cpu = new CpuShare(Math.max(CPU_MIN, config.compaction().cpu()), source.isLate());
+      BooleanSupplier stop =
+          () -> {
+            cpu.pause();
+            return job.isCancelled() || source.isCancelled().getAsBoolean();
+          };
+      if (!copy.copy(stop)) {
+        return false;
+      }
+      try (var work =
+          new SharedWork(
+              cpu.furtherCores(), () -> !source.isLate().getAsBoolean() && copy.linkSome())) {
+        node.linkers().offer(Optional.of(work));
+        return copy.link(stop);
+      } finally {
+        node.linkers().offer(Optional.empty());
+      }
+    }
+  }
+
+  private static void stepDown(ShardVectors graph) {
+    var unused = graph.step(graph.config(), LayoutSteps.of(graph.config(), graph.size()).getLast());
+  }
+
+  private void store(CheckpointFiles files, Releasable part) {
+    try {
+      node.directory().requireInPlace();
+      files.storeCopy(part);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Files are removed by name, and a directory that took the place of ours is another node's. */
+  private void discard(ShardDirectory scratch) {
+    try {
+      node.directory().requireInPlace();
+      scratch.discard();
+    } catch (IOException e) {
+      LOG.warn("{} stays until the next start: {}", scratch.path(), e.toString());
+    }
+  }
+}

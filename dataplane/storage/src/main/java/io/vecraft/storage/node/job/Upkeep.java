@@ -1,0 +1,49 @@
+package io.vecraft.storage.node.job;
+
+import io.vecraft.common.BackgroundLoop;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The maintenance of a node. Each kind has a thread, so that a long one delays no other. */
+public final class Upkeep implements AutoCloseable {
+  private final Checkpoints checkpoints;
+  private final Compactor compactor;
+  private final AutomaticLayouts layouts;
+  private final List<BackgroundLoop> loops = new ArrayList<>();
+
+  public Upkeep(NodeParts node) {
+    this.checkpoints = new Checkpoints(node, state -> layouts().needsCheckpoint(state));
+    this.compactor = new Compactor(node, checkpoints);
+    this.layouts = new AutomaticLayouts(node, compactor::waitsForMemory);
+    loops.addAll(checkpoints.loops());
+    loops.addAll(
+        List.of(compactor.loop(), layouts.loop(), new ChildBuilder(node, compactor).loop()));
+  }
+
+  public void start() {
+    loops.forEach(BackgroundLoop::startOnPlatform);
+  }
+
+  public Checkpoints checkpoints() {
+    return checkpoints;
+  }
+
+  public Compactor compactor() {
+    return compactor;
+  }
+
+  public AutomaticLayouts layouts() {
+    return layouts;
+  }
+
+  /** Waits for the jobs in progress, which the supervisor has cancelled. */
+  @Override
+  public void close() {
+    loops.forEach(BackgroundLoop::stop);
+    for (BackgroundLoop loop : loops) {
+      // The copy of another node's checkpoint cannot be cancelled. The supervisor reports it.
+      loop.close(Duration.ofMinutes(1));
+    }
+  }
+}

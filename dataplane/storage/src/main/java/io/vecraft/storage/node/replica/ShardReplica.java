@@ -1,0 +1,419 @@
+package io.vecraft.storage.node.replica;
+
+import io.vecraft.common.Deadline;
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.index.memory.DamagedBlockException;
+import io.vecraft.journal.catalog.ShardSplits;
+import io.vecraft.journal.clock.Stamp;
+import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.ShardPart;
+import io.vecraft.proto.journal.ShardPlacement;
+import io.vecraft.storage.checkpoint.Manifest;
+import io.vecraft.storage.node.config.StorageConfig;
+import io.vecraft.storage.node.life.Refusal;
+import io.vecraft.storage.node.life.ReplicaEvent;
+import io.vecraft.storage.read.ShardId;
+import io.vecraft.storage.read.ShardStats;
+import io.vecraft.storage.replay.PartitionMerge;
+import io.vecraft.storage.replay.PartitionReplay;
+import io.vecraft.storage.shard.read.TenantSpread;
+import io.vecraft.storage.shard.rewrite.Horizon;
+import io.vecraft.storage.shard.state.ShardState;
+import io.vecraft.storage.shard.state.ShardVectors;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/**
+ * A replica of a shard: one reader across all its compactions and repairs. It shows what the
+ * supervisor has made of it, and reports what it notices. Safe for concurrent use.
+ *
+ * <p>Invariant: the frontier that readers see never falls, though a repair replaces the state by an
+ * older one.
+ */
+public final class ShardReplica extends ReplicaReads {
+  private static final long WINDOW_DEFAULT_S = 3_600;
+  private static final long LATE_MILLIS = 2_000;
+
+  /** A scroll that has pinned the parent has pinned the children by then, or has ended. */
+  private static final long HOLD_MILLIS = 600_000;
+
+  private final StorageConfig config;
+  private final ShardId id;
+  private final Optional<ShardPart> part;
+  private final SafePoint safePoint;
+  private final CheckpointFiles files;
+  private final LongSupplier startGoal;
+  private final Consumer<ReplicaEvent> supervisor;
+
+  private volatile Standing standing;
+  private volatile Defined defined = new Defined(CollectionState.getDefaultInstance(), 0);
+  private volatile boolean compacting;
+
+  /**
+   * What a replica consists of. It is replaced as a whole, so that no reader combines the memory of
+   * one moment with the permission of another.
+   *
+   * @param promised a frontier that has been reported, or below which the memory shows nothing
+   */
+  private record Standing(
+      ReplicaMemory memory, Optional<Feed> feed, long promised, Optional<Refusal> refusal) {
+    long frontier() {
+      return feed.isPresent() ? Math.max(promised, feed.get().frontier()) : promised;
+    }
+  }
+
+  private record Defined(CollectionState collection, long vectorsWholeFrom) {}
+
+  /**
+   * A place in the logs.
+   *
+   * @param stamp everything up to here lies below the offsets
+   */
+  public record LogPlace(
+      int partition, PartitionMerge.Offsets offsets, long stamp, long catalogStamp) {}
+
+  /**
+   * A replica that is not fed yet.
+   *
+   * @param startGoal what the node has to reach after its start
+   */
+  public ShardReplica(
+      StorageConfig config,
+      CollectionState collection,
+      ShardId id,
+      ReplicaMemory memory,
+      CheckpointFiles files,
+      LongSupplier startGoal,
+      Consumer<ReplicaEvent> supervisor) {
+    ShardPlacement placement = collection.getPlacements(id.shard());
+    this.config = config;
+    this.id = id;
+    this.part = ShardSplits.part(collection, placement);
+    this.files = files;
+    this.startGoal = startGoal;
+    this.supervisor = supervisor;
+    this.standing = new Standing(memory, Optional.empty(), 0, Optional.empty());
+    this.safePoint =
+        new SafePoint(
+            files.last().map(Manifest::safePoint).orElse(0L),
+            config.readMax().toMillis(),
+            config.pinsMax());
+    if (placement.hasOrigin() && files.last().isPresent()) {
+      safePoint.holdUntil(endOfHold(placement));
+    }
+  }
+
+  /**
+   * For the supervisor: shows another memory or feed, and stops the present feed.
+   *
+   * @param firstStamp the memory shows no moment before it
+   */
+  public void mount(ReplicaMemory memory, Optional<Feed> feed, long firstStamp) {
+    Standing before = standing;
+    long reported = Math.max(before.promised(), before.feed().map(Feed::stop).orElse(0L));
+    standing = new Standing(memory, feed, Math.max(reported, firstStamp), before.refusal());
+  }
+
+  /** For the supervisor: refuses reads for that reason, or answers them again. */
+  public void refuse(Optional<Refusal> refusal) {
+    Standing before = standing;
+    if (!refusal.equals(before.refusal())) {
+      standing = new Standing(before.memory(), before.feed(), before.promised(), refusal);
+    }
+  }
+
+  /** Tells the supervisor. It does not wait for any replay or job. */
+  public void report(ReplicaEvent event) {
+    supervisor.accept(event);
+  }
+
+  /** The present memory, whether reads are answered or not; empty once the replica has gone. */
+  public Optional<Lease> lease() {
+    while (true) {
+      ReplicaMemory memory = standing.memory();
+      Optional<Lease> lease = memory.lease();
+      if (lease.isPresent() || memory == standing.memory()) {
+        return lease;
+      }
+    }
+  }
+
+  /** A figure of the present memory; empty once the replica has gone. */
+  public <T> Optional<T> measure(Function<ShardState, T> figure) {
+    return lease()
+        .map(lease -> {
+          try (lease) {
+            return figure.apply(lease.state());
+          }
+        });
+  }
+
+  @Override
+  <T> T use(Function<Lease, T> read) {
+    Optional<Lease> leased;
+    do {
+      leased = answering().memory().lease();
+      // A memory is retired only after another one, or a refusal, has taken its place.
+    } while (leased.isEmpty());
+    try (Lease lease = leased.get()) {
+      try {
+        return read.apply(lease);
+      } catch (DamagedBlockException e) {
+        ReplicaEvent.Broken broken = lease.damaged(e);
+        report(broken);
+        throw refused(new Refusal(Refusal.Kind.REBUILT, broken.why()));
+      }
+    }
+  }
+
+  private Standing answering() {
+    Standing now = settled();
+    if (now.refusal().isPresent()) {
+      throw refused(now.refusal().get());
+    }
+    return now;
+  }
+
+  /** A reader need not wait for the supervisor to find that a repair is complete. */
+  private Standing settled() {
+    reportIfCaughtUp();
+    return standing;
+  }
+
+  /** Reports the end of a repair. */
+  public void reportIfCaughtUp() {
+    Standing now = standing;
+    if (now.refusal().isPresent()) {
+      now.feed()
+          .filter(feed -> feed.frontier() >= now.promised())
+          .ifPresent(feed -> report(new ReplicaEvent.CaughtUp(feed.epoch())));
+    }
+  }
+
+  /** Why it answers no reads; empty if it does. */
+  public Optional<Refusal> refusal() {
+    return settled().refusal();
+  }
+
+  private VecraftException refused(Refusal refusal) {
+    String rebuilt = "the replica of shard %d on %s is being rebuilt: %s";
+    String unreadable = "shard %d cannot be read on %s: %s";
+    return new VecraftException(
+        switch (refusal.kind()) {
+          case REBUILT, LOST -> ErrorCode.DATA_DAMAGED;
+          case UNOPENABLE, GONE -> ErrorCode.UNAVAILABLE;
+        },
+        (refusal.kind() == Refusal.Kind.REBUILT ? rebuilt : unreadable)
+            .formatted(id.shard(), node(), refusal.why()));
+  }
+
+  /** What is damaged; empty if nothing is. */
+  public Optional<String> damage() {
+    return refusal().filter(refusal -> refusal.kind() != Refusal.Kind.GONE).map(Refusal::why);
+  }
+
+  /** The replay that feeds it now. */
+  public Optional<PartitionReplay> replay() {
+    return standing.feed().map(Feed::replay);
+  }
+
+  /** Runs an action while nothing is applied; empty, without running it, if nothing feeds it. */
+  public <T> Optional<T> whileStill(Function<LogPlace, T> action) {
+    for (Optional<Feed> now = standing.feed(); now.isPresent(); now = standing.feed()) {
+      Feed feed = now.get();
+      // The place of a replay that has continued without the replica would skip records.
+      Optional<T> done =
+          feed.replay()
+              .whileStill(merge ->
+                  feed.isStopped() ? Optional.empty() : Optional.of(action.apply(at(feed, merge))));
+      if (done.isPresent()) {
+        return done;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static LogPlace at(Feed feed, PartitionMerge merge) {
+    return new LogPlace(
+        merge.dataPartition(), merge.resumeOffsets(), feed.frontier(), merge.catalog().stamp());
+  }
+
+  /**
+   * Whether the journal could continue a copy of its state. It cannot within the condensed log of
+   * the archive, nor while a child still needs records of its siblings.
+   */
+  public boolean isSelfContained(ShardState state) {
+    long replayed = standing.feed().map(Feed::frontier).orElse(0L);
+    return replayed >= state.compacted().stamp()
+        && state.siblings().filter(siblings -> replayed < siblings.until()).isEmpty();
+  }
+
+  /** Which writes of its root it gets; empty for a root shard. */
+  public Optional<ShardPart> part() {
+    return part;
+  }
+
+  /** The number of its root shard. */
+  public int root() {
+    return part.map(p -> p.getRoot().getShard()).orElse(id.shard());
+  }
+
+  /** Up to where a child keeps the safe point of its parent, whose pins it does not know. */
+  public static long endOfHold(ShardPlacement child) {
+    return ShardSplits.isBuilding(child)
+        ? Long.MAX_VALUE
+        : Stamp.endOfMillis(Stamp.millis(child.getOrigin().getServesFrom()) + HOLD_MILLIS);
+  }
+
+  /** The collection as its state is defined. */
+  public CollectionState collection() {
+    return defined.collection();
+  }
+
+  /** Takes note of a definition that its state has been given, unless it knows a later one. */
+  public synchronized void defined(CollectionState collection) {
+    if (collection.getSchemaStamp() < collection().getSchemaStamp()) {
+      return;
+    }
+    CollectionDefinition definition = collection.getDefinition();
+    long wholeFrom = defined.vectorsWholeFrom();
+    long dropped = definition.getVectorDroppedAfter();
+    if (dropped >= wholeFrom && dropped != 0) {
+      wholeFrom = Math.max(collection.getSchemaStamp(), dropped + 1);
+    }
+    defined = new Defined(collection, wholeFrom);
+    long seconds = definition.getTimeTravelWindowS();
+    safePoint.window((seconds == 0 ? WINDOW_DEFAULT_S : seconds) * 1_000);
+  }
+
+  @Override
+  long vectorsWholeFrom() {
+    return defined.vectorsWholeFrom();
+  }
+
+  @Override
+  public SafePoint safePointState() {
+    return safePoint;
+  }
+
+  public CheckpointFiles files() {
+    return files;
+  }
+
+  /** What may be removed: versions that ended at or below the safe point, and old outcomes. */
+  public Horizon horizon() {
+    long frontier = frontier();
+    return Horizon.of(safePoint.at(frontier), frontier, config.outcomeWindow());
+  }
+
+  /** Whether its replay is more than two seconds behind the journal. */
+  public boolean isLate() {
+    return Stamp.millis(knownStamp()) - Stamp.millis(frontier()) > LATE_MILLIS;
+  }
+
+  /** Reports to other nodes whether the replica is being compacted. */
+  public void compacting(boolean now) {
+    compacting = now;
+  }
+
+  @Override
+  public boolean isCompacting() {
+    return compacting;
+  }
+
+  @Override
+  public boolean isTextOverloaded() {
+    return measure(state -> state.text().isOverloaded()).orElse(false);
+  }
+
+  @Override
+  public boolean isGraphOverloaded() {
+    return unlinkedVectors() > config.unlinkedOverload();
+  }
+
+  @Override
+  public int unlinkedVectors() {
+    return measure(ShardState::unlinkedVectors).orElse(0);
+  }
+
+  @Override
+  public ShardId shard() {
+    return id;
+  }
+
+  @Override
+  public String node() {
+    return config.name();
+  }
+
+  @Override
+  public long frontier() {
+    return standing.frontier();
+  }
+
+  @Override
+  public long safePoint() {
+    return safePoint.at(frontier());
+  }
+
+  @Override
+  public long knownStamp() {
+    return Math.max(frontier(), replay().map(PartitionReplay::knownStamp).orElse(0L));
+  }
+
+  @Override
+  public long currentFrom() {
+    Standing now = settled();
+    return now.refusal().isPresent() || now.feed().filter(Feed::isRebuilding).isPresent()
+        ? Long.MAX_VALUE
+        : startGoal.getAsLong();
+  }
+
+  @Override
+  public void awaitFrontier(long stamp, Deadline deadline) {
+    for (Standing now = standing; now.frontier() < stamp; now = standing) {
+      if (now.feed().isEmpty()) {
+        throw refused(now.refusal().orElseThrow());
+      }
+      try {
+        now.feed().get().replay().awaitFrontier(stamp, deadline);
+      } catch (VecraftException e) {
+        // The end of a replay that no longer feeds the replica says nothing about it.
+        if (!now.feed().get().isStopped()) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /** For a shard with tenancy that can be read. */
+  public TenantSpread tenantSpread() {
+    return collection().getDefinition().getTenancy() && refusal().isEmpty()
+        ? use(lease -> TenantSpread.of(lease.state()))
+        : TenantSpread.UNKNOWN;
+  }
+
+  @Override
+  public ShardStats stats() {
+    try (Lease lease = lease().orElseThrow(() -> refused(standing.refusal().orElseThrow()))) {
+      ShardState state = lease.state();
+      List<ShardVectors> graphs = state.graphs();
+      return new ShardStats(
+          lease.reads().count(Optional.empty(), frontier()),
+          graphs.stream().mapToLong(ShardVectors::linked).sum(),
+          graphs.stream().mapToLong(ShardVectors::notIndexed).sum(),
+          frontier(),
+          replay().map(PartitionReplay::appliedOffset).orElse(0L),
+          state.offHeapBytes(),
+          state.usedBytes(),
+          damage(),
+          state.mainGraph().layoutName(),
+          state.mainGraph().quantizationName());
+    }
+  }
+}
