@@ -4,7 +4,8 @@
 
 data/VERSION has two data directories, of a server that was stopped and of the same one when it was killed later, what it
 answered both times, its archive with a snapshot of both moments, and two imports that were interrupted. api/VERSION has the
-Python packages and the Java client with their tests, and the list of all names.
+Python packages and the Java client with their tests, and the list of all names. last-release
+names VERSION from then on: the tests of upgrades begin with it.
 """
 
 from __future__ import annotations
@@ -102,6 +103,8 @@ def main() -> None:
     version, place, *only = sys.argv[1:]
     checkout = pathlib.Path(place).resolve()
     program = os.environ.get("VECRAFT", str(checkout / "vecraft"))
+    if not (HERE / "api" / version).exists():
+        (HERE / "last-release").write_text(version + "\n")
     for part in only or ["data", "api"]:
         kept = HERE / part / version
         kept.mkdir(parents=True, exist_ok=True)

@@ -33,6 +33,7 @@ public final class ClusterSetup {
   private boolean namespaces;
   private List<Integer> qdrantPorts = List.of();
   private List<String> environment = List.of();
+  private List<String> program = List.of();
   private Step preparation = _ -> {};
 
   /** What a test does with its cluster. */
@@ -107,6 +108,12 @@ public final class ClusterSetup {
     return this;
   }
 
+  /** Sets the command that runs the program, in place of today's build. */
+  ClusterSetup program(List<String> value) {
+    program = value;
+    return this;
+  }
+
   /** Sets what {@link #run} does before any process starts. */
   ClusterSetup preparation(Step value) {
     preparation = value;
@@ -136,7 +143,7 @@ public final class ClusterSetup {
       command.add("env");
       command.addAll(environment);
     }
-    command.addAll(Program.command(heap));
+    command.addAll(program.isEmpty() ? Program.command(heap) : program);
     return LocalCluster.create(directory, shape, command, Program.etcd());
   }
 

@@ -38,11 +38,13 @@ final class UnderClients {
     void run(Rest rest) throws IOException;
   }
 
-  static void run(LocalCluster cluster, Random random, Deed deed) throws IOException {
-    run(cluster, random, SHARDS, deed);
+  /** Returns the requests that the clients have given up. */
+  static List<Attempt> run(LocalCluster cluster, Random random, Deed deed) throws IOException {
+    return run(cluster, random, SHARDS, deed);
   }
 
-  static void run(LocalCluster cluster, Random random, int shards, Deed deed) throws IOException {
+  static List<Attempt> run(LocalCluster cluster, Random random, int shards, Deed deed)
+      throws IOException {
     List<URI> servers = cluster.endpoints().stream().map(URI::create).toList();
     HistoryWorkload workload =
         HistoryWorkload.endless(
@@ -61,11 +63,10 @@ final class UnderClients {
       join(clients);
     }
     // After a kill a call may fail at its deadline, on a slow machine; never with a wrong answer.
+    List<Attempt> givenUp = workload.failed().stream().filter(Attempt::last).toList();
     System.out.printf(
         "%d operations answered, %d attempts failed, %d given up%n",
-        workload.answered(),
-        workload.failed().size(),
-        workload.failed().stream().filter(Attempt::last).count());
+        workload.answered(), workload.failed().size(), givenUp.size());
     List<Op> history = workload.history();
     assertThat(SerialSearch.check(history)).isInstanceOf(Verdict.Fine.class);
     assertThat(StampRules.check(history)).isInstanceOf(Verdict.Fine.class);
@@ -74,6 +75,7 @@ final class UnderClients {
         AgreeingReplicas.check(rest, collection, REPLICAS);
       }
     }
+    return givenUp;
   }
 
   private static void join(FutureTask<Void> task) {

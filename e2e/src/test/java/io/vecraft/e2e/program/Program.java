@@ -1,10 +1,10 @@
 package io.vecraft.e2e.program;
 
+import io.vecraft.program.cli.Vecraft;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** How a process of the program is started. */
 public final class Program {
@@ -16,9 +16,23 @@ public final class Program {
    * @param heap as {@code -Xmx} takes it
    */
   public static List<String> command(String heap) {
+    String dist = System.getProperty("vecraft.dist");
+    return dist == null ? command(heap, Vecraft.class) : command(heap, Path.of(dist));
+  }
+
+  /**
+   * The same with the program that was built into a directory. With its cache of loaded classes it
+   * starts in two thirds of the time.
+   */
+  public static List<String> command(String heap, Path dist) {
     return java(
         heap,
-        built().orElseGet(() -> List.of("-cp", classPath(), "io.vecraft.program.cli.Vecraft")));
+        List.of(
+            "-XX:SharedArchiveFile=" + dist.resolve("server.jsa"),
+            "-Xlog:aot*=off",
+            "-Xlog:cds*=off",
+            "-jar",
+            dist.resolve("lib/vecraft-program.jar").toString()));
   }
 
   /** The same with a main class of the tests. */
@@ -34,21 +48,6 @@ public final class Program {
     command.addAll(modules());
     command.addAll(program);
     return List.copyOf(command);
-  }
-
-  /**
-   * The program as it was built, with its cache of loaded classes, where {@code vecraft.dist} names
-   * its directory: it starts in two thirds of the time.
-   */
-  private static Optional<List<String>> built() {
-    return Optional.ofNullable(System.getProperty("vecraft.dist"))
-        .map(dist ->
-            List.of(
-                "-XX:SharedArchiveFile=" + Path.of(dist, "server.jsa"),
-                "-Xlog:aot*=off",
-                "-Xlog:cds*=off",
-                "-jar",
-                Path.of(dist, "lib", "vecraft-program.jar").toString()));
   }
 
   /** The etcd that clusters are made with: that of {@code VECRAFT_ETCD}, or the one on the path. */

@@ -1,0 +1,265 @@
+package io.vecraft.e2e.cluster;
+
+import static io.vecraft.e2e.cluster.ClusterCalls.send;
+import static io.vecraft.e2e.cluster.ClusterSetup.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.vecraft.e2e.history.AgreeingReplicas;
+import io.vecraft.e2e.http.Rest;
+import io.vecraft.e2e.program.Program;
+import io.vecraft.e2e.upgrade.KeptAnswers;
+import io.vecraft.e2e.upgrade.LastRelease;
+import io.vecraft.journal.api.FeatureLevels;
+import io.vecraft.program.local.LocalCluster;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A cluster of the last release is upgraded one process after the other, while clients write and
+ * read. Whenever a process that serves reads is replaced, every kind of read has its former answer.
+ * In each state the cluster does what docs/upgrading.md says.
+ *
+ * <p>A gateway that fails at one process asks another, so only a role whose processes are all old
+ * or all new shows a fault for certain. The two orders contain each such combination of query
+ * processors and storage nodes, under an old and a new gateway.
+ */
+@Tag("last_tier")
+class UpgradeTest {
+  private static final List<String> ORDER =
+      List.of(
+          "gateway-1",
+          "control-1",
+          "query-1",
+          "query-2",
+          "storage-1",
+          "storage-2",
+          "journal-1",
+          "journal-2",
+          "journal-3",
+          "gateway-2");
+
+  private static final String HEAP = "192m";
+  private static final String AT = "/v1/collections/";
+  private static final String WORDS = "{\"text_fields\":{\"text\":{}}}";
+
+  /** Needs a feature level that the last release lacks. */
+  private static final String NEXT_LEVEL = "{\"text_fields\":{\"text\":{}},\"text_revision\":2}";
+
+  /** Needs a query processor and a storage node that are later than the last release. */
+  private static final String NEW_READ =
+      "{\"k\":0,\"total\":true,\"consistency_level\":\"strong\"}";
+
+  @TempDir Path directory;
+
+  private final List<String> upgraded = new ArrayList<>();
+  private List<String> release;
+  private LocalCluster cluster;
+  private KeptAnswers answers;
+
+  @Test
+  void fromTheGatewaysToTheJournal() throws IOException {
+    upgrade(ORDER, "storage-1");
+  }
+
+  @Test
+  void fromTheJournalToTheGateways() throws IOException {
+    upgrade(ORDER.reversed(), "journal-1");
+  }
+
+  private void upgrade(List<String> order, String returning) throws IOException {
+    long seed = Long.getLong("vecraft.seed", 1);
+    System.out.printf("Upgrade of %s: -Dvecraft.seed=%d%n", order, seed);
+    release = Program.command(HEAP, new LastRelease().dist());
+    install(release);
+    new ClusterSetup()
+        .journals(3)
+        .storages(2)
+        .queries(2)
+        .gateways(2)
+        .replicas(2)
+        .dataPartitions(2)
+        .program(List.of(release.getFirst(), "@" + installed()))
+        // A cached answer would hide the storage nodes, and only a checkpoint can be copied.
+        .environment(List.of("VECRAFT_MAX_CACHE_BYTES=0", "VECRAFT_CHECKPOINT_INTERVAL_MS=5000"))
+        .run(
+            directory.resolve("cluster"),
+            started -> {
+              cluster = started;
+              answers = new KeptAnswers(gateways().getFirst(), Optional.empty(), 1);
+              assertThat(UnderClients.run(cluster, new Random(seed), _ -> upgradeEach(order)))
+                  .as("requests that clients have given up")
+                  .isEmpty();
+              nextLevelWorks();
+              olderProcessCannotJoin(returning);
+              answers.check("at the next feature level", gateways());
+            });
+  }
+
+  /** The arguments of Java, which each process reads when it starts. */
+  private Path installed() {
+    return directory.resolve("program");
+  }
+
+  private void install(List<String> command) throws IOException {
+    Files.write(installed(), command.stream().skip(1).map(word -> '"' + word + '"').toList());
+  }
+
+  private void upgradeEach(List<String> order) throws IOException {
+    install(Program.command(HEAP));
+    for (String name : order) {
+      restart(name);
+      upgraded.add(name);
+      System.out.println("Upgraded: " + name);
+      if (!name.startsWith("journal") && !name.startsWith("control")) {
+        checkReads(name);
+      }
+      if (upgraded.size() < order.size()) {
+        try (Rest rest = newGateway()) {
+          nextLevelIsRefused(rest, order);
+        }
+      }
+    }
+  }
+
+  private void checkReads(String name) throws IOException {
+    answers.check("after the upgrade of " + upgraded, gateways());
+    if (name.startsWith("storage") && !isUpgraded(otherStorage(name))) {
+      copyCheckpoints(name);
+    }
+    try (Rest rest = newGateway()) {
+      readWithANewOption(rest);
+    }
+  }
+
+  private void restart(String name) throws IOException {
+    cluster.stop(name, TIMEOUT);
+    cluster.start(name);
+    cluster.awaitReady(name, TIMEOUT);
+  }
+
+  /** Each shard has one replica so far, so a second one is a copy from the other release. */
+  private void copyCheckpoints(String newNode) throws IOException {
+    // When it stops, the node replaces the checkpoints that the release wrote.
+    restart(newNode);
+    try (Rest rest = newGateway()) {
+      send(rest, "PATCH", AT + KeptAnswers.ARTICLES, "{\"replicas\":2}");
+      AgreeingReplicas.check(rest, KeptAnswers.ARTICLES, 2);
+    }
+    for (String node : List.of(newNode, otherStorage(newNode))) {
+      assertThat(Files.readString(cluster.process(node).log()))
+          .as("log of " + node)
+          .contains("from a copy of the checkpoint of " + otherStorage(node))
+          .doesNotContain("cannot be used", "quarantined");
+    }
+    answers.check("with checkpoints of the other release", gateways());
+  }
+
+  private void readWithANewOption(Rest rest) throws IOException {
+    String path = AT + KeptAnswers.ARTICLES + "/query";
+    if (isUpgraded("query") && isUpgraded("storage")) {
+      JsonNode count = send(rest, "POST", AT + KeptAnswers.ARTICLES + "/vectors/count", "{}");
+      assertThat(send(rest, "POST", path, NEW_READ).at("/total/count"))
+          .isEqualTo(count.required("count"));
+    } else {
+      Rest.Reply refused = rest.send("POST", path, "", NEW_READ);
+      assertThat(refused.code()).as("%s", refused).isEqualTo("unavailable");
+      assertThat(message(refused))
+          .contains(isUpgraded("query") ? "storage node" : "query processor")
+          .contains("is older than its caller");
+    }
+  }
+
+  private void nextLevelIsRefused(Rest rest, List<String> order) throws IOException {
+    Rest.Reply refused = rest.send("PUT", AT + "next", "", NEXT_LEVEL);
+    assertThat(refused.code()).as("%s", refused).isEqualTo("conflict");
+    assertThat(message(refused))
+        .contains("needs feature level %d in all processes".formatted(FeatureLevels.SUPPORTED))
+        .endsWith("finish the upgrade first");
+    assertThat(order.stream().filter(name -> message(refused).contains(name + " supports level")))
+        .as("the older processes in %s", refused)
+        .containsExactlyElementsOf(order.subList(upgraded.size(), order.size()));
+    if (upgraded.size() == order.size() - 1) {
+      try (Rest old = gateway(order.getLast())) {
+        assertThat(old.send("PUT", AT + "next", "", NEXT_LEVEL).code()).isEqualTo("unknown_field");
+      }
+      JsonNode words = send(rest, "PUT", AT + "during", WORDS);
+      assertThat(words.path("text_revision").asInt()).as("%s", words).isEqualTo(1);
+      JsonNode vectors = send(rest, "PUT", AT + "vectors", "{\"dimension\":2}");
+      assertThat(vectors.at("/index/layout").asText()).as("%s", vectors).isEqualTo("auto");
+    }
+  }
+
+  private void nextLevelWorks() {
+    try (Rest rest = newGateway()) {
+      assertThat(levels(rest)).as("after the upgrade").allMatch(l -> l < FeatureLevels.SUPPORTED);
+      send(rest, "PUT", AT + "next", NEXT_LEVEL);
+      assertThat(levels(rest)).as("after the first use").containsOnly(FeatureLevels.SUPPORTED);
+      assertThat(send(rest, "PUT", AT + "after", WORDS).path("text_revision").asInt()).isEqualTo(2);
+      String record = "{\"vectors\":[{\"id\":\"a\",\"metadata\":{\"text\":\"HTTPError\"}}]}";
+      send(rest, "POST", AT + "next/vectors", record);
+      String search = "{\"text\":\"error\",\"consistency_level\":\"strong\"}";
+      assertThat(send(rest, "POST", AT + "next/search", search).findValuesAsText("id"))
+          .containsExactly("a");
+    }
+  }
+
+  private void olderProcessCannotJoin(String name) throws IOException {
+    install(release);
+    assertThatThrownBy(() -> restart(name))
+        .hasMessageStartingWith(name + " has ended")
+        .hasMessageContaining("is at feature level " + FeatureLevels.SUPPORTED);
+    install(Program.command(HEAP));
+    restart(name);
+    try (Rest rest = newGateway()) {
+      for (String collection : List.of(KeptAnswers.ARTICLES, KeptAnswers.CUSTOMERS, "next")) {
+        AgreeingReplicas.check(rest, collection, 2);
+      }
+    }
+  }
+
+  private static List<Integer> levels(Rest rest) {
+    return send(rest, "GET", "/v1/journal", "")
+        .path("partitions")
+        .findValues("feature_level")
+        .stream()
+        .map(JsonNode::asInt)
+        .toList();
+  }
+
+  private static String message(Rest.Reply refused) {
+    return refused.body().at("/error/message").asText();
+  }
+
+  /** Whether a process is upgraded whose name begins so. */
+  private boolean isUpgraded(String prefix) {
+    return upgraded.stream().anyMatch(name -> name.startsWith(prefix));
+  }
+
+  private static String otherStorage(String name) {
+    return name.equals("storage-1") ? "storage-2" : "storage-1";
+  }
+
+  private List<URI> gateways() {
+    return cluster.endpoints().stream().map(URI::create).toList();
+  }
+
+  /** Both orders begin and end with a gateway. */
+  private Rest newGateway() {
+    return gateway(upgraded.getFirst());
+  }
+
+  private Rest gateway(String name) {
+    return new Rest(URI.create(cluster.process(name).health()));
+  }
+}
