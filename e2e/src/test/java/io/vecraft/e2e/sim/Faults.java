@@ -66,6 +66,8 @@ final class Faults implements SimNetwork.Endpoint {
       logged();
     } else if ((dice -= rates.move()) < 0) {
       world.move().start(loop.random().nextInt(world.collection().roots()));
+    } else if ((dice -= rates.replica()) < 0) {
+      loop.pick(world.anyStorage().slots()).disturb();
     }
   }
 

@@ -41,6 +41,20 @@ enum Mistake {
   SPLIT_FROM_OLD_STATE(Scenario.SPLITS),
   /** A child replays the time before its split without the records of its sibling. */
   SPLIT_WITHOUT_SIBLINGS(Scenario.SPLITS),
+  /** The state that a repair has fetched is used although the replica has left meanwhile. */
+  LATE_FETCH_ACCEPTED(Scenario.REPLICAS),
+  /** A repair that has failed is not made again. */
+  FAILED_FETCH_NOT_REPEATED(Scenario.REPLICAS),
+  /** A replica that nothing feeds outlives its collection. */
+  ONLY_A_REPLAY_DROPS(Scenario.REPLICAS),
+  /** A replica that leaves answers with the frontier of a replay that no longer feeds it. */
+  FRONTIER_WITHOUT_FEED(Scenario.REPLICAS),
+  /** A job that fails does not report its end. */
+  FAILED_JOB_NOT_REPORTED(Scenario.REPLICAS),
+  /** A repaired replica answers before it has what it had reported. */
+  SERVES_BEFORE_CAUGHT_UP(Scenario.REPLICAS),
+  /** A repair or a removal begins while other jobs of the replica run. */
+  JOBS_NOT_AWAITED(Scenario.REPLICAS),
   /** A client builds on a record that it saw before its acknowledgement, without a token. */
   NO_TOKEN(Scenario.SESSIONS);
 
@@ -55,13 +69,23 @@ enum Mistake {
     return switch (this) {
       // Breaks the order of a session, which only the stamps tell of.
       case NO_TOKEN -> result.stamps() instanceof Verdict.Wrong;
+      case FAILED_FETCH_NOT_REPEATED, FAILED_JOB_NOT_REPORTED, ONLY_A_REPLAY_DROPS ->
+          result.serial() instanceof Verdict.Undecided;
       default -> result.serial() instanceof Verdict.Wrong;
     };
   }
 
-  /** Whether a request comes into the logs twice or to no replica, or replicas differ. */
-  boolean breaksLogs() {
-    return scenario == Scenario.MOVES || scenario == Scenario.SPLITS;
+  /**
+   * Whether a request comes into the logs twice or to no replica, replicas differ, or a replica
+   * lacks the outcome of a write or is used after it was freed.
+   */
+  boolean breaksInvariant() {
+    return scenario == Scenario.MOVES
+        || scenario == Scenario.SPLITS
+        || this == LATE_FETCH_ACCEPTED
+        || this == FRONTIER_WITHOUT_FEED
+        || this == SERVES_BEFORE_CAUGHT_UP
+        || this == JOBS_NOT_AWAITED;
   }
 
   /** Where it shows soonest. */

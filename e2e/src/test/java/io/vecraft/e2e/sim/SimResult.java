@@ -28,8 +28,10 @@ record SimResult(
    * @param clockGroups that followed the first
    * @param moves of shards to another partition
    * @param children that storage nodes have made
+   * @param fetched replicas that were repaired, or have joined a node
    */
-  record Events(long crashes, long retries, long clockGroups, long moves, long children) {}
+  record Events(
+      long crashes, long retries, long clockGroups, long moves, long children, long fetched) {}
 
   /** A run in which somebody never got an answer although everything had healed. */
   static SimResult stuck(SimWorld world, String what) {

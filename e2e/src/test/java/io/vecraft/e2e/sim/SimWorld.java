@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  *
  * <p>Time, network, machines, disks and clients are simulated. Members and rounds of the clock, the
  * partition's state machine and consensus model, the pipeline of an append, the barrier, the merge,
- * the shards and the decision of transactions are the product's.
+ * the shards, the life of their replicas and the decision of transactions are the product's.
  */
 final class SimWorld implements AutoCloseable {
   private static final int MACHINES = 6;
@@ -33,6 +33,7 @@ final class SimWorld implements AutoCloseable {
   private static final int STORAGE_NODES = 2;
   private static final long ENOUGH_TICKS = 40_000;
   private static final long DRAIN_TICKS = 600;
+  private static final long DROP_TICKS = 2_000;
   private static final List<Long> ERRORS_MILLIS = List.of(0L, 0L, 5L, 9L, 40L);
 
   private final SimLoop loop;
@@ -51,6 +52,7 @@ final class SimWorld implements AutoCloseable {
   private final List<SimStorage> storage;
   private long crashes;
   private long retries;
+  private long fetched;
 
   SimWorld(long seed, Scenario scenario, Mistake mistake) {
     this.loop = new SimLoop(seed);
@@ -150,8 +152,18 @@ final class SimWorld implements AutoCloseable {
     }
     List<Op> ops = history.ops(journal, storage.getFirst());
     checkReplicas(end.get());
+    if (scenario == Scenario.REPLICAS && !drop()) {
+      return SimResult.stuck(this, "a replica outlives its collection");
+    }
     return new SimResult(
         scenario, mistake, events(), ops, SerialSearch.check(ops), StampRules.check(ops));
+  }
+
+  /** Returns whether nothing is left of the replicas. */
+  private boolean drop() {
+    List<SimSlot> slots = storage.stream().flatMap(node -> node.slots().stream()).toList();
+    slots.forEach(SimSlot::drop);
+    return loop.run(() -> slots.stream().allMatch(SimSlot::isGone), DROP_TICKS);
   }
 
   // Asked after every event: no streams.
@@ -237,7 +249,17 @@ final class SimWorld implements AutoCloseable {
 
   SimResult.Events events() {
     return new SimResult.Events(
-        crashes, retries, clockGroups.newest().epoch() - 1, move.moved(), split.children());
+        crashes,
+        retries,
+        clockGroups.newest().epoch() - 1,
+        move.moved(),
+        split.children(),
+        fetched);
+  }
+
+  /** Counts a replica that got a new state. */
+  void fetched() {
+    fetched++;
   }
 
   /** Counts a retry. */

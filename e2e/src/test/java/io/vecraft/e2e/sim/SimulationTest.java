@@ -39,6 +39,7 @@ class SimulationTest {
     final LongAdder groups = new LongAdder();
     final LongAdder moves = new LongAdder();
     final LongAdder children = new LongAdder();
+    final LongAdder fetched = new LongAdder();
 
     void add(SimResult result) {
       result.ops().forEach(this::add);
@@ -47,6 +48,7 @@ class SimulationTest {
       groups.add(result.events().clockGroups());
       moves.add(result.events().moves());
       children.add(result.events().children());
+      fetched.add(result.events().fetched());
     }
 
     private void add(Op op) {
@@ -83,14 +85,15 @@ class SimulationTest {
           crashes,
           groups,
           moves,
-          children);
+          children,
+          fetched);
     }
 
     @Override
     public String toString() {
       return ("writes acknowledged %s, refused %s, never answered %s, retried %s; transactions %s,"
               + " decided by an outcome %s, aborted %s; strong reads %s, session reads %s;"
-              + " crashes %s, clock groups %s, moves %s, children %s")
+              + " crashes %s, clock groups %s, moves %s, children %s, replicas fetched %s")
           .formatted(
               acknowledged,
               refused,
@@ -104,7 +107,8 @@ class SimulationTest {
               crashes,
               groups,
               moves,
-              children);
+              children,
+              fetched);
     }
   }
 
@@ -162,7 +166,7 @@ class SimulationTest {
       return mistake.foundIn(run(seed, mistake.scenario(), mistake));
     } catch (IllegalStateException e) {
       // The logs, or the replicas of them, contradict each other before a checker is asked.
-      if (mistake.breaksLogs()) {
+      if (mistake.breaksInvariant()) {
         return true;
       }
       throw e;
