@@ -110,7 +110,13 @@ public final class VectorChecks {
     }
     boolean allowZero = collection.getAllowZeroVectors();
     switch (kind) {
-      case DENSE -> checkRow(vector.getDense(), vector, definition, allowZero, field);
+      case DENSE -> {
+        if (vector.getName().isEmpty() && vector.getDense().size() % Float.BYTES == 0) {
+          check(WireBytes.floats(vector.getDense()), collection, field);
+        } else {
+          checkRow(vector.getDense(), vector, definition, allowZero, field);
+        }
+      }
       case MULTI -> checkRows(vector, definition, allowZero, field);
       case SPARSE -> {
         return vector.toBuilder().setSparse(sorted(vector.getSparse(), field)).build();

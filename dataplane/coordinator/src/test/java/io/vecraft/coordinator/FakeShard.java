@@ -5,6 +5,9 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.proto.storage.NearestTask;
+import io.vecraft.proto.storage.RankedIds;
+import io.vecraft.proto.storage.ShardTask;
 import io.vecraft.proto.storage.ShardTasks;
 import io.vecraft.proto.storage.TaskResult;
 import io.vecraft.proto.storage.TaskResults;
@@ -12,15 +15,15 @@ import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.OperationOutcome;
 import io.vecraft.storage.read.RecordReader;
 import io.vecraft.storage.read.RecordView;
-import io.vecraft.storage.read.SearchHits;
-import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.ShardStats;
 import io.vecraft.storage.read.VersionPage;
 import io.vecraft.storage.read.VersionView;
+import io.vecraft.storage.read.WireFilters;
+import io.vecraft.storage.rpc.WireBytes;
+import io.vecraft.storage.rpc.WireReads;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +46,7 @@ public final class FakeShard implements ShardReader {
   private final FakeCluster cluster;
   private final List<Version> versions = new ArrayList<>();
   public final AtomicInteger searches = new AtomicInteger();
-  public volatile SearchSpec lastSearch;
+  public volatile ShardTasks lastSearch;
 
   /** Above 0 it answers with estimates where it may, which are wrong by nearly so much. */
   public volatile float estimateError;
@@ -170,11 +173,22 @@ public final class FakeShard implements ShardReader {
     return closed;
   }
 
-  @Override
-  public SearchHits search(SearchSpec search, long asOf, Deadline deadline) {
-    check(asOf);
+  private RankedIds nearest(NearestTask task, long asOf, Deadline deadline) {
+    float[] query = WireBytes.floats(task.getQuery().getVector().getDense());
+    if (task.hasFilter()) {
+      // It filters nothing, but refuses what a real shard cannot read.
+      var _ = WireFilters.fromWire(task.getFilter());
+    }
+    var ranked = RankedIds.newBuilder().setVisited(versions.size());
+    if (task.getEstimatesSuffice() && estimateError > 0) {
+      at(asOf).values().stream()
+          .map(v -> distance(query, v.vector) + 0.99f * estimateError * (v.stamp % 3 - 1))
+          .sorted()
+          .limit(task.getLimit())
+          .forEach(ranked.getEstimatesBuilder().setError(estimateError)::addDistances);
+      return ranked.setStrategy("graph").build();
+    }
     searches.incrementAndGet();
-    lastSearch = search;
     try {
       if (!gate.await(Math.max(0, deadline.remainingNanos()), TimeUnit.NANOSECONDS)) {
         deadline.check("standing still");
@@ -182,33 +196,12 @@ public final class FakeShard implements ShardReader {
     } catch (InterruptedException e) {
       throw new VecraftException(ErrorCode.UNAVAILABLE, "interrupted");
     }
-    List<SearchHits.Hit> hits =
-        at(asOf).values().stream()
-            .map(v -> new SearchHits.Hit(view(v), distance(search.vector(), v.vector)))
-            .sorted(
-                Comparator.comparingDouble(SearchHits.Hit::distance)
-                    .thenComparing(hit -> hit.record().version()))
-            .limit(search.options().getK())
-            .toList();
-    hitsRead.addAndGet(hits.size());
-    return new SearchHits(hits, true, "scan", versions.size());
-  }
-
-  @Override
-  public SearchHits searchOrEstimate(SearchSpec search, long asOf, Deadline deadline) {
-    if (estimateError == 0) {
-      return search(search, asOf, deadline);
-    }
-    check(asOf);
-    List<Float> distances =
-        at(asOf).values().stream()
-            .map(v ->
-                distance(search.vector(), v.vector) + 0.99f * estimateError * (v.stamp % 3 - 1))
-            .sorted()
-            .limit(search.options().getK())
-            .toList();
-    var estimates = new SearchHits.Estimates(distances, estimateError);
-    return new SearchHits(List.of(), false, "graph", versions.size(), Optional.of(estimates));
+    at(asOf).values().stream()
+        .sorted(Comparator.comparingDouble(v -> distance(query, v.vector)))
+        .limit(task.getLimit())
+        .forEach(v -> ranked.addIds(v.id).addDistances(distance(query, v.vector)));
+    hitsRead.addAndGet(ranked.getIdsCount());
+    return ranked.setExact(true).setStrategy("scan").build();
   }
 
   private static float distance(float[] a, float[] b) {
@@ -279,10 +272,29 @@ public final class FakeShard implements ShardReader {
     check(asOf);
     pinsInLastRound = pins.get();
     beforeRound.run();
-    // What queries find is tested with real shards; here they find nothing.
-    return TaskResults.newBuilder()
-        .addAllResults(Collections.nCopies(tasks.getTasksCount(), TaskResult.getDefaultInstance()))
-        .build();
+    // Other tasks are tested with real shards; here they find nothing.
+    var results = TaskResults.newBuilder();
+    List<String> ranked = List.of();
+    for (ShardTask task : tasks.getTasksList()) {
+      TaskResult.Builder result = results.addResultsBuilder();
+      if (task.hasNearest()) {
+        lastSearch = tasks;
+        ranked =
+            result.setRanked(nearest(task.getNearest(), asOf, deadline)).getRanked().getIdsList();
+      } else if (task.hasFetch()) {
+        List<String> ids =
+            task.getFetch().getIdsCount() > 0 ? task.getFetch().getIdsList() : ranked;
+        get(ids, asOf, Include.ALL)
+            .forEach(view -> result.getRecordsBuilder().addRecords(WireReads.toWire(view)));
+      }
+    }
+    return results.build();
+  }
+
+  @Override
+  public Optional<TaskResults> runAtOnce(
+      ShardTasks tasks, long asOf, Deadline deadline, int postingsMax) {
+    return Optional.of(run(tasks, asOf, deadline));
   }
 
   @Override

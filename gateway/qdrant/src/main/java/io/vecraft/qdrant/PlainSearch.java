@@ -1,14 +1,15 @@
 package io.vecraft.qdrant;
 
 import io.qdrant.client.grpc.Points.QueryPoints;
-import io.vecraft.coordinator.read.SearchAnswer;
 import io.vecraft.edge.call.Checks;
+import io.vecraft.edge.call.Pages;
 import io.vecraft.edge.call.SearchParams;
 import io.vecraft.edge.call.Searches;
+import io.vecraft.proto.query.QueryHit;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A query by the default vector alone, which takes the engine's shortest path. */
+/** A query by the default vector alone, which needs no translation into a tree here. */
 final class PlainSearch implements Staged<List<Point>> {
   private final QdrantCall call;
   private final Selection selection;
@@ -42,13 +43,13 @@ final class PlainSearch implements Staged<List<Point>> {
             .include(selection.include());
     Conditions.of(request.getFilter(), shape, checks, "filter").ifPresent(params::filter);
     int ef = Trees.ef(request.getParams(), checks);
+    params.k(Math.min(QueryCalls.limit(request), Trees.hitsMax(checks.limits())));
     params
-        .options()
-        .setK(Math.min(QueryCalls.limit(request), Trees.hitsMax(checks.limits())))
+        .nearest()
         .setExact(request.getParams().getExact())
         .setEf(request.getParams().getExact() ? 0 : ef);
     if (request.hasScoreThreshold() && !byDistance) {
-      params.options().setScoreThreshold(Math.nextUp(request.getScoreThreshold()));
+      params.scoreThreshold(Math.nextUp(request.getScoreThreshold()));
     }
     Database.reading(call, request.getReadConsistency(), params.read);
     this.prepared = database.services().searches().prepare(call.call(), params);
@@ -61,21 +62,14 @@ final class PlainSearch implements Staged<List<Point>> {
 
   @Override
   public List<Point> run() {
-    return prepared.run(
-        this::points,
-        _ -> {
-          throw new IllegalStateException("a plain search was answered by a tree");
-        });
-  }
-
-  private List<Point> points(SearchAnswer answer) {
+    Pages answer = prepared.run();
     call.hasRead(answer.consistency());
-    var points = new ArrayList<Point>(answer.hits().size());
-    for (SearchAnswer.ScoredHit hit : answer.hits()) {
+    var points = new ArrayList<Point>();
+    for (QueryHit hit : answer.pages().getFirst().getHitsList()) {
       if (!byDistance) {
-        points.add(selection.point(hit.record(), hit.score()));
-      } else if (hit.distance() < distanceBelow) {
-        points.add(selection.point(hit.record(), hit.distance()));
+        points.add(selection.point(hit, hit.getScore()));
+      } else if (Pages.distance(hit) < distanceBelow) {
+        points.add(selection.point(hit, Pages.distance(hit)));
       }
     }
     return points;

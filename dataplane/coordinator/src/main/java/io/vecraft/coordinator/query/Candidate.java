@@ -1,13 +1,16 @@
 package io.vecraft.coordinator.query;
 
+import io.vecraft.index.vector.Metric;
 import io.vecraft.proto.query.SourceScore;
 import io.vecraft.proto.storage.FilterValue;
 import io.vecraft.proto.storage.RankedIds;
 import io.vecraft.proto.storage.TaskResult;
+import io.vecraft.storage.read.CollectionMetric;
 import io.vecraft.storage.read.ValueOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A record in a list that all shards have contributed to.
@@ -18,10 +21,11 @@ import java.util.List;
  * @param orderValue at which an order by each value has it; else without a value
  */
 record Candidate(String id, float score, List<SourceScore> scores, FilterValue orderValue) {
-  /** Equal scores are ordered by id. */
-  static final Comparator<Candidate> BEST_FIRST =
-      (a, b) ->
-          a.score == b.score ? ValueOrder.IDS.compare(a.id, b.id) : Float.compare(b.score, a.score);
+  private static final Comparator<Candidate> BEST_FIRST =
+      (a, b) -> {
+        int better = CollectionMetric.compare(a.score, a.distance(), b.score, b.distance());
+        return better != 0 ? better : ValueOrder.IDS.compare(a.id, b.id);
+      };
 
   Candidate(String id, float score, List<SourceScore> scores) {
     this(id, score, scores, FilterValue.getDefaultInstance());
@@ -31,15 +35,24 @@ record Candidate(String id, float score, List<SourceScore> scores, FilterValue o
     return new Candidate(id, Float.NaN, List.of());
   }
 
-  /** The records of the shards' lists, each with its score under the name of the source. */
-  static List<Candidate> merged(List<TaskResult> shards, String source) {
+  /**
+   * The records of the shards' lists, each with its score under the name of the source. Equally
+   * good ones are ordered by id.
+   *
+   * @param metric present if the lists have distances
+   */
+  static List<Candidate> merged(List<TaskResult> shards, String source, Optional<Metric> metric) {
     var hits = new ArrayList<Candidate>();
+    var score = SourceScore.newBuilder().setSource(source);
     for (TaskResult shard : shards) {
       RankedIds ranked = shard.getRanked();
       for (int i = 0; i < ranked.getIdsCount(); i++) {
-        var score = SourceScore.newBuilder().setSource(source).setScore(ranked.getScores(i));
-        if (ranked.getDistancesCount() > 0) {
-          score.setDistance(ranked.getDistances(i));
+        if (metric.isPresent()) {
+          float distance = CollectionMetric.inRange(metric.get(), ranked.getDistances(i));
+          // Adding 0 turns a negative zero into the zero that JSON and fusion expect.
+          score.setDistance(distance).setScore(CollectionMetric.score(metric.get(), distance) + 0f);
+        } else {
+          score.setScore(ranked.getScores(i));
         }
         hits.add(new Candidate(ranked.getIds(i), score.getScore(), List.of(score.build())));
       }

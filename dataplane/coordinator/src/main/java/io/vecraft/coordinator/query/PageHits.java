@@ -29,6 +29,7 @@ final class PageHits {
   private record Row(Candidate hit, FilterValue group) {}
 
   private final QueryTree request;
+  private final TreeState tree;
   private final Rounds rounds;
   private final List<FieldPath> fields = new ArrayList<>();
   private final Projection projection;
@@ -37,9 +38,10 @@ final class PageHits {
   private final List<Source> sources;
   private final List<Row> rows = new ArrayList<>();
   private final Map<String, Float> distances = new HashMap<>();
-  private Map<String, StoredRecord> records = Map.of();
+  private final Map<String, StoredRecord> records = new HashMap<>();
   private Map<String, Candidate> lateScores = Map.of();
   private boolean readsAhead;
+  private boolean onlyLargeCount;
 
   /** Checks the options of the tree at that place. */
   PageHits(
@@ -49,6 +51,7 @@ final class PageHits {
       Place place,
       TreeState tree) {
     this.request = request;
+    this.tree = tree;
     this.rounds = tree.rounds();
     this.sources = sources;
     Place list = place.at("fields");
@@ -89,12 +92,19 @@ final class PageHits {
   }
 
   /**
-   * Asks for the records in the round of the task that was asked last. That must rank exactly the
-   * page, whose hits need no distances.
+   * Notes that the page is the beginning of the list of a source that is yet to be asked. Its
+   * records then come with that list, if that saves a call or reads no record in vain.
+   *
+   * @param nearest whether the source compares dense vectors, and the call has no other tree
    */
-  void readAhead() {
-    readsAhead = true;
-    rounds.fetchRanked(fetchTask(), found -> records = found);
+  void beginsSource(boolean nearest) {
+    // Programs rely on such pages of any size, as on those of a read by ids.
+    onlyLargeCount = nearest && fields.isEmpty() && highlights.isEmpty();
+    readsAhead =
+        distanceTo.isEmpty() && (rounds.hasOneShard() || (onlyLargeCount && rounds.areRemote()));
+    if (readsAhead) {
+      tree.afterRanking(() -> rounds.fetchRanked(fetchTask(), records::putAll));
+    }
   }
 
   /**
@@ -108,7 +118,7 @@ final class PageHits {
       return;
     }
     List<String> ids = rows.stream().map(row -> row.hit().id()).distinct().toList();
-    rounds.fetch(ids, fetchTask(), found -> records = found);
+    rounds.fetch(ids, fetchTask(), records::putAll);
     // Words that are ordered by a field have not been scored yet.
     if (!ids.isEmpty() && !sources.isEmpty() && Float.isNaN(rows.getFirst().hit().score())) {
       Optional<Filter> page = Optional.of(new Filter.Ids(ids));
@@ -122,7 +132,8 @@ final class PageHits {
     var task =
         FetchTask.newBuilder()
             .setMetadata(metadata || highlights.isPresent())
-            .setVectors(request.getInclude().getVector());
+            .setVectors(request.getInclude().getVector())
+            .setOnlyLargeCount(onlyLargeCount);
     if (!metadata || !fields.isEmpty()) {
       for (FieldPath field :
           Iterables.concat(fields, highlights.map(Highlights::paths).orElse(List.of()))) {
@@ -160,10 +171,17 @@ final class PageHits {
     long bytes = bytesBefore;
     for (Row row : rows) {
       QueryHit hit = hit(row);
-      bytes += hit.getSerializedSize();
-      AnswerSize.check(bytes);
+      if (!onlyLargeCount) {
+        bytes += hit.getSerializedSize();
+        AnswerSize.check(bytes);
+      }
       page.addHits(hit);
     }
+  }
+
+  /** Whether the shards alone bound the size of the page, by its large records. */
+  boolean onlyLargeCount() {
+    return onlyLargeCount;
   }
 
   private QueryHit hit(Row row) {

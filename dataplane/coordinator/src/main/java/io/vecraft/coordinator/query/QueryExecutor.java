@@ -7,7 +7,6 @@ import io.vecraft.coordinator.Warning;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.query.QueryPage;
 import io.vecraft.proto.query.QueryTree;
-import io.vecraft.storage.read.AnswerSize;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,7 +20,8 @@ import java.util.List;
  *   <li>Only the records of the pages are read.
  * </ol>
  *
- * <p>The trees share their {@link Rounds}: a hybrid query takes two on one shard, else three.
+ * <p>The trees share their {@link Rounds}: a hybrid query takes two on one shard, else three. The
+ * first page of one source takes one on one shard.
  */
 public final class QueryExecutor {
   /**
@@ -30,10 +30,8 @@ public final class QueryExecutor {
    * @param pages one for each tree
    * @param warnings of all trees
    * @param fields of all trees, which may be missing in the records
-   * @param bytes the size of the pages as messages
    */
-  public record Result(
-      List<QueryPage> pages, List<Warning> warnings, List<NamedField> fields, long bytes) {}
+  public record Result(List<QueryPage> pages, List<Warning> warnings, List<NamedField> fields) {}
 
   private QueryExecutor() {}
 
@@ -46,20 +44,19 @@ public final class QueryExecutor {
       List<QueryTree> trees, CollectionState collection, Shards shards, Deadline deadline) {
     var rounds = new Rounds(shards, deadline);
     List<TreeRun> runs = checked(trees, collection, rounds);
-    runs.forEach(TreeRun::start);
+    runs.forEach(run -> run.start(runs.size() == 1));
     rounds.finish();
     var pages = new ArrayList<QueryPage>(runs.size());
     var warnings = new ArrayList<Warning>();
     var fields = new ArrayList<NamedField>();
     long bytes = 0;
     for (TreeRun run : runs) {
+      bytes += pages.isEmpty() ? 0 : pages.getLast().getSerializedSize();
       pages.add(run.page(bytes));
-      bytes += pages.getLast().getSerializedSize();
-      AnswerSize.check(bytes);
       warnings.addAll(run.warnings());
       fields.addAll(run.fields());
     }
-    return new Result(List.copyOf(pages), List.copyOf(warnings), List.copyOf(fields), bytes);
+    return new Result(List.copyOf(pages), List.copyOf(warnings), List.copyOf(fields));
   }
 
   private static List<TreeRun> checked(

@@ -4,6 +4,7 @@ import com.google.common.collect.Iterables;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.VectorChecks;
+import io.vecraft.index.vector.Metric;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.VectorDefinition;
@@ -17,6 +18,7 @@ import io.vecraft.proto.storage.SparseStatistics;
 import io.vecraft.proto.storage.StoredRecord;
 import io.vecraft.proto.storage.TaskResult;
 import io.vecraft.proto.storage.VectorQuery;
+import io.vecraft.storage.read.CollectionMetric;
 import io.vecraft.storage.read.NamedVectors;
 import io.vecraft.storage.read.VectorKind;
 import java.util.ArrayList;
@@ -147,6 +149,11 @@ final class QueryVector {
     return isOneVector() && kind() == VectorKind.DENSE;
   }
 
+  /** The metric of its distances, if it has some. */
+  Optional<Metric> metric() {
+    return hasDistances() ? Optional.of(CollectionMetric.of(definition)) : Optional.empty();
+  }
+
   /** Whether the scores are those of the metric of the vector of that name. */
   boolean scoresBy(String vector) {
     return isOneVector() && name.equals(vector);
@@ -201,6 +208,10 @@ final class QueryVector {
           resolved = Optional.of(query);
           then.accept(query);
         };
+    if (isOneExample() && positive.getFirst().value().isPresent()) {
+      weigh(positive.getFirst().value().get(), remembered);
+      return;
+    }
     tree.rounds()
         .fetch(
             ids(),
@@ -329,6 +340,6 @@ final class QueryVector {
                                 .setQuery(query)
                                 .addAllIds(own)
                                 .setOverlapping(overlapping)),
-                results -> then.accept(Candidate.merged(results, source))));
+                results -> then.accept(Candidate.merged(results, source, metric()))));
   }
 }

@@ -4,6 +4,8 @@ import io.vecraft.proto.query.SourceScore;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * A list of records in its order.
@@ -14,6 +16,13 @@ import java.util.Map;
 record Ranking(List<Candidate> hits, boolean cut) {
   Ranking first(int count) {
     return hits.size() <= count ? this : new Ranking(hits.subList(0, count), true);
+  }
+
+  /** The records of another list, and then those of this one that it lacks. */
+  Ranking after(Ranking front) {
+    Set<String> known = front.byId().keySet();
+    Stream<Candidate> rest = hits.stream().filter(hit -> !known.contains(hit.id()));
+    return new Ranking(Stream.concat(front.hits.stream(), rest).toList(), cut);
   }
 
   List<String> ids() {

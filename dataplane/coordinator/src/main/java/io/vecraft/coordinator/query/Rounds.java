@@ -13,6 +13,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -30,7 +31,7 @@ final class Rounds {
   private final Deadline deadline;
   private List<Request> pending = new ArrayList<>();
 
-  private record Request(Map<Integer, ShardTask> tasks, Consumer<List<TaskResult>> then) {}
+  private record Request(SortedMap<Integer, ShardTask> tasks, Consumer<List<TaskResult>> then) {}
 
   Rounds(Shards shards, Deadline deadline) {
     this.shards = shards;
@@ -41,9 +42,14 @@ final class Rounds {
     return deadline;
   }
 
+  /** How many shards are read. */
+  int shards() {
+    return shards.readable().size();
+  }
+
   /** Whether the statistics of one shard are those of all records that are read. */
   boolean hasOneShard() {
-    return shards.readable().size() == 1;
+    return shards() == 1;
   }
 
   /** Whether the shard of a record is read. */
@@ -51,12 +57,27 @@ final class Rounds {
     return shards.readable().contains(shards.shardOf(id));
   }
 
-  /** Asks every shard. */
-  void askAll(ShardTask.Builder task, Consumer<List<TaskResult>> then) {
+  /** Whether a further round costs calls of other processes. */
+  boolean areRemote() {
+    return shards.areRemote();
+  }
+
+  /** The task for every shard, by its number. */
+  SortedMap<Integer, ShardTask> forAll(ShardTask.Builder task) {
     ShardTask built = task.build();
     var tasks = new TreeMap<Integer, ShardTask>();
     shards.readable().forEach(shard -> tasks.put(shard, built));
+    return tasks;
+  }
+
+  /** Asks each of some shards its task; the results come in the order of the shards. */
+  void ask(SortedMap<Integer, ShardTask> tasks, Consumer<List<TaskResult>> then) {
     pending.add(new Request(tasks, then));
+  }
+
+  /** Asks every shard. */
+  void askAll(ShardTask.Builder task, Consumer<List<TaskResult>> then) {
+    ask(forAll(task), then);
   }
 
   /** Asks each shard about those of the records that belong to it; no round without records. */
@@ -76,7 +97,7 @@ final class Rounds {
     ids.stream()
         .collect(Collectors.groupingBy(shards::shardOf))
         .forEach((shard, own) -> tasks.put(shard, task.apply(own).build()));
-    pending.add(new Request(tasks, then));
+    ask(tasks, then);
   }
 
   /** Reads records, as the task without its ids says. */
@@ -87,9 +108,12 @@ final class Rounds {
         results -> then.accept(byId(results)));
   }
 
-  /** Reads the records that the task which was asked last ranks, in its round. */
+  /** Reads the records that the tasks which were asked last rank, in their round. */
   void fetchRanked(FetchTask task, Consumer<Map<String, StoredRecord>> then) {
-    askAll(ShardTask.newBuilder().setFetch(task), results -> then.accept(byId(results)));
+    ShardTask built = ShardTask.newBuilder().setFetch(task).build();
+    var tasks = new TreeMap<>(pending.getLast().tasks());
+    tasks.replaceAll((_, _) -> built);
+    ask(tasks, results -> then.accept(byId(results)));
   }
 
   private static Map<String, StoredRecord> byId(List<TaskResult> results) {

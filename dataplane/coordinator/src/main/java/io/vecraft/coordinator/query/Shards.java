@@ -16,6 +16,9 @@ public interface Shards {
   /** The numbers of those that are read; fewer than all only for a partial answer. */
   List<Integer> readable();
 
+  /** Whether a round calls other processes. */
+  boolean areRemote();
+
   /** Runs one round. Each shard that was asked has its results in the answer, or this throws. */
   Map<Integer, TaskResults> run(Map<Integer, ShardTasks> tasks);
 }

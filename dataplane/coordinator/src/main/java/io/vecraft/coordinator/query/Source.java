@@ -1,6 +1,7 @@
 package io.vecraft.coordinator.query;
 
 import io.vecraft.index.filter.Filter;
+import io.vecraft.index.vector.Metric;
 import io.vecraft.proto.storage.FilterNode;
 import io.vecraft.proto.storage.TaskResult;
 import io.vecraft.storage.read.WireFilters;
@@ -41,6 +42,10 @@ final class Source implements Node, Listing {
     return search;
   }
 
+  private Optional<Metric> metric() {
+    return search instanceof VectorSearch nearest ? nearest.vector().metric() : Optional.empty();
+  }
+
   /** Whether a shard has returned a record so far. */
   boolean hasFound() {
     return hasFound;
@@ -64,7 +69,7 @@ final class Source implements Node, Listing {
         limit,
         both(options.filter(), only).map(WireFilters::toWire),
         results -> {
-          List<Candidate> hits = Candidate.merged(results, options.name());
+          List<Candidate> hits = Candidate.merged(results, options.name(), metric());
           hasFound |= !hits.isEmpty();
           hits.removeIf(hit -> !options.admits(hit));
           boolean cut = hits.size() >= limit;

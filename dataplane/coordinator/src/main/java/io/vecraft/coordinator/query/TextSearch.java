@@ -30,14 +30,14 @@ import java.util.function.Consumer;
 final class TextSearch implements Source.Search {
   private final String words;
   private final TextQuery query;
-  private final Rounds rounds;
+  private final TreeState tree;
   private Optional<TextStatistics> statistics = Optional.empty();
 
   /** Checks and analyses the node at that place. */
   TextSearch(TextSource source, CollectionDefinition collection, Place node, TreeState tree) {
     this.words = words(source, node.at("text"), tree);
     this.query = query(source, words, collection, node, tree);
-    this.rounds = tree.rounds();
+    this.tree = tree;
   }
 
   /** Of too long a text its two ends, unless all words are required. */
@@ -167,6 +167,7 @@ final class TextSearch implements Source.Search {
 
   @Override
   public void ask(int limit, Optional<FilterNode> filter, Consumer<List<TaskResult>> then) {
+    Rounds rounds = tree.rounds();
     if (statistics.isEmpty() && !rounds.hasOneShard()) {
       rounds.askAll(
           ShardTask.newBuilder().setTextStatistics(query),
@@ -179,7 +180,7 @@ final class TextSearch implements Source.Search {
     var task = TextTask.newBuilder().setQuery(query).setLimit(limit);
     statistics.ifPresent(task::setStatistics);
     filter.ifPresent(task::setFilter);
-    rounds.askAll(ShardTask.newBuilder().setText(task), then);
+    tree.rank(rounds.forAll(ShardTask.newBuilder().setText(task)), then);
   }
 
   private static TextStatistics sum(List<TaskResult> shards) {

@@ -8,6 +8,7 @@ import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.query.QueryPage;
 import io.vecraft.proto.query.QueryTree;
+import io.vecraft.storage.read.AnswerSize;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,6 +67,10 @@ final class TreeRun {
         request.hasFromId() ? Optional.of(request.getFromId()) : Optional.empty(),
         place.at("order_by"),
         tree);
+  }
+
+  private static boolean isFirstPage(QueryTree request) {
+    return request.getK() > 0 && request.getOffset() == 0 && !request.hasGroupBy();
   }
 
   private static boolean isById(QueryTree request) {
@@ -129,8 +134,12 @@ final class TreeRun {
     return Optional.empty();
   }
 
-  /** Asks for the first round; the others follow from its results. */
-  void start() {
+  /**
+   * Asks for the first round; the others follow from its results.
+   *
+   * @param alone whether the call has no other tree
+   */
+  void start(boolean alone) {
     facets.countFilter(filter);
     Optional<SortedListing> matches = allMatches();
     // One more record names the next page.
@@ -139,20 +148,20 @@ final class TreeRun {
       facets.countMatches(matches.get().filter(), matches.get().text());
       Listing listing = root.isEmpty() || isSorted() ? matches.get() : sources.getFirst();
       if (request.getK() > 0) {
-        listing.read(depth, Optional.empty(), list -> cutPage(list, depth, Optional.of(listing)));
-        // The best records of the only shard are the first page, so one round is enough.
-        boolean isFirstPage = groups.isEmpty() && request.getOffset() == 0;
-        if (listing instanceof Source
-            && isFirstPage
-            && !request.hasDistanceTo()
-            && tree.rounds().hasOneShard()) {
-          hits.readAhead();
+        if (listing instanceof Source && isFirstPage(request)) {
+          hits.beginsSource(false);
         }
+        listing.read(depth, Optional.empty(), list -> cutPage(list, depth, Optional.of(listing)));
       }
     } else if (root.orElseThrow() instanceof Source source
         && !source.options().bounded()
         && !isSorted()) {
-      readSource(source, Math.max(depth, source.options().candidates()));
+      if (isFirstPage(request) && !facets.countsMatches()) {
+        hits.beginsSource(alone && source.hasDistances());
+        source.read(end, Optional.empty(), list -> cutPage(list, end, Optional.empty()));
+      } else {
+        readSource(source, Math.max(depth, source.options().candidates()));
+      }
     } else {
       root.orElseThrow().rank(this::arrange);
     }
@@ -165,7 +174,15 @@ final class TreeRun {
         Optional.empty(),
         list -> {
           countCandidates(list.first(source.options().candidates()));
-          cutPage(list, depth, Optional.of(source));
+          int k = request.getK();
+          if (tree.isExact() || groups.isPresent() || k == 0 || k == depth) {
+            cutPage(list, depth, Optional.of(source));
+            return;
+          }
+          // The shorter walk of the first page may miss a record that this one has found. With its
+          // records in front, no page repeats or skips one.
+          source.read(
+              k, Optional.empty(), first -> cutPage(list.after(first), depth, Optional.empty()));
         });
   }
 
@@ -287,6 +304,10 @@ final class TreeRun {
     hits.addTo(builder, bytesBefore);
     facets.addTo(builder);
     nextId.ifPresent(builder::setNextId);
-    return builder.build();
+    QueryPage page = builder.build();
+    if (!hits.onlyLargeCount()) {
+      AnswerSize.check(bytesBefore + page.getSerializedSize());
+    }
+    return page;
   }
 }

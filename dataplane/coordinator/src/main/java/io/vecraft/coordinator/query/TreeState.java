@@ -5,11 +5,15 @@ import io.vecraft.coordinator.Warning;
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.proto.query.QueryPage;
 import io.vecraft.proto.storage.RankedIds;
+import io.vecraft.proto.storage.ShardTask;
+import io.vecraft.proto.storage.TaskResult;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Consumer;
 
 /** What the nodes of one tree share while it runs. */
 final class TreeState {
@@ -17,6 +21,8 @@ final class TreeState {
   private final Set<String> examples = new HashSet<>();
   private final List<Warning> warnings = new ArrayList<>();
   private final Set<NamedField> fields = new LinkedHashSet<>();
+  private final List<String> strategies = new ArrayList<>();
+  private Runnable afterRanking = () -> {};
   private boolean exact = true;
   private long visited;
 
@@ -56,13 +62,32 @@ final class TreeState {
     }
   }
 
+  /** Asks shards for the best records of a source. */
+  void rank(SortedMap<Integer, ShardTask> tasks, Consumer<List<TaskResult>> then) {
+    rounds.ask(tasks, then);
+    afterRanking.run();
+  }
+
+  /** Sets what is asked with each later {@link #rank}, in its round. */
+  void afterRanking(Runnable ask) {
+    afterRanking = ask;
+  }
+
+  /** Whether no source has been searched approximately so far. */
+  boolean isExact() {
+    return exact;
+  }
+
   /** Counts a search of vectors. */
   void searched(RankedIds result) {
     exact &= result.getExact();
     visited += result.getVisited();
+    if (!result.getStrategy().isEmpty() && !strategies.contains(result.getStrategy())) {
+      strategies.add(result.getStrategy());
+    }
   }
 
   QueryPage.Builder newPage() {
-    return QueryPage.newBuilder().setExact(exact).setVisited(visited);
+    return QueryPage.newBuilder().setExact(exact).setVisited(visited).addAllStrategies(strategies);
   }
 }

@@ -34,7 +34,13 @@ record VectorSearch(QueryVector vector, int ef, boolean exact, TreeState tree)
           results.forEach(result -> tree.searched(result.getRanked()));
           then.accept(results);
         };
-    vector.resolve(query ->
-        tree.rounds().askAll(ShardTask.newBuilder().setNearest(task.setQuery(query)), counted));
+    vector.resolve(query -> {
+      task.setQuery(query);
+      if (!exact && vector.hasDistances() && tree.rounds().shards() >= WinnersOnly.SHARDS_MIN) {
+        WinnersOnly.search(task.build(), tree, counted);
+      } else {
+        tree.rank(tree.rounds().forAll(ShardTask.newBuilder().setNearest(task)), counted);
+      }
+    });
   }
 }

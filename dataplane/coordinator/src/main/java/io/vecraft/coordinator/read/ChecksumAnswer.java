@@ -10,7 +10,8 @@ import java.util.Optional;
  * @param shards by shard number
  * @param consistency the stamp, and how fresh it is
  */
-public record ChecksumAnswer(List<Shard> shards, ConsistencyInfo consistency) {
+public record ChecksumAnswer(List<Shard> shards, ConsistencyInfo consistency)
+    implements Read.Answer {
   public ChecksumAnswer {
     shards = List.copyOf(shards);
   }

@@ -59,8 +59,27 @@ public record ConsistencyInfo(
         Optional.of(ReadSource.of(plan.collection().getDefinition())));
   }
 
+  /** Of a read that has found no collection, and so no shard. */
+  static ConsistencyInfo ofNothing(ReadOptions options, long asOf) {
+    long session = Math.max(asOf, options.sessionStamp());
+    ConsistencyLevel level = options.level();
+    return new ConsistencyInfo(
+        level,
+        level,
+        asOf,
+        session,
+        0,
+        options.maxStalenessMs(),
+        0,
+        false,
+        true,
+        0,
+        0,
+        Optional.empty());
+  }
+
   /** Of a read in several parts: that of the first, with the shards of the part that had fewest. */
-  public ConsistencyInfo withShardsOf(ConsistencyInfo leastWhole) {
+  ConsistencyInfo withShardsOf(ConsistencyInfo leastWhole) {
     return new ConsistencyInfo(
         levelRequested,
         levelAchieved,

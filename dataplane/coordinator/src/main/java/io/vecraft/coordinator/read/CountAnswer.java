@@ -12,4 +12,5 @@ import java.util.List;
  * @param deleteTimes see {@link DeleteTimes}; empty unless they are asked for
  */
 public record CountAnswer(
-    long count, ConsistencyInfo consistency, List<Warning> warnings, List<Long> deleteTimes) {}
+    long count, ConsistencyInfo consistency, List<Warning> warnings, List<Long> deleteTimes)
+    implements Read.Answer {}

@@ -12,7 +12,8 @@ import java.util.Optional;
  * @param deleteTimes whether the answer also lists when records were deleted
  */
 public record CountRequestSpec(
-    String collection, Optional<Filter> filter, ReadOptions options, boolean deleteTimes) {
+    String collection, Optional<Filter> filter, ReadOptions options, boolean deleteTimes)
+    implements Read.OfRecords<CountAnswer> {
   /** The number alone. */
   public CountRequestSpec(String collection, Optional<Filter> filter, ReadOptions options) {
     this(collection, filter, options, false);

@@ -16,4 +16,5 @@ public record GetAnswer(
     List<RecordView> records,
     List<String> missing,
     ConsistencyInfo consistency,
-    List<Warning> warnings) {}
+    List<Warning> warnings)
+    implements Read.Answer {}

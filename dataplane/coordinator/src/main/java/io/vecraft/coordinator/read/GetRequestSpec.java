@@ -12,4 +12,5 @@ import java.util.List;
  * @param options how to read
  */
 public record GetRequestSpec(
-    String collection, List<String> ids, Include include, ReadOptions options) {}
+    String collection, List<String> ids, Include include, ReadOptions options)
+    implements Read.OfRecords<GetAnswer> {}

@@ -17,4 +17,5 @@ public record HistoryAnswer(
     List<VersionView> versions,
     Optional<String> cursor,
     ConsistencyInfo consistency,
-    List<Warning> warnings) {}
+    List<Warning> warnings)
+    implements Read.Answer {}

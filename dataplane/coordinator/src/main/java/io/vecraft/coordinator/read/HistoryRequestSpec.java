@@ -3,7 +3,7 @@ package io.vecraft.coordinator.read;
 import java.util.Optional;
 
 /**
- * Reads the versions of a record.
+ * Reads the versions of a record; {@code record_not_found} if it has none inside the window.
  *
  * @param collection name of the collection
  * @param id of the record
@@ -12,4 +12,5 @@ import java.util.Optional;
  * @param options how to read
  */
 public record HistoryRequestSpec(
-    String collection, String id, int limit, Optional<String> cursor, ReadOptions options) {}
+    String collection, String id, int limit, Optional<String> cursor, ReadOptions options)
+    implements Read.OfRecords<HistoryAnswer> {}

@@ -2,8 +2,6 @@ package io.vecraft.coordinator.read;
 
 /** Kinds of parts of reads, by how long they take. */
 enum PartKind {
-  SEARCH,
-  EXACT_SEARCH,
   GET,
   COUNT,
   HISTORY,

@@ -1,6 +1,5 @@
 package io.vecraft.coordinator.read;
 
-import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.CheckedFilter;
@@ -18,7 +17,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -36,7 +34,7 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
   private final ReadPlanner planner;
   private final ShardFanOut reads;
   private final ReplicaChecksums checksums;
-  private final SearchExecutor searches;
+
   private final TreeReads trees;
   private final ScrollExecutor scrolls;
   private final CollectionDescriber descriptions;
@@ -46,9 +44,7 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
     this.planner = new ReadPlanner(cluster);
     this.reads = new ShardFanOut(cluster.replicas());
     this.checksums = new ReplicaChecksums(cluster.replicas());
-    var cache = new ResultCache(config.cacheBytes());
-    this.searches = new SearchExecutor(cluster, planner, reads, cache);
-    this.trees = new TreeReads(planner, reads, cache);
+    this.trees = new TreeReads(cluster, planner, reads, new ResultCache(config.cacheBytes()));
     this.scrolls = new ScrollExecutor(cluster, planner, reads, new ScrollPins(config));
     this.descriptions = new CollectionDescriber(cluster, planner);
   }
@@ -63,36 +59,34 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
   }
 
   @Override
-  public Optional<Supplier<SearchAnswer>> searchAtOnce(SearchRequestSpec request) {
-    return searches.atOnce(request);
+  @SuppressWarnings("unchecked") // Each case gives the answer that its kind of read declares.
+  public <A> A read(Read<A> read) {
+    return (A)
+        switch (read) {
+          case Read.OfRecords<?> records -> cluster.acrossSplits(() -> answer(records));
+          case Read.Describe one -> descriptions.describe(one.collection(), one.deadline());
+          case Read.DescribeAll all -> descriptions.list(all.deadline());
+        };
+  }
+
+  private Read.Answer answer(Read.OfRecords<?> read) {
+    return switch (read) {
+      case QuerySpec query -> trees.query(query);
+      case GetRequestSpec get -> get(get);
+      case ScrollRequestSpec scroll -> scrolls.scroll(scroll);
+      case CountRequestSpec count -> count(count);
+      case HistoryRequestSpec history -> history(history);
+      case TenantsSpec tenants -> TenantListing.page(planner, reads, tenants);
+      case ChecksumRequestSpec sums -> checksums(sums);
+    };
   }
 
   @Override
-  public SearchAnswer search(SearchRequestSpec request) {
-    return cluster.acrossSplits(() -> searches.search(request));
-  }
-
-  @Override
-  public SearchManyAnswer searchMany(SearchManySpec request) {
-    return cluster.acrossSplits(() -> new SearchManyExecutor(planner, searches).search(request));
-  }
-
-  @Override
-  public QueryAnswer query(QuerySpec request) {
-    return cluster.acrossSplits(() -> trees.query(request));
-  }
-
-  @Override
-  public Optional<QueryAnswer> queryAtOnce(QuerySpec request) {
+  public Optional<QueryAnswer> atOnce(QuerySpec request) {
     return trees.atOnce(request);
   }
 
-  @Override
-  public GetAnswer get(GetRequestSpec request) {
-    return cluster.acrossSplits(() -> read(request));
-  }
-
-  private GetAnswer read(GetRequestSpec request) {
+  private GetAnswer get(GetRequestSpec request) {
     ReadPlan plan =
         planner.plan(
             request.collection(),
@@ -143,12 +137,7 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
         plan.warnings());
   }
 
-  @Override
-  public CountAnswer count(CountRequestSpec request) {
-    return cluster.acrossSplits(() -> read(request));
-  }
-
-  private CountAnswer read(CountRequestSpec request) {
+  private CountAnswer count(CountRequestSpec request) {
     ReadPlan plan = planner.plan(request.collection(), request.options(), ShardChoice.ALL);
     CheckedFilter checked = planner.fields().checked(plan, request.filter(), request.options());
     ShardFanOut.Parts<Long> parts =
@@ -169,12 +158,7 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
             : List.of());
   }
 
-  @Override
-  public ChecksumAnswer checksums(ChecksumRequestSpec request) {
-    return cluster.acrossSplits(() -> read(request));
-  }
-
-  private ChecksumAnswer read(ChecksumRequestSpec request) {
+  private ChecksumAnswer checksums(ChecksumRequestSpec request) {
     ReadOptions options = request.options().withAllShards();
     ReadPlan plan = planner.plan(request.collection(), options, ShardChoice.EVERY_TENANT);
     List<ChecksumAnswer.Shard> shards = checksums.of(plan, options);
@@ -183,12 +167,7 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
         shards, ConsistencyInfo.of(plan, options, indexVersion, shards.size(), false));
   }
 
-  @Override
-  public HistoryAnswer history(HistoryRequestSpec request) {
-    return cluster.acrossSplits(() -> read(request));
-  }
-
-  private HistoryAnswer read(HistoryRequestSpec request) {
+  private HistoryAnswer history(HistoryRequestSpec request) {
     long before = request.cursor().map(QueryCoordinator::stampOf).orElse(Stamp.INFINITY);
     ReadPlan plan =
         planner.plan(
@@ -247,26 +226,6 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
   private static VecraftException invalidHistoryCursor() {
     return new VecraftException(
         ErrorCode.INVALID_ARGUMENT, "the cursor is not one of a history", "cursor");
-  }
-
-  @Override
-  public ScrollAnswer scroll(ScrollRequestSpec request) {
-    return cluster.acrossSplits(() -> scrolls.scroll(request));
-  }
-
-  @Override
-  public TenantsAnswer tenants(TenantsSpec request) {
-    return cluster.acrossSplits(() -> TenantListing.page(planner, reads, request));
-  }
-
-  @Override
-  public CollectionDescription describe(String collection, Deadline deadline) {
-    return descriptions.describe(collection, deadline);
-  }
-
-  @Override
-  public List<CollectionDescription> list(Deadline deadline) {
-    return descriptions.list(deadline);
   }
 
   /** Ends open scrolls. */

@@ -41,6 +41,16 @@ record ReadPlan(
     return warnings.isEmpty() ? others : Stream.concat(warnings.stream(), others.stream()).toList();
   }
 
+  /** Whether a replica is in another process. */
+  boolean isRemote() {
+    for (Target target : targets) {
+      if (target.reader().isRemote()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** The shard of a record, by the id that clients use. */
   int shardOf(String id) {
     return ShardHash.shardOf(collection, Tenants.storedId(tenant, id));

@@ -56,14 +56,13 @@ final class RoleFilter {
   }
 
   /** Strategy and work depend on the hidden records, so they are not reported. */
-  SearchInfo shown(SearchInfo info) {
-    return filter.isEmpty() ? info : new SearchInfo(info.exact(), "hidden", 0, info.tookMicros());
-  }
-
   List<QueryPage> shown(List<QueryPage> pages) {
     return filter.isEmpty()
         ? pages
-        : pages.stream().map(page -> page.toBuilder().clearVisited().build()).toList();
+        : pages.stream()
+            .map(page ->
+                page.toBuilder().clearVisited().clearStrategies().addStrategies("hidden").build())
+            .toList();
   }
 
   /** Those of the ids whose records the caller may read; all of them without a filter. */

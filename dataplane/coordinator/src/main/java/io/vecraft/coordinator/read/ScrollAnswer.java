@@ -17,4 +17,5 @@ public record ScrollAnswer(
     List<RecordView> records,
     Optional<String> cursor,
     ConsistencyInfo consistency,
-    List<Warning> warnings) {}
+    List<Warning> warnings)
+    implements Read.Answer {}

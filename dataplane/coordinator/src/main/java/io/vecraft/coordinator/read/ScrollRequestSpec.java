@@ -24,7 +24,8 @@ public record ScrollRequestSpec(
     Optional<String> cursor,
     Include include,
     ReadOptions options,
-    Share share) {
+    Share share)
+    implements Read.OfRecords<ScrollAnswer> {
 
   /** Of no particular caller. */
   public ScrollRequestSpec(

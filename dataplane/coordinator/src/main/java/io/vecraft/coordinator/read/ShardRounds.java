@@ -77,6 +77,11 @@ final class ShardRounds implements Shards {
     return readable;
   }
 
+  @Override
+  public boolean areRemote() {
+    return plan.isRemote();
+  }
+
   /** Operations applied to each readable shard up to the stamp, after the rounds. */
   long[] applied() {
     var unasked = new HashMap<Integer, ShardTasks>();
@@ -153,10 +158,13 @@ final class ShardRounds implements Shards {
     Reply ask(ReadPlan.Target target, RecordReader reader) {
       int shard = target.id().shard();
       try {
-        TaskResults results =
-            role.run(Objects.requireNonNull(tasks.get(shard)), reader, asOf, options.deadline());
-        bytesByShard.put(shard, contentBytes(results));
-        AnswerSize.check(bytes());
+        ShardTasks own = Objects.requireNonNull(tasks.get(shard));
+        TaskResults results = role.run(own, reader, asOf, options.deadline());
+        long content = contentBytes(own, results);
+        if (content > 0) {
+          bytesByShard.put(shard, content);
+          AnswerSize.check(bytes());
+        }
         return new Reply(shard, results);
       } catch (VecraftException e) {
         if (!ReplicaFailures.isOne(e) && e.code() != ErrorCode.DEADLINE_EXCEEDED) {
@@ -175,20 +183,20 @@ final class ShardRounds implements Shards {
     }
   }
 
-  private static long contentBytes(TaskResults results) {
+  private static long contentBytes(ShardTasks tasks, TaskResults results) {
     long bytes = 0;
-    for (TaskResult result : results.getResultsList()) {
-      bytes += result.getRecords().getSerializedSize() + result.getValues().getSerializedSize();
+    for (int i = 0; i < results.getResultsCount(); i++) {
+      if (!tasks.getTasks(i).getFetch().getOnlyLargeCount()) {
+        TaskResult result = results.getResults(i);
+        bytes += result.getRecords().getSerializedSize() + result.getValues().getSerializedSize();
+      }
     }
     return bytes;
   }
 
   /** An unresponsive node may use half of the time, so that the others can still answer. */
   private ReadOptions roundOptions() {
-    boolean mayLoseOne =
-        options.allowPartial()
-            && readable.size() > 1
-            && plan.targets().stream().anyMatch(target -> target.reader().isRemote());
+    boolean mayLoseOne = options.allowPartial() && readable.size() > 1 && plan.isRemote();
     Deadline due = options.deadline();
     return mayLoseOne
         ? options.until(new Deadline(due.nanos() - due.remainingNanos() / 2))

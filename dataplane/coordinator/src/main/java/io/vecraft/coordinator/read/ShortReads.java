@@ -1,9 +1,9 @@
 package io.vecraft.coordinator.read;
 
+import io.vecraft.coordinator.query.QueryLimits;
 import io.vecraft.proto.query.NearestSource;
 import io.vecraft.proto.query.QueryNode;
 import io.vecraft.proto.query.QueryTree;
-import io.vecraft.proto.storage.SearchOptions;
 
 /**
  * Decides which reads are short enough for a thread that serves connections. What words cost is
@@ -32,31 +32,29 @@ final class ShortReads {
     this.plan = plan;
   }
 
-  static boolean isShort(ReadPlan plan, SearchOptions options) {
-    return isLocal(plan) && new ShortReads(plan).allowsWalk(options.getK(), options.getEf());
-  }
-
   /** An option counts as long work unless it is named here, so a new one blocks no connection. */
-  static boolean isShort(ReadPlan plan, QueryTree tree) {
+  static boolean isShort(ReadPlan plan, QuerySpec query) {
+    // The filter of a role may make a search scan, as that of a request may.
+    if (plan.isRemote()
+        || query.trees().size() != 1
+        || query.options().aliases().filterIn(plan.collection()).isPresent()) {
+      return false;
+    }
+    QueryTree tree = query.trees().getFirst();
     QueryTree.Builder others = tree.toBuilder().clearQuery().clearK().clearOffset();
     others.clearInclude().clearFields().clearDistanceTo();
-    return isLocal(plan)
-        && others.build().equals(QueryTree.getDefaultInstance())
-        && new ShortReads(plan).allows(tree.getQuery(), (long) tree.getK() + tree.getOffset());
+    boolean firstNearest = tree.getQuery().hasNearest() && tree.getOffset() == 0;
+    long depth =
+        Math.max(
+            (long) tree.getK() + tree.getOffset(),
+            firstNearest ? 0 : QueryLimits.CANDIDATES_DEFAULT);
+    return others.build().getSerializedSize() == 0
+        && new ShortReads(plan).allows(tree.getQuery(), depth);
   }
 
   /** What each shard may do in one round of a short tree. */
   static int postingsPerShard(ReadPlan plan) {
     return POSTINGS_MAX / Math.max(1, plan.targets().size());
-  }
-
-  private static boolean isLocal(ReadPlan plan) {
-    for (ReadPlan.Target target : plan.targets()) {
-      if (target.reader().isRemote()) {
-        return false;
-      }
-    }
-    return true;
   }
 
   private boolean allows(QueryNode node, long candidatesAbove) {
@@ -72,8 +70,9 @@ final class ShortReads {
       case NEAREST -> {
         NearestSource nearest = node.getNearest();
         yield !nearest.getVector().getDense().isEmpty()
-            && !nearest.getExact()
-            && allowsWalk(Math.max(candidates, DEFAULT_CANDIDATES), nearest.getEf());
+            && nearest.toBuilder().clearUsing().clearVector().clearEf().build().getSerializedSize()
+                == 0
+            && allowsWalk(candidates, nearest.getEf());
       }
       case FUSE -> {
         for (QueryNode part : node.getFuse().getNodesList()) {

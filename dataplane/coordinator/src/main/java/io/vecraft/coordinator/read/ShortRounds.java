@@ -51,9 +51,9 @@ final class ShortRounds implements Shards {
     return readable;
   }
 
-  /** Operations applied to each shard up to the stamp. */
-  long[] applied() {
-    return plan.knownOperations().orElseThrow(NotShort::new);
+  @Override
+  public boolean areRemote() {
+    return false;
   }
 
   @Override

@@ -15,7 +15,8 @@ public record TenantsAnswer(
     List<TenantCounts.Entry> tenants,
     boolean more,
     ConsistencyInfo consistency,
-    List<Warning> warnings) {
+    List<Warning> warnings)
+    implements Read.Answer {
 
   /** Where the next page begins; empty after the last one. */
   public Optional<String> cursor() {

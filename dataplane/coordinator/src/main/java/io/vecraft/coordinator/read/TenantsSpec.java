@@ -10,5 +10,5 @@ import java.util.Optional;
  * @param after the last tenant of the page before
  * @param options how to read; with a tenant, the list has no other
  */
-public record TenantsSpec(
-    String collection, int limit, Optional<String> after, ReadOptions options) {}
+public record TenantsSpec(String collection, int limit, Optional<String> after, ReadOptions options)
+    implements Read.OfRecords<TenantsAnswer> {}

@@ -17,7 +17,7 @@ import java.util.SortedMap;
  * Collections, keys, nodes that leave, and how many partitions there are: records of the SYSTEM
  * partition. Calls block up to the deadline. Errors are {@link VecraftException}s as of {@link
  * WritePath}. Descriptions with the state of shards come from {@link
- * io.vecraft.coordinator.read.QueryProcessor#describe}.
+ * io.vecraft.coordinator.read.Read.Describe}.
  */
 public interface CollectionAdmin {
   /** The text fields of a collection. */

@@ -6,6 +6,7 @@ import io.vecraft.common.Deadline;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.FakeCluster;
 import io.vecraft.coordinator.FakeShard;
+import io.vecraft.coordinator.PlainSearches;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.TestSearch;
@@ -79,9 +80,9 @@ class FailingReplicasTest {
     return Deadline.afterMillis(60_000);
   }
 
-  private SearchAnswer search(ReadOptions options) {
+  private QueryAnswer search(ReadOptions options) {
     var spec = TestSearch.near(0, 0).k(1_000).build();
-    return wired.query.search(new SearchRequestSpec("docs", spec, options));
+    return wired.query.read(PlainSearches.one("docs", spec, options));
   }
 
   @Test
@@ -95,8 +96,8 @@ class FailingReplicasTest {
                 .until(() -> replicas.stream().anyMatch(r -> r.waits.contains(stamp)));
           }
         };
-    SearchAnswer answer = search(ReadOptions.of(ConsistencyLevel.STRONG, soon()));
-    assertThat(answer.hits()).hasSize(9);
+    QueryAnswer answer = search(ReadOptions.of(ConsistencyLevel.STRONG, soon()));
+    assertThat(answer.pages().getFirst().getHitsList()).hasSize(9);
   }
 
   /** Reads at all levels, by several threads, while something is done. */
@@ -148,7 +149,7 @@ class FailingReplicasTest {
       number = written.getAndIncrement();
       stamp = cluster.write("docs", "w" + number, number, number);
     }
-    SearchAnswer own =
+    QueryAnswer own =
         search(ReadOptions.of(ConsistencyLevel.READ_YOUR_WRITES, soon()).inSession(stamp));
     assertThat(ids(own)).contains("w" + number);
     int before;
@@ -156,23 +157,23 @@ class FailingReplicasTest {
       // What another has counted it has written.
       before = written.get();
     }
-    SearchAnswer strong = search(ReadOptions.of(ConsistencyLevel.STRONG, soon()));
-    assertThat(strong.hits()).hasSizeGreaterThanOrEqualTo(before);
+    QueryAnswer strong = search(ReadOptions.of(ConsistencyLevel.STRONG, soon()));
+    assertThat(strong.pages().getFirst().getHitsList()).hasSizeGreaterThanOrEqualTo(before);
     assertThat(strong.consistency().shardsAnswered()).isEqualTo(3);
-    SearchAnswer again = search(ReadOptions.asOf(strong.consistency().asOf(), soon()));
+    QueryAnswer again = search(ReadOptions.asOf(strong.consistency().asOf(), soon()));
     assertThat(ids(again)).isEqualTo(ids(strong));
-    SearchAnswer bounded =
+    QueryAnswer bounded =
         search(
             new ReadOptions(
                 ConsistencyLevel.BOUNDED, 0, 0, 0, OptionalLong.empty(), false, soon()));
-    assertThat(bounded.hits()).hasSizeGreaterThanOrEqualTo(before);
-    SearchAnswer eventual =
+    assertThat(bounded.pages().getFirst().getHitsList()).hasSizeGreaterThanOrEqualTo(before);
+    QueryAnswer eventual =
         search(ReadOptions.of(ConsistencyLevel.EVENTUAL, soon()).inSession(session));
     assertThat(eventual.consistency().asOf()).isGreaterThanOrEqualTo(session);
     assertThat(
             wired
                 .query
-                .count(
+                .read(
                     new CountRequestSpec(
                         "docs", Optional.empty(), ReadOptions.of(ConsistencyLevel.STRONG, soon())))
                 .count())
@@ -180,8 +181,10 @@ class FailingReplicasTest {
     return eventual.consistency().sessionStamp();
   }
 
-  private static List<String> ids(SearchAnswer answer) {
-    return answer.hits().stream().map(h -> h.record().id()).toList();
+  private static List<String> ids(QueryAnswer answer) {
+    return answer.pages().getFirst().getHitsList().stream()
+        .map(h -> h.getRecord().getId())
+        .toList();
   }
 
   private void eventually(java.util.concurrent.Callable<Boolean> holds) {
@@ -235,7 +238,12 @@ class FailingReplicasTest {
     try {
       // Each may wait for its hedge; which replica is asked first is by turn.
       for (int i = 0; i < 8 || searches(a) == 0; i++) {
-        assertThat(search(ReadOptions.of(ConsistencyLevel.STRONG, soon())).hits()).hasSize(9);
+        assertThat(
+                search(ReadOptions.of(ConsistencyLevel.STRONG, soon()))
+                    .pages()
+                    .getFirst()
+                    .getHitsList())
+            .hasSize(9);
       }
       assertThat(searches(a)).isPositive();
       assertThat(serves(a)).isTrue();
@@ -251,14 +259,24 @@ class FailingReplicasTest {
     wired.kill(b);
     for (ConsistencyLevel level : ConsistencyLevel.values()) {
       try {
-        assertThat(search(ReadOptions.of(level, Deadline.afterMillis(1_000))).hits()).isNotEmpty();
+        assertThat(
+                search(ReadOptions.of(level, Deadline.afterMillis(1_000)))
+                    .pages()
+                    .getFirst()
+                    .getHitsList())
+            .isNotEmpty();
       } catch (VecraftException e) {
         assertThat(e.code().httpStatus()).isIn(503, 504);
       }
     }
     wired.servers.get("a").thaw();
     eventually(() -> serves(a));
-    assertThat(search(ReadOptions.of(ConsistencyLevel.STRONG, soon())).hits()).hasSize(9);
+    assertThat(
+            search(ReadOptions.of(ConsistencyLevel.STRONG, soon()))
+                .pages()
+                .getFirst()
+                .getHitsList())
+        .hasSize(9);
   }
 
   @Test
@@ -268,7 +286,7 @@ class FailingReplicasTest {
     int pages = 0;
     do {
       ScrollAnswer page =
-          wired.query.scroll(
+          wired.query.read(
               new ScrollRequestSpec(
                   "docs",
                   Optional.empty(),

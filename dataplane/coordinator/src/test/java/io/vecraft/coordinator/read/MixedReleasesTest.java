@@ -17,6 +17,7 @@ import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.StatusRuntimeException;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
@@ -24,36 +25,52 @@ import io.vecraft.common.rpc.HostAndPort;
 import io.vecraft.common.rpc.InternalChannels;
 import io.vecraft.common.rpc.InternalServer;
 import io.vecraft.coordinator.FakeCluster;
+import io.vecraft.coordinator.FakeShard;
+import io.vecraft.coordinator.PlainSearches;
 import io.vecraft.coordinator.read.rpc.GrpcQueryService;
 import io.vecraft.coordinator.read.rpc.RemoteQueryProcessor;
 import io.vecraft.index.filter.FilterParser;
+import io.vecraft.journal.api.WireErrors;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.proto.query.CollectionCount;
 import io.vecraft.proto.query.CollectionSearch;
+import io.vecraft.proto.query.CollectionSearchMany;
 import io.vecraft.proto.query.CountResult;
 import io.vecraft.proto.query.Level;
 import io.vecraft.proto.query.Options;
+import io.vecraft.proto.query.QueryForm;
+import io.vecraft.proto.query.QueryPage;
 import io.vecraft.proto.query.QueryServiceGrpc;
+import io.vecraft.proto.query.QueryTree;
+import io.vecraft.proto.query.ReadRequest;
+import io.vecraft.proto.query.SearchManyResult;
 import io.vecraft.proto.query.SearchResult;
 import io.vecraft.proto.storage.FilterNode;
+import io.vecraft.proto.storage.ReplicaState;
+import io.vecraft.proto.storage.RunRequest;
 import io.vecraft.proto.storage.SearchOptions;
 import io.vecraft.proto.storage.SearchParameters;
 import io.vecraft.proto.storage.SearchRequest;
 import io.vecraft.proto.storage.SearchResponse;
+import io.vecraft.proto.storage.ShardTasks;
+import io.vecraft.proto.storage.WatchResponse;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.ShardId;
+import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.StorageNodeView;
 import io.vecraft.storage.read.TestSearch;
 import io.vecraft.storage.rpc.GrpcStorageService;
+import io.vecraft.storage.rpc.OlderSearches;
 import io.vecraft.storage.rpc.RemoteStorageNode;
 import io.vecraft.storage.rpc.RemoteStorageSettings;
 import io.vecraft.storage.rpc.StorageRpcSettings;
-import io.vecraft.storage.rpc.WireSearches;
+import io.vecraft.storage.rpc.WireBytes;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -69,21 +86,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class MixedReleasesTest {
   private static final UnknownFieldSet LATER_FIELD =
       UnknownFieldSet.newBuilder().mergeVarintField(999, 1).build();
-  private static final SearchSpec SEARCH =
-      TestSearch.near(0, 0)
-          .k(5)
-          .ef(7)
-          .exact(true)
-          .include(Include.ALL)
-          .scoreThreshold(0.3f)
-          .filter(Optional.of(FilterParser.fromSql("year > 1")))
-          .build();
-  private static final SearchSpec LATER_SEARCH =
-      SEARCH.with(SEARCH.options().toBuilder().setUnknownFields(LATER_FIELD).build());
+  private static final SearchSpec SEARCH = filtered("year > 1");
 
-  private static final SearchSpec LATER_CONDITION =
-      new SearchSpec(
-          SEARCH.vector(), Optional.of(FilterParser.fromSql("items[].size = 1")), SEARCH.options());
+  private static final SearchSpec LATER_CONDITION = filtered("items[].size = 1");
 
   private final FakeCluster cluster = new FakeCluster();
   private final InternalChannels channels = new InternalChannels(Optional.empty());
@@ -93,12 +98,32 @@ class MixedReleasesTest {
   enum Release {
     /**
      * One side is 38647442, which neither sends nor reads the options, their receipt and a tenant,
-     * and has the first kinds of filters.
+     * has no queries, and has the first kinds of filters.
      */
     OLD,
+    /** The called process is eafcbf78, which lacks the call Read and the hints of tasks. */
+    LAST,
     TODAY,
     /** The called process knows {@link #LATER_FIELD}. */
     LATER
+  }
+
+  private static SearchSpec filtered(String filter) {
+    return TestSearch.near(0, 0)
+        .k(5)
+        .ef(7)
+        .exact(true)
+        .include(Include.ALL)
+        .scoreThreshold(0.3f)
+        .filter(Optional.of(FilterParser.fromSql(filter)))
+        .build();
+  }
+
+  /** A search with an option that only a later release knows. */
+  private static QuerySpec laterSearch() {
+    QueryTree.Builder tree = PlainSearches.tree(SEARCH).toBuilder();
+    tree.getQueryBuilder().getNearestBuilder().setUnknownFields(LATER_FIELD);
+    return new QuerySpec("docs", List.of(tree.build()), strong(), QueryForm.PLAIN_SEARCH);
   }
 
   @BeforeEach
@@ -120,21 +145,92 @@ class MixedReleasesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"TODAY, TODAY", "OLD, TODAY", "TODAY, OLD", "OLD, OLD"})
+  @CsvSource({"TODAY, TODAY", "OLD, TODAY", "TODAY, OLD", "OLD, OLD", "LAST, TODAY", "TODAY, LAST"})
   void theOptionsOfTheOldReleaseReachTheShard(Release query, Release storage) {
-    SearchAnswer answer = search(gateway(processor(storage(storage)), query), SEARCH);
+    QueryAnswer answer = search(gateway(processor(storage(storage)), query), SEARCH);
 
-    assertThat(answer.hits())
-        .extracting(hit -> hit.record().id())
-        .containsExactly("r0", "r1", "r2");
-    SearchSpec arrived = cluster.nodes.getFirst().shard(0).lastSearch;
-    assertThat(arrived.filter()).isEqualTo(SEARCH.filter());
-    // The query processor applies the threshold, so an old storage node has no field for it.
-    SearchOptions expected =
-        storage == Release.OLD
-            ? SEARCH.options().toBuilder().clearScoreThreshold().build()
-            : SEARCH.options();
-    assertThat(arrived.options()).isEqualTo(expected);
+    assertThat(PlainSearches.ids(answer.pages().getFirst())).containsExactly("r0", "r1", "r2");
+    assertThat(cluster.nodes.getFirst().shard(0).lastSearch).isEqualTo(SEARCH.round());
+    assertThat(answer.pages()).isEqualTo(search(processor(cluster.nodes), SEARCH).pages());
+  }
+
+  @Test
+  void everyKindOfReadHasTheSameAnswerFromTheLastRelease() {
+    QueryProcessor today = processor(cluster.nodes);
+    QueryProcessor last = gateway(processor(storage(Release.LAST)), Release.LAST);
+    ReadOptions then = strong().at(search(today, SEARCH).consistency().asOf());
+    List<Read<?>> reads =
+        List.of(
+            new QuerySpec("docs", List.of(PlainSearches.tree(SEARCH)), then),
+            PlainSearches.batch("docs", List.of(SEARCH, SEARCH), then),
+            new GetRequestSpec("docs", List.of("r1", "none"), Include.ALL, then),
+            new CountRequestSpec("docs", Optional.empty(), then),
+            new ScrollRequestSpec(
+                "docs", Optional.empty(), 50, Optional.empty(), Include.ALL, then),
+            new HistoryRequestSpec("docs", "r1", 5, Optional.empty(), then));
+    for (Read<?> read : reads) {
+      Object answer = last.read(read);
+      assertThat(answer)
+          .usingRecursiveComparison()
+          .withEqualsForType(QueryPage::equals, QueryPage.class)
+          .ignoringFields("tookMicros", "consistency.stalenessMs", "consistency.syncPerformed")
+          .isEqualTo(today.read(read));
+    }
+    assertThat(last.read(new ChecksumRequestSpec("docs", then)).shards()).hasSize(1);
+    assertThat(last.read(new Read.Describe("docs", then.deadline())).records()).isEqualTo(10);
+    assertThat(last.read(new Read.DescribeAll(then.deadline()))).hasSize(1);
+  }
+
+  @Test
+  void nodesOfTheLastReleaseEstimateForASearchAndGetNoHintsInOtherRounds() {
+    cluster.collection("many", 2, 16, "l2");
+    for (int i = 0; i < 200; i++) {
+      cluster.write("many", "r" + i, i, 0);
+    }
+    Collection<FakeShard> shards = cluster.nodes.getFirst().replicas.values();
+    shards.forEach(shard -> shard.estimateError = 0.25f);
+    QueryProcessor query = processor(storage(Release.LAST));
+    QueryTree tree = PlainSearches.tree(TestSearch.near(0, 0).k(2).build());
+
+    QueryAnswer one = query.read(new QuerySpec("many", List.of(tree), strong()));
+    assertThat(PlainSearches.ids(one.pages().getFirst())).containsExactly("r0", "r1");
+    assertThat(shards.stream().mapToInt(shard -> shard.hitsRead.get()).sum()).isEqualTo(2);
+    assertThat(query.read(new QuerySpec("many", List.of(tree, tree), strong())).pages())
+        .hasSize(2)
+        .allMatch(page -> page.getHitsList().equals(one.pages().getFirst().getHitsList()));
+  }
+
+  @Test
+  void anOldGatewayGetsItsBatchAndTheNameOfABadRow() {
+    var stub =
+        QueryServiceGrpc.newBlockingStub(
+            serve(new GrpcQueryService(processor(cluster.nodes)), Release.TODAY));
+    var batch = CollectionSearchMany.newBuilder().setCollection("docs");
+    batch.getOptionsBuilder().setLevel(Level.STRONG);
+    var series =
+        batch
+            .addSeriesBuilder()
+            .setFirst(oldSearch())
+            .addVectors(WireBytes.of(new float[] {10, 0}));
+
+    SearchManyResult result = stub.searchMany(batch.build());
+    assertThat(result.getCountsList()).containsExactly(3, 2);
+    assertThat(result.getAll().getHitsList())
+        .extracting(hit -> hit.getRecord().getId() + " " + hit.getDistance())
+        .containsExactly("r0 0.0", "r1 1.0", "r2 2.0", "r9 1.0", "r8 2.0");
+    assertThat(result.getAll().getStrategy()).isEqualTo("scan");
+
+    series.addVectors(WireBytes.of(new float[3]));
+    assertThatThrownBy(() -> stub.searchMany(batch.build()))
+        .isInstanceOfSatisfying(
+            StatusRuntimeException.class,
+            e -> assertThat(WireErrors.ofRead(e, "it").field()).contains("vectors[2]"));
+  }
+
+  private static SearchParameters.Builder oldSearch() {
+    SearchOptions options = SearchOptions.newBuilder().setK(5).setScoreThreshold(0.3f).build();
+    return OlderSearches.parameters(WireBytes.of(new float[2]), options)
+        .setFilter(SEARCH.task().getFilter());
   }
 
   @Test
@@ -155,10 +251,7 @@ class MixedReleasesTest {
             r -> r.getOptionsBuilder().setUnknownFields(LATER_FIELD),
             r -> r.getOptionsBuilder().setLevelValue(999));
     for (Consumer<CollectionSearch.Builder> change : changes) {
-      var request =
-          CollectionSearch.newBuilder()
-              .setCollection("docs")
-              .setSearch(WireSearches.toWire(SEARCH));
+      var request = CollectionSearch.newBuilder().setCollection("docs").setSearch(oldSearch());
       request.getOptionsBuilder().setLevel(Level.STRONG);
       assertThat(stub.search(request.build()).getHitsCount()).isEqualTo(3);
       change.accept(request);
@@ -168,28 +261,40 @@ class MixedReleasesTest {
     }
   }
 
-  @Test
-  void theAnswerOfAnOldQueryProcessorToALaterOptionIsDiscarded() {
-    QueryProcessor gateway = gateway(processor(cluster.nodes), Release.OLD);
+  @ParameterizedTest
+  @CsvSource({
+    "OLD, an option of this search",
+    "LAST, an option of this search",
+    "TODAY, field 999 of NearestSource"
+  })
+  void aQueryProcessorDoesNotAnswerALaterOption(Release release, String what) {
+    QueryProcessor gateway = gateway(processor(cluster.nodes), release);
+
+    assertOlder("a query processor", what, () -> gateway.read(laterSearch()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "OLD, storage node a, the call Run",
+    "LAST, a storage node, field 999 of NearestTask",
+    "TODAY, a storage node, field 999 of NearestTask"
+  })
+  void aStorageNodeDoesNotAnswerALaterOption(Release storage, String process, String what) {
+    ShardReader shard = List.copyOf(storage(storage).getFirst().readers()).getFirst();
+    ShardTasks.Builder round = SEARCH.round().toBuilder();
+    round.getTasksBuilder(0).getNearestBuilder().setUnknownFields(LATER_FIELD);
+
     assertOlder(
-        "a query processor", "an option of this search", () -> search(gateway, LATER_SEARCH));
+        process, what, () -> shard.run(round.build(), shard.frontier(), strong().deadline()));
   }
 
   @ParameterizedTest
-  @CsvSource({"OLD, an option of this search", "TODAY, field 999 of SearchOptions"})
-  void aStorageNodeDoesNotAnswerALaterOption(Release storage, String what) {
-    QueryProcessor query = processor(storage(storage));
-    assertOlder("a storage node", what, () -> search(query, LATER_SEARCH));
-  }
-
-  @ParameterizedTest
-  @CsvSource({"OLD", "TODAY"})
+  @CsvSource({"OLD", "LAST", "TODAY"})
   void aProcessThatIsUpgradedAnswersInPlaceOfAnOlderOne(Release older) {
     QueryProcessor gateway = gateway(processor(cluster.nodes), older, Release.LATER);
-    QueryProcessor query = processor(storage(older, Release.LATER));
+
     for (int turn = 0; turn < 6; turn++) {
-      assertThat(search(gateway, LATER_SEARCH).hits()).hasSize(3);
-      assertThat(search(query, LATER_SEARCH).hits()).hasSize(3);
+      assertThat(gateway.read(laterSearch()).pages().getFirst().getHitsList()).hasSize(3);
     }
   }
 
@@ -211,7 +316,7 @@ class MixedReleasesTest {
     QueryProcessor gateway = gateway(query, Release.OLD, Release.TODAY);
 
     for (int turn = 0; turn < 6; turn++) {
-      assertThat(search(gateway, LATER_CONDITION).hits()).hasSize(3);
+      assertThat(search(gateway, LATER_CONDITION).pages().getFirst().getHitsList()).hasSize(3);
     }
   }
 
@@ -221,15 +326,15 @@ class MixedReleasesTest {
     ReadOptions own = strong().ofTenant(Optional.of("acme"));
     List<ThrowingCallable> reads =
         List.of(
-            () -> gateway.search(new SearchRequestSpec("docs", SEARCH, own)),
-            () -> gateway.get(new GetRequestSpec("docs", List.of("r1"), Include.ALL, own)),
-            () -> gateway.count(new CountRequestSpec("docs", Optional.empty(), own)),
+            () -> gateway.read(PlainSearches.one("docs", SEARCH, own)),
+            () -> gateway.read(new GetRequestSpec("docs", List.of("r1"), Include.ALL, own)),
+            () -> gateway.read(new CountRequestSpec("docs", Optional.empty(), own)),
             () ->
-                gateway.scroll(
+                gateway.read(
                     new ScrollRequestSpec(
                         "docs", Optional.empty(), 5, Optional.empty(), Include.ALL, own)),
-            () -> gateway.history(new HistoryRequestSpec("docs", "r1", 5, Optional.empty(), own)),
-            () -> gateway.checksums(new ChecksumRequestSpec("docs", own)));
+            () -> gateway.read(new HistoryRequestSpec("docs", "r1", 5, Optional.empty(), own)),
+            () -> gateway.read(new ChecksumRequestSpec("docs", own)));
 
     reads.forEach(
         read -> assertThatThrownBy(read).hasMessageContaining("was created without tenancy"));
@@ -239,27 +344,27 @@ class MixedReleasesTest {
   void anOldQueryProcessorCountsButDoesNotGetToListNoDeletes() {
     QueryProcessor gateway = gateway(processor(cluster.nodes), Release.OLD);
 
-    assertThat(gateway.count(new CountRequestSpec("docs", Optional.empty(), strong())).count())
+    assertThat(gateway.read(new CountRequestSpec("docs", Optional.empty(), strong())).count())
         .isEqualTo(10);
     assertOlder(
         "a query processor",
         "delete_times",
-        () -> gateway.count(new CountRequestSpec("docs", Optional.empty(), strong(), true)));
+        () -> gateway.read(new CountRequestSpec("docs", Optional.empty(), strong(), true)));
   }
 
   @Test
   void anUnknownMetricIsNotScored() {
     cluster.collection("bits", 2, 1, "hamming");
-    var request = new SearchRequestSpec("bits", SEARCH, strong());
+    var request = PlainSearches.one("bits", SEARCH, strong());
     String what = "metric hamming of collection bits";
-    assertOlder("a process of the cluster", what, () -> processor(cluster.nodes).search(request));
+    assertOlder("a process of the cluster", what, () -> processor(cluster.nodes).read(request));
 
     long id = cluster.catalog.requireCollection("bits").getId();
     var shard = storage(Release.TODAY).getFirst().reader(new ShardId(id, 0)).orElseThrow();
     assertOlder(
         "a process of the cluster",
         what,
-        () -> shard.search(SEARCH, shard.frontier(), strong().deadline()));
+        () -> SEARCH.on(shard, shard.frontier(), strong().deadline()));
   }
 
   private static void assertOlder(String process, String what, ThrowingCallable call) {
@@ -273,8 +378,8 @@ class MixedReleasesTest {
     return ReadOptions.of(ConsistencyLevel.STRONG, Deadline.afterMillis(60_000));
   }
 
-  private static SearchAnswer search(QueryProcessor query, SearchSpec search) {
-    return query.search(new SearchRequestSpec("docs", search, strong()));
+  private static QueryAnswer search(QueryProcessor query, SearchSpec search) {
+    return query.read(PlainSearches.one("docs", search, strong()));
   }
 
   private <T extends AutoCloseable> T closedLater(T part) {
@@ -327,7 +432,17 @@ class MixedReleasesTest {
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(
         MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-      return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+      List<String> lacking =
+          switch (release) {
+            case OLD -> List.of("Read", "Query", "SearchMany", "Run");
+            case LAST -> List.of("Read");
+            case TODAY, LATER -> List.of();
+          };
+      MethodDescriptor<Q, A> called =
+          lacking.contains(method.getBareMethodName())
+              ? method.toBuilder().setFullMethodName(method.getFullMethodName() + "Unknown").build()
+              : method;
+      return new SimpleForwardingClientCall<>(next.newCall(called, options)) {
         @Override
         public void sendMessage(Q request) {
           Q passed = passed(request);
@@ -364,6 +479,23 @@ class MixedReleasesTest {
                 m.toBuilder()
                     .setConsistency(m.getConsistency().toBuilder().clearCollection())
                     .build();
+            case WatchResponse m when release == Release.OLD || release == Release.LAST -> {
+              WatchResponse.Builder old = m.toBuilder();
+              old.getStatesBuilderList().forEach(ReplicaState.Builder::clearRunsSearches);
+              yield old.build();
+            }
+            case RunRequest m when release == Release.LAST && hasHints(m) ->
+                m.toBuilder().setUnknownFields(LATER_FIELD).build();
+            case ReadRequest m when release == Release.LATER && m.hasQuery() -> {
+              ReadRequest.Builder known = m.toBuilder();
+              known
+                  .getQueryBuilder()
+                  .getTreesBuilder(0)
+                  .getQueryBuilder()
+                  .getNearestBuilder()
+                  .setUnknownFields(UnknownFieldSet.getDefaultInstance());
+              yield known.build();
+            }
             default -> message;
           };
       return (M) passed;
@@ -379,22 +511,20 @@ class MixedReleasesTest {
           : request;
     }
 
+    private static boolean hasHints(RunRequest round) {
+      return round.getTasks().getTasksList().stream()
+          .anyMatch(t -> t.getNearest().getEstimatesSuffice() || t.getFetch().getOnlyLargeCount());
+    }
+
     private SearchParameters.Builder known(SearchParameters search) {
-      return switch (release) {
-        case OLD -> {
-          SearchParameters.Builder old = search.toBuilder().clearOptions();
-          // Today's code refuses a node without a kind as that release refuses a later kind.
-          yield search.getFilter().getKindValue() > FilterNode.Kind.EXISTS_VALUE
-              ? old.setFilter(FilterNode.getDefaultInstance())
-              : old;
-        }
-        case TODAY -> search.toBuilder();
-        case LATER ->
-            search.toBuilder()
-                .setOptions(
-                    search.getOptions().toBuilder()
-                        .setUnknownFields(UnknownFieldSet.getDefaultInstance()));
-      };
+      if (release != Release.OLD) {
+        return search.toBuilder();
+      }
+      SearchParameters.Builder old = search.toBuilder().clearOptions();
+      // Today's code refuses a node without a kind as that release refuses a later kind.
+      return search.getFilter().getKindValue() > FilterNode.Kind.EXISTS_VALUE
+          ? old.setFilter(FilterNode.getDefaultInstance())
+          : old;
     }
   }
 }

@@ -7,6 +7,7 @@ import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.FakeCluster;
+import io.vecraft.coordinator.PlainSearches;
 import io.vecraft.coordinator.Share;
 import io.vecraft.coordinator.Warning;
 import io.vecraft.journal.clock.Stamp;
@@ -67,17 +68,19 @@ class ReadModesTest {
     return new ReadOptions(ConsistencyLevel.BOUNDED, ms, 0, 0, OptionalLong.empty(), false, soon());
   }
 
-  private SearchAnswer search(ReadOptions options) {
+  private QueryAnswer search(ReadOptions options) {
     return search(options, 1, 1);
   }
 
-  private SearchAnswer search(ReadOptions options, float x, float y) {
+  private QueryAnswer search(ReadOptions options, float x, float y) {
     var spec = TestSearch.near(x, y).build();
-    return query.search(new SearchRequestSpec("docs", spec, options));
+    return query.read(PlainSearches.one("docs", spec, options));
   }
 
-  private static List<String> ids(SearchAnswer answer) {
-    return answer.hits().stream().map(h -> h.record().id()).toList();
+  private static List<String> ids(QueryAnswer answer) {
+    return answer.pages().getFirst().getHitsList().stream()
+        .map(h -> h.getRecord().getId())
+        .toList();
   }
 
   private static void assertCode(ErrorCode code, ThrowingCallable call) {
@@ -95,7 +98,7 @@ class ReadModesTest {
     for (int k = 1; k <= written.size(); k++) {
       var spec = TestSearch.near(1, 1).k(k).build();
       ReadOptions options = at(ConsistencyLevel.STRONG);
-      List<String> found = ids(query.search(new SearchRequestSpec("docs", spec, options)));
+      List<String> found = ids(query.read(PlainSearches.one("docs", spec, options)));
       assertThat(found).hasSize(k);
       assertThat(found.subList(0, k - 1)).isEqualTo(before);
       before = found;
@@ -105,7 +108,7 @@ class ReadModesTest {
   @Test
   void eventualReadsAtTheSmallestFrontierWithoutWaiting() {
     cluster.write("docs", "x", 1, 1);
-    SearchAnswer answer = search(at(ConsistencyLevel.EVENTUAL));
+    QueryAnswer answer = search(at(ConsistencyLevel.EVENTUAL));
     assertThat(ids(answer)).isEmpty();
     assertThat(answer.consistency().syncPerformed()).isFalse();
     assertThat(answer.consistency().shardsAnswered()).isEqualTo(3);
@@ -115,7 +118,7 @@ class ReadModesTest {
   @Test
   void strongSeesWhatWasAcknowledgedAtOneInstant() {
     long written = cluster.write("docs", "x", 1, 1);
-    SearchAnswer answer = search(at(ConsistencyLevel.STRONG));
+    QueryAnswer answer = search(at(ConsistencyLevel.STRONG));
     assertThat(ids(answer)).containsExactly("x");
     assertThat(answer.consistency().asOf()).isGreaterThan(written);
     assertThat(answer.consistency().stalenessMs()).isZero();
@@ -126,10 +129,10 @@ class ReadModesTest {
   @Test
   void readYourWritesWaitsForTheTokenAndNeverGoesBack() {
     long written = cluster.write("docs", "x", 1, 1);
-    SearchAnswer first = search(at(ConsistencyLevel.READ_YOUR_WRITES).inSession(written));
+    QueryAnswer first = search(at(ConsistencyLevel.READ_YOUR_WRITES).inSession(written));
     assertThat(ids(first)).containsExactly("x");
     assertThat(first.consistency().asOf()).isGreaterThanOrEqualTo(written);
-    SearchAnswer second =
+    QueryAnswer second =
         search(at(ConsistencyLevel.EVENTUAL).inSession(first.consistency().sessionStamp()));
     assertThat(second.consistency().asOf())
         .isGreaterThanOrEqualTo(first.consistency().sessionStamp());
@@ -141,7 +144,7 @@ class ReadModesTest {
     assertThat(search(bounded(60_000)).consistency().syncPerformed()).isFalse();
     cluster.write("docs", "x", 1, 1);
     Thread.sleep(5);
-    SearchAnswer answer = search(bounded(0));
+    QueryAnswer answer = search(bounded(0));
     assertThat(answer.consistency().syncPerformed()).isTrue();
     assertThat(ids(answer)).containsExactly("x");
     assertThat(answer.consistency().maxAllowedStalenessMs()).isZero();
@@ -178,7 +181,7 @@ class ReadModesTest {
     long first = cluster.write("docs", "x", 1, 1);
     cluster.write("docs", "y", 1, 1);
     for (int i = 0; i < 2; i++) {
-      SearchAnswer answer = search(ReadOptions.asOf(first, soon()));
+      QueryAnswer answer = search(ReadOptions.asOf(first, soon()));
       assertThat(ids(answer)).containsExactly("x");
       assertThat(answer.consistency().asOf()).isEqualTo(first);
       search(at(ConsistencyLevel.STRONG));
@@ -208,10 +211,10 @@ class ReadModesTest {
     var spec = TestSearch.near(1).build();
     assertCode(
         ErrorCode.COLLECTION_NOT_FOUND,
-        () -> query.search(new SearchRequestSpec("nope", spec, at(ConsistencyLevel.EVENTUAL))));
-    SearchAnswer answer =
-        query.search(new SearchRequestSpec("default", spec, at(ConsistencyLevel.EVENTUAL)));
-    assertThat(answer.hits()).isEmpty();
+        () -> query.read(PlainSearches.one("nope", spec, at(ConsistencyLevel.EVENTUAL))));
+    QueryAnswer answer =
+        query.read(PlainSearches.one("default", spec, at(ConsistencyLevel.EVENTUAL)));
+    assertThat(answer.pages().getFirst().getHitsList()).isEmpty();
     assertThat(answer.consistency().shardsTotal()).isZero();
     assertThat(answer.warnings()).extracting(Warning::code).containsExactly("collection_not_found");
   }
@@ -220,7 +223,7 @@ class ReadModesTest {
   void aPausedReplicaIsPassedOver() {
     long written = cluster.write("docs", "x", 1, 1);
     a.replicas.values().forEach(r -> r.paused = true);
-    SearchAnswer answer = search(at(ConsistencyLevel.STRONG));
+    QueryAnswer answer = search(at(ConsistencyLevel.STRONG));
     assertThat(ids(answer)).containsExactly("x");
     assertThat(answer.consistency().asOf()).isGreaterThan(written);
   }
@@ -252,19 +255,19 @@ class ReadModesTest {
   void aPartitionWithoutMajorityStopsStrongReadsOnly() {
     cluster.unavailable.add(2);
     assertCode(ErrorCode.UNAVAILABLE, () -> search(at(ConsistencyLevel.STRONG)));
-    assertThat(search(at(ConsistencyLevel.EVENTUAL)).hits()).isEmpty();
+    assertThat(search(at(ConsistencyLevel.EVENTUAL)).pages().getFirst().getHitsList()).isEmpty();
   }
 
   @Test
   void theCacheHitsWhileNothingWasAppliedAndNeverAfter() {
     cluster.write("docs", "x", 1, 1);
     assertThat(search(at(ConsistencyLevel.STRONG)).consistency().cacheHit()).isFalse();
-    SearchAnswer again = search(at(ConsistencyLevel.STRONG));
+    QueryAnswer again = search(at(ConsistencyLevel.STRONG));
     assertThat(again.consistency().cacheHit()).isTrue();
     assertThat(ids(again)).containsExactly("x");
     assertThat(search(at(ConsistencyLevel.STRONG), 2, 2).consistency().cacheHit()).isFalse();
     cluster.write("docs", "y", 1, 1);
-    SearchAnswer after = search(at(ConsistencyLevel.STRONG));
+    QueryAnswer after = search(at(ConsistencyLevel.STRONG));
     assertThat(after.consistency().cacheHit()).isFalse();
     assertThat(ids(after)).containsExactlyInAnyOrder("x", "y");
     assertThat(after.consistency().indexVersion()).isEqualTo(2);
@@ -275,10 +278,10 @@ class ReadModesTest {
     for (int i = 0; i < 40; i++) {
       cluster.write("docs", "r" + i, i, i);
     }
-    SearchAnswer answer = search(at(ConsistencyLevel.STRONG), 0, 0);
+    QueryAnswer answer = search(at(ConsistencyLevel.STRONG), 0, 0);
     assertThat(ids(answer))
         .containsExactly("r0", "r1", "r2", "r3", "r4", "r5", "r6", "r7", "r8", "r9");
-    assertThat(answer.hits().getFirst().score()).isEqualTo(1f);
+    assertThat(answer.pages().getFirst().getHitsList().getFirst().getScore()).isEqualTo(1f);
   }
 
   @Test
@@ -293,7 +296,7 @@ class ReadModesTest {
     int pages = 0;
     do {
       ScrollAnswer page =
-          query.scroll(
+          query.read(
               new ScrollRequestSpec(
                   "docs",
                   Optional.empty(),
@@ -315,7 +318,7 @@ class ReadModesTest {
   }
 
   private ScrollAnswer page(int limit, Optional<String> cursor, Share share) {
-    return query.scroll(
+    return query.read(
         new ScrollRequestSpec(
             "docs",
             Optional.empty(),
@@ -358,7 +361,7 @@ class ReadModesTest {
       cluster.write("docs", "r" + i, i, i);
     }
     ScrollAnswer page =
-        query.scroll(
+        query.read(
             new ScrollRequestSpec(
                 "docs",
                 Optional.empty(),
@@ -372,7 +375,7 @@ class ReadModesTest {
     assertCode(
         ErrorCode.INVALID_ARGUMENT,
         () ->
-            query.scroll(
+            query.read(
                 new ScrollRequestSpec(
                     "docs",
                     other,
@@ -386,7 +389,7 @@ class ReadModesTest {
   void getNamesWhatIsMissing() {
     cluster.write("docs", "x", 1, 1);
     GetAnswer answer =
-        query.get(
+        query.read(
             new GetRequestSpec(
                 "docs", List.of("y", "x", "z"), Include.METADATA, at(ConsistencyLevel.STRONG)));
     assertThat(answer.records()).extracting(RecordView::id).containsExactly("x");
@@ -400,15 +403,15 @@ class ReadModesTest {
     }
     var options = at(ConsistencyLevel.STRONG);
     HistoryAnswer first =
-        query.history(new HistoryRequestSpec("docs", "x", 3, Optional.empty(), options));
+        query.read(new HistoryRequestSpec("docs", "x", 3, Optional.empty(), options));
     assertThat(first.versions()).hasSize(3);
     HistoryAnswer rest =
-        query.history(new HistoryRequestSpec("docs", "x", 3, first.cursor(), options));
+        query.read(new HistoryRequestSpec("docs", "x", 3, first.cursor(), options));
     assertThat(rest.versions()).hasSize(2);
     assertThat(rest.cursor()).isEmpty();
     assertCode(
         ErrorCode.RECORD_NOT_FOUND,
-        () -> query.history(new HistoryRequestSpec("docs", "nope", 3, Optional.empty(), options)));
+        () -> query.read(new HistoryRequestSpec("docs", "nope", 3, Optional.empty(), options)));
   }
 
   @Test
@@ -421,23 +424,23 @@ class ReadModesTest {
     var zero = TestSearch.near(new float[2]).build();
     assertCode(
         ErrorCode.INVALID_VECTOR,
-        () -> query.search(new SearchRequestSpec("angles", zero, at(ConsistencyLevel.EVENTUAL))));
+        () -> query.read(PlainSearches.one("angles", zero, at(ConsistencyLevel.EVENTUAL))));
   }
 
   @Test
   void collectionsAreDescribedWithTheirReplicas() {
     cluster.write("docs", "x", 1, 1);
     search(at(ConsistencyLevel.STRONG));
-    CollectionDescription docs = query.describe("docs", soon());
+    CollectionDescription docs = query.read(new Read.Describe("docs", soon()));
     assertThat(docs.state()).isEqualTo(cluster.catalog.requireCollection("docs"));
     assertThat(docs.records()).isEqualTo(1);
     assertThat(docs.shards()).hasSize(3);
     assertThat(docs.shards().getFirst().replicas())
         .extracting(CollectionDescription.ReplicaDescription::node)
         .containsExactlyInAnyOrder("a", "b");
-    assertThat(query.list(soon()))
+    assertThat(query.read(new Read.DescribeAll(soon())))
         .extracting(CollectionDescription::state)
         .containsExactly(docs.state());
-    assertCode(ErrorCode.COLLECTION_NOT_FOUND, () -> query.describe("nope", soon()));
+    assertCode(ErrorCode.COLLECTION_NOT_FOUND, () -> query.read(new Read.Describe("nope", soon())));
   }
 }

@@ -3,6 +3,7 @@ package io.vecraft.coordinator.read;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.reflect.Reflection;
 import io.grpc.Channel;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
@@ -12,9 +13,11 @@ import io.vecraft.common.rpc.HostAndPort;
 import io.vecraft.common.rpc.InternalChannels;
 import io.vecraft.common.rpc.InternalServer;
 import io.vecraft.coordinator.FakeCluster;
+import io.vecraft.coordinator.PlainSearches;
 import io.vecraft.coordinator.read.rpc.GrpcQueryService;
 import io.vecraft.coordinator.read.rpc.RemoteQueryProcessor;
 import io.vecraft.storage.read.Include;
+import io.vecraft.storage.read.OlderProcess;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.TestSearch;
 import java.lang.reflect.Proxy;
@@ -26,6 +29,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -90,25 +94,25 @@ class RemoteQueryTest {
     return ReadOptions.of(ConsistencyLevel.STRONG, Deadline.afterMillis(30_000));
   }
 
-  private SearchAnswer search() {
+  private QueryAnswer search() {
     var spec = TestSearch.near(1, 1).k(5).build();
-    return query.search(new SearchRequestSpec("docs", spec, strong()));
+    return query.read(PlainSearches.one("docs", spec, strong()));
   }
 
   @Test
   void aProcessThatGoesIsNotMissedAndOneThatComesIsUsed() throws InterruptedException {
     for (int i = 0; i < 6; i++) {
-      assertThat(search().hits()).hasSize(5);
+      assertThat(search().pages().getFirst().getHitsList()).hasSize(5);
     }
     Process first = processes.get(0);
     int port = first.server.port();
     first.server.close();
     for (int i = 0; i < 12; i++) {
-      assertThat(search().hits()).hasSize(5);
+      assertThat(search().pages().getFirst().getHitsList()).hasSize(5);
     }
     processes.get(1).server.close();
     for (int i = 0; i < 6; i++) {
-      assertThat(search().hits()).hasSize(5);
+      assertThat(search().pages().getFirst().getHitsList()).hasSize(5);
     }
     known.subList(1, 3).clear();
     // The only one left is down: it is waited for.
@@ -121,7 +125,7 @@ class RemoteQueryTest {
           }
           processes.add(new Process(port));
         });
-    assertThat(search().hits()).hasSize(5);
+    assertThat(search().pages().getFirst().getHitsList()).hasSize(5);
     comesBack.join();
   }
 
@@ -145,17 +149,37 @@ class RemoteQueryTest {
         InternalServer.start(address, Optional.empty(), List.of(new GrpcQueryService(hangs)));
     known.add(channels.to(address));
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      Future<SearchAnswer> found = threads.submit(this::search);
+      Future<QueryAnswer> found = threads.submit(this::search);
       asked.await();
       // Longer than a read waits for a process while none answers.
       Thread.sleep(3200);
       server.close();
       processes.add(new Process(address.port()));
       assertThat(found).succeedsWithin(Duration.ofSeconds(30));
-      assertThat(found.resultNow().hits()).hasSize(5);
+      assertThat(found.resultNow().pages().getFirst().getHitsList()).hasSize(5);
     } finally {
       lost.countDown();
     }
+  }
+
+  @Test
+  void whatAllProcessesRefuseAsTooNewIsAskedOfEachOnce() {
+    known.clear();
+    var asked = new AtomicInteger();
+    QueryProcessor older =
+        Reflection.newProxy(
+            QueryProcessor.class,
+            (_, _, _) -> {
+              asked.incrementAndGet();
+              throw OlderProcess.doesNotKnow("a storage node", "the task");
+            });
+    var address = new HostAndPort("127.0.0.1", 0);
+    try (var server =
+        InternalServer.start(address, Optional.empty(), List.of(new GrpcQueryService(older)))) {
+      known.add(channels.to(new HostAndPort("127.0.0.1", server.port())));
+      assertThatThrownBy(this::search).hasMessageContaining("is older than its caller");
+    }
+    assertThat(asked).hasValue(1);
   }
 
   @Test
@@ -169,19 +193,19 @@ class RemoteQueryTest {
 
   @Test
   void errorsOfTheRequestAreNotAskedForTwice() {
-    assertThatThrownBy(() -> query.count(new CountRequestSpec("nope", Optional.empty(), strong())))
+    assertThatThrownBy(() -> query.read(new CountRequestSpec("nope", Optional.empty(), strong())))
         .isInstanceOfSatisfying(
             VecraftException.class,
             e -> assertThat(e.code()).isEqualTo(ErrorCode.COLLECTION_NOT_FOUND));
     var threshold =
-        new SearchRequestSpec(
+        PlainSearches.one(
             "docs", TestSearch.near(new float[3]).k(5).scoreThreshold(0.5f).build(), strong());
-    assertThatThrownBy(() -> query.search(threshold))
+    assertThatThrownBy(() -> query.read(threshold))
         .isInstanceOfSatisfying(
             VecraftException.class,
             e -> {
               assertThat(e.code()).isEqualTo(ErrorCode.DIMENSION_MISMATCH);
-              assertThat(e.field()).contains("vector");
+              assertThat(e.field()).contains("query.nearest.vector");
             });
   }
 
@@ -192,7 +216,7 @@ class RemoteQueryTest {
     int pages = 0;
     do {
       ScrollAnswer page =
-          query.scroll(
+          query.read(
               new ScrollRequestSpec(
                   "docs", Optional.empty(), 3, cursor, Include.METADATA, strong()));
       page.records().stream().map(RecordView::id).forEach(seen::add);
@@ -214,12 +238,12 @@ class RemoteQueryTest {
 
   @Test
   void describesOverTheWire() {
-    var search = new SearchRequestSpec("docs", TestSearch.near(0, 1).build(), strong());
-    assertThat(query.searchAtOnce(search)).isEmpty();
-    ChecksumAnswer sums = query.checksums(new ChecksumRequestSpec("docs", strong()));
+    var search = PlainSearches.one("docs", TestSearch.near(0, 1).build(), strong());
+    assertThat(query.atOnce(search)).isEmpty();
+    ChecksumAnswer sums = query.read(new ChecksumRequestSpec("docs", strong()));
     assertThat(sums.shards()).hasSize(3);
     HistoryAnswer history =
-        query.history(new HistoryRequestSpec("docs", "r3", 3, Optional.empty(), strong()));
+        query.read(new HistoryRequestSpec("docs", "r3", 3, Optional.empty(), strong()));
     assertThat(history.versions()).hasSize(1);
   }
 }

@@ -2,7 +2,9 @@ package io.vecraft.coordinator.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vecraft.storage.read.Include;
+import com.google.protobuf.ByteString;
+import io.vecraft.coordinator.PlainSearches;
+import io.vecraft.coordinator.query.QueryExecutor;
 import io.vecraft.storage.read.TestSearch;
 import java.util.List;
 import java.util.Optional;
@@ -13,11 +15,11 @@ class ResultCacheTest {
 
   /** Searches as the coordinator does; returns whether the cache had the result. */
   private boolean hits(int query) {
-    var search = TestSearch.near(query).k(1).include(Include.NOTHING).build();
-    var key = new ResultCache.Key(1, 1, Optional.empty(), search, new long[] {1});
+    var tree = new ResultCache.Bytes(PlainSearches.tree(TestSearch.near(query).build()));
+    var key = new ResultCache.Key(1, 1, Optional.empty(), tree, ByteString.EMPTY, List.of(1L));
     boolean hit = cache.get(key).isPresent();
     if (!hit) {
-      cache.put(key, new ResultCache.Result(List.of(), true, "scan", 0));
+      cache.put(key, new QueryExecutor.Result(List.of(), List.of(), List.of()));
     }
     return hit;
   }
@@ -27,21 +29,6 @@ class ResultCacheTest {
     for (int query = 0; query < 3 * ResultCache.UNUSED_MAX; query++) {
       assertThat(List.of(hits(query), hits(query))).containsExactly(false, true);
     }
-  }
-
-  @Test
-  void aKeptKeyDoesNotChangeWithTheVectorOfItsCaller() {
-    float[] vector = {1};
-    var key =
-        new ResultCache.Key(
-            1,
-            1,
-            Optional.empty(),
-            TestSearch.near(vector).k(1).include(Include.NOTHING).build(),
-            new long[] {1});
-    cache.put(key, new ResultCache.Result(List.of(), true, "scan", 0));
-    vector[0] = 2;
-    assertThat(List.of(hits(1), hits(2))).containsExactly(true, false);
   }
 
   @Test

@@ -1,9 +1,11 @@
 package io.vecraft.coordinator.read;
 
+import static io.vecraft.coordinator.PlainSearches.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
 import io.grpc.Channel;
 import io.grpc.ServerServiceDefinition;
@@ -15,16 +17,18 @@ import io.vecraft.common.rpc.InternalChannels;
 import io.vecraft.common.rpc.InternalServer;
 import io.vecraft.coordinator.FakeCluster;
 import io.vecraft.coordinator.FakeShard;
-import io.vecraft.coordinator.read.SearchAnswer.ScoredHit;
+import io.vecraft.coordinator.PlainSearches;
 import io.vecraft.coordinator.read.rpc.GrpcQueryService;
 import io.vecraft.coordinator.read.rpc.RemoteQueryProcessor;
+import io.vecraft.proto.query.QueryHit;
+import io.vecraft.proto.query.QueryPage;
 import io.vecraft.proto.query.QueryServiceGrpc;
-import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.TestSearch;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +39,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -86,16 +89,15 @@ class SearchManyTest {
     searches.set(3, TestSearch.near(3, 0).k(5).build());
     searches.set(4, TestSearch.near(99, 0).k(2).scoreThreshold(0.5f).build());
 
-    SearchManyAnswer answer = query.searchMany(new SearchManySpec("docs", searches, strong()));
+    QueryAnswer answer = query.read(PlainSearches.batch("docs", searches, strong()));
 
-    assertThat(answer.rows()).hasSize(RECORDS);
-    assertThat(answer.rows().get(3)).hasSize(5);
-    assertThat(answer.rows().get(4)).isEmpty();
+    assertThat(answer.pages()).hasSize(RECORDS);
+    assertThat(answer.pages().get(3).getHitsList()).hasSize(5);
+    assertThat(answer.pages().get(4).getHitsList()).isEmpty();
     long visited = 0;
     for (int row = 0; row < RECORDS; row++) {
-      SearchAnswer single =
-          query.search(new SearchRequestSpec("docs", searches.get(row), strong()));
-      assertThat(answer.rows().get(row)).usingRecursiveComparison().isEqualTo(single.hits());
+      QueryAnswer single = query.read(PlainSearches.one("docs", searches.get(row), strong()));
+      assertThat(answer.pages().get(row)).isEqualTo(single.pages().getFirst());
       visited += single.info().visited();
     }
     assertThat(answer.info().visited()).isEqualTo(visited);
@@ -105,9 +107,9 @@ class SearchManyTest {
 
     searches.set(7, TestSearch.near(1, 2, 3).build());
     assertRefused(
-        () -> query.searchMany(new SearchManySpec("docs", searches, strong())),
+        () -> query.read(PlainSearches.batch("docs", searches, strong())),
         ErrorCode.DIMENSION_MISMATCH,
-        "vectors[7]");
+        "queries[7].query.nearest.vector");
   }
 
   @ParameterizedTest
@@ -116,8 +118,8 @@ class SearchManyTest {
     QueryProcessor query = processor(setup);
     var gate = new CountDownLatch(1);
     replicas().forEach(replica -> replica.gate = gate);
-    var request = new SearchManySpec("docs", rows(RECORDS), strong());
-    var answer = CompletableFuture.supplyAsync(() -> query.searchMany(request), THREAD);
+    var request = PlainSearches.batch("docs", rows(RECORDS), strong());
+    var answer = CompletableFuture.supplyAsync(() -> query.read(request), THREAD);
     await()
         .pollInterval(Duration.ofMillis(2))
         .atMost(Duration.ofMinutes(1))
@@ -128,65 +130,65 @@ class SearchManyTest {
     gate.countDown();
 
     assertThat(answer.join().consistency().asOf()).isLessThan(written);
-    assertThat(ids(answer.join().rows().getLast())).containsExactly("r19", "r18");
-    assertThat(ids(query.searchMany(request).rows().getLast())).containsExactly("r19", "late");
+    assertThat(ids(answer.join().pages().getLast())).containsExactly("r19", "r18");
+    assertThat(ids(query.read(request).pages().getLast())).containsExactly("r19", "late");
   }
 
   @Test
   void aReplicaThatFailsIsReplacedAndAMissingShardIsReported() {
     QueryProcessor query = processor(Setup.ONE_PROCESS);
-    long asOf =
-        query.searchMany(new SearchManySpec("docs", rows(1), strong())).consistency().asOf();
+    long asOf = query.read(PlainSearches.batch("docs", rows(1), strong())).consistency().asOf();
     replicas().forEach(FakeShard::advance);
-    var all = new SearchManySpec("docs", rows(RECORDS), at(asOf, false));
+    var all = PlainSearches.batch("docs", rows(RECORDS), at(asOf, false));
 
     cluster.nodes.getFirst().shard(0).failure = Optional.of(ErrorCode.UNAVAILABLE);
-    assertThat(ids(query.searchMany(all).rows().getFirst())).containsExactly("r0", "r1");
+    assertThat(ids(query.read(all).pages().getFirst())).containsExactly("r0", "r1");
 
     cluster.nodes.getLast().shard(0).failure = Optional.of(ErrorCode.UNAVAILABLE);
-    assertRefused(() -> query.searchMany(all), ErrorCode.UNAVAILABLE, "");
+    assertRefused(() -> query.read(all), ErrorCode.UNAVAILABLE, "");
     ConsistencyInfo partial =
-        query.searchMany(new SearchManySpec("docs", rows(RECORDS), at(asOf, true))).consistency();
+        query.read(PlainSearches.batch("docs", rows(RECORDS), at(asOf, true))).consistency();
     assertThat(List.of(partial.shardsAnswered(), partial.shardsTotal())).containsExactly(1, 2);
   }
 
   @Test
   void aBatchNeitherReadsNorFillsTheResultCache() {
     QueryProcessor query = processor(Setup.ONE_PROCESS);
-    var batch = new SearchManySpec("docs", rows(1), strong());
-    query.searchMany(batch);
-    var single = new SearchRequestSpec("docs", batch.searches().getFirst(), strong());
-    assertThat(query.search(single).consistency().cacheHit()).isFalse();
-    query.searchMany(batch);
+    var batch = PlainSearches.batch("docs", rows(1), strong());
+    query.read(batch);
+    var single = PlainSearches.one("docs", rows(1).getFirst(), strong());
+    assertThat(query.read(single).consistency().cacheHit()).isFalse();
+    query.read(batch);
     assertThat(replicas().stream().mapToInt(replica -> replica.searches.get()).sum()).isEqualTo(6);
   }
 
   @Test
   void hitsBeyondTheLimitOfBytesEndTheBatchButNotOneRow() {
-    SearchAnswer plain =
-        processor(Setup.ONE_PROCESS)
-            .search(new SearchRequestSpec("docs", rows(1).getFirst(), strong()));
-    var record = new RecordView("a", 1, new byte[1 << 20], new float[0]);
-    var hits = IntStream.range(0, 33).mapToObj(i -> new ScoredHit(record, 1, 0)).toList();
-    var large = new SearchAnswer(hits, plain.consistency(), plain.info(), List.of());
-
+    QueryAnswer plain =
+        processor(Setup.ONE_PROCESS).read(PlainSearches.one("docs", rows(1).getFirst(), strong()));
+    var hit = QueryHit.newBuilder();
+    hit.getRecordBuilder().setId("a").setMetadata(ByteString.copyFrom(new byte[1 << 20]));
+    QueryPage page =
+        QueryPage.newBuilder().addAllHits(Collections.nCopies(33, hit.build())).build();
+    var large = new QueryAnswer(List.of(page), plain.consistency(), 0, List.of());
+    QuerySpec two = PlainSearches.batch("docs", rows(2), strong());
     // Often, so that bytes which a refusal failed to give back would add up to back pressure.
     for (int turn = 0; turn < 200; turn++) {
-      var rows = new SearchRows(new SearchManySpec("docs", rows(2), strong()));
-      assertRefused(() -> rows.run(false, row -> large), ErrorCode.LIMIT_EXCEEDED, "vectors");
+      assertRefused(
+          () -> BatchRows.run(two, false, row -> large), ErrorCode.LIMIT_EXCEEDED, "queries");
     }
-    var one = new SearchRows(new SearchManySpec("docs", rows(1), strong()));
-    assertThat(one.run(false, row -> large).rows()).containsExactly(hits);
-    var few = new SearchRows(new SearchManySpec("docs", rows(2), strong()));
-    assertThat(few.run(false, row -> plain).rows()).hasSize(2);
+    QuerySpec one = PlainSearches.batch("docs", rows(1), strong());
+    assertThat(BatchRows.run(one, false, row -> large).pages()).containsExactly(page);
+    assertThat(BatchRows.run(two, false, row -> plain).pages()).hasSize(2);
   }
 
   @Test
   void aDeadlineEndsTheBatchAndSaysHowFarItCame() {
-    var rows = new SearchRows(new SearchManySpec("docs", rows(1_000), strong()));
+    QuerySpec batch = PlainSearches.batch("docs", rows(1_000), strong());
     var begun = new AtomicInteger();
     assertThatThrownBy(() ->
-            rows.run(
+            BatchRows.run(
+                batch,
                 false,
                 row -> {
                   begun.incrementAndGet();
@@ -242,10 +244,6 @@ class SearchManyTest {
     return searches;
   }
 
-  private static List<String> ids(List<ScoredHit> hits) {
-    return hits.stream().map(hit -> hit.record().id()).toList();
-  }
-
   private static ReadOptions strong() {
     return ReadOptions.of(ConsistencyLevel.STRONG, Deadline.afterMillis(120_000));
   }
@@ -268,10 +266,10 @@ class SearchManyTest {
 
   private QueryProcessor behindOldService(QueryProcessor query) {
     var old = ServerServiceDefinition.builder(QueryServiceGrpc.SERVICE_NAME);
-    String batches = QueryServiceGrpc.getSearchManyMethod().getFullMethodName();
+    List<String> lacking = List.of("Read", "Query", "SearchMany");
     new GrpcQueryService(query)
         .bindService().getMethods().stream()
-            .filter(method -> !method.getMethodDescriptor().getFullMethodName().equals(batches))
+            .filter(method -> !lacking.contains(method.getMethodDescriptor().getBareMethodName()))
             .forEach(old::addMethod);
     BindableService service = old::build;
     var server =

@@ -7,6 +7,7 @@ import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.FakeCluster;
+import io.vecraft.coordinator.PlainSearches;
 import io.vecraft.coordinator.Warning;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.TestSearch;
@@ -37,7 +38,7 @@ class StartingReplicasTest {
   }
 
   private static CountAnswer count(QueryProcessor query, ReadOptions options) {
-    return query.count(new CountRequestSpec("docs", Optional.empty(), options));
+    return query.read(new CountRequestSpec("docs", Optional.empty(), options));
   }
 
   @ParameterizedTest
@@ -45,25 +46,25 @@ class StartingReplicasTest {
   void aSingleNodeWaitsAtEveryLevel(ConsistencyLevel level) throws Exception {
     cluster.startStamp = written;
     try (var wired = Wiring.ONE_PROCESS.wire(cluster, QueryConfig.defaults())) {
-      assertThat(wired.query.searchAtOnce(search(level, 0))).isEmpty();
+      assertThat(wired.query.atOnce(search(level, 0))).isEmpty();
       CountAnswer answer = count(wired.query, at(level));
       assertThat(answer.count()).isEqualTo(2);
       assertThat(answer.warnings()).isEmpty();
-      assertThat(wired.query.searchAtOnce(search(ConsistencyLevel.EVENTUAL, 0))).isPresent();
+      assertThat(wired.query.atOnce(search(ConsistencyLevel.EVENTUAL, 0))).isPresent();
     }
   }
 
-  private static SearchRequestSpec search(ConsistencyLevel level, int ef) {
-    return new SearchRequestSpec("docs", TestSearch.near(0, 1).ef(ef).build(), at(level));
+  private static QuerySpec search(ConsistencyLevel level, int ef) {
+    return PlainSearches.one("docs", TestSearch.near(0, 1).ef(ef).build(), at(level));
   }
 
   @Test
   void aLongSearchIsNotRunAtOnce() throws Exception {
     try (var wired = Wiring.ONE_PROCESS.wire(cluster, QueryConfig.defaults())) {
-      assertThat(wired.query.searchAtOnce(search(ConsistencyLevel.EVENTUAL, 1_000))).isPresent();
-      assertThat(wired.query.searchAtOnce(search(ConsistencyLevel.EVENTUAL, 1_001))).isEmpty();
+      assertThat(wired.query.atOnce(search(ConsistencyLevel.EVENTUAL, 1_000))).isPresent();
+      assertThat(wired.query.atOnce(search(ConsistencyLevel.EVENTUAL, 1_001))).isEmpty();
       starting.shard(0).unlinked = 20_000;
-      assertThat(wired.query.searchAtOnce(search(ConsistencyLevel.EVENTUAL, 0))).isEmpty();
+      assertThat(wired.query.atOnce(search(ConsistencyLevel.EVENTUAL, 0))).isEmpty();
     }
   }
 
@@ -72,12 +73,12 @@ class StartingReplicasTest {
   void onlyASingleNodeReusesABarrierAndOnlyUntilTheNextWrite(boolean single) throws Exception {
     cluster.startStamp = single ? written : 0;
     try (var wired = Wiring.ONE_PROCESS.wire(cluster, QueryConfig.defaults())) {
-      SearchRequestSpec strong = search(ConsistencyLevel.STRONG, 0);
-      ConsistencyInfo first = wired.query.search(strong).consistency();
-      assertThat(wired.query.searchAtOnce(strong).map(run -> run.get().consistency().asOf()))
+      QuerySpec strong = search(ConsistencyLevel.STRONG, 0);
+      ConsistencyInfo first = wired.query.read(strong).consistency();
+      assertThat(wired.query.atOnce(strong).map(answer -> answer.consistency().asOf()))
           .isEqualTo(single ? Optional.of(first.asOf()) : Optional.empty());
       cluster.write("docs", "later", 1, 1);
-      assertThat(wired.query.searchAtOnce(strong)).isEmpty();
+      assertThat(wired.query.atOnce(strong)).isEmpty();
     }
   }
 
@@ -89,11 +90,13 @@ class StartingReplicasTest {
       for (ConsistencyLevel level : ConsistencyLevel.values()) {
         assertReplaying(() -> count(wired.query, ReadOptions.of(level, Deadline.afterMillis(500))));
       }
-      assertReplaying(() -> wired.query.describe("docs", Deadline.afterMillis(500)));
-      assertReplaying(() -> wired.query.list(Deadline.afterMillis(500)));
+      assertReplaying(() -> wired.query.read(new Read.Describe("docs", Deadline.afterMillis(500))));
+      assertReplaying(() -> wired.query.read(new Read.DescribeAll(Deadline.afterMillis(500))));
 
       starting.shard(0).paused = false;
-      assertThat(wired.query.describe("docs", Deadline.afterMillis(30_000)).records()).isEqualTo(2);
+      assertThat(
+              wired.query.read(new Read.Describe("docs", Deadline.afterMillis(30_000))).records())
+          .isEqualTo(2);
     }
   }
 
@@ -112,18 +115,18 @@ class StartingReplicasTest {
       QueryProcessor query = wired.query;
       ReadOptions eventual = at(ConsistencyLevel.EVENTUAL);
       var search = TestSearch.near(1, 1).build();
-      var searchRequest = new SearchRequestSpec("docs", search, eventual);
+      var searchRequest = PlainSearches.one("docs", search, eventual);
       assertThat(
               List.of(
                   count(query, eventual).warnings(),
-                  query.search(searchRequest).warnings(),
+                  query.read(searchRequest).warnings(),
                   // The second one comes from the cache.
-                  query.search(searchRequest).warnings(),
+                  query.read(searchRequest).warnings(),
                   query
-                      .get(new GetRequestSpec("docs", List.of("late"), Include.ALL, eventual))
+                      .read(new GetRequestSpec("docs", List.of("late"), Include.ALL, eventual))
                       .warnings(),
                   query
-                      .scroll(
+                      .read(
                           new ScrollRequestSpec(
                               "docs",
                               Optional.empty(),
@@ -133,13 +136,12 @@ class StartingReplicasTest {
                               eventual))
                       .warnings(),
                   query
-                      .history(
-                          new HistoryRequestSpec("docs", "early", 10, Optional.empty(), eventual))
+                      .read(new HistoryRequestSpec("docs", "early", 10, Optional.empty(), eventual))
                       .warnings(),
-                  query.describe("docs", eventual.deadline()).warnings()))
+                  query.read(new Read.Describe("docs", eventual.deadline())).warnings()))
           .containsOnly(List.of(Warning.catchingUp("docs", "starting")));
       assertThatThrownBy(() ->
-              query.history(new HistoryRequestSpec("docs", "late", 10, Optional.empty(), eventual)))
+              query.read(new HistoryRequestSpec("docs", "late", 10, Optional.empty(), eventual)))
           .hasMessageContaining("may lack acknowledged writes");
 
       CountAnswer strong = count(query, at(ConsistencyLevel.STRONG));

@@ -48,11 +48,11 @@ class TreeReadsTest {
   @Test
   void aStampIsPinnedOnlyWhileTheEndOfTheWindowIsNear() {
     try (var coordinator = new QueryCoordinator(NO_CACHE, cluster.access())) {
-      coordinator.query(query(strong()));
+      coordinator.read(query(strong()));
       assertThat(shard.pinsInLastRound).isZero();
 
       shard.safePoint = written;
-      coordinator.query(query(ReadOptions.asOf(written, Deadline.afterMillis(30_000))));
+      coordinator.read(query(ReadOptions.asOf(written, Deadline.afterMillis(30_000))));
       assertThat(shard.pinsInLastRound).isOne();
       assertThat(shard.pins).hasValue(0);
     }
@@ -80,7 +80,7 @@ class TreeReadsTest {
           new RemoteQueryProcessor(
               () -> known, cluster.access().catalogs(), Duration.ofSeconds(30))) {
         assertThatExceptionOfType(VecraftException.class)
-            .isThrownBy(() -> remote.query(query(strong())))
+            .isThrownBy(() -> remote.read(query(strong())))
             .withMessage("the text index is being built");
       }
     }

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vecraft.common.Deadline;
 import io.vecraft.coordinator.FakeCluster;
+import io.vecraft.coordinator.PlainSearches;
+import io.vecraft.proto.query.QueryTree;
 import io.vecraft.storage.read.TestSearch;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -51,10 +54,26 @@ class WinnersOnlyTest {
     }
   }
 
+  @Test
+  void aTreeOfSeveralNodesReadsOnlyItsWinnersToo() throws Exception {
+    QueryTree plain = PlainSearches.tree(TestSearch.near(-1, 0).k(K).build());
+    QueryTree.Builder tree = plain.toBuilder();
+    tree.getQueryBuilder().setCandidates(K).getFuseBuilder().addNodes(plain.getQuery());
+    var strong = ReadOptions.of(ConsistencyLevel.STRONG, Deadline.afterMillis(120_000));
+    try (Wiring.Wired wired = Wiring.ONE_PROCESS.wire(cluster, QueryConfig.defaults())) {
+      QueryAnswer answer = wired.query.read(new QuerySpec("docs", List.of(tree.build()), strong));
+      assertThat(PlainSearches.ids(answer.pages().getFirst())).isEqualTo(first(K));
+      assertThat(node.replicas.values().stream().mapToInt(shard -> shard.hitsRead.get()).sum())
+          .isBetween(K, 2 * K);
+    }
+  }
+
   private static List<String> nearest(Wiring.Wired wired, int k) {
     var strong = ReadOptions.of(ConsistencyLevel.STRONG, Deadline.afterMillis(120_000));
-    var request = new SearchRequestSpec("docs", TestSearch.near(-1, 0).k(k).build(), strong);
-    return wired.query.search(request).hits().stream().map(hit -> hit.record().id()).toList();
+    var request = PlainSearches.one("docs", TestSearch.near(-1, 0).k(k).build(), strong);
+    return wired.query.read(request).pages().getFirst().getHitsList().stream()
+        .map(hit -> hit.getRecord().getId())
+        .toList();
   }
 
   private static List<String> first(int count) {

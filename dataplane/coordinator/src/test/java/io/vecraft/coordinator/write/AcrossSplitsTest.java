@@ -99,7 +99,7 @@ class AcrossSplitsTest {
     Optional<String> cursor = Optional.empty();
     do {
       ScrollAnswer page =
-          f.cluster.query.scroll(
+          f.cluster.query.read(
               new ScrollRequestSpec(
                   "c", Optional.empty(), 7, cursor, Include.NOTHING, RealCluster.strong()));
       page.records().forEach(record -> ids.add(record.id()));

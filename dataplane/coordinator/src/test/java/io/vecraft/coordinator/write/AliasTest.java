@@ -138,7 +138,7 @@ class AliasTest {
       var read =
           ReadOptions.of(ConsistencyLevel.READ_YOUR_WRITES, RealCluster.soon()).inSession(token);
 
-      assertThat(query.count(new CountRequestSpec("session", Optional.empty(), read)).count())
+      assertThat(query.read(new CountRequestSpec("session", Optional.empty(), read)).count())
           .isZero();
     }
   }
@@ -164,7 +164,7 @@ class AliasTest {
             RealCluster.soon(),
             guard,
             Optional.empty());
-    return query.count(new CountRequestSpec(name, Optional.empty(), read)).count();
+    return query.read(new CountRequestSpec(name, Optional.empty(), read)).count();
   }
 
   @Test
@@ -244,7 +244,7 @@ class AliasTest {
     f.upsert("scrolled", record("a", "{}"), record("b", "{}"), record("c", "{}"));
     Function<Optional<String>, ScrollAnswer> page =
         cursor ->
-            f.cluster.query.scroll(
+            f.cluster.query.read(
                 new ScrollRequestSpec(
                     "scrolled", Optional.empty(), 2, cursor, Include.NOTHING, strong()));
     ScrollAnswer first = page.apply(Optional.empty());

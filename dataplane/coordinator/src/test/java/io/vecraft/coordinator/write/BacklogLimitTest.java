@@ -139,7 +139,7 @@ class BacklogLimitTest {
   }
 
   private static long count(String name) {
-    return cluster.query.count(new CountRequestSpec(name, Optional.empty(), strong())).count();
+    return cluster.query.read(new CountRequestSpec(name, Optional.empty(), strong())).count();
   }
 
   private static StorageNodeView view(StorageNodeView node) {

@@ -58,7 +58,7 @@ class CapacityLimitTest {
   }
 
   private long count() {
-    return cluster.query.count(new CountRequestSpec("docs", Optional.empty(), strong())).count();
+    return cluster.query.read(new CountRequestSpec("docs", Optional.empty(), strong())).count();
   }
 
   private static void refused(ErrorCode code, String figures, ThrowingCallable call) {

@@ -65,16 +65,13 @@ class ExpiryTest {
 
     assertThat(f.all("reads")).containsOnlyKeys("later", "never");
     assertThat(
-            f.cluster
-                .query
-                .count(new CountRequestSpec("reads", Optional.empty(), strong()))
-                .count())
+            f.cluster.query.read(new CountRequestSpec("reads", Optional.empty(), strong())).count())
         .isEqualTo(2);
     assertThat(f.patch("reads", "due", FUTURE).outcome()).isEqualTo(ItemResult.Outcome.NOT_FOUND);
     VersionView delete =
         f.cluster
             .query
-            .history(new HistoryRequestSpec("reads", "due", 9, Optional.empty(), strong()))
+            .read(new HistoryRequestSpec("reads", "due", 9, Optional.empty(), strong()))
             .versions()
             .getFirst();
     assertThat(List.of(delete.kind(), delete.principal())).containsExactly("delete", "expiry");
@@ -151,7 +148,7 @@ class ExpiryTest {
     VersionView delete =
         f.cluster
             .query
-            .history(new HistoryRequestSpec("soon", "a", 1, Optional.empty(), strong()))
+            .read(new HistoryRequestSpec("soon", "a", 1, Optional.empty(), strong()))
             .versions()
             .getFirst();
     assertThat(Stamp.instant(delete.version())).isAfter(time);

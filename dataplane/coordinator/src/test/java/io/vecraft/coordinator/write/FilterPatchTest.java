@@ -166,7 +166,7 @@ class FilterPatchTest {
             Include.NOTHING,
             RealCluster.strong());
     assertThat(
-            f.cluster.query.scroll(all).records().stream()
+            f.cluster.query.read(all).records().stream()
                 .collect(Collectors.groupingBy(RecordView::version, Collectors.counting()))
                 .values())
         .containsExactlyInAnyOrder(7L, 2L);

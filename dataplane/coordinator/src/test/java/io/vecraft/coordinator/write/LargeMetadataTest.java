@@ -11,17 +11,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.vecraft.common.error.ErrorCode;
+import io.vecraft.coordinator.PlainSearches;
 import io.vecraft.coordinator.read.GetRequestSpec;
 import io.vecraft.coordinator.read.HistoryAnswer;
 import io.vecraft.coordinator.read.HistoryRequestSpec;
 import io.vecraft.coordinator.read.QueryCoordinator;
 import io.vecraft.coordinator.read.ScrollRequestSpec;
-import io.vecraft.coordinator.read.SearchRequestSpec;
 import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.proto.journal.AliasAction;
-import io.vecraft.proto.storage.SearchOptions;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.SearchSpec;
+import io.vecraft.storage.read.TestSearch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -144,26 +144,25 @@ class LargeMetadataTest {
       var first =
           new ScrollRequestSpec(
               "docs", Optional.empty(), 100, Optional.empty(), Include.ALL, strong());
-      assertThat(query.scroll(first).records().size()).isEqualTo(16);
+      assertThat(query.read(first).records().size()).isEqualTo(16);
       assertThat(f.all("docs").keySet()).containsExactlyInAnyOrderElementsOf(ids);
       HistoryAnswer newer =
-          query.history(new HistoryRequestSpec("docs", "r0", 100, Optional.empty(), strong()));
+          query.read(new HistoryRequestSpec("docs", "r0", 100, Optional.empty(), strong()));
       HistoryAnswer older =
-          query.history(new HistoryRequestSpec("docs", "r0", 100, newer.cursor(), strong()));
+          query.read(new HistoryRequestSpec("docs", "r0", 100, newer.cursor(), strong()));
       assertThat(List.of(newer.versions().size(), older.versions().size())).containsExactly(16, 4);
       assertThat(older.cursor()).isEmpty();
       assertRefused(
           ErrorCode.LIMIT_EXCEEDED,
           "ids",
-          () -> query.get(new GetRequestSpec("docs", ids, Include.ALL, strong())));
-      assertThat(query.get(new GetRequestSpec("docs", ids, Include.NOTHING, strong())).records())
+          () -> query.read(new GetRequestSpec("docs", ids, Include.ALL, strong())));
+      assertThat(query.read(new GetRequestSpec("docs", ids, Include.NOTHING, strong())).records())
           .hasSize(65);
-      var all = SearchOptions.newBuilder().setK(100).setInclude(Include.METADATA.message()).build();
-      var search = new SearchSpec(new float[] {1, 2}, Optional.empty(), all);
+      SearchSpec search = TestSearch.near(1, 2).k(100).build();
       assertRefused(
           ErrorCode.LIMIT_EXCEEDED,
           "k",
-          () -> query.search(new SearchRequestSpec("docs", search, strong())));
+          () -> query.read(PlainSearches.one("docs", search, strong())));
       List<TransactionOperation> patches = ids.stream().map(id -> patch(id, "{}")).toList();
       assertRefused(ErrorCode.LIMIT_EXCEEDED, "operations", () -> transact(f, f.next(), patches));
     }

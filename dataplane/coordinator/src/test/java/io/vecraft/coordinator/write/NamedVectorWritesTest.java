@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.PlainSearches;
 import io.vecraft.coordinator.VectorChecks;
 import io.vecraft.coordinator.read.GetRequestSpec;
-import io.vecraft.coordinator.read.SearchRequestSpec;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.SparseVector;
@@ -86,7 +86,7 @@ class NamedVectorWritesTest {
 
   private static List<RecordView> get(String collection, String id) {
     var spec = new GetRequestSpec(collection, List.of(id), Include.ALL, strong());
-    return cluster.query.get(spec).records();
+    return cluster.query.read(spec).records();
   }
 
   private static void assertRefused(
@@ -241,10 +241,10 @@ class NamedVectorWritesTest {
         () -> cluster.writes.patch(request("v"), "bare", patch("v", dense("", 1)), Ack.JOURNAL));
     assertRefused(
         code,
-        "vector",
+        "query.nearest.using",
         message,
         () ->
-            cluster.query.search(
-                new SearchRequestSpec("bare", TestSearch.near(1).k(1).build(), strong())));
+            cluster.query.read(
+                PlainSearches.one("bare", TestSearch.near(1).k(1).build(), strong())));
   }
 }

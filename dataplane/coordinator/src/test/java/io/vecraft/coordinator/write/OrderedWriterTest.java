@@ -286,12 +286,12 @@ class OrderedWriterTest {
 
     assertThat(again.getDefinition().getVectorsOrThrow("v").getSinceStamp()).isGreaterThan(written);
     var get = new GetRequestSpec("dropped", List.of("a"), Include.ALL, RealCluster.strong());
-    assertThat(f.cluster.query.get(get).records().getFirst().vectors()).isEmpty();
+    assertThat(f.cluster.query.read(get).records().getFirst().vectors()).isEmpty();
     ShardReader replica = f.cluster.access.replicas().of(new ShardId(again.getId(), 0)).getFirst();
     assertRefused(ErrorCode.UNAVAILABLE, "", () -> replica.checksum(written));
     long rewritten = f.upsert("dropped", record).stamp();
     assertThat(replica.checksum(rewritten)).isNotZero();
-    assertThat(f.cluster.query.get(get).records().getFirst().vectors()).containsExactly(value);
+    assertThat(f.cluster.query.read(get).records().getFirst().vectors()).containsExactly(value);
   }
 
   private static CollectionState define(VectorDefinition vector) {

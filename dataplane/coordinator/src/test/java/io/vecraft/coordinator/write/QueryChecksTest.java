@@ -52,6 +52,11 @@ class QueryChecksTest {
   private static final Shards NOT_ASKED =
       new Shards() {
         @Override
+        public boolean areRemote() {
+          return false;
+        }
+
+        @Override
         public int total() {
           return 1;
         }

@@ -127,10 +127,9 @@ class QueryResultsTest {
   }
 
   private static QueryAnswer answer(QueryTree.Builder tree) {
-    QueryAnswer one =
-        WAYS.getFirst().query(new QuerySpec("docs1", List.of(tree.build()), strong()));
+    QueryAnswer one = WAYS.getFirst().read(new QuerySpec("docs1", List.of(tree.build()), strong()));
     for (QueryProcessor way : WAYS) {
-      QueryAnswer five = way.query(new QuerySpec("docs5", List.of(tree.build()), strong()));
+      QueryAnswer five = way.read(new QuerySpec("docs5", List.of(tree.build()), strong()));
       assertThat(comparable(five)).isEqualTo(comparable(one));
       assertThat(five.warnings()).isEqualTo(one.warnings());
     }
@@ -549,7 +548,7 @@ class QueryResultsTest {
       assertThat(
               ids(
                   WAYS.getLast()
-                      .query(new QuerySpec(collection, List.of(tree), strong()))
+                      .read(new QuerySpec(collection, List.of(tree), strong()))
                       .pages()
                       .getFirst()))
           .isEqualTo(best.subList(0, 10));
@@ -587,12 +586,12 @@ class QueryResultsTest {
     List<QueryTree> trees = pagedQueries().stream().map(QueryTree.Builder::build).toList();
     QueryProcessor way = WAYS.getLast();
 
-    assertThat(way.query(new QuerySpec("docs5", trees, strong())).pages())
+    assertThat(way.read(new QuerySpec("docs5", trees, strong())).pages())
         .extracting(QueryPage::getHitsList)
         .isEqualTo(
             trees.stream()
                 .map(tree ->
-                    way.query(new QuerySpec("docs5", List.of(tree), strong()))
+                    way.read(new QuerySpec("docs5", List.of(tree), strong()))
                         .pages()
                         .getFirst()
                         .getHitsList())

@@ -98,7 +98,7 @@ class QueryRoundsTest {
 
   private static QueryAnswer query(
       QueryProcessor processor, String collection, ReadOptions options, QueryTree... trees) {
-    return processor.query(new QuerySpec(collection, List.of(trees), options));
+    return processor.read(new QuerySpec(collection, List.of(trees), options));
   }
 
   private static QueryProcessor observed(BiConsumer<ShardReader, ShardTasks> observer) {
@@ -286,6 +286,21 @@ class QueryRoundsTest {
   }
 
   @Test
+  void theFirstPageOfNearestRecordsTakesOneCallOfEachOtherProcess() {
+    var rounds = new ConcurrentHashMap<ShardId, Integer>();
+    StorageNodeView counted =
+        QueryWiring.observed(
+            cluster.nodes.getFirst(), (reader, _) -> rounds.merge(reader.shard(), 1, Integer::sum));
+    QueryTree tree = tree(nearest(MODEL.vector())).build();
+
+    QueryAnswer answer =
+        query(wiring.over(List.of(wiring.remote(counted))), "five", strong(), tree);
+
+    assertThat(rounds.values()).containsExactly(1, 1, 1, 1, 1);
+    assertThat(answer.pages()).isEqualTo(query(cluster.query, "five", strong(), tree).pages());
+  }
+
+  @Test
   void anAnswerAboveItsLimitIsRefusedEvenIfPartialOnesAreAllowed() {
     byte[] large = ("{\"n\":1,\"pad\":\"" + "x".repeat(60_000) + "\"}").getBytes(UTF_8);
     create(
@@ -320,7 +335,8 @@ class QueryRoundsTest {
         .withMessageStartingWith(
             "storage node node-0 is older than its caller and does not know the call Run");
     assertThatExceptionOfType(VecraftException.class)
-        .isThrownBy(() -> query(wiring.remote(cluster.query, "Query"), "five", strong(), HYBRID))
+        .isThrownBy(
+            () -> query(wiring.remote(cluster.query, "Read", "Query"), "five", strong(), HYBRID))
         .withMessageContaining("is older than its caller and does not know the call Query");
 
     QueryProcessor mixed = wiring.over(List.of(old, wiring.remote(cluster.nodes.getLast())));

@@ -8,16 +8,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vecraft.common.error.ErrorCode;
+import io.vecraft.coordinator.PlainSearches;
 import io.vecraft.coordinator.read.CountRequestSpec;
 import io.vecraft.coordinator.read.GetAnswer;
 import io.vecraft.coordinator.read.GetRequestSpec;
 import io.vecraft.coordinator.read.HistoryRequestSpec;
+import io.vecraft.coordinator.read.QueryAnswer;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.QuerySpec;
 import io.vecraft.coordinator.read.ReadOptions;
 import io.vecraft.coordinator.read.ScrollRequestSpec;
-import io.vecraft.coordinator.read.SearchAnswer;
-import io.vecraft.coordinator.read.SearchRequestSpec;
 import io.vecraft.coordinator.read.TenantsAnswer;
 import io.vecraft.coordinator.read.TenantsSpec;
 import io.vecraft.index.filter.Filter;
@@ -27,11 +27,10 @@ import io.vecraft.journal.catalog.ShardHash;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.query.QueryTree;
-import io.vecraft.proto.storage.SearchOptions;
 import io.vecraft.proto.storage.TenantCounts;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
-import io.vecraft.storage.read.SearchSpec;
+import io.vecraft.storage.read.TestSearch;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -59,23 +58,21 @@ class TenantWiringTest {
           wiring.remote(wiring.over(List.of(wiring.remote(f.cluster.nodes.getFirst()))));
       ReadOptions own = RealCluster.strong().ofTenant(Optional.of("t7"));
 
-      var spec =
-          new SearchSpec(
-              new float[] {1, 2}, Optional.empty(), SearchOptions.newBuilder().setK(50).build());
-      SearchAnswer found = query.search(new SearchRequestSpec("docs", spec, own));
-      assertThat(found.hits())
-          .extracting(hit -> hit.record().id())
-          .containsExactly("same", "only-7");
+      var spec = TestSearch.near(1, 2).k(50).build();
+      QueryAnswer found = query.read(PlainSearches.one("docs", spec, own));
+      assertThat(found.pages().getFirst().getHitsList())
+          .extracting(hit -> hit.getRecord().getId())
+          .containsExactly("only-7", "same");
       assertThat(found.consistency().shardsTotal()).isEqualTo(1);
       GetAnswer got =
-          query.get(new GetRequestSpec("docs", List.of("same", "only-8"), Include.METADATA, own));
+          query.read(new GetRequestSpec("docs", List.of("same", "only-8"), Include.METADATA, own));
       assertThat(got.records().getFirst().metadata()).isEqualTo(json("{'of':7}"));
       assertThat(got.missing()).containsExactly("only-8");
-      assertThat(query.count(new CountRequestSpec("docs", Optional.empty(), own)).count())
+      assertThat(query.read(new CountRequestSpec("docs", Optional.empty(), own)).count())
           .isEqualTo(2);
       assertThat(
               query
-                  .scroll(
+                  .read(
                       new ScrollRequestSpec(
                           "docs", Optional.empty(), 50, Optional.empty(), Include.NOTHING, own))
                   .records())
@@ -83,19 +80,19 @@ class TenantWiringTest {
           .containsExactly("only-7", "same");
       assertThat(
               query
-                  .history(new HistoryRequestSpec("docs", "same", 5, Optional.empty(), own))
+                  .read(new HistoryRequestSpec("docs", "same", 5, Optional.empty(), own))
                   .versions())
           .hasSize(1);
       QueryTree all = QueryTree.newBuilder().setK(50).build();
       assertThat(
               query
-                  .query(new QuerySpec("docs", List.of(all), own))
+                  .read(new QuerySpec("docs", List.of(all), own))
                   .pages()
                   .getFirst()
                   .getHitsCount())
           .isEqualTo(2);
       TenantsAnswer page =
-          query.tenants(new TenantsSpec("docs", 3, Optional.of("t1"), RealCluster.strong()));
+          query.read(new TenantsSpec("docs", 3, Optional.of("t1"), RealCluster.strong()));
       assertThat(page.tenants())
           .extracting(TenantCounts.Entry::getTenant)
           .containsExactly("t10", "t11", "t12");
@@ -103,7 +100,7 @@ class TenantWiringTest {
       assertRefused(
           ErrorCode.TENANT_REQUIRED,
           Tenants.HEADER,
-          () -> query.count(new CountRequestSpec("docs", Optional.empty(), RealCluster.strong())));
+          () -> query.read(new CountRequestSpec("docs", Optional.empty(), RealCluster.strong())));
     }
   }
 
@@ -145,7 +142,7 @@ class TenantWiringTest {
               Include.NOTHING,
               RealCluster.strong().ofTenant(Optional.of("large")));
       // They are more than one record of the journal may patch.
-      assertThat(f.cluster.query.scroll(all).records().stream().map(RecordView::version).distinct())
+      assertThat(f.cluster.query.read(all).records().stream().map(RecordView::version).distinct())
           .hasSize(2);
 
       var twoVersions =

@@ -90,8 +90,7 @@ class WritePathFaultsTest {
         .extracting(ItemResult::outcome)
         .containsOnly(ItemResult.Outcome.WRITTEN);
     assertThat(cluster.admin.create(request("c"), DOCS).created()).isTrue();
-    assertThat(
-            cluster.query.count(new CountRequestSpec("docs", Optional.empty(), strong())).count())
+    assertThat(cluster.query.read(new CountRequestSpec("docs", Optional.empty(), strong())).count())
         .isEqualTo(20);
   }
 
@@ -125,7 +124,7 @@ class WritePathFaultsTest {
     assertThat(
             cluster
                 .query
-                .history(new HistoryRequestSpec("docs", "a", 10, Optional.empty(), strong()))
+                .read(new HistoryRequestSpec("docs", "a", 10, Optional.empty(), strong()))
                 .versions())
         .hasSize(1);
   }
@@ -195,7 +194,7 @@ class WritePathFaultsTest {
       versions +=
           cluster
               .query
-              .history(new HistoryRequestSpec("docs", account, 1_000, Optional.empty(), strong()))
+              .read(new HistoryRequestSpec("docs", account, 1_000, Optional.empty(), strong()))
               .versions()
               .size();
     }
@@ -245,7 +244,7 @@ class WritePathFaultsTest {
 
   private List<RecordView> read(List<String> ids) {
     GetAnswer answer =
-        cluster.query.get(new GetRequestSpec("docs", ids, Include.METADATA, strong()));
+        cluster.query.read(new GetRequestSpec("docs", ids, Include.METADATA, strong()));
     assertThat(answer.missing()).isEmpty();
     return answer.records();
   }

@@ -10,13 +10,14 @@ import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.ClusterAccess;
+import io.vecraft.coordinator.PlainSearches;
 import io.vecraft.coordinator.read.ConsistencyLevel;
 import io.vecraft.coordinator.read.CountRequestSpec;
 import io.vecraft.coordinator.read.GetRequestSpec;
 import io.vecraft.coordinator.read.HistoryRequestSpec;
+import io.vecraft.coordinator.read.QueryAnswer;
+import io.vecraft.coordinator.read.Read;
 import io.vecraft.coordinator.read.ReadOptions;
-import io.vecraft.coordinator.read.SearchAnswer;
-import io.vecraft.coordinator.read.SearchRequestSpec;
 import io.vecraft.coordinator.write.ItemResult.Outcome;
 import io.vecraft.index.filter.FilterParser;
 import io.vecraft.journal.catalog.Partitions;
@@ -89,7 +90,7 @@ class WritePathTest {
   private Optional<RecordView> get(String collection, String id) {
     return cluster
         .query
-        .get(new GetRequestSpec(collection, List.of(id), Include.ALL, strong()))
+        .read(new GetRequestSpec(collection, List.of(id), Include.ALL, strong()))
         .records()
         .stream()
         .findFirst();
@@ -121,14 +122,16 @@ class WritePathTest {
     for (ConsistencyLevel level : ConsistencyLevel.values()) {
       ReadOptions options = ReadOptions.of(level, soon()).inSession(answer.sessionStamp());
       assertThat(
-              cluster.query.count(new CountRequestSpec("docs", Optional.empty(), options)).count())
+              cluster.query.read(new CountRequestSpec("docs", Optional.empty(), options)).count())
           .as(level.toString())
           .isEqualTo(100);
     }
     var spec =
         TestSearch.near(1, 0).k(5).filter(Optional.of(FilterParser.fromSql("year >= 98"))).build();
-    SearchAnswer found = cluster.query.search(new SearchRequestSpec("docs", spec, strong()));
-    assertThat(found.hits()).extracting(h -> h.record().id()).containsOnly("r98", "r99");
+    QueryAnswer found = cluster.query.read(PlainSearches.one("docs", spec, strong()));
+    assertThat(found.pages().getFirst().getHitsList())
+        .extracting(h -> h.getRecord().getId())
+        .containsOnly("r98", "r99");
     assertThat(found.consistency().shardsAnswered()).isEqualTo(3);
     assertThat(found.consistency().indexVersion()).isEqualTo(100);
   }
@@ -298,7 +301,7 @@ class WritePathTest {
     assertThat(
             cluster
                 .query
-                .describe("default", Deadline.afterMillis(30_000))
+                .read(new Read.Describe("default", Deadline.afterMillis(30_000)))
                 .state()
                 .getDefinition()
                 .getMetric())
@@ -398,8 +401,7 @@ class WritePathTest {
     assertThat(cluster.writes.deleteByFilter(request("d"), "docs", filter, Ack.JOURNAL))
         .isEqualTo(answer);
     assertThat(get("docs", "late")).isPresent();
-    assertThat(
-            cluster.query.count(new CountRequestSpec("docs", Optional.empty(), strong())).count())
+    assertThat(cluster.query.read(new CountRequestSpec("docs", Optional.empty(), strong())).count())
         .isEqualTo(41);
     FilterAnswer nothing =
         cluster.writes.deleteByFilter(
@@ -544,7 +546,7 @@ class WritePathTest {
     List<VersionView> versions =
         cluster
             .query
-            .history(new HistoryRequestSpec("docs", "a", 10, Optional.empty(), strong()))
+            .read(new HistoryRequestSpec("docs", "a", 10, Optional.empty(), strong()))
             .versions();
     assertThat(versions).extracting(VersionView::requestId).containsExactly("3", "1");
     assertThat(versions).extracting(VersionView::principal).containsOnly("tester");

@@ -103,7 +103,7 @@ final class WritesFixture implements AutoCloseable {
     Optional<String> cursor = Optional.empty();
     do {
       ScrollAnswer page =
-          cluster.query.scroll(
+          cluster.query.read(
               new ScrollRequestSpec(
                   collection, Optional.empty(), 1_000, cursor, Include.METADATA, options));
       for (RecordView record : page.records()) {

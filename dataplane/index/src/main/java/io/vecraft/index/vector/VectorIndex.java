@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
  */
 public final class VectorIndex implements Releasable, AutoCloseable {
   /** Most hits of a search. */
-  public static final int K_MAX = 10_000;
+  public static final int K_MAX = 10_240;
 
   /** As the {@code ef} of a search: it walks as far as the query needs. */
   public static final int EF_AUTO = 0;

@@ -51,6 +51,17 @@ public final class CollectionMetric {
     };
   }
 
+  /**
+   * Orders two hits, the better one first. Rounding gives one score to several small distances, so
+   * these decide among equal scores; NaN stands for no distance.
+   */
+  public static int compare(float score, float distance, float otherScore, float otherDistance) {
+    if (score != otherScore) {
+      return Float.compare(otherScore, score);
+    }
+    return distance == otherDistance ? 0 : Float.compare(distance, otherDistance);
+  }
+
   /** A distance in the range of its metric, which rounding may leave by a little. */
   public static float inRange(Metric metric, float distance) {
     return metric == Metric.COSINE ? Math.clamp(distance, 0f, 2f) : distance;

@@ -21,14 +21,20 @@ public final class OlderProcess {
   /** With these words releases up to 38647442 refuse a later condition as the client's mistake. */
   private static final String LATER_FILTER = "the filter has a node of an unknown kind";
 
+  private static final String OLDER = " is older than its caller and does not know ";
+
   private OlderProcess() {}
 
   /** The error of a process that was asked for something that it does not know. */
   public static VecraftException doesNotKnow(String process, String what) {
     return new VecraftException(
         ErrorCode.UNAVAILABLE,
-        "%s is older than its caller and does not know %s; repeat the request when all processes are upgraded"
-            .formatted(process, what));
+        process + OLDER + what + "; repeat the request when all processes are upgraded");
+  }
+
+  /** Whether the error is such a refusal. Released processes mark it by its words alone. */
+  public static boolean isRefusal(VecraftException e) {
+    return e.code() == ErrorCode.UNAVAILABLE && e.reason().contains(OLDER);
   }
 
   /** The error of a failed read of another process, which may be too old for it. */

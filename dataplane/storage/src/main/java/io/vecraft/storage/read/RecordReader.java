@@ -17,16 +17,6 @@ public interface RecordReader {
     return tenant.isPresent() ? replica.ofTenant(tenant.get()) : replica;
   }
 
-  SearchHits search(SearchSpec search, long asOf, Deadline deadline);
-
-  /**
-   * The same, but a shard that would have to read the disk for its hits may answer with {@link
-   * SearchHits#estimates} instead.
-   */
-  default SearchHits searchOrEstimate(SearchSpec search, long asOf, Deadline deadline) {
-    return search(search, asOf, deadline);
-  }
-
   /** A round of a query: one result for each task, in their order. */
   TaskResults run(ShardTasks tasks, long asOf, Deadline deadline);
 

@@ -101,6 +101,7 @@ final class NodeStates {
           ReplicaState.newBuilder()
               .setShard(WireReads.toWire(reader.shard()))
               .setInstance(instance)
+              .setRunsSearches(true)
               .setFrontier(frontier)
               .setSafePoint(safePoint)
               .setKnownStamp(known)

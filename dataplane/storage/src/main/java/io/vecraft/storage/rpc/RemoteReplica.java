@@ -108,6 +108,10 @@ final class RemoteReplica {
         : OptionalLong.empty();
   }
 
+  boolean runsSearches() {
+    return lastState.getRunsSearches();
+  }
+
   long versionsBound() {
     return versionsBound;
   }

@@ -17,8 +17,6 @@ import io.vecraft.proto.storage.RecordsResponse;
 import io.vecraft.proto.storage.RunRequest;
 import io.vecraft.proto.storage.RunResponse;
 import io.vecraft.proto.storage.ScrollRequest;
-import io.vecraft.proto.storage.SearchRequest;
-import io.vecraft.proto.storage.SearchResponse;
 import io.vecraft.proto.storage.ShardRef;
 import io.vecraft.proto.storage.ShardTasks;
 import io.vecraft.proto.storage.StatsRequest;
@@ -30,8 +28,6 @@ import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.OperationOutcome;
 import io.vecraft.storage.read.RecordReader;
 import io.vecraft.storage.read.RecordView;
-import io.vecraft.storage.read.SearchHits;
-import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.ShardStats;
@@ -153,38 +149,13 @@ final class RemoteShardReader implements ShardReader {
   }
 
   @Override
-  public SearchHits search(SearchSpec search, long asOf, Deadline deadline) {
-    return search(search, asOf, deadline, /* estimatesSuffice= */ false);
-  }
-
-  @Override
-  public SearchHits searchOrEstimate(SearchSpec search, long asOf, Deadline deadline) {
-    return search(search, asOf, deadline, /* estimatesSuffice= */ true);
-  }
-
-  private SearchHits search(
-      SearchSpec search, long asOf, Deadline deadline, boolean estimatesSuffice) {
-    SearchResponse answer =
-        node.call(
-            replica,
-            StorageServiceGrpc.getSearchMethod(),
-            SearchRequest.newBuilder()
-                .setShard(shard)
-                .setAsOf(asOf)
-                .setSearch(WireSearches.toWire(search))
-                .setEstimatesSuffice(estimatesSuffice)
-                .build(),
-            deadline);
-    replica.answered(answer.getPosition(), asOf);
-    WireSearches.requireRead(search.options(), answer.getOptionsRead(), "a storage node");
-    return WireReads.fromWire(answer);
-  }
-
-  @Override
   public TaskResults run(ShardTasks tasks, long asOf, Deadline deadline) {
     RunRequest request =
         RunRequest.newBuilder().setShard(shard).setAsOf(asOf).setTasks(tasks).build();
-    RunResponse answer = node.call(replica, StorageServiceGrpc.getRunMethod(), request, deadline);
+    RunResponse answer =
+        replica.runsSearches()
+            ? node.call(replica, StorageServiceGrpc.getRunMethod(), request, deadline)
+            : OlderSearches.ask(node, replica, request, deadline);
     replica.answered(answer.getPosition(), asOf);
     return answer.getResults();
   }

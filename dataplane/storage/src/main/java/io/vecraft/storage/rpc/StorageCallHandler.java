@@ -39,6 +39,7 @@ import io.vecraft.proto.storage.ScrollRequest;
 import io.vecraft.proto.storage.SearchRequest;
 import io.vecraft.proto.storage.SearchResponse;
 import io.vecraft.proto.storage.ShardRef;
+import io.vecraft.proto.storage.ShardTask;
 import io.vecraft.proto.storage.StatsRequest;
 import io.vecraft.proto.storage.StatsResponse;
 import io.vecraft.proto.storage.StorageServiceGrpc;
@@ -54,8 +55,6 @@ import io.vecraft.storage.read.OlderProcess;
 import io.vecraft.storage.read.OperationOutcome;
 import io.vecraft.storage.read.RecordReader;
 import io.vecraft.storage.read.RecordView;
-import io.vecraft.storage.read.SearchHits;
-import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.StorageNodeView;
 import io.vecraft.storage.read.VersionPage;
@@ -174,53 +173,28 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
   @Override
   public void search(SearchRequest request, StreamObserver<SearchResponse> observer) {
     calls.answer(
-        observer,
-        deadline -> {
-          NodeStates.Replica replica = readable(request.getShard(), request.getAsOf());
-          SearchSpec spec = searchSpec(request);
-          RecordReader reader = reader(replica, request.getShard());
-          SearchHits hits =
-              request.getEstimatesSuffice()
-                  ? reader.searchOrEstimate(spec, request.getAsOf(), deadline)
-                  : reader.search(spec, request.getAsOf(), deadline);
-          return WireReads.toWire(hits).setPosition(position(replica, request.getAsOf())).build();
-        });
-  }
-
-  private SearchSpec searchSpec(SearchRequest request) {
-    SearchSpec spec = WireSearches.fromWire(request.getSearch(), "a storage node");
-    if (spec.options().getK() < 1) {
-      throw new VecraftException(ErrorCode.INVALID_ARGUMENT, "k must be 1 or more", "k");
-    }
-    Optional<CollectionState> collection =
-        node.catalog().collection(request.getShard().getCollectionId());
-    // The index of a collection with an unknown metric would measure by another one.
-    collection.ifPresent(state -> CollectionMetric.of(state.getDefinition()));
-    if (collection.isPresent()
-        && collection.get().getDefinition().getDimension() != spec.vector().length) {
-      throw new VecraftException(
-          ErrorCode.DIMENSION_MISMATCH,
-          "vector has %d dimensions, the collection has %d"
-              .formatted(spec.vector().length, collection.get().getDefinition().getDimension()),
-          "vector");
-    }
-    return spec;
+        observer, deadline -> OlderSearches.answer(request, round -> run(round, deadline)));
   }
 
   @Override
   public void run(RunRequest request, StreamObserver<RunResponse> observer) {
-    calls.answer(
-        observer,
-        deadline -> {
-          OlderProcess.refuseAnythingUnknown("a storage node", request);
-          NodeStates.Replica replica = readable(request.getShard(), request.getAsOf());
-          return RunResponse.newBuilder()
-              .setResults(
-                  reader(replica, request.getShard())
-                      .run(request.getTasks(), request.getAsOf(), deadline))
-              .setPosition(position(replica, request.getAsOf()))
-              .build();
-        });
+    calls.answer(observer, deadline -> run(request, deadline));
+  }
+
+  private RunResponse run(RunRequest request, Deadline deadline) {
+    OlderProcess.refuseAnythingUnknown("a storage node", request);
+    ShardRef shard = request.getShard();
+    NodeStates.Replica replica = readable(shard, request.getAsOf());
+    // The index of a collection with an unknown metric would measure by another one.
+    if (request.getTasks().getTasksList().stream().anyMatch(ShardTask::hasNearest)) {
+      node.catalog()
+          .collection(shard.getCollectionId())
+          .ifPresent(state -> CollectionMetric.of(state.getDefinition()));
+    }
+    return RunResponse.newBuilder()
+        .setResults(reader(replica, shard).run(request.getTasks(), request.getAsOf(), deadline))
+        .setPosition(position(replica, request.getAsOf()))
+        .build();
   }
 
   @Override

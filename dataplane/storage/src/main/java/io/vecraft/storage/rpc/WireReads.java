@@ -2,17 +2,13 @@ package io.vecraft.storage.rpc;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.proto.storage.Estimates;
-import io.vecraft.proto.storage.Hit;
 import io.vecraft.proto.storage.OperationResult;
-import io.vecraft.proto.storage.SearchResponse;
 import io.vecraft.proto.storage.ShardRef;
 import io.vecraft.proto.storage.StatsResponse;
 import io.vecraft.proto.storage.StoredRecord;
 import io.vecraft.proto.storage.StoredVersion;
 import io.vecraft.storage.read.OperationOutcome;
 import io.vecraft.storage.read.RecordView;
-import io.vecraft.storage.read.SearchHits;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardStats;
 import io.vecraft.storage.read.VersionView;
@@ -62,41 +58,6 @@ public final class WireReads {
     var views = new ArrayList<RecordView>(records.size());
     records.forEach(record -> views.add(fromWire(record)));
     return views;
-  }
-
-  static SearchResponse.Builder toWire(SearchHits hits) {
-    var wire =
-        SearchResponse.newBuilder()
-            .setOptionsRead(true)
-            .setExact(hits.exact())
-            .setStrategy(hits.strategy())
-            .setVisited(hits.visited());
-    hits.estimates()
-        .ifPresent(e ->
-            wire.setEstimates(
-                Estimates.newBuilder().addAllDistances(e.distances()).setError(e.error())));
-    for (SearchHits.Hit hit : hits.hits()) {
-      wire.addHits(
-          Hit.newBuilder().setRecord(toWire(hit.record())).setDistance(hit.distance()).build());
-    }
-    return wire;
-  }
-
-  static SearchHits fromWire(SearchResponse response) {
-    var hits = new ArrayList<SearchHits.Hit>(response.getHitsCount());
-    for (Hit hit : response.getHitsList()) {
-      hits.add(new SearchHits.Hit(fromWire(hit.getRecord()), hit.getDistance()));
-    }
-    Estimates estimates = response.getEstimates();
-    return new SearchHits(
-        hits,
-        response.getExact(),
-        response.getStrategy(),
-        response.getVisited(),
-        response.hasEstimates()
-            ? Optional.of(
-                new SearchHits.Estimates(estimates.getDistancesList(), estimates.getError()))
-            : Optional.empty());
   }
 
   public static StoredVersion toWire(VersionView version) {

@@ -129,9 +129,11 @@ class CheckpointCostTest {
   }
 
   private static List<String> nearest(ShardReader reader, float[] query, long at) {
-    return reader
-        .search(
-            TestSearch.near(query).k(500).exact(true).build(), at, Deadline.afterMillis(600_000))
+    return TestSearch.near(query)
+        .k(500)
+        .exact(true)
+        .build()
+        .on(reader, at, Deadline.afterMillis(600_000))
         .hits()
         .stream()
         .map(hit -> hit.record().id())

@@ -151,7 +151,7 @@ class CheckpointDamageTest {
       var spec = TestSearch.near(query).ef(2_000).exact(exact).include(Include.ALL).build();
       answers.put(
           "search " + exact,
-          reader.search(spec, at, Deadline.afterMillis(60_000)).hits().stream()
+          spec.on(reader, at, Deadline.afterMillis(60_000)).hits().stream()
               .map(h -> h.record().id() + h.record().version())
               .sorted()
               .toList());

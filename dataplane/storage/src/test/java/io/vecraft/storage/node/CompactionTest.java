@@ -178,8 +178,7 @@ class CompactionTest {
     var spec = TestSearch.near(query).k(IDS).ef(200).exact(exact).include(Include.NOTHING).build();
     List<String> hits = new ArrayList<>();
     for (ShardReader reader : readers) {
-      reader
-          .search(spec, at, Deadline.afterMillis(60_000))
+      spec.on(reader, at, Deadline.afterMillis(60_000))
           .hits()
           .forEach(h -> hits.add(h.record().id()));
     }

@@ -162,10 +162,12 @@ class CorrelatedFilterTest {
   private static SearchHits search(
       ShardReader reader, float[] query, int clusters, int ef, boolean exact, long stamp) {
     var filter = Optional.of(FilterParser.fromSql("cluster < " + clusters));
-    return reader.search(
-        TestSearch.near(query).ef(ef).exact(exact).filter(filter).build(),
-        stamp,
-        Deadline.afterMillis(60_000));
+    return TestSearch.near(query)
+        .ef(ef)
+        .exact(exact)
+        .filter(filter)
+        .build()
+        .on(reader, stamp, Deadline.afterMillis(60_000));
   }
 
   private static List<String> ids(SearchHits found) {

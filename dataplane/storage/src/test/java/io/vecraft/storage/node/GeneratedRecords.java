@@ -100,8 +100,10 @@ final class GeneratedRecords {
 
   private static List<SearchHits.Hit> search(
       ShardReader reader, float[] query, boolean exact, long at) {
-    return reader
-        .search(TestSearch.near(query).exact(exact).build(), at, Deadline.afterMillis(600_000))
+    return TestSearch.near(query)
+        .exact(exact)
+        .build()
+        .on(reader, at, Deadline.afterMillis(600_000))
         .hits();
   }
 }

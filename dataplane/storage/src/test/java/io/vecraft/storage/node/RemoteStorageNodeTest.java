@@ -147,7 +147,7 @@ class RemoteStorageNodeTest {
     for (long asOf : new long[] {middle, now}) {
       for (Optional<Filter> f : List.of(Optional.<Filter>empty(), Optional.of(filter))) {
         var spec = TestSearch.near(12, 1, 2).k(7).filter(f).include(Include.ALL).build();
-        assertSame(there.search(spec, asOf, soon()), here.search(spec, asOf, soon()));
+        assertSame(spec.on(there, asOf, soon()), spec.on(here, asOf, soon()));
         assertThat(there.count(f, asOf)).isEqualTo(here.count(f, asOf));
         assertRecords(
             there.scroll(f, Optional.of("r2"), 9, asOf, Include.ALL),

@@ -207,7 +207,7 @@ class SharedCompactionTest {
         replica.checksum(at),
         replica.operationsApplied(at),
         replica.count(Optional.of(FilterParser.fromSql("n = 2")), at),
-        replica.search(search, at, Deadline.afterMillis(60_000)).hits().stream()
+        search.on(replica, at, Deadline.afterMillis(60_000)).hits().stream()
             .map(hit -> hit.record().id())
             .toList());
   }

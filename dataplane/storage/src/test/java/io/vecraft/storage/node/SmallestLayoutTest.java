@@ -7,13 +7,14 @@ import static org.awaitility.Awaitility.await;
 import io.vecraft.common.Deadline;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.storage.Estimates;
+import io.vecraft.proto.storage.TaskResults;
 import io.vecraft.storage.node.config.CompactionSettings;
 import io.vecraft.storage.node.config.StorageConfig;
 import io.vecraft.storage.node.replica.ShardReplica;
 import io.vecraft.storage.read.ResourceUse;
 import io.vecraft.storage.read.ResourceUse.Resource;
 import io.vecraft.storage.read.SearchHits;
-import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.TestSearch;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -93,15 +94,16 @@ class SmallestLayoutTest {
     assertThat(node.memoryBudget().needed()).isLessThan(MEMORY * 2 / 3);
     assertThat(records.recall(replica, 30)).isGreaterThan(0.95);
 
-    SearchSpec search = TestSearch.near(records.next()).build();
+    TestSearch search = TestSearch.near(records.next());
     long at = replica.frontier();
     Deadline deadline = Deadline.afterMillis(PATIENCE.toMillis());
-    SearchHits estimated = replica.searchOrEstimate(search, at, deadline);
-    SearchHits.Hit first = replica.search(search, at, deadline).hits().getFirst();
-    SearchHits.Estimates estimates = estimated.estimates().orElseThrow();
-    assertThat(estimated.hits()).isEmpty();
-    assertThat(estimates.distances().getFirst())
-        .isCloseTo(first.distance(), within(3 * estimates.error()));
+    SearchHits.Hit first = search.build().on(replica, at, deadline).hits().getFirst();
+    TaskResults estimated = replica.run(search.estimatesSuffice().build().round(), at, deadline);
+    Estimates estimates = estimated.getResults(0).getRanked().getEstimates();
+    assertThat(SearchHits.of(estimated).hits()).isEmpty();
+    assertThat(estimates.getDistancesList()).hasSize(10);
+    assertThat(estimates.getDistances(0))
+        .isCloseTo(first.distance(), within(3 * estimates.getError()));
     assertThat(first.record().metadata()).asString(StandardCharsets.UTF_8).isEqualTo(METADATA);
   }
 

@@ -245,10 +245,12 @@ class StorageNodeTest {
     expected.sort(java.util.Comparator.comparingDouble(i -> distance(vectors.get(i), query)));
     for (boolean exact : new boolean[] {true, false}) {
       SearchHits hits =
-          reader.search(
-              TestSearch.near(query).ef(100).exact(exact).filter(filter).build(),
-              stamp,
-              Deadline.afterMillis(60_000));
+          TestSearch.near(query)
+              .ef(100)
+              .exact(exact)
+              .filter(filter)
+              .build()
+              .on(reader, stamp, Deadline.afterMillis(60_000));
       List<Integer> found =
           hits.hits().stream().map(h -> Integer.parseInt(h.record().id().substring(1))).toList();
       assertThat(found).hasSize(10);

@@ -1,18 +1,18 @@
 package io.vecraft.storage.read;
 
 import io.vecraft.index.filter.Filter;
-import io.vecraft.proto.storage.SearchOptions;
+import io.vecraft.proto.storage.NearestTask;
+import io.vecraft.storage.rpc.WireBytes;
 import java.util.Optional;
 
 /** Builds the searches of tests: ten hits with their metadata, unless the test says otherwise. */
 public final class TestSearch {
-  private final float[] vector;
-  private final SearchOptions.Builder options =
-      SearchOptions.newBuilder().setK(10).setInclude(Include.METADATA.message());
-  private Optional<Filter> filter = Optional.empty();
+  private final NearestTask.Builder task = NearestTask.newBuilder().setLimit(10);
+  private Include include = Include.METADATA;
+  private Optional<Float> scoreThreshold = Optional.empty();
 
   private TestSearch(float[] vector) {
-    this.vector = vector;
+    task.getQueryBuilder().getVectorBuilder().setDense(WireBytes.of(vector));
   }
 
   public static TestSearch near(float... vector) {
@@ -20,36 +20,41 @@ public final class TestSearch {
   }
 
   public TestSearch k(int k) {
-    options.setK(k);
+    task.setLimit(k);
     return this;
   }
 
   public TestSearch ef(int ef) {
-    options.setEf(ef);
+    task.setEf(ef);
     return this;
   }
 
   public TestSearch exact(boolean exact) {
-    options.setExact(exact);
+    task.setExact(exact);
     return this;
   }
 
-  public TestSearch include(Include include) {
-    options.setInclude(include.message());
+  public TestSearch estimatesSuffice() {
+    task.setEstimatesSuffice(true);
+    return this;
+  }
+
+  public TestSearch include(Include value) {
+    include = value;
     return this;
   }
 
   public TestSearch scoreThreshold(float score) {
-    options.setScoreThreshold(score);
+    scoreThreshold = Optional.of(score);
     return this;
   }
 
   public TestSearch filter(Optional<Filter> value) {
-    filter = value;
+    value.map(WireFilters::toWire).ifPresentOrElse(task::setFilter, task::clearFilter);
     return this;
   }
 
   public SearchSpec build() {
-    return new SearchSpec(vector, filter, options.build());
+    return new SearchSpec(task.build(), include, scoreThreshold);
   }
 }

@@ -41,11 +41,7 @@ public final class SearchBody {
                   Schemas.list(VECTOR.schema(), MULTI_ROWS_MAX)),
               SearchBody::vector,
               "The query; a sparse one or a multivector needs using")
-          .field(
-              "k",
-              upTo(Limit.K).orElse(Checks.DEFAULT_K),
-              (p, v) -> p.options().setK(v),
-              "Number of results")
+          .field("k", upTo(Limit.K).orElse(Checks.DEFAULT_K), SearchParams::k, "Number of results")
           .take(
               ReadFields.TABLE,
               p -> p.read,
@@ -67,12 +63,12 @@ public final class SearchBody {
           .field(
               "exact",
               BOOL,
-              (p, v) -> p.options().setExact(v),
+              (p, v) -> p.nearest().setExact(v),
               "Compares all vectors. Without it the search may miss some of the nearest.")
           .field(
               "ef",
               upTo(Limit.EF),
-              (p, v) -> p.options().setEf(v),
+              (p, v) -> p.nearest().setEf(v),
               "Candidates that the search keeps: more find more of the nearest and take longer."
                   + " Without it the search goes as far as the query needs.")
           .field(
@@ -83,7 +79,7 @@ public final class SearchBody {
           .field(
               "score_threshold",
               number("threshold"),
-              (p, v) -> p.options().setScoreThreshold(v),
+              SearchParams::scoreThreshold,
               "The vector finds no records with a lower score")
           .take(ReadFields.TABLE, p -> p.read)
           .field(
@@ -94,7 +90,7 @@ public final class SearchBody {
           .field(
               "using",
               Types.STRING,
-              SearchParams::using,
+              (p, v) -> p.nearest().setUsing(v),
               "The name of the vector to compare with; when absent, the default one")
           .field(
               "text_weight",

@@ -1,12 +1,9 @@
 package io.vecraft.edge.call;
 
+import com.google.common.collect.Streams;
 import com.google.common.hash.Hashing;
-import io.vecraft.common.Deadline;
-import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.coordinator.read.ChecksumAnswer;
 import io.vecraft.coordinator.read.ChecksumRequestSpec;
-import io.vecraft.coordinator.read.CollectionDescription;
 import io.vecraft.coordinator.read.ConsistencyInfo;
 import io.vecraft.coordinator.read.CountAnswer;
 import io.vecraft.coordinator.read.CountRequestSpec;
@@ -17,24 +14,20 @@ import io.vecraft.coordinator.read.HistoryRequestSpec;
 import io.vecraft.coordinator.read.QueryAnswer;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.QuerySpec;
+import io.vecraft.coordinator.read.Read;
 import io.vecraft.coordinator.read.ScrollAnswer;
 import io.vecraft.coordinator.read.ScrollRequestSpec;
-import io.vecraft.coordinator.read.SearchAnswer;
-import io.vecraft.coordinator.read.SearchAnswer.ScoredHit;
-import io.vecraft.coordinator.read.SearchManyAnswer;
-import io.vecraft.coordinator.read.SearchManySpec;
-import io.vecraft.coordinator.read.SearchRequestSpec;
 import io.vecraft.coordinator.read.TenantsAnswer;
 import io.vecraft.coordinator.read.TenantsSpec;
 import io.vecraft.edge.audit.AuditKind;
 import io.vecraft.edge.audit.AuditLevel;
 import io.vecraft.edge.json.JsonOut;
 import io.vecraft.index.filter.Filter;
-import io.vecraft.proto.query.QueryHit;
+import io.vecraft.proto.query.QueryPage;
 import io.vecraft.proto.query.QueryTree;
 import io.vecraft.proto.storage.FilterNode;
 import io.vecraft.storage.read.RecordView;
-import io.vecraft.storage.read.SearchSpec;
+import io.vecraft.storage.read.VersionView;
 import io.vecraft.storage.read.WireFilters;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,9 +35,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
-import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -65,18 +55,9 @@ final class AuditedReads implements QueryProcessor {
 
   private record Result(String id, long version) {}
 
-  /**
-   * What one search or other read has returned.
-   *
-   * @param filter asked for, as the results are, only at a level that records it
-   */
+  /** What one search or other read has returned. */
   private record Row(
-      OptionalInt k,
-      Supplier<Optional<FilterNode>> filter,
-      long count,
-      Supplier<Stream<Result>> results) {}
-
-  private record Shown(ConsistencyInfo consistency, List<Row> rows) {}
+      OptionalInt k, Optional<FilterNode> filter, long count, Stream<Result> results) {}
 
   AuditedReads(QueryProcessor query, ReadPath path, AuditRecorder recorder, Call call) {
     this.query = query;
@@ -86,25 +67,52 @@ final class AuditedReads implements QueryProcessor {
   }
 
   @Override
-  public Optional<Supplier<SearchAnswer>> searchAtOnce(SearchRequestSpec request) {
+  public <A> A read(Read<A> read) {
+    if (!(read instanceof Read.OfRecords<?> request) || read instanceof ChecksumRequestSpec) {
+      return query.read(read);
+    }
     ReadPath.Audited before = path.audited(request.collection());
-    if (waits(before)) {
+    A answer;
+    try {
+      answer = query.read(read);
+    } catch (VecraftException e) {
+      recordFailure(request.collection(), e);
+      throw e;
+    }
+    Read.Answer shown = (Read.Answer) answer;
+    ReadPath.Audited audited =
+        shown
+            .consistency()
+            .source()
+            .map(source -> path.audited(before, source))
+            .orElseGet(() -> {
+              // The collection may be dropped, or its alias moved, while it is read.
+              ReadPath.Audited after = path.auditedIfFound(request.collection());
+              return before.level().compareTo(after.level()) > 0 ? before : after;
+            });
+    record(audited, request, shown);
+    return answer;
+  }
+
+  @Override
+  public Optional<QueryAnswer> atOnce(QuerySpec request) {
+    ReadPath.Audited before = path.audited(request.collection());
+    Optional<QueryAnswer> answer = waits(before) ? Optional.empty() : query.atOnce(request);
+    if (answer.isEmpty()) {
+      return answer;
+    }
+    ReadPath.Audited audited =
+        answer
+            .get()
+            .consistency()
+            .source()
+            .map(source -> path.audited(before, source))
+            .orElse(before);
+    if (waits(audited)) {
       return Optional.empty();
     }
-    return query
-        .searchAtOnce(request)
-        .map(planned ->
-            () -> {
-              SearchAnswer answer = attempt(request.collection(), planned);
-              ReadPath.Audited audited = atOnce(before, answer.consistency());
-              if (waits(audited)) {
-                throw new VecraftException(
-                    ErrorCode.UNAVAILABLE,
-                    "collection %s has just changed; try again".formatted(request.collection()));
-              }
-              record(audited, () -> shown(request, answer));
-              return answer;
-            });
+    record(audited, request, answer.get());
+    return answer;
   }
 
   /** Whether an answer has to wait for its event, which the thread of a connection must not. */
@@ -112,213 +120,79 @@ final class AuditedReads implements QueryProcessor {
     return audited.level() != AuditLevel.ACCESS && recorder.isStrict();
   }
 
-  private ReadPath.Audited atOnce(ReadPath.Audited before, ConsistencyInfo read) {
-    return read.source().map(source -> path.audited(before, source)).orElse(before);
+  private static List<Row> rows(Read.OfRecords<?> request, Read.Answer answer) {
+    Optional<Filter> none = Optional.empty();
+    return switch (request) {
+      case QuerySpec spec ->
+          Streams.zip(
+                  spec.trees().stream(), ((QueryAnswer) answer).pages().stream(), AuditedReads::row)
+              .toList();
+      case GetRequestSpec _ -> row(none, ((GetAnswer) answer).records());
+      case ScrollRequestSpec scroll -> row(scroll.filter(), ((ScrollAnswer) answer).records());
+      case CountRequestSpec count ->
+          row(count.filter(), ((CountAnswer) answer).count(), Stream.empty());
+      case TenantsSpec _ -> row(none, ((TenantsAnswer) answer).tenants().size(), Stream.empty());
+      case HistoryRequestSpec history -> {
+        List<VersionView> versions = ((HistoryAnswer) answer).versions();
+        yield row(
+            none,
+            versions.size(),
+            versions.stream().map(v -> new Result(history.id(), v.version())));
+      }
+      case ChecksumRequestSpec _ -> throw new IllegalArgumentException("checksums show no record");
+    };
   }
 
-  @Override
-  public SearchAnswer search(SearchRequestSpec request) {
-    return read(request.collection(), () -> query.search(request), a -> shown(request, a));
-  }
-
-  private static Shown shown(SearchRequestSpec request, SearchAnswer answer) {
-    return new Shown(answer.consistency(), List.of(row(request.search(), answer.hits())));
-  }
-
-  @Override
-  public SearchManyAnswer searchMany(SearchManySpec request) {
-    return read(
-        request.collection(),
-        () -> query.searchMany(request),
-        answer ->
-            new Shown(
-                answer.consistency(),
-                IntStream.range(0, answer.rows().size())
-                    .mapToObj(i -> row(request.searches().get(i), answer.rows().get(i)))
-                    .toList()));
-  }
-
-  private static Row row(SearchSpec search, List<ScoredHit> hits) {
-    return new Row(
-        OptionalInt.of(search.options().getK()),
-        () -> search.filter().map(WireFilters::toWire),
-        hits.size(),
-        () -> hits.stream().map(hit -> result(hit.record())));
-  }
-
-  @Override
-  public QueryAnswer query(QuerySpec request) {
-    return read(request.collection(), () -> query.query(request), a -> shown(request, a));
-  }
-
-  @Override
-  public Optional<QueryAnswer> queryAtOnce(QuerySpec request) {
-    ReadPath.Audited before = path.audited(request.collection());
-    Optional<QueryAnswer> answer = waits(before) ? Optional.empty() : query.queryAtOnce(request);
-    if (answer.isEmpty()) {
-      return answer;
-    }
-    ReadPath.Audited audited = atOnce(before, answer.get().consistency());
-    if (waits(audited)) {
-      return Optional.empty();
-    }
-    record(audited, () -> shown(request, answer.get()));
-    return answer;
-  }
-
-  private static Shown shown(QuerySpec request, QueryAnswer answer) {
-    return new Shown(
-        answer.consistency(),
-        IntStream.range(0, answer.pages().size())
-            .mapToObj(i -> row(request.trees().get(i), answer.pages().get(i).getHitsList()))
-            .toList());
-  }
-
-  private static Row row(QueryTree tree, List<QueryHit> hits) {
+  private static Row row(QueryTree tree, QueryPage page) {
     return new Row(
         OptionalInt.of(tree.getK()),
-        () -> tree.hasFilter() ? Optional.of(tree.getFilter()) : Optional.empty(),
-        hits.size(),
-        () ->
-            hits.stream().map(h -> new Result(h.getRecord().getId(), h.getRecord().getVersion())));
+        tree.hasFilter() ? Optional.of(tree.getFilter()) : Optional.empty(),
+        page.getHitsCount(),
+        page.getHitsList().stream()
+            .map(hit -> new Result(hit.getRecord().getId(), hit.getRecord().getVersion())));
   }
 
-  @Override
-  public GetAnswer get(GetRequestSpec request) {
-    return read(
-        request.collection(),
-        () -> query.get(request),
-        answer -> shown(answer.consistency(), Optional.empty(), answer.records()));
+  private static List<Row> row(Optional<Filter> filter, List<RecordView> records) {
+    return row(filter, records.size(), records.stream().map(r -> new Result(r.id(), r.version())));
   }
 
-  @Override
-  public ScrollAnswer scroll(ScrollRequestSpec request) {
-    return read(
-        request.collection(),
-        () -> query.scroll(request),
-        answer -> shown(answer.consistency(), request.filter(), answer.records()));
-  }
-
-  private static Shown shown(
-      ConsistencyInfo consistency, Optional<Filter> filter, List<RecordView> records) {
-    return shown(
-        consistency, filter, records.size(), () -> records.stream().map(AuditedReads::result));
-  }
-
-  private static Shown shown(
-      ConsistencyInfo consistency,
-      Optional<Filter> filter,
-      long count,
-      Supplier<Stream<Result>> results) {
-    var row = new Row(OptionalInt.empty(), () -> filter.map(WireFilters::toWire), count, results);
-    return new Shown(consistency, List.of(row));
-  }
-
-  private static Result result(RecordView record) {
-    return new Result(record.id(), record.version());
-  }
-
-  @Override
-  public CountAnswer count(CountRequestSpec request) {
-    return read(
-        request.collection(),
-        () -> query.count(request),
-        answer -> shown(answer.consistency(), request.filter(), answer.count(), Stream::empty));
-  }
-
-  @Override
-  public HistoryAnswer history(HistoryRequestSpec request) {
-    return read(
-        request.collection(),
-        () -> query.history(request),
-        answer ->
-            shown(
-                answer.consistency(),
-                Optional.empty(),
-                answer.versions().size(),
-                () -> answer.versions().stream().map(v -> new Result(request.id(), v.version()))));
-  }
-
-  @Override
-  public TenantsAnswer tenants(TenantsSpec request) {
-    return read(
-        request.collection(),
-        () -> query.tenants(request),
-        answer ->
-            shown(answer.consistency(), Optional.empty(), answer.tenants().size(), Stream::empty));
-  }
-
-  @Override
-  public ChecksumAnswer checksums(ChecksumRequestSpec request) {
-    return query.checksums(request);
-  }
-
-  @Override
-  public CollectionDescription describe(String collection, Deadline deadline) {
-    return query.describe(collection, deadline);
-  }
-
-  @Override
-  public List<CollectionDescription> list(Deadline deadline) {
-    return query.list(deadline);
-  }
-
-  private <A> A read(String collection, Supplier<A> read, Function<A, Shown> shown) {
-    ReadPath.Audited before = path.audited(collection);
-    A answer = attempt(collection, read);
-    Shown returned = shown.apply(answer);
-    ReadPath.Audited audited =
-        returned
-            .consistency()
-            .source()
-            .map(source -> path.audited(before, source))
-            .orElseGet(() -> {
-              // The collection may be dropped, or its alias moved, while it is read.
-              ReadPath.Audited after = path.auditedIfFound(collection);
-              return before.level().compareTo(after.level()) > 0 ? before : after;
-            });
-    record(audited, () -> returned);
-    return answer;
+  private static List<Row> row(Optional<Filter> filter, long count, Stream<Result> results) {
+    return List.of(new Row(OptionalInt.empty(), filter.map(WireFilters::toWire), count, results));
   }
 
   /** A read that fails has shown nothing, so it never waits for its event. */
-  private <A> A attempt(String collection, Supplier<A> read) {
-    try {
-      return read.get();
-    } catch (VecraftException e) {
-      ReadPath.Audited audited = path.audited(collection);
-      if (audited.level() != AuditLevel.ACCESS) {
-        JsonOut event = recorder.event(AuditKind.READ, call, audited.collection(), e);
-        var _ = recorder.read(call, withRequest(event));
-      }
-      throw e;
+  private void recordFailure(String collection, VecraftException e) {
+    ReadPath.Audited audited = path.audited(collection);
+    if (audited.level() != AuditLevel.ACCESS) {
+      JsonOut event = recorder.event(AuditKind.READ, call, audited.collection(), e);
+      var _ = recorder.read(call, withRequest(event));
     }
   }
 
-  private void record(ReadPath.Audited audited, Supplier<Shown> returned) {
+  private void record(ReadPath.Audited audited, Read.OfRecords<?> request, Read.Answer answer) {
     if (audited.level() == AuditLevel.ACCESS) {
       return;
     }
-    Shown shown = returned.get();
-    var added = new ArrayList<CompletableFuture<Boolean>>(shown.rows().size());
-    for (Row row : shown.rows()) {
+    List<Row> shown = rows(request, answer);
+    ConsistencyInfo consistency = answer.consistency();
+    var added = new ArrayList<CompletableFuture<Boolean>>(shown.size());
+    for (Row row : shown) {
       JsonOut event = recorder.event(AuditKind.READ, call, audited.collection(), null);
-      if (rows > 0 || shown.rows().size() > 1) {
+      if (rows > 0 || shown.size() > 1) {
         event.number("row", rows);
       }
       row.k().ifPresent(k -> event.number("k", k));
       event
-          .text("filter_digest", row.filter().get().map(AuditedReads::digest))
-          .text("consistency", shown.consistency().levelAchieved().name().toLowerCase(Locale.ROOT))
-          .stamp("as_of", shown.consistency().asOf())
+          .text("filter_digest", row.filter().map(AuditedReads::digest))
+          .text("consistency", consistency.levelAchieved().name().toLowerCase(Locale.ROOT))
+          .stamp("as_of", consistency.asOf())
           .number("count", row.count());
-      if (shown.consistency().shardsAnswered() < shown.consistency().shardsTotal()) {
+      if (consistency.shardsAnswered() < consistency.shardsTotal()) {
         event.bool("partial", true);
       }
       if (audited.level() == AuditLevel.RESULTS) {
         event.array("results");
         row.results()
-            .get()
             .forEach(
                 r -> event.object().text("id", r.id()).stamp("version", r.version()).endObject());
         event.endArray();

@@ -1,19 +1,11 @@
 package io.vecraft.edge.call;
 
-import io.vecraft.common.error.VecraftException;
-import io.vecraft.coordinator.read.SearchManyAnswer;
-import io.vecraft.coordinator.read.SearchManySpec;
 import io.vecraft.proto.journal.NamedVector;
-import io.vecraft.proto.storage.SearchOptions;
-import io.vecraft.storage.read.SearchSpec;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
-import java.util.function.IntFunction;
 
 /** Several searches in one call, for REST and gRPC alike. Safe for concurrent use. */
 public final class BatchSearches {
-  private static final String VECTORS = SearchManySpec.FIELD;
+  private static final String VECTORS = "vectors";
   private static final String TEXTS = "texts";
 
   private final ReadPath reads;
@@ -26,15 +18,8 @@ public final class BatchSearches {
     this.limits = limits;
   }
 
-  /**
-   * Searches for each vector or text, and returns what one of the functions makes of the answer, as
-   * {@link Searches.Prepared#run} does. Blocks.
-   */
-  public <R> R search(
-      Call call,
-      SearchManyParams params,
-      Function<SearchManyAnswer, R> plain,
-      Function<Pages, R> paged) {
+  /** Searches for each vector or text. Blocks. */
+  public Pages search(Call call, SearchManyParams params) {
     boolean ofTexts = params.texts.isPresent();
     if (params.vectors.isPresent() && ofTexts) {
       throw Checks.invalid("vectors and texts exclude each other", TEXTS);
@@ -53,34 +38,12 @@ public final class BatchSearches {
         ofTexts && sources != SearchSources.TEXT
             ? List.of(texts.embedQueries(call, shared.collection, words, TEXTS))
             : params.vectors.orElse(List.of());
-    if (sources == SearchSources.VECTOR && !shared.needsTree()) {
-      return plain.apply(search(call, shared, vectors, field));
-    }
-    var trees = new TreeSearches(reads.of(call), shared, sources);
+    var trees = new TreeSearches(shared, sources, new TreeSearches.Origin(field, field, true));
     for (int i = 0; i < queries; i++) {
       trees.add(
           ofTexts ? words.get(i) : "",
           vectors.isEmpty() ? NamedVector.getDefaultInstance() : Queries.dense(vectors.get(i)));
     }
-    IntFunction<String> row = i -> field + "[" + i + "]";
-    return paged.apply(trees.run(shared.read.options(call), row, row));
-  }
-
-  /** Errors about a vector name {@code field}, which it was made of. */
-  private SearchManyAnswer search(
-      Call call, SearchParams shared, List<float[]> vectors, String field) {
-    SearchOptions options = shared.options().build();
-    var searches = new ArrayList<SearchSpec>(vectors.size());
-    for (float[] vector : vectors) {
-      searches.add(new SearchSpec(vector, shared.filter, options));
-    }
-    try {
-      return reads
-          .of(call)
-          .searchMany(new SearchManySpec(shared.collection, searches, shared.read.options(call)));
-    } catch (VecraftException e) {
-      String about = e.field().orElse("");
-      throw about.startsWith(VECTORS) ? e.about(field + about.substring(VECTORS.length())) : e;
-    }
+    return trees.run(reads.of(call), shared.read.options(call));
   }
 }

@@ -5,6 +5,7 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.read.CollectionDescription;
 import io.vecraft.coordinator.read.QueryProcessor;
+import io.vecraft.coordinator.read.Read;
 import io.vecraft.coordinator.write.CollectionAdmin;
 import io.vecraft.edge.auth.Permission;
 import io.vecraft.edge.embedding.EmbeddingProviders;
@@ -143,7 +144,10 @@ public final class CollectionService {
     call.permit().check(name);
     // A description, which asks every replica, also finds what was created a moment ago.
     CollectionState found =
-        catalog.get().resolve(name).orElseGet(() -> query.describe(name, call.deadline()).state());
+        catalog
+            .get()
+            .resolve(name)
+            .orElseGet(() -> query.read(new Read.Describe(name, call.deadline())).state());
     long id = call.permit().readScope().guard().check(name, found).getId();
     var failures = new ArrayList<VecraftException>();
     for (StorageNodeView node : storage.get()) {
@@ -187,7 +191,7 @@ public final class CollectionService {
   private CollectionDescription describe(Call call, CollectionState state) {
     try {
       CollectionDescription known =
-          query.describe(state.getDefinition().getName(), call.deadline());
+          query.read(new Read.Describe(state.getDefinition().getName(), call.deadline()));
       // A split may have begun since, and the shards that are described must be found.
       boolean newer = known.state().getPlacementsCount() > state.getPlacementsCount();
       CollectionState shown =

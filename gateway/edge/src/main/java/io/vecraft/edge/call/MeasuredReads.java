@@ -1,40 +1,23 @@
 package io.vecraft.edge.call;
 
-import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.coordinator.read.ChecksumAnswer;
 import io.vecraft.coordinator.read.ChecksumRequestSpec;
-import io.vecraft.coordinator.read.CollectionDescription;
 import io.vecraft.coordinator.read.ConsistencyInfo;
 import io.vecraft.coordinator.read.ConsistencyLevel;
-import io.vecraft.coordinator.read.CountAnswer;
-import io.vecraft.coordinator.read.CountRequestSpec;
-import io.vecraft.coordinator.read.GetAnswer;
-import io.vecraft.coordinator.read.GetRequestSpec;
-import io.vecraft.coordinator.read.HistoryAnswer;
-import io.vecraft.coordinator.read.HistoryRequestSpec;
 import io.vecraft.coordinator.read.QueryAnswer;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.QuerySpec;
+import io.vecraft.coordinator.read.Read;
 import io.vecraft.coordinator.read.ReadOptions;
-import io.vecraft.coordinator.read.ScrollAnswer;
-import io.vecraft.coordinator.read.ScrollRequestSpec;
-import io.vecraft.coordinator.read.SearchAnswer;
-import io.vecraft.coordinator.read.SearchManyAnswer;
-import io.vecraft.coordinator.read.SearchManySpec;
-import io.vecraft.coordinator.read.SearchRequestSpec;
-import io.vecraft.coordinator.read.TenantsAnswer;
 import io.vecraft.coordinator.read.TenantsSpec;
 import io.vecraft.edge.metrics.Metrics;
+import io.vecraft.proto.query.QueryForm;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * Counts what reads take and whether they keep their promises: time by level, reads for which the
@@ -96,31 +79,44 @@ public final class MeasuredReads implements QueryProcessor {
     return options.asOf().isPresent() ? AS_OF : text(options.level());
   }
 
-  private <T> T read(
-      ReadOptions options, Supplier<T> call, Function<T, ConsistencyInfo> consistency) {
-    return read(options, 1, call, consistency);
-  }
-
-  /** A batch counts with its time per query: the alerts on slow reads are about single ones. */
-  private <T> T read(
-      ReadOptions options,
-      int queries,
-      Supplier<T> call,
-      Function<T, ConsistencyInfo> consistency) {
-    boolean past = options.asOf().isPresent();
+  @Override
+  public <A> A read(Read<A> read) {
+    if (!(read instanceof Read.OfRecords<?> records)
+        || read instanceof TenantsSpec
+        || read instanceof ChecksumRequestSpec) {
+      return query.read(read);
+    }
+    ReadOptions options = records.options();
+    // A batch counts with its time per query: the alerts on slow reads are about single ones.
+    int queries = read instanceof QuerySpec spec ? Math.max(1, spec.trees().size()) : 1;
+    if (read instanceof QuerySpec spec && spec.form() == QueryForm.PLAIN_BATCH) {
+      batched.add(queries);
+    }
     long began = System.nanoTime();
     try {
-      T answer = call.get();
-      answered(options, consistency.apply(answer));
+      A answer = query.read(read);
+      answered(options, ((Read.Answer) answer).consistency());
       return answer;
     } catch (VecraftException e) {
-      if (!past) {
+      if (options.asOf().isEmpty()) {
         failed(options, e.code());
       }
       throw e;
     } finally {
       seconds.labels(level(options)).observe((System.nanoTime() - began) / queries);
     }
+  }
+
+  /** An attempt without an answer is no read: the query is counted when it runs again. */
+  @Override
+  public Optional<QueryAnswer> atOnce(QuerySpec request) {
+    long began = System.nanoTime();
+    Optional<QueryAnswer> answer = query.atOnce(request);
+    if (answer.isPresent()) {
+      answered(request.options(), answer.get().consistency());
+      seconds.labels(level(request.options())).observe(System.nanoTime() - began);
+    }
+    return answer;
   }
 
   private void answered(ReadOptions options, ConsistencyInfo info) {
@@ -146,83 +142,5 @@ public final class MeasuredReads implements QueryProcessor {
         stale.labels().run();
       }
     }
-  }
-
-  @Override
-  public Optional<Supplier<SearchAnswer>> searchAtOnce(SearchRequestSpec request) {
-    return query
-        .searchAtOnce(request)
-        .map(search -> () -> read(request.options(), search, SearchAnswer::consistency));
-  }
-
-  @Override
-  public SearchAnswer search(SearchRequestSpec request) {
-    return read(request.options(), () -> query.search(request), SearchAnswer::consistency);
-  }
-
-  @Override
-  public SearchManyAnswer searchMany(SearchManySpec request) {
-    int queries = request.searches().size();
-    batched.add(queries);
-    return read(
-        request.options(), queries, () -> query.searchMany(request), SearchManyAnswer::consistency);
-  }
-
-  @Override
-  public QueryAnswer query(QuerySpec request) {
-    int queries = Math.max(1, request.trees().size());
-    return read(request.options(), queries, () -> query.query(request), QueryAnswer::consistency);
-  }
-
-  /** An attempt without an answer is no read: the query is counted when it runs again. */
-  @Override
-  public Optional<QueryAnswer> queryAtOnce(QuerySpec request) {
-    long began = System.nanoTime();
-    Optional<QueryAnswer> answer = query.queryAtOnce(request);
-    if (answer.isPresent()) {
-      answered(request.options(), answer.get().consistency());
-      seconds.labels(level(request.options())).observe(System.nanoTime() - began);
-    }
-    return answer;
-  }
-
-  @Override
-  public GetAnswer get(GetRequestSpec request) {
-    return read(request.options(), () -> query.get(request), GetAnswer::consistency);
-  }
-
-  @Override
-  public ScrollAnswer scroll(ScrollRequestSpec request) {
-    return read(request.options(), () -> query.scroll(request), ScrollAnswer::consistency);
-  }
-
-  @Override
-  public CountAnswer count(CountRequestSpec request) {
-    return read(request.options(), () -> query.count(request), CountAnswer::consistency);
-  }
-
-  @Override
-  public TenantsAnswer tenants(TenantsSpec request) {
-    return query.tenants(request);
-  }
-
-  @Override
-  public ChecksumAnswer checksums(ChecksumRequestSpec request) {
-    return query.checksums(request);
-  }
-
-  @Override
-  public HistoryAnswer history(HistoryRequestSpec request) {
-    return read(request.options(), () -> query.history(request), HistoryAnswer::consistency);
-  }
-
-  @Override
-  public CollectionDescription describe(String collection, Deadline deadline) {
-    return query.describe(collection, deadline);
-  }
-
-  @Override
-  public List<CollectionDescription> list(Deadline deadline) {
-    return query.list(deadline);
   }
 }

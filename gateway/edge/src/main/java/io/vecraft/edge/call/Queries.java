@@ -1,6 +1,9 @@
 package io.vecraft.edge.call;
 
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Splitter;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.read.QueryAnswer;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.QuerySpec;
 import io.vecraft.edge.call.QueryParams.Unembedded;
@@ -9,14 +12,25 @@ import io.vecraft.proto.query.QueryTree;
 import io.vecraft.storage.rpc.WireBytes;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /** Query trees, for REST and gRPC alike. Safe for concurrent use. */
 public final class Queries {
   private static final String STRATEGY = "query";
-  private static final Pattern OF_A_TREE =
-      Pattern.compile(
-          "(query|filters|k|offset|fields|facets|order_by|group_by|highlight|from_id|numeric_ids)\\b.*");
+
+  /** The fields that each query of a list has by itself. */
+  private static final List<String> OF_A_TREE =
+      List.of(
+          "query",
+          "filters",
+          "k",
+          "offset",
+          "fields",
+          "facets",
+          "order_by",
+          "group_by",
+          "highlight",
+          "from_id",
+          "numeric_ids");
 
   private final ReadPath reads;
   private final TextEmbedder texts;
@@ -34,12 +48,12 @@ public final class Queries {
     embed(call, collection, params.unembedded);
     Lookups.resolve(new Reads(reads), call, params.lookups, read);
     QuerySpec spec = spec(call, collection, params, read);
-    return TreeRuns.run(reads.of(call), spec, STRATEGY, place -> field(place, params));
+    return pages(RequestFields.read(reads.of(call), spec, place -> field(place, params)));
   }
 
   /**
-   * The same for one tree that {@link QueryProcessor#queryAtOnce} answers. It is empty otherwise,
-   * also after an error, and then has counted nothing.
+   * The same for one tree that {@link QueryProcessor#atOnce} answers. It is empty otherwise, also
+   * after an error, and then has counted nothing.
    */
   public Optional<Pages> atOnce(Call call, String collection, QueryParams params, ReadParams read) {
     if (params.trees.size() > 1 || !params.unembedded.isEmpty() || !params.lookups.isEmpty()) {
@@ -49,11 +63,15 @@ public final class Queries {
       admit(call, collection, params);
       return reads
           .of(call)
-          .queryAtOnce(spec(call, collection, params, read))
-          .map(answer -> TreeRuns.pages(answer, STRATEGY, place -> field(place, params)));
+          .atOnce(spec(call, collection, params, read))
+          .map(answer -> pages(RequestFields.named(answer, place -> field(place, params))));
     } catch (VecraftException e) {
       return Optional.empty();
     }
+  }
+
+  private static Pages pages(QueryAnswer answer) {
+    return Pages.of(answer, Pages.Shape.QUERY, STRATEGY);
   }
 
   private void admit(Call call, String collection, QueryParams params) {
@@ -88,16 +106,19 @@ public final class Queries {
     return NamedVector.newBuilder().setDense(WireBytes.of(vector)).build();
   }
 
-  /** The coordinator numbers only several trees, and sees a vector where the client sent a text. */
+  /** The coordinator numbers only several trees, and sees vectors in place of texts and lookups. */
   private static String field(String place, QueryParams params) {
-    boolean unnumbered = params.isList() && OF_A_TREE.matcher(place).matches();
-    String field = unnumbered ? "queries[0]." + place : place;
+    var fields = new RequestFields();
     for (Unembedded text : params.unembedded) {
-      if (field.equals(text.path() + ".vector")) {
-        return text.path() + ".text";
+      fields.made(text.path() + ".vector", text.path() + ".text");
+    }
+    for (QueryParams.Lookup lookup : params.lookups) {
+      if (lookup.path().endsWith(".id")) {
+        fields.made(
+            lookup.path().substring(0, lookup.path().lastIndexOf('.')) + ".vector", lookup.path());
       }
     }
-    String asId = field.replaceFirst("\\.vector$", ".id");
-    return params.lookups.stream().anyMatch(lookup -> lookup.path().equals(asId)) ? asId : field;
+    String key = Splitter.on(CharMatcher.anyOf(".[")).split(place).iterator().next();
+    return fields.of(params.isList() && OF_A_TREE.contains(key) ? "queries[0]." + place : place);
   }
 }

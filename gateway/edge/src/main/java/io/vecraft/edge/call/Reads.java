@@ -13,6 +13,7 @@ import io.vecraft.coordinator.read.GetAnswer;
 import io.vecraft.coordinator.read.GetRequestSpec;
 import io.vecraft.coordinator.read.HistoryAnswer;
 import io.vecraft.coordinator.read.HistoryRequestSpec;
+import io.vecraft.coordinator.read.Read;
 import io.vecraft.coordinator.read.ReadSource;
 import io.vecraft.coordinator.read.ScrollAnswer;
 import io.vecraft.coordinator.read.ScrollRequestSpec;
@@ -53,7 +54,7 @@ public final class Reads {
   public GetAnswer get(
       Call call, String collection, List<String> ids, Include include, ReadParams read) {
     call.permit().check(collection);
-    return reads.of(call).get(new GetRequestSpec(collection, ids, include, read.options(call)));
+    return reads.of(call).read(new GetRequestSpec(collection, ids, include, read.options(call)));
   }
 
   public ScrollAnswer scroll(
@@ -67,7 +68,7 @@ public final class Reads {
     call.permit().check(collection);
     return reads
         .of(call)
-        .scroll(
+        .read(
             new ScrollRequestSpec(
                 collection, filter, limit, cursor, include, read.options(call), call.share()));
   }
@@ -82,7 +83,7 @@ public final class Reads {
     call.permit().check(collection);
     return reads
         .of(call)
-        .count(new CountRequestSpec(collection, filter, read.options(call), deleteTimes));
+        .read(new CountRequestSpec(collection, filter, read.options(call), deleteTimes));
   }
 
   /** The versions of a record; their contents only if the caller may read every record. */
@@ -97,7 +98,7 @@ public final class Reads {
     HistoryAnswer answer =
         reads
             .of(call)
-            .history(new HistoryRequestSpec(collection, id, limit, cursor, read.options(call)));
+            .read(new HistoryRequestSpec(collection, id, limit, cursor, read.options(call)));
     Decision checked = call.permit().decisions().getLast();
     String source =
         answer.consistency().source().map(ReadSource::collection).orElse(checked.collection());
@@ -115,18 +116,19 @@ public final class Reads {
     if (cursor.isPresent() && !Tenants.isName(cursor.get())) {
       throw Checks.invalid("the cursor is not one of a list of tenants", "cursor");
     }
-    return reads.of(call).tenants(new TenantsSpec(collection, limit, cursor, read.options(call)));
+    return reads.of(call).read(new TenantsSpec(collection, limit, cursor, read.options(call)));
   }
 
   /** Checksums of all replicas of a collection at one stamp. */
   public ChecksumAnswer checksums(Call call, String collection, ReadParams read) {
     call.permit().check(collection);
-    return reads.of(call).checksums(new ChecksumRequestSpec(collection, read.options(call)));
+    return reads.of(call).read(new ChecksumRequestSpec(collection, read.options(call)));
   }
 
   public CollectionDescription describe(Call call, String collection) {
     call.permit().check(collection);
-    CollectionDescription description = reads.of(call).describe(collection, call.deadline());
+    CollectionDescription description =
+        reads.of(call).read(new Read.Describe(collection, call.deadline()));
     var unused = call.permit().readScope().guard().check(collection, description.state());
     return shown(call, description);
   }
@@ -134,7 +136,7 @@ public final class Reads {
   /** The collections that the caller may read. */
   public List<CollectionDescription> list(Call call) {
     Predicate<String> visible = call.permit().visible();
-    return reads.of(call).list(call.deadline()).stream()
+    return reads.of(call).read(new Read.DescribeAll(call.deadline())).stream()
         .filter(d -> visible.test(d.state().getDefinition().getName()))
         .map(d -> shown(call, d))
         .toList();
@@ -147,7 +149,7 @@ public final class Reads {
       CountAnswer own =
           reads
               .of(call)
-              .count(
+              .read(
                   new CountRequestSpec(
                       definition.getName(), Optional.empty(), new ReadParams().options(call)));
       return new CollectionDescription(description.state(), own.count(), List.of(), own.warnings());

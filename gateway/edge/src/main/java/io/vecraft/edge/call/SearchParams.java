@@ -2,19 +2,13 @@ package io.vecraft.edge.call;
 
 import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.proto.query.NearestSource;
 import io.vecraft.proto.query.QueryTree;
-import io.vecraft.proto.storage.SearchOptions;
 import io.vecraft.storage.read.Include;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** A search as a client asks for it. For one thread. */
 public final class SearchParams {
-  private static final SearchOptions DEFAULTS =
-      SearchOptions.newBuilder()
-          .setK(Checks.DEFAULT_K)
-          .setInclude(Include.METADATA.message())
-          .build();
 
   /** How to read. */
   public final ReadParams read = new ReadParams();
@@ -26,12 +20,14 @@ public final class SearchParams {
   Optional<Filter> filter = Optional.empty();
   Optional<NamedVector> sparseOrMulti = Optional.empty();
   String mode = "";
-  String using = "";
+  int k = Checks.DEFAULT_K;
+  Optional<Float> scoreThreshold = Optional.empty();
   Optional<Float> textWeight = Optional.empty();
   boolean matchAll;
   int candidates;
-  private final SearchOptions.Builder options = DEFAULTS.toBuilder();
-  private QueryTree.@Nullable Builder page;
+  private Include include = Include.METADATA;
+  private final NearestSource.Builder nearest = NearestSource.newBuilder();
+  private final QueryTree.Builder page = QueryTree.newBuilder();
 
   /** The collection asked for, else the default one. */
   public String collection() {
@@ -45,25 +41,28 @@ public final class SearchParams {
 
   /** What hits carry. */
   public Include include() {
-    return Include.of(options.getInclude());
+    return include;
   }
 
-  /** The options, which reach query processor and shards as they are set here. */
-  public SearchOptions.Builder options() {
-    return options;
+  /** The options of the search by vector, which reach the query processor as they are set here. */
+  public NearestSource.Builder nearest() {
+    return nearest;
   }
 
-  /** The options of the page. A search that asks for them is answered by a query tree. */
+  /** The options of the page, likewise. */
   public QueryTree.Builder page() {
-    if (page == null) {
-      page = QueryTree.newBuilder();
-    }
     return page;
   }
 
-  /** Whether the search has something that only a query tree can do, apart from its words. */
-  boolean needsTree() {
-    return page != null || sparseOrMulti.isPresent() || !using.isEmpty() || candidates != 0;
+  /**
+   * Whether it asks for nothing but the records that are nearest by the default vector, if it ranks
+   * by a vector alone. An option with the value that it has anyway asks for nothing.
+   */
+  boolean isPlain() {
+    return sparseOrMulti.isEmpty()
+        && nearest.getUsing().isEmpty()
+        && candidates == 0
+        && page.build().getSerializedSize() == 0;
   }
 
   boolean hasBlankText() {
@@ -72,7 +71,7 @@ public final class SearchParams {
 
   /** The most hits of one query. */
   long hits() {
-    return page == null ? options.getK() : BatchLimits.hits(options.getK(), page);
+    return BatchLimits.hits(k, page);
   }
 
   public void mode(String name) {
@@ -91,8 +90,12 @@ public final class SearchParams {
     candidates = count;
   }
 
-  public void using(String name) {
-    using = name;
+  public void k(int count) {
+    k = count;
+  }
+
+  public void scoreThreshold(float score) {
+    scoreThreshold = Optional.of(score);
   }
 
   public void sparseOrMulti(NamedVector value) {
@@ -121,7 +124,7 @@ public final class SearchParams {
   }
 
   public SearchParams include(Include value) {
-    options.setInclude(value.message());
+    include = value;
     return this;
   }
 }

@@ -1,7 +1,9 @@
 package io.vecraft.edge.call;
 
+import com.google.common.collect.Iterables;
 import io.vecraft.journal.api.TextFields;
 import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.query.NearestSource;
 import java.util.function.Supplier;
 
 /** What a search ranks by. */
@@ -83,10 +85,7 @@ enum SearchSources {
     }
     if (!hasVector && ranksByWords(search, collection)) {
       boolean aboutVector =
-          search.options().hasScoreThreshold()
-              || !search.using.isEmpty()
-              || search.options().getEf() != 0
-              || search.options().getExact();
+          search.scoreThreshold.isPresent() || search.nearest().build().getSerializedSize() > 0;
       // An import of texts once made a collection without text fields, and programs rely on that.
       return aboutVector ? VECTOR : TEXT_WITH_DISTANCE;
     }
@@ -94,18 +93,19 @@ enum SearchSources {
     if (search.mode.equals(HYBRID.mode) || (search.mode.isEmpty() && vectorKnown)) {
       return HYBRID;
     }
-    if (search.options().hasScoreThreshold()) {
+    if (search.scoreThreshold.isPresent()) {
       throw Checks.invalid(
           "it refers to the vector, and this search has only words; a query has min_score for them",
           "score_threshold");
     }
-    if (!search.using.isEmpty()) {
+    if (!search.nearest().getUsing().isEmpty()) {
       throw Checks.invalid("it names a vector, and this search has only words", "using");
     }
-    if (search.options().getEf() != 0 || search.options().getExact()) {
+    NearestSource options = search.nearest().build();
+    if (options.getSerializedSize() > 0) {
       throw Checks.invalid(
           "it refers to the vector, and this search has only words",
-          search.options().getExact() ? "exact" : "ef");
+          Iterables.getLast(options.getAllFields().keySet()).getName());
     }
     return TEXT;
   }

@@ -54,7 +54,7 @@ final class StoredTexts {
     read.level(ConsistencyLevel.STRONG);
     var found = new HashMap<String, RecordView>();
     query
-        .get(new GetRequestSpec(collection, ids, Include.ALL, read.options(call)))
+        .read(new GetRequestSpec(collection, ids, Include.ALL, read.options(call)))
         .records()
         .forEach(record -> found.put(record.id(), record));
     return found;

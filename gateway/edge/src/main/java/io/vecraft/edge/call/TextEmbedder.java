@@ -6,6 +6,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.read.QueryProcessor;
+import io.vecraft.coordinator.read.Read;
 import io.vecraft.edge.call.CallWarnings.Subject;
 import io.vecraft.edge.embedding.EmbeddingProvider;
 import io.vecraft.edge.embedding.EmbeddingProvider.Embedded;
@@ -173,7 +174,8 @@ public final class TextEmbedder {
         .get()
         .resolve(collection)
         // Our catalog may be behind; the query processor asks the journal before it gives up.
-        .orElseGet(() -> query.describe(collection, Deadline.afterMillis(LOOKUP_MS)).state())
+        .orElseGet(() ->
+            query.read(new Read.Describe(collection, Deadline.afterMillis(LOOKUP_MS))).state())
         .getDefinition();
   }
 

@@ -1,57 +1,60 @@
 package io.vecraft.edge.call;
 
+import com.google.common.collect.Lists;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.query.QueryLimits;
-import io.vecraft.coordinator.read.ConsistencyInfo;
+import io.vecraft.coordinator.read.QueryAnswer;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.QuerySpec;
 import io.vecraft.coordinator.read.ReadOptions;
-import io.vecraft.coordinator.read.SearchInfo;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.query.Fuse;
 import io.vecraft.proto.query.NearestSource;
+import io.vecraft.proto.query.QueryForm;
 import io.vecraft.proto.query.QueryNode;
 import io.vecraft.proto.query.QueryPage;
 import io.vecraft.proto.query.QueryTree;
 import io.vecraft.proto.query.TextSource;
-import io.vecraft.proto.storage.SearchOptions;
 import io.vecraft.storage.read.WireFilters;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntFunction;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
-/**
- * The searches of one request that need a query tree: those with words, with a named vector, or
- * with options of the page. For one thread.
- */
+/** The searches of one request, each as a query tree. For one thread. */
 final class TreeSearches {
-  private static final Pattern NUMBERED = Pattern.compile("queries\\[(\\d+)]\\.");
+  private static final String LIST = "queries";
 
-  /** As for the results of other batches. */
+  /** As for the results of a plain batch. */
   private static final int BATCH_BYTES_MAX = 32 << 20;
 
-  private final QueryProcessor query;
   private final SearchParams search;
   private final SearchSources sources;
-  private final SearchOptions options;
+  private final Origin origin;
+  private final boolean plain;
 
   /** What all trees share. */
   private final QueryTree page;
 
   private final List<QueryTree> trees = new ArrayList<>();
 
-  TreeSearches(QueryProcessor query, SearchParams search, SearchSources sources) {
-    this.query = query;
+  /**
+   * The fields of the request that have the searches.
+   *
+   * @param text that of the words
+   * @param vector that of the vector, or of the text that it was made of
+   * @param batch whether these are lists
+   */
+  record Origin(String text, String vector, boolean batch) {}
+
+  TreeSearches(SearchParams search, SearchSources sources, Origin origin) {
     this.search = search;
     this.sources = sources;
-    this.options = search.options().build();
-    QueryTree.Builder shared = search.page().setK(options.getK()).setInclude(options.getInclude());
+    this.origin = origin;
+    this.plain = sources == SearchSources.VECTOR && search.isPlain();
+    QueryTree.Builder shared =
+        search.page().clone().setK(search.k).setInclude(search.include().message());
     search.filter.ifPresent(filter -> shared.setFilter(WireFilters.toWire(filter)));
     this.page = shared.build();
   }
@@ -59,84 +62,102 @@ final class TreeSearches {
   /** Adds a search; the part that its sources do not use may be empty. */
   TreeSearches add(String words, NamedVector vector) {
     QueryTree.Builder tree = page.toBuilder();
-    var text =
-        QueryNode.newBuilder()
-            .setText(TextSource.newBuilder().setWords(words).setMatchAll(search.matchAll));
-    if (sources == SearchSources.TEXT) {
-      trees.add(tree.setQuery(text.setCandidates(search.candidates)).build());
-      return this;
-    }
-    NearestSource target =
-        NearestSource.newBuilder()
-            .setUsing(search.using)
-            .setVector(vector)
-            .setEf(options.getEf())
-            .setExact(options.getExact())
-            .build();
-    var nearest = QueryNode.newBuilder().setNearest(target);
-    if (options.hasScoreThreshold()) {
-      nearest.setMinScore(options.getScoreThreshold());
-    }
-    if (!vector.getDense().isEmpty()) {
+    NearestSource target = search.nearest().clone().setVector(vector).build();
+    QueryNode.Builder root =
+        switch (sources) {
+          case VECTOR -> nearest(target);
+          case TEXT, TEXT_WITH_DISTANCE -> text(words);
+          case HYBRID -> {
+            // Ties go to the earlier source, so a record with the exact word comes first.
+            var fuse = Fuse.newBuilder().addNodes(text(words)).addNodes(nearest(target));
+            search.textWeight.ifPresent(share -> fuse.addWeights(share).addWeights(1 - share));
+            yield QueryNode.newBuilder().setFuse(fuse);
+          }
+        };
+    // What the vector itself has found has its distance already.
+    if (sources != SearchSources.VECTOR && !vector.getDense().isEmpty()) {
       tree.setDistanceTo(target);
     }
-    if (sources == SearchSources.HYBRID) {
-      // Ties go to the earlier source, so a record with the exact word comes first.
-      var fuse = Fuse.newBuilder().addNodes(text).addNodes(nearest);
-      search.textWeight.ifPresent(share -> fuse.addWeights(share).addWeights(1 - share));
-      tree.getQueryBuilder().setFuse(fuse);
-    } else {
-      tree.setQuery(sources == SearchSources.VECTOR ? nearest : text);
-    }
-    tree.getQueryBuilder().setCandidates(search.candidates);
-    trees.add(tree.build());
+    trees.add(tree.setQuery(root.setCandidates(search.candidates)).build());
     return this;
+  }
+
+  private QueryNode.Builder text(String words) {
+    return QueryNode.newBuilder()
+        .setText(TextSource.newBuilder().setWords(words).setMatchAll(search.matchAll));
+  }
+
+  private QueryNode.Builder nearest(NearestSource target) {
+    QueryNode.Builder node = QueryNode.newBuilder().setNearest(target);
+    search.scoreThreshold.ifPresent(node::setMinScore);
+    return node;
+  }
+
+  /** What the places in the tree of one of the searches were made of. */
+  private RequestFields fields(int row) {
+    String index = origin.batch() ? "[" + row + "]" : "";
+    String node = sources == SearchSources.HYBRID ? "query.fuse[1]" : "query";
+    var fields = new RequestFields().made("query", origin.text() + index);
+    fields.made(node + ".min_score", "score_threshold").made(LIST, origin.vector());
+    fields.made(node + ".nearest", origin.vector() + index).made("vector", origin.vector() + index);
+    // An option of the vector has the same name in the request.
+    for (FieldDescriptor option : search.nearest().build().getAllFields().keySet()) {
+      fields.made(node + ".nearest." + option.getName(), option.getName());
+    }
+    return fields;
+  }
+
+  /** The field of a place in the trees of one call, which begin with the search {@code first}. */
+  private String field(String place, int first) {
+    int end = place.indexOf("].");
+    if (!place.startsWith(LIST + "[") || end < 0) {
+      return fields(first).of(place);
+    }
+    int row = Integer.parseInt(place, LIST.length() + 1, end, 10);
+    return fields(first + row).of(place.substring(end + 2));
+  }
+
+  /** The answer to the only search, if {@link QueryProcessor#atOnce} has one. */
+  Optional<Pages> atOnce(QueryProcessor query, ReadOptions read) {
+    return query
+        .atOnce(spec(trees, read))
+        .map(answer -> pages(RequestFields.named(answer, place -> field(place, 0))));
   }
 
   /**
    * Runs all searches at one timestamp, in as many calls as the coordinator's limits need. Blocks.
-   *
-   * @param textField names the text of the search at a position
-   * @param vectorField names what its vector was made of
    */
-  Pages run(ReadOptions read, IntFunction<String> textField, IntFunction<String> vectorField) {
-    var parts = new ArrayList<Pages>();
-    ReadOptions next = read;
+  Pages run(QueryProcessor query, ReadOptions read) {
+    if (plain || trees.size() == 1) {
+      return pages(RequestFields.read(query, spec(trees, read), place -> field(place, 0)));
+    }
+    var parts = new ArrayList<QueryAnswer>();
     long bytes = 0;
-    for (int start = 0; start < trees.size(); start += perCall()) {
-      int first = start;
-      List<QueryTree> some = trees.subList(start, Math.min(trees.size(), start + perCall()));
-      Pages part =
-          TreeRuns.run(
-              query,
-              new QuerySpec(search.collection, some, next),
-              sources.mode(),
-              place -> field(place, first, textField, vectorField));
-      if (trees.size() == 1) {
-        return part;
-      }
-      parts.add(part);
-      next = read.at(part.consistency().asOf());
-      bytes += part.pages().stream().mapToLong(QueryPage::getSerializedSize).sum();
+    int perCall = perCall();
+    for (List<QueryTree> some : Lists.partition(trees, perCall)) {
+      int first = parts.size() * perCall;
+      ReadOptions options = first == 0 ? read : read.at(parts.getFirst().consistency().asOf());
+      parts.add(RequestFields.read(query, spec(some, options), place -> field(place, first)));
+      bytes += parts.getLast().pages().stream().mapToLong(QueryPage::getSerializedSize).sum();
       if (bytes > BATCH_BYTES_MAX) {
         throw new VecraftException(
             ErrorCode.LIMIT_EXCEEDED,
             "the results take more than %d MiB; send fewer queries, or include less"
                 .formatted(BATCH_BYTES_MAX >> 20),
-            vectorField.apply(0).replaceFirst("\\[.*", ""));
+            origin.vector());
       }
     }
-    return joined(parts);
+    return pages(
+        QueryAnswer.joined(parts, parts.stream().mapToLong(QueryAnswer::tookMicros).sum()));
   }
 
-  /** As {@link #run}, for one search that {@link QueryProcessor#queryAtOnce} answers. */
-  Optional<Pages> atOnce(
-      ReadOptions read, IntFunction<String> textField, IntFunction<String> vectorField) {
-    return query
-        .queryAtOnce(new QuerySpec(search.collection, trees, read))
-        .map(answer ->
-            TreeRuns.pages(
-                answer, sources.mode(), place -> field(place, 0, textField, vectorField)));
+  private QuerySpec spec(List<QueryTree> some, ReadOptions read) {
+    QueryForm ofPlain = origin.batch() ? QueryForm.PLAIN_BATCH : QueryForm.PLAIN_SEARCH;
+    return new QuerySpec(search.collection, some, read, plain ? ofPlain : QueryForm.TREES);
+  }
+
+  private Pages pages(QueryAnswer answer) {
+    return Pages.of(answer, plain ? Pages.Shape.PLAIN_SEARCH : Pages.Shape.SEARCH, sources.mode());
   }
 
   private int perCall() {
@@ -147,51 +168,5 @@ final class TreeSearches {
                 Math.max(QueryLimits.CANDIDATES_DEFAULT, search.candidates),
                 page.getK() + page.getOffset());
     return Math.min(QueryLimits.QUERIES_MAX, QueryLimits.CALL_CANDIDATES_MAX / (2 * candidates));
-  }
-
-  /** The client has sent no tree, so a place in one becomes the field that it was made of. */
-  private static String field(
-      String place, int first, IntFunction<String> textField, IntFunction<String> vectorField) {
-    Matcher numbered = NUMBERED.matcher(place);
-    boolean isNumbered = numbered.lookingAt();
-    int row = first + (isNumbered ? Integer.parseInt(numbered.group(1)) : 0);
-    String inTree = isNumbered ? place.substring(numbered.end()) : place;
-    if (!inTree.startsWith("query") && !inTree.startsWith("distance_to")) {
-      return inTree;
-    }
-    return switch (inTree.substring(inTree.lastIndexOf('.') + 1)) {
-      case "using" -> "using";
-      case "ef" -> "ef";
-      case "exact" -> "exact";
-      case "min_score" -> "score_threshold";
-      default ->
-          (inTree.contains("nearest") || inTree.startsWith("distance_to") ? vectorField : textField)
-              .apply(row);
-    };
-  }
-
-  private Pages joined(List<Pages> parts) {
-    var pages = new ArrayList<QueryPage>(trees.size());
-    var warnings = new LinkedHashSet<Warning>();
-    boolean exact = true;
-    long visited = 0;
-    long micros = 0;
-    ConsistencyInfo first = parts.getFirst().consistency();
-    ConsistencyInfo leastWhole = first;
-    for (Pages part : parts) {
-      pages.addAll(part.pages());
-      warnings.addAll(part.warnings());
-      exact &= part.info().exact();
-      visited += part.info().visited();
-      micros += part.info().tookMicros();
-      if (part.consistency().shardsAnswered() < leastWhole.shardsAnswered()) {
-        leastWhole = part.consistency();
-      }
-    }
-    return new Pages(
-        pages,
-        first.withShardsOf(leastWhole),
-        new SearchInfo(exact, sources.mode(), visited, micros),
-        List.copyOf(warnings));
   }
 }

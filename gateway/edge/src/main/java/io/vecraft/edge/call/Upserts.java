@@ -3,6 +3,7 @@ package io.vecraft.edge.call;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.read.QueryProcessor;
+import io.vecraft.coordinator.read.Read;
 import io.vecraft.coordinator.write.RecordText;
 import io.vecraft.coordinator.write.WriteItem;
 import io.vecraft.edge.call.CallWarnings.Subject;
@@ -100,7 +101,9 @@ final class Upserts {
           !keepsText(known)
               && records.stream().anyMatch(r -> r.text().isPresent() && !embeds(known, r));
       CollectionDefinition used =
-          refuses ? query.describe(collection, call.deadline()).state().getDefinition() : known;
+          refuses
+              ? query.read(new Read.Describe(collection, call.deadline())).state().getDefinition()
+              : known;
       call.permit().relyOnEmbedding(collection, used.getEmbeddingJson());
       return used;
     } catch (VecraftException e) {

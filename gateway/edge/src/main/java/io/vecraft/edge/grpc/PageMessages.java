@@ -1,5 +1,6 @@
 package io.vecraft.edge.grpc;
 
+import io.vecraft.edge.call.Pages;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.api.FacetResult;
 import io.vecraft.proto.api.FieldValue;
@@ -10,11 +11,14 @@ import io.vecraft.proto.query.QueryHit;
 import io.vecraft.proto.query.QueryPage;
 import io.vecraft.proto.storage.FacetCounts;
 import io.vecraft.proto.storage.FilterValue;
+import io.vecraft.proto.storage.StoredRecord;
 import io.vecraft.storage.read.Include;
+import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.WireFilters;
 import io.vecraft.storage.rpc.WireReads;
 import java.math.BigDecimal;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -25,16 +29,40 @@ import java.util.Optional;
 final class PageMessages {
   private PageMessages() {}
 
-  static List<ScoredVector> hits(QueryPage page, Include include, boolean metadataAsJson) {
-    return page.getHitsList().stream().map(hit -> hit(hit, include, metadataAsJson)).toList();
+  static List<ScoredVector> hits(
+      QueryPage page, Include include, Pages.Shape shape, boolean metadataAsJson) {
+    var hits = new ArrayList<ScoredVector>(page.getHitsCount());
+    for (QueryHit hit : page.getHitsList()) {
+      hits.add(hit(hit, record(hit.getRecord(), include, metadataAsJson), shape));
+    }
+    return hits;
   }
 
-  private static ScoredVector hit(QueryHit hit, Include include, boolean metadataAsJson) {
+  private static ScoredVector.Builder record(
+      StoredRecord stored, Include include, boolean metadataAsJson) {
+    RecordView record = WireReads.fromWire(stored);
     ScoredVector.Builder scored =
-        SearchGrpc.record(WireReads.fromWire(hit.getRecord()), include, metadataAsJson)
-            .setScore(hit.hasScore() ? hit.getScore() : Float.NaN)
-            .setDistance(hit.hasDistance() ? hit.getDistance() : Float.NaN);
-    hit.getScoresList().forEach(score -> scored.putScores(score.getSource(), score.getScore()));
+        ScoredVector.newBuilder().setId(record.id()).setVersion(record.version());
+    if (include.metadata() && metadataAsJson) {
+      scored.setMetadataJsonBytes(Convert.json(record.metadata()));
+    } else if (include.metadata()) {
+      scored.setMetadata(Structs.struct(record.metadata()));
+    }
+    if (include.vector()) {
+      for (float value : record.vector()) {
+        scored.addVector(value);
+      }
+      scored.putAllVectors(VectorMessages.of(record.vectors()));
+    }
+    return scored;
+  }
+
+  private static ScoredVector hit(QueryHit hit, ScoredVector.Builder scored, Pages.Shape shape) {
+    scored.setScore(hit.hasScore() ? hit.getScore() : Float.NaN);
+    scored.setDistance(shape == Pages.Shape.QUERY ? Float.NaN : Pages.distance(hit));
+    if (shape != Pages.Shape.PLAIN_SEARCH) {
+      hit.getScoresList().forEach(score -> scored.putScores(score.getSource(), score.getScore()));
+    }
     hit.getHighlightsList().forEach(passage -> scored.addHighlights(passage(passage)));
     if (hit.hasGroup()) {
       scored.setGroup(value(hit.getGroup()));

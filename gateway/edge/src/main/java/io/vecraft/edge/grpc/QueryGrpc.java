@@ -62,7 +62,8 @@ final class QueryGrpc extends QueryServiceGrpc.QueryServiceImplBase {
           response
               .addQueriesBuilder()
               .addAllResults(
-                  PageMessages.hits(page, params.include(i), request.getMetadataAsJson()))
+                  PageMessages.hits(
+                      page, params.include(i), answer.shape(), request.getMetadataAsJson()))
               .putAllFacets(PageMessages.facets(page))
               .setNextId(page.getNextId());
       PageMessages.total(page).ifPresent(out::setTotal);

@@ -4,15 +4,12 @@ import static io.vecraft.edge.body.SearchBody.TABLE;
 
 import io.grpc.stub.StreamObserver;
 import io.vecraft.coordinator.Warning;
-import io.vecraft.coordinator.read.ConsistencyInfo;
-import io.vecraft.coordinator.read.SearchAnswer;
 import io.vecraft.edge.body.Bodies;
 import io.vecraft.edge.body.PageFields;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.Pages;
 import io.vecraft.edge.call.SearchParams;
 import io.vecraft.edge.call.Searches;
-import io.vecraft.proto.api.ScoredVector;
 import io.vecraft.proto.api.SearchInfo;
 import io.vecraft.proto.api.SearchManyRequest;
 import io.vecraft.proto.api.SearchManyResponse;
@@ -22,7 +19,6 @@ import io.vecraft.proto.api.VectorSearchServiceGrpc;
 import io.vecraft.proto.api.VectorValue;
 import io.vecraft.proto.query.QueryPage;
 import io.vecraft.storage.read.Include;
-import io.vecraft.storage.read.RecordView;
 import java.util.List;
 
 /** {@code VectorSearchService}. */
@@ -62,39 +58,22 @@ final class SearchGrpc extends VectorSearchServiceGrpc.VectorSearchServiceImplBa
 
       @Override
       public SearchResponse run() {
-        return Convert.filtered(request.getFilter(), () -> prepared.run(this::plain, this::paged));
-      }
-
-      private SearchResponse plain(SearchAnswer answer) {
-        SearchResponse.Builder response = SearchResponse.newBuilder();
-        for (SearchAnswer.ScoredHit hit : answer.hits()) {
-          response.addResults(scored(hit, params.include(), request));
-        }
-        return end(response, answer.consistency(), answer.info(), answer.warnings());
-      }
-
-      private SearchResponse paged(Pages answer) {
+        Pages answer = Convert.filtered(request.getFilter(), prepared::run);
         QueryPage page = answer.pages().getFirst();
         SearchResponse.Builder response =
             SearchResponse.newBuilder()
                 .addAllResults(
-                    PageMessages.hits(page, params.include(), request.getMetadataAsJson()))
+                    PageMessages.hits(
+                        page, params.include(), answer.shape(), request.getMetadataAsJson()))
                 .putAllFacets(PageMessages.facets(page));
         PageMessages.total(page).ifPresent(response::setTotal);
-        return end(response, answer.consistency(), answer.info(), answer.warnings());
-      }
-
-      private SearchResponse end(
-          SearchResponse.Builder response,
-          ConsistencyInfo consistency,
-          io.vecraft.coordinator.read.SearchInfo info,
-          List<Warning> warnings) {
-        List<Warning> all = call.call().warnings().and(warnings);
+        List<Warning> warnings = call.call().warnings().and(answer.warnings());
         return response
-            .setConsistencyInfo(Convert.consistency(consistency))
-            .addAllWarnings(Convert.warnings(all, request.getFilter()))
-            .setSearchInfo(info(info))
-            .setSessionToken(call.token(convert.tokens().encode(consistency.sessionStamp())))
+            .setConsistencyInfo(Convert.consistency(answer.consistency()))
+            .addAllWarnings(Convert.warnings(warnings, request.getFilter()))
+            .setSearchInfo(info(answer.info()))
+            .setSessionToken(
+                call.token(convert.tokens().encode(answer.consistency().sessionStamp())))
             .build();
       }
     };
@@ -137,7 +116,7 @@ final class SearchGrpc extends VectorSearchServiceGrpc.VectorSearchServiceImplBa
     if (!request.getMode().isEmpty()) {
       TABLE.set("mode", request.getMode(), checks, params);
     }
-    params.using(request.getUsing());
+    params.nearest().setUsing(request.getUsing());
     if (request.hasSparseVector()) {
       if (request.getVectorCount() > 0) {
         throw Checks.invalid("vector and sparse_vector exclude each other", "sparse_vector");
@@ -176,31 +155,6 @@ final class SearchGrpc extends VectorSearchServiceGrpc.VectorSearchServiceImplBa
         || request.hasGroupBy()
         || request.hasHighlight()
         || request.getTotal();
-  }
-
-  static ScoredVector.Builder scored(
-      SearchAnswer.ScoredHit hit, Include include, SearchRequest request) {
-    return record(hit.record(), include, request.getMetadataAsJson())
-        .setScore(hit.score())
-        .setDistance(hit.distance());
-  }
-
-  /** A hit without its scores. */
-  static ScoredVector.Builder record(RecordView record, Include include, boolean metadataAsJson) {
-    ScoredVector.Builder scored =
-        ScoredVector.newBuilder().setId(record.id()).setVersion(record.version());
-    if (include.metadata() && metadataAsJson) {
-      scored.setMetadataJsonBytes(Convert.json(record.metadata()));
-    } else if (include.metadata()) {
-      scored.setMetadata(Structs.struct(record.metadata()));
-    }
-    if (include.vector()) {
-      for (float value : record.vector()) {
-        scored.addVector(value);
-      }
-      scored.putAllVectors(VectorMessages.of(record.vectors()));
-    }
-    return scored;
   }
 
   static SearchInfo.Builder info(io.vecraft.coordinator.read.SearchInfo info) {

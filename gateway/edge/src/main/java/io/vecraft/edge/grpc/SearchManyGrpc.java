@@ -3,10 +3,6 @@ package io.vecraft.edge.grpc;
 import com.google.protobuf.ByteString;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.Warning;
-import io.vecraft.coordinator.read.ConsistencyInfo;
-import io.vecraft.coordinator.read.SearchAnswer.ScoredHit;
-import io.vecraft.coordinator.read.SearchManyAnswer;
-import io.vecraft.coordinator.read.SearchManySpec;
 import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.Pages;
@@ -20,7 +16,6 @@ import io.vecraft.storage.read.Include;
 import io.vecraft.storage.rpc.WireBytes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 
 /** {@code VectorSearchService/SearchMany}. Errors name the shared fields as those of a search. */
 final class SearchManyGrpc {
@@ -38,45 +33,25 @@ final class SearchManyGrpc {
     params.search.read.headers(call.headers());
     Call inSession = call.call().inSession(convert.token(shared.getSessionToken()));
     Include include = params.search.include();
-    Function<SearchManyAnswer, SearchManyResponse> plain =
-        answer -> {
-          SearchManyResponse.Builder response = SearchManyResponse.newBuilder();
-          for (List<ScoredHit> hits : answer.rows()) {
-            var row = SearchManyResponse.Row.newBuilder();
-            hits.forEach(hit -> row.addResults(SearchGrpc.scored(hit, include, shared)));
-            response.addRows(row);
-          }
-          response.setSearchInfo(SearchGrpc.info(answer.info()));
-          return end(response, call, shared, answer.consistency(), answer.warnings());
-        };
-    Function<Pages, SearchManyResponse> paged =
-        answer -> {
-          SearchManyResponse.Builder response = SearchManyResponse.newBuilder();
-          for (QueryPage page : answer.pages()) {
-            var row =
-                response
-                    .addRowsBuilder()
-                    .addAllResults(PageMessages.hits(page, include, shared.getMetadataAsJson()))
-                    .putAllFacets(PageMessages.facets(page));
-            PageMessages.total(page).ifPresent(row::setTotal);
-          }
-          response.setSearchInfo(SearchGrpc.info(answer.info()));
-          return end(response, call, shared, answer.consistency(), answer.warnings());
-        };
-    return Convert.filtered(
-        shared.getFilter(), () -> services.batchSearches().search(inSession, params, plain, paged));
-  }
-
-  private SearchManyResponse end(
-      SearchManyResponse.Builder response,
-      GrpcCall call,
-      SearchRequest shared,
-      ConsistencyInfo consistency,
-      List<Warning> warnings) {
+    Pages answer =
+        Convert.filtered(
+            shared.getFilter(), () -> services.batchSearches().search(inSession, params));
+    SearchManyResponse.Builder response = SearchManyResponse.newBuilder();
+    for (QueryPage page : answer.pages()) {
+      var row =
+          SearchManyResponse.Row.newBuilder()
+              .addAllResults(
+                  PageMessages.hits(page, include, answer.shape(), shared.getMetadataAsJson()))
+              .putAllFacets(PageMessages.facets(page));
+      PageMessages.total(page).ifPresent(row::setTotal);
+      response.addRows(row);
+    }
+    List<Warning> warnings = call.call().warnings().and(answer.warnings());
     return response
-        .setConsistencyInfo(Convert.consistency(consistency))
-        .addAllWarnings(Convert.warnings(call.call().warnings().and(warnings), shared.getFilter()))
-        .setSessionToken(call.token(convert.tokens().encode(consistency.sessionStamp())))
+        .setSearchInfo(SearchGrpc.info(answer.info()))
+        .setConsistencyInfo(Convert.consistency(answer.consistency()))
+        .addAllWarnings(Convert.warnings(warnings, shared.getFilter()))
+        .setSessionToken(call.token(convert.tokens().encode(answer.consistency().sessionStamp())))
         .build();
   }
 
@@ -92,10 +67,10 @@ final class SearchManyGrpc {
     Checks checks = convert.checks();
     var params = new SearchManyParams(SearchGrpc.params(shared, convert));
     if (request.getVectorsCount() > 0) {
-      checks.items(request.getVectorsCount(), SearchManySpec.FIELD);
+      checks.items(request.getVectorsCount(), "vectors");
       var vectors = new ArrayList<float[]>(request.getVectorsCount());
       for (ByteString bytes : request.getVectorsList()) {
-        String field = SearchManySpec.field(vectors.size());
+        String field = "vectors[" + vectors.size() + "]";
         vectors.add(checks.vector(floats(bytes, field), field));
       }
       params.vectors(vectors);

@@ -1,5 +1,6 @@
 package io.vecraft.edge.rest;
 
+import io.vecraft.edge.call.Pages;
 import io.vecraft.edge.json.JsonOut;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.journal.NamedVector;
@@ -25,30 +26,28 @@ import java.util.function.Consumer;
 final class PageJson {
   private static final int ANSWER_BYTES = 768;
   private static final int HIT_BYTES = 128;
+  private static final int FLOAT_CHARS = 14;
 
   /** A number with more digits than these keeps its exponent. */
   private static final int PLAIN_DIGITS = 40;
 
   private PageJson() {}
 
-  /** A buffer of about the size that the pages need. */
+  /** A buffer of about the size that the pages need: one that grows holds them three times. */
   static JsonOut buffer(List<QueryPage> pages) {
     long size = ANSWER_BYTES;
     for (QueryPage page : pages) {
       for (QueryHit hit : page.getHitsList()) {
         StoredRecord record = hit.getRecord();
-        size += HIT_BYTES + record.getMetadata().size() + 3L * record.getVector().size();
+        size += HIT_BYTES + record.getId().length() + record.getMetadata().size();
+        size += (long) FLOAT_CHARS * record.getVector().size() / Float.BYTES;
       }
     }
     return new JsonOut(Math.toIntExact(size));
   }
 
-  /**
-   * The fields {@code results}, {@code facets}, {@code total} and {@code next_id}.
-   *
-   * @param distances whether each hit has the field {@code distance}, as those of a search have
-   */
-  static void page(JsonOut out, QueryPage page, Include include, boolean distances) {
+  /** The fields {@code results}, {@code facets}, {@code total} and {@code next_id}. */
+  static void page(JsonOut out, QueryPage page, Include include, Pages.Shape shape) {
     out.array("results");
     for (QueryHit hit : page.getHitsList()) {
       StoredRecord record = hit.getRecord();
@@ -56,10 +55,12 @@ final class PageJson {
       if (hit.hasScore()) {
         out.number("score", hit.getScore());
       }
-      if (distances) {
+      if (shape != Pages.Shape.QUERY) {
         distance(out.name("distance"), hit);
       }
-      scores(out.name("scores"), hit);
+      if (shape != Pages.Shape.PLAIN_SEARCH) {
+        scores(out.name("scores"), hit);
+      }
       out.stamp("version", record.getVersion());
       if (hit.hasGroup()) {
         value(out.name("group"), hit.getGroup());
@@ -90,13 +91,15 @@ final class PageJson {
   }
 
   /** The page as an object with a list for each field of its hits, as a batch has it. */
-  static void columns(JsonOut out, QueryPage page, Include include) {
+  static void columns(JsonOut out, QueryPage page, Include include, Pages.Shape shape) {
     List<QueryHit> hits = page.getHitsList();
     out.object();
     column(out, "ids", hits, hit -> out.text(hit.getRecord().getId()));
     column(out, "scores", hits, hit -> out.number(hit.getScore()));
     column(out, "distances", hits, hit -> distance(out, hit));
-    column(out, "source_scores", hits, hit -> scores(out, hit));
+    if (shape != Pages.Shape.PLAIN_SEARCH) {
+      column(out, "source_scores", hits, hit -> scores(out, hit));
+    }
     column(
         out,
         "versions",
@@ -124,7 +127,7 @@ final class PageJson {
   }
 
   /** The column of a batch with the named vectors of each hit, if any hit has some. */
-  static void namedVectors(JsonOut out, List<List<NamedVector>> ofHits) {
+  private static void namedVectors(JsonOut out, List<List<NamedVector>> ofHits) {
     if (ofHits.stream().allMatch(List::isEmpty)) {
       return;
     }
@@ -149,10 +152,11 @@ final class PageJson {
   }
 
   private static void distance(JsonOut out, QueryHit hit) {
-    if (hit.hasDistance()) {
-      out.number(hit.getDistance());
-    } else {
+    float distance = Pages.distance(hit);
+    if (Float.isNaN(distance)) {
       out.nothing();
+    } else {
+      out.number(distance);
     }
   }
 

@@ -70,15 +70,14 @@ final class QueryRoutes {
     if (params.isList()) {
       out.array("queries");
       for (int i = 0; i < answer.pages().size(); i++) {
-        PageJson.page(out.object(), answer.pages().get(i), params.include(i), false);
+        PageJson.page(out.object(), answer.pages().get(i), params.include(i), answer.shape());
         out.endObject();
       }
       out.endArray();
     } else {
-      PageJson.page(out, answer.pages().getFirst(), params.include(0), false);
+      PageJson.page(out, answer.pages().getFirst(), params.include(0), answer.shape());
     }
-    return SearchRoutes.end(
-        writers, out, x.call(), answer.consistency(), answer.info(), answer.warnings());
+    return SearchRoutes.end(writers, out, x.call(), answer);
   }
 
   private Answer analyze(Exchange x, byte[] body) {

@@ -15,9 +15,8 @@ import io.vecraft.edge.call.SearchParams;
 import io.vecraft.edge.call.SessionTokens;
 import io.vecraft.edge.limits.Limits;
 import io.vecraft.proto.api.SearchRequest;
+import io.vecraft.proto.query.NearestSource;
 import io.vecraft.proto.query.QueryTree;
-import io.vecraft.proto.storage.SearchOptions;
-import io.vecraft.storage.read.Include;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -115,10 +114,12 @@ class SearchFieldsTest {
 
   @Test
   void everyOptionIsSetByAField() {
-    SearchOptions plain = rest("").options().build();
-    var unset = new HashSet<>(SearchOptions.getDescriptor().getFields());
+    NearestSource plain = rest("").nearest().build();
+    var unset = new HashSet<>(NearestSource.getDescriptor().getFields());
+    // The gateway sets what is compared with.
+    unset.removeIf(option -> option.getRealContainingOneof() != null);
     for (String field : fields()) {
-      SearchOptions options = rest(sample(field).rest()).options().build();
+      NearestSource options = rest(sample(field).rest()).nearest().build();
       unset.removeIf(option -> !options.getField(option).equals(plain.getField(option)));
     }
     assertThat(unset).as("options without a row in SearchBody and openapi.json").isEmpty();
@@ -127,9 +128,9 @@ class SearchFieldsTest {
   /** An option that is always set would make older processes refuse every search. */
   @Test
   void anOptionStaysUnsetUnlessItIsAskedFor() throws IOException {
-    var plain = SearchOptions.newBuilder().setK(10).setInclude(Include.METADATA.message()).build();
-    assertThat(rest("").options().build()).isEqualTo(plain);
-    assertThat(grpc("").options().build()).isEqualTo(plain);
+    var plain = NearestSource.getDefaultInstance();
+    assertThat(rest("").nearest().build()).isEqualTo(plain);
+    assertThat(grpc("").nearest().build()).isEqualTo(plain);
   }
 
   @Test
@@ -187,6 +188,6 @@ class SearchFieldsTest {
         // Only REST has a path whose collection the body may contradict.
         .ignoringFields("named")
         .withEqualsForType((a, b) -> built(a).equals(built(b)), QueryTree.Builder.class)
-        .withEqualsForType((a, b) -> a.build().equals(b.build()), SearchOptions.Builder.class);
+        .withEqualsForType((a, b) -> a.build().equals(b.build()), NearestSource.Builder.class);
   }
 }

@@ -134,7 +134,8 @@ class DirectPathTest {
         direct(415, QUERY, admin, "Content-Type: text/plain"),
         direct(415, QUERY, admin, "Content-Encoding: gzip"),
         direct(400, "{\"vector\":[1,0]", admin),
-        direct(400, "{\"vector\":[1,0,0]}", admin),
+        // What the engine refuses is repeated on a worker, which reports the error.
+        general(400, SEARCH, "{\"vector\":[1,0,0]}", admin),
         direct(400, "{\"vector\":[1,0],\"top\":1}", admin),
         direct(400, "{\"vector\":[1,0],\"k\":100000000}", admin),
         general(200, SEARCH, FILTERED, admin),

@@ -9,20 +9,17 @@ import io.vecraft.coordinator.read.QueryConfig;
 import io.vecraft.coordinator.read.QueryCoordinator;
 import io.vecraft.coordinator.read.QuerySpec;
 import io.vecraft.coordinator.read.ReadOptions;
-import io.vecraft.coordinator.read.SearchAnswer;
-import io.vecraft.coordinator.read.SearchRequestSpec;
 import io.vecraft.edge.GatewayServer;
 import io.vecraft.journal.api.Tenants;
 import io.vecraft.program.assembly.GatewayAssembly;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.query.QueryHit;
 import io.vecraft.proto.query.QueryTree;
-import io.vecraft.proto.storage.Included;
-import io.vecraft.proto.storage.SearchOptions;
 import io.vecraft.proto.storage.ShardTasks;
 import io.vecraft.proto.storage.TenantCounts;
-import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.ShardReader;
+import io.vecraft.storage.rpc.WireBytes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -40,9 +37,6 @@ import java.util.stream.Stream;
 final class WarmingGateway implements AutoCloseable {
   /** With a cache, because searches of clients pass through one. */
   private static final QueryConfig QUERIES = new QueryConfig(4 << 20, Duration.ofSeconds(1), 1);
-
-  private static final SearchOptions WITH_VECTORS =
-      SearchOptions.newBuilder().setK(10).setInclude(Included.newBuilder().setVector(true)).build();
 
   private static final long TIMEOUT_MS = 5_000;
   private static final int TENANTS_COMPARED = 16;
@@ -128,10 +122,17 @@ final class WarmingGateway implements AutoCloseable {
     for (int i = 0; i < dimension; i++) {
       direction[i] = random.nextFloat() - 0.5f;
     }
-    List<SearchAnswer.ScoredHit> hits;
+    QueryTree.Builder tree = QueryTree.newBuilder().setK(10);
+    tree.getIncludeBuilder().setVector(true);
+    tree.getQueryBuilder().getNearestBuilder().getVectorBuilder().setDense(WireBytes.of(direction));
+    List<QueryHit> hits;
     try {
-      var search = new SearchSpec(direction, Optional.empty(), WITH_VECTORS);
-      hits = query.search(new SearchRequestSpec(name, search, read)).hits();
+      hits =
+          query
+              .read(new QuerySpec(name, List.of(tree.build()), read))
+              .pages()
+              .getFirst()
+              .getHitsList();
     } catch (VecraftException e) {
       return false;
     }
@@ -139,8 +140,8 @@ final class WarmingGateway implements AutoCloseable {
       return false;
     }
     collection = name;
-    from = hits.getFirst().record().vector();
-    to = hits.getLast().record().vector();
+    from = WireBytes.floats(hits.getFirst().getRecord().getVector());
+    to = WireBytes.floats(hits.getLast().getRecord().getVector());
     return true;
   }
 
@@ -196,7 +197,7 @@ final class WarmingGateway implements AutoCloseable {
   private boolean answersWordsAtOnce(ReadOptions read) {
     QueryTree.Builder tree = QueryTree.newBuilder().setK(1);
     tree.getQueryBuilder().getTextBuilder().setWords(words.query(random));
-    return query.queryAtOnce(new QuerySpec(collection, List.of(tree.build()), read)).isPresent();
+    return query.atOnce(new QuerySpec(collection, List.of(tree.build()), read)).isPresent();
   }
 
   /** Sends one search of what {@link #aimAtWords} has chosen; every third one is hybrid. */

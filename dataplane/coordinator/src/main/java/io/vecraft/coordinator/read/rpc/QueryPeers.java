@@ -1,15 +1,23 @@
 package io.vecraft.coordinator.read.rpc;
 
 import com.google.common.util.concurrent.MoreExecutors;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.vecraft.common.BackgroundLoop;
+import io.vecraft.common.Deadline;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.WireErrors;
 import io.vecraft.proto.query.PingRequest;
 import io.vecraft.proto.query.PingResponse;
 import io.vecraft.proto.query.QueryServiceGrpc;
+import io.vecraft.storage.read.OlderProcess;
 import io.vecraft.storage.rpc.OpenCalls;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,8 +66,12 @@ final class QueryPeers implements AutoCloseable {
       this.calls = ClientInterceptors.intercept(channel, open);
     }
 
-    Channel calls() {
-      return calls;
+    /** Blocks. What it throws becomes an error for the client by {@link #failure}. */
+    <Q, A> A call(MethodDescriptor<Q, A> method, Q request, Deadline deadline) {
+      deadline.check("asking a query processor");
+      CallOptions options =
+          CallOptions.DEFAULT.withDeadlineAfter(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
+      return ClientCalls.blockingUnaryCall(calls, method, options, request);
     }
 
     String name() {
@@ -70,9 +82,12 @@ final class QueryPeers implements AutoCloseable {
       return !unavailable && missed.get() < SILENT_AFTER;
     }
 
-    /** A call has found that it cannot be reached; a sign of life says otherwise. */
-    void failed() {
-      unavailable = true;
+    /** The error of a call. A process that it could not reach is avoided until a sign of life. */
+    VecraftException failure(MethodDescriptor<?, ?> method, StatusRuntimeException e) {
+      if (e.getStatus().getCode() == Status.Code.UNAVAILABLE && WireErrors.fromGrpc(e).isEmpty()) {
+        unavailable = true;
+      }
+      return OlderProcess.ofCall(e, method, name());
     }
 
     private Optional<ManagedChannel> managed() {

@@ -15,9 +15,6 @@ import io.vecraft.coordinator.read.HistoryAnswer;
 import io.vecraft.coordinator.read.QueryAnswer;
 import io.vecraft.coordinator.read.ReadSource;
 import io.vecraft.coordinator.read.ScrollAnswer;
-import io.vecraft.coordinator.read.SearchAnswer;
-import io.vecraft.coordinator.read.SearchAnswer.ScoredHit;
-import io.vecraft.coordinator.read.SearchInfo;
 import io.vecraft.coordinator.read.TenantsAnswer;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.query.ChecksumsResult;
@@ -26,19 +23,57 @@ import io.vecraft.proto.query.CountResult;
 import io.vecraft.proto.query.Description;
 import io.vecraft.proto.query.GetResult;
 import io.vecraft.proto.query.HistoryResult;
+import io.vecraft.proto.query.ListResult;
 import io.vecraft.proto.query.QueryResult;
-import io.vecraft.proto.query.ScoredRecord;
+import io.vecraft.proto.query.ReadResult;
 import io.vecraft.proto.query.ScrollResult;
-import io.vecraft.proto.query.SearchResult;
 import io.vecraft.proto.query.TenantsResult;
 import io.vecraft.storage.rpc.WireReads;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** Answers of reads as messages. */
 final class WireAnswers {
   private WireAnswers() {}
+
+  /** The answer to a read of any kind. */
+  static ReadResult of(Object answer) {
+    var wire = ReadResult.newBuilder();
+    switch (answer) {
+      case QueryAnswer query -> wire.setQuery(toWire(query));
+      case GetAnswer get -> wire.setGet(toWire(get));
+      case ScrollAnswer scroll -> wire.setScroll(toWire(scroll));
+      case CountAnswer count -> wire.setCount(toWire(count));
+      case HistoryAnswer history -> wire.setHistory(toWire(history));
+      case TenantsAnswer tenants -> wire.setTenants(toWire(tenants));
+      case ChecksumAnswer sums -> wire.setChecksums(toWire(sums));
+      case CollectionDescription one -> wire.setDescribe(toWire(one));
+      case List<?> all -> {
+        ListResult.Builder list = wire.getListBuilder();
+        all.forEach(one -> list.addCollections(toWire((CollectionDescription) one)));
+      }
+      default -> throw new IllegalArgumentException("no read has the answer " + answer.getClass());
+    }
+    return wire.build();
+  }
+
+  static Object fromWire(ReadResult result) {
+    return switch (result.getKindCase()) {
+      case QUERY -> fromWire(result.getQuery());
+      case GET -> fromWire(result.getGet());
+      case SCROLL -> fromWire(result.getScroll());
+      case COUNT -> fromWire(result.getCount());
+      case HISTORY -> fromWire(result.getHistory());
+      case TENANTS -> fromWire(result.getTenants());
+      case CHECKSUMS -> fromWire(result.getChecksums());
+      case DESCRIBE -> fromWire(result.getDescribe());
+      case LIST ->
+          result.getList().getCollectionsList().stream().map(WireAnswers::fromWire).toList();
+      case KIND_NOT_SET ->
+          throw new VecraftException(
+              ErrorCode.UNAVAILABLE, "the answer of a query processor has no kind");
+    };
+  }
 
   private static Consistency toWire(ConsistencyInfo info) {
     return Consistency.newBuilder()
@@ -76,41 +111,6 @@ final class WireAnswers {
             : Optional.of(new ReadSource(info.getCollection(), info.getAudit())));
   }
 
-  static SearchResult toWire(SearchAnswer answer) {
-    var wire =
-        SearchResult.newBuilder()
-            .setOptionsRead(true)
-            .setConsistency(toWire(answer.consistency()))
-            .setExact(answer.info().exact())
-            .setStrategy(answer.info().strategy())
-            .setVisited(answer.info().visited())
-            .setTookMicros(answer.info().tookMicros())
-            .addAllWarnings(toWire(answer.warnings()));
-    for (ScoredHit hit : answer.hits()) {
-      wire.addHits(
-          ScoredRecord.newBuilder()
-              .setRecord(WireReads.toWire(hit.record()))
-              .setScore(hit.score())
-              .setDistance(hit.distance())
-              .build());
-    }
-    return wire.build();
-  }
-
-  static SearchAnswer fromWire(SearchResult answer) {
-    var hits = new ArrayList<ScoredHit>(answer.getHitsCount());
-    for (ScoredRecord hit : answer.getHitsList()) {
-      hits.add(
-          new ScoredHit(WireReads.fromWire(hit.getRecord()), hit.getScore(), hit.getDistance()));
-    }
-    return new SearchAnswer(
-        hits,
-        fromWire(answer.getConsistency()),
-        new SearchInfo(
-            answer.getExact(), answer.getStrategy(), answer.getVisited(), answer.getTookMicros()),
-        fromWire(answer.getWarningsList()));
-  }
-
   private static List<io.vecraft.proto.query.Warning> toWire(List<Warning> warnings) {
     return warnings.stream()
         .map(w ->
@@ -145,7 +145,7 @@ final class WireAnswers {
         fromWire(answer.getWarningsList()));
   }
 
-  static GetResult toWire(GetAnswer answer) {
+  private static GetResult toWire(GetAnswer answer) {
     var wire =
         GetResult.newBuilder()
             .addAllMissing(answer.missing())
@@ -155,7 +155,7 @@ final class WireAnswers {
     return wire.build();
   }
 
-  static GetAnswer fromWire(GetResult answer) {
+  private static GetAnswer fromWire(GetResult answer) {
     return new GetAnswer(
         WireReads.fromWire(answer.getRecordsList()),
         answer.getMissingList(),
@@ -163,7 +163,7 @@ final class WireAnswers {
         fromWire(answer.getWarningsList()));
   }
 
-  static ScrollResult toWire(ScrollAnswer answer) {
+  private static ScrollResult toWire(ScrollAnswer answer) {
     var wire =
         ScrollResult.newBuilder()
             .setConsistency(toWire(answer.consistency()))
@@ -173,7 +173,7 @@ final class WireAnswers {
     return wire.build();
   }
 
-  static ScrollAnswer fromWire(ScrollResult answer) {
+  private static ScrollAnswer fromWire(ScrollResult answer) {
     return new ScrollAnswer(
         WireReads.fromWire(answer.getRecordsList()),
         answer.hasCursor() ? Optional.of(answer.getCursor()) : Optional.empty(),
@@ -181,7 +181,7 @@ final class WireAnswers {
         fromWire(answer.getWarningsList()));
   }
 
-  static CountResult toWire(CountAnswer answer) {
+  private static CountResult toWire(CountAnswer answer) {
     return CountResult.newBuilder()
         .setCount(answer.count())
         .addAllDeleteTimes(answer.deleteTimes())
@@ -190,7 +190,7 @@ final class WireAnswers {
         .build();
   }
 
-  static CountAnswer fromWire(CountResult answer) {
+  private static CountAnswer fromWire(CountResult answer) {
     return new CountAnswer(
         answer.getCount(),
         fromWire(answer.getConsistency()),
@@ -198,7 +198,7 @@ final class WireAnswers {
         answer.getDeleteTimesList());
   }
 
-  static TenantsResult toWire(TenantsAnswer answer) {
+  private static TenantsResult toWire(TenantsAnswer answer) {
     return TenantsResult.newBuilder()
         .addAllTenants(answer.tenants())
         .setMore(answer.more())
@@ -207,7 +207,7 @@ final class WireAnswers {
         .build();
   }
 
-  static TenantsAnswer fromWire(TenantsResult answer) {
+  private static TenantsAnswer fromWire(TenantsResult answer) {
     return new TenantsAnswer(
         answer.getTenantsList(),
         answer.getMore(),
@@ -215,7 +215,7 @@ final class WireAnswers {
         fromWire(answer.getWarningsList()));
   }
 
-  static HistoryResult toWire(HistoryAnswer answer) {
+  private static HistoryResult toWire(HistoryAnswer answer) {
     var wire =
         HistoryResult.newBuilder()
             .setConsistency(toWire(answer.consistency()))
@@ -225,7 +225,7 @@ final class WireAnswers {
     return wire.build();
   }
 
-  static HistoryAnswer fromWire(HistoryResult answer) {
+  private static HistoryAnswer fromWire(HistoryResult answer) {
     return new HistoryAnswer(
         answer.getVersionsList().stream().map(WireReads::fromWire).toList(),
         answer.hasCursor() ? Optional.of(answer.getCursor()) : Optional.empty(),
@@ -233,7 +233,7 @@ final class WireAnswers {
         fromWire(answer.getWarningsList()));
   }
 
-  static ChecksumsResult toWire(ChecksumAnswer answer) {
+  private static ChecksumsResult toWire(ChecksumAnswer answer) {
     var wire = ChecksumsResult.newBuilder().setConsistency(toWire(answer.consistency()));
     for (ChecksumAnswer.Shard shard : answer.shards()) {
       var replicas = ChecksumsResult.Shard.newBuilder().setShard(shard.shard());
@@ -250,7 +250,7 @@ final class WireAnswers {
     return wire.build();
   }
 
-  static ChecksumAnswer fromWire(ChecksumsResult answer) {
+  private static ChecksumAnswer fromWire(ChecksumsResult answer) {
     return new ChecksumAnswer(
         answer.getShardsList().stream()
             .map(shard ->
@@ -268,7 +268,7 @@ final class WireAnswers {
         replica.getProblem());
   }
 
-  static Description toWire(CollectionDescription description) {
+  private static Description toWire(CollectionDescription description) {
     var wire =
         Description.newBuilder()
             .setState(description.state().toByteString())
@@ -301,7 +301,7 @@ final class WireAnswers {
     return wire.build();
   }
 
-  static CollectionDescription fromWire(Description description) {
+  private static CollectionDescription fromWire(Description description) {
     try {
       return new CollectionDescription(
           CollectionState.parseFrom(description.getState()),

@@ -6,33 +6,37 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.AliasGuard;
 import io.vecraft.coordinator.Allowance;
 import io.vecraft.coordinator.Share;
+import io.vecraft.coordinator.read.ChecksumRequestSpec;
 import io.vecraft.coordinator.read.ConsistencyLevel;
 import io.vecraft.coordinator.read.CountRequestSpec;
 import io.vecraft.coordinator.read.GetRequestSpec;
 import io.vecraft.coordinator.read.HistoryRequestSpec;
 import io.vecraft.coordinator.read.QuerySpec;
+import io.vecraft.coordinator.read.Read;
 import io.vecraft.coordinator.read.ReadOptions;
 import io.vecraft.coordinator.read.ScrollRequestSpec;
-import io.vecraft.coordinator.read.SearchRequestSpec;
 import io.vecraft.coordinator.read.TenantsSpec;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.journal.api.Tenants;
+import io.vecraft.proto.query.CollectionChecksums;
 import io.vecraft.proto.query.CollectionCount;
 import io.vecraft.proto.query.CollectionGet;
 import io.vecraft.proto.query.CollectionQuery;
 import io.vecraft.proto.query.CollectionScroll;
-import io.vecraft.proto.query.CollectionSearch;
 import io.vecraft.proto.query.CollectionTenants;
+import io.vecraft.proto.query.DescribeRequest;
 import io.vecraft.proto.query.Granted;
 import io.vecraft.proto.query.Level;
+import io.vecraft.proto.query.ListRequest;
 import io.vecraft.proto.query.Options;
+import io.vecraft.proto.query.QueryForm;
+import io.vecraft.proto.query.QueryTree;
+import io.vecraft.proto.query.ReadRequest;
 import io.vecraft.proto.query.RecordHistory;
 import io.vecraft.proto.storage.FilterNode;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.OlderProcess;
-import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.WireFilters;
-import io.vecraft.storage.rpc.WireSearches;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -43,6 +47,46 @@ final class WireQueries {
   static final String PROCESS = "a query processor";
 
   private WireQueries() {}
+
+  static ReadRequest toWire(Read<?> read) {
+    var wire = ReadRequest.newBuilder();
+    return (switch (read) {
+          case QuerySpec query -> wire.setQuery(toWire(query));
+          case GetRequestSpec get -> wire.setGet(toWire(get));
+          case ScrollRequestSpec scroll -> wire.setScroll(toWire(scroll));
+          case CountRequestSpec count -> wire.setCount(toWire(count));
+          case HistoryRequestSpec history -> wire.setHistory(toWire(history));
+          case TenantsSpec tenants -> wire.setTenants(toWire(tenants));
+          case ChecksumRequestSpec sums ->
+              wire.setChecksums(
+                  CollectionChecksums.newBuilder()
+                      .setCollection(sums.collection())
+                      .setOptions(toWire(sums.options())));
+          case Read.Describe one ->
+              wire.setDescribe(DescribeRequest.newBuilder().setCollection(one.collection()));
+          case Read.DescribeAll _ -> wire.setList(ListRequest.getDefaultInstance());
+        })
+        .build();
+  }
+
+  static Read<?> fromWire(ReadRequest request, Deadline deadline) {
+    OlderProcess.refuseAnythingUnknown(PROCESS, request);
+    return switch (request.getKindCase()) {
+      case QUERY -> fromWire(request.getQuery(), deadline);
+      case GET -> fromWire(request.getGet(), deadline);
+      case SCROLL -> fromWire(request.getScroll(), deadline);
+      case COUNT -> fromWire(request.getCount(), deadline);
+      case HISTORY -> fromWire(request.getHistory(), deadline);
+      case TENANTS -> fromWire(request.getTenants(), deadline);
+      case CHECKSUMS ->
+          new ChecksumRequestSpec(
+              request.getChecksums().getCollection(),
+              fromWire(request.getChecksums().getOptions(), deadline));
+      case DESCRIBE -> new Read.Describe(request.getDescribe().getCollection(), deadline);
+      case LIST -> new Read.DescribeAll(deadline);
+      case KIND_NOT_SET -> throw invalid("a read has no kind", "kind");
+    };
+  }
 
   static Level toWire(ConsistencyLevel level) {
     return switch (level) {
@@ -79,10 +123,7 @@ final class WireQueries {
   }
 
   static ReadOptions fromWire(Options options, Deadline deadline) {
-    OlderProcess.refuseUnknownFields(PROCESS, options);
-    if (options.getLevel() == Level.UNRECOGNIZED) {
-      throw OlderProcess.doesNotKnow(PROCESS, "consistency level " + options.getLevelValue());
-    }
+
     if (options.getMaxStalenessMs() < 0
         || options.getMinRequiredStamp() < 0
         || options.getSessionStamp() < 0
@@ -118,10 +159,10 @@ final class WireQueries {
   }
 
   private static List<Allowance> fromWire(Granted granted) {
-    OlderProcess.refuseUnknownFields(PROCESS, granted);
+
     var allowances = new ArrayList<Allowance>(granted.getAllowancesCount());
     for (Granted.Allowance one : granted.getAllowancesList()) {
-      OlderProcess.refuseUnknownFields(PROCESS, one);
+
       if (one.getCollections().isEmpty()) {
         throw invalid("an allowance names no collection", "options");
       }
@@ -132,45 +173,39 @@ final class WireQueries {
     return allowances;
   }
 
-  static CollectionSearch toWire(SearchRequestSpec request) {
+  private static CollectionQuery toWire(QuerySpec request) {
     var wire =
-        CollectionSearch.newBuilder()
+        CollectionQuery.newBuilder()
             .setCollection(request.collection())
-            .setSearch(WireSearches.toWire(request.search()))
-            .setOptions(toWire(request.options()));
-    // Releases up to 38647442 have this option outside the search, here and below.
-    if (request.search().options().hasScoreThreshold()) {
-      wire.setScoreThreshold(request.search().options().getScoreThreshold());
+            .setOptions(toWire(request.options()))
+            .setForm(request.form());
+    List<QueryTree> trees = request.trees();
+    if (request.form() == QueryForm.PLAIN_BATCH
+        && !trees.isEmpty()
+        && trees.stream()
+            .allMatch(t -> t.hasFilter() && t.getFilter().equals(trees.getFirst().getFilter()))) {
+      trees.forEach(tree -> wire.addTrees(tree.toBuilder().clearFilter()));
+      return wire.setFilter(trees.getFirst().getFilter()).build();
     }
-    return wire.build();
+    return wire.addAllTrees(trees).build();
   }
 
-  static SearchRequestSpec fromWire(CollectionSearch request, Deadline deadline) {
-    SearchSpec search = WireSearches.fromWire(request.getSearch(), PROCESS);
-    if (!request.getSearch().hasOptions() && request.hasScoreThreshold()) {
-      search =
-          search.with(
-              search.options().toBuilder().setScoreThreshold(request.getScoreThreshold()).build());
+  private static QuerySpec fromWire(CollectionQuery request, Deadline deadline) {
+    List<QueryTree> trees = request.getTreesList();
+    if (request.hasFilter()) {
+      trees =
+          trees.stream()
+              .map(tree -> tree.toBuilder().setFilter(request.getFilter()).build())
+              .toList();
     }
-    return new SearchRequestSpec(
-        request.getCollection(), search, fromWire(request.getOptions(), deadline));
-  }
-
-  static CollectionQuery toWire(QuerySpec request) {
-    return CollectionQuery.newBuilder()
-        .setCollection(request.collection())
-        .addAllTrees(request.trees())
-        .setOptions(toWire(request.options()))
-        .build();
-  }
-
-  static QuerySpec fromWire(CollectionQuery request, Deadline deadline) {
-    OlderProcess.refuseAnythingUnknown(PROCESS, request);
     return new QuerySpec(
-        request.getCollection(), request.getTreesList(), fromWire(request.getOptions(), deadline));
+        request.getCollection(),
+        trees,
+        fromWire(request.getOptions(), deadline),
+        request.getForm());
   }
 
-  static CollectionGet toWire(GetRequestSpec request) {
+  private static CollectionGet toWire(GetRequestSpec request) {
     return CollectionGet.newBuilder()
         .setCollection(request.collection())
         .addAllIds(request.ids())
@@ -179,7 +214,7 @@ final class WireQueries {
         .build();
   }
 
-  static GetRequestSpec fromWire(CollectionGet request, Deadline deadline) {
+  private static GetRequestSpec fromWire(CollectionGet request, Deadline deadline) {
     return new GetRequestSpec(
         request.getCollection(),
         request.getIdsList(),
@@ -187,7 +222,7 @@ final class WireQueries {
         fromWire(request.getOptions(), deadline));
   }
 
-  static CollectionScroll toWire(ScrollRequestSpec request) {
+  private static CollectionScroll toWire(ScrollRequestSpec request) {
     var wire =
         CollectionScroll.newBuilder()
             .setCollection(request.collection())
@@ -201,7 +236,7 @@ final class WireQueries {
     return wire.build();
   }
 
-  static ScrollRequestSpec fromWire(CollectionScroll request, Deadline deadline) {
+  private static ScrollRequestSpec fromWire(CollectionScroll request, Deadline deadline) {
     return new ScrollRequestSpec(
         request.getCollection(),
         filter(request.hasFilter(), request.getFilter()),
@@ -212,7 +247,7 @@ final class WireQueries {
         new Share(request.getCaller(), request.getCustomer()));
   }
 
-  static CollectionCount toWire(CountRequestSpec request) {
+  private static CollectionCount toWire(CountRequestSpec request) {
     var wire =
         CollectionCount.newBuilder()
             .setDeleteTimes(request.deleteTimes())
@@ -222,7 +257,7 @@ final class WireQueries {
     return wire.build();
   }
 
-  static CountRequestSpec fromWire(CollectionCount request, Deadline deadline) {
+  private static CountRequestSpec fromWire(CollectionCount request, Deadline deadline) {
     return new CountRequestSpec(
         request.getCollection(),
         filter(request.hasFilter(), request.getFilter()),
@@ -230,7 +265,7 @@ final class WireQueries {
         request.getDeleteTimes());
   }
 
-  static RecordHistory toWire(HistoryRequestSpec request) {
+  private static RecordHistory toWire(HistoryRequestSpec request) {
     var wire =
         RecordHistory.newBuilder()
             .setCollection(request.collection())
@@ -241,7 +276,7 @@ final class WireQueries {
     return wire.build();
   }
 
-  static HistoryRequestSpec fromWire(RecordHistory request, Deadline deadline) {
+  private static HistoryRequestSpec fromWire(RecordHistory request, Deadline deadline) {
     return new HistoryRequestSpec(
         request.getCollection(),
         request.getId(),
@@ -250,7 +285,7 @@ final class WireQueries {
         fromWire(request.getOptions(), deadline));
   }
 
-  static CollectionTenants toWire(TenantsSpec request) {
+  private static CollectionTenants toWire(TenantsSpec request) {
     var wire =
         CollectionTenants.newBuilder()
             .setCollection(request.collection())
@@ -259,7 +294,7 @@ final class WireQueries {
     return wire.build();
   }
 
-  static TenantsSpec fromWire(CollectionTenants request, Deadline deadline) {
+  private static TenantsSpec fromWire(CollectionTenants request, Deadline deadline) {
     return new TenantsSpec(
         request.getCollection(),
         positive(request.getPage().getLimit(), "limit"),

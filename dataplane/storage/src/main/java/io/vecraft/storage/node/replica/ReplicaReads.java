@@ -10,12 +10,9 @@ import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.OperationOutcome;
 import io.vecraft.storage.read.RecordReader;
 import io.vecraft.storage.read.RecordView;
-import io.vecraft.storage.read.SearchHits;
-import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.ShardReader;
 import io.vecraft.storage.read.VersionPage;
 import io.vecraft.storage.read.VersionView;
-import io.vecraft.storage.shard.read.ShardSearch;
 import io.vecraft.storage.shard.task.TaskRunner;
 import java.util.List;
 import java.util.Optional;
@@ -37,17 +34,6 @@ abstract class ReplicaReads implements ShardReader {
 
   /** No named vector was dropped after this stamp. */
   abstract long vectorsWholeFrom();
-
-  @Override
-  public SearchHits search(SearchSpec search, long asOf, Deadline deadline) {
-    return read(asOf, m -> new ShardSearch(m.state(), m.reads(), search, asOf, deadline).run());
-  }
-
-  @Override
-  public SearchHits searchOrEstimate(SearchSpec search, long asOf, Deadline deadline) {
-    return read(
-        asOf, m -> new ShardSearch(m.state(), m.reads(), search, asOf, deadline).runOrEstimate());
-  }
 
   @Override
   public TaskResults run(ShardTasks tasks, long asOf, Deadline deadline) {

@@ -8,8 +8,6 @@ import io.vecraft.proto.storage.TaskResults;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordReader;
 import io.vecraft.storage.read.RecordView;
-import io.vecraft.storage.read.SearchHits;
-import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.VersionView;
 import io.vecraft.storage.shard.task.TenantIds;
 import io.vecraft.storage.shard.task.TenantReads;
@@ -21,11 +19,6 @@ import java.util.function.Function;
 record TenantReader(ReplicaReads replica, String tenant) implements RecordReader {
   /** A checksum comes without a deadline; this only ends what would never end. */
   private static final long CHECKSUM_MILLIS = 3_600_000;
-
-  @Override
-  public SearchHits search(SearchSpec search, long asOf, Deadline deadline) {
-    return read(asOf, deadline, reads -> reads.search(search));
-  }
 
   @Override
   public TaskResults run(ShardTasks tasks, long asOf, Deadline deadline) {

@@ -1,6 +1,7 @@
 package io.vecraft.storage.shard.read;
 
 import io.vecraft.common.Deadline;
+import io.vecraft.index.filter.Filter;
 import io.vecraft.index.vector.Estimate;
 import io.vecraft.index.vector.IntIterator;
 import io.vecraft.index.vector.OrdinalFilter;
@@ -8,19 +9,13 @@ import io.vecraft.index.vector.Quantization;
 import io.vecraft.index.vector.SearchResult;
 import io.vecraft.index.vector.VectorIndex;
 import io.vecraft.index.vector.WalkLimit;
-import io.vecraft.proto.storage.SearchOptions;
-import io.vecraft.storage.read.Include;
-import io.vecraft.storage.read.LargeRecords;
-import io.vecraft.storage.read.SearchHits;
-import io.vecraft.storage.read.SearchSpec;
+import io.vecraft.proto.storage.Estimates;
+import io.vecraft.proto.storage.NearestTask;
 import io.vecraft.storage.shard.state.ShardState;
 import io.vecraft.storage.shard.state.ShardVectors;
 import io.vecraft.storage.shard.state.VersionTable;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.roaringbitmap.PeekableIntIterator;
 
 /**
@@ -29,11 +24,14 @@ import org.roaringbitmap.PeekableIntIterator;
  * beside it; and where the graph finds fewer than k, the scan decides whether more exist. A search
  * without an {@code ef} is planned again if its query lies among refused records.
  *
- * <p>Used once, by one thread.
+ * <p>Used by one thread.
  */
 public final class ShardSearch {
+  /** The strategy that compares all matching records. */
+  public static final String SCAN = "scan";
+
   private static final int NONE = VersionTable.NONE;
-  private static final String SCAN = "scan";
+
   private static final int CHECKS_PER_LOOK_AT_THE_CLOCK = 256;
 
   /** A search without an {@code ef} is planned as one with so many candidates. */
@@ -41,67 +39,68 @@ public final class ShardSearch {
 
   private final ShardState state;
   private final Optional<TenantRows> tenant;
-  private final ShardReads reads;
+
   private final VersionTable rows;
   private final ShardVectors vectors;
-  private final SearchSpec spec;
-  private final SearchOptions options;
+  private final NearestTask task;
+  private final float[] query;
   private final long stamp;
   private final Deadline deadline;
   private int checks;
 
+  /** The hits that are wanted of a scan, and of a walk. */
+  private int k;
+
+  private int walkK;
+
   /** Whether walks of the graph leave exact values unread, and by how much they were wrong. */
-  private boolean estimating;
+  private final boolean estimating;
 
   private float error;
 
-  public ShardSearch(
-      ShardState state, ShardReads reads, SearchSpec spec, long stamp, Deadline deadline) {
-    this(state, reads, Optional.empty(), state.vectors(), spec, stamp, deadline);
-  }
-
-  /** A search of one of the state's {@link ShardState#graphs}, perhaps for one tenant. */
+  /**
+   * A search of one of the state's {@link ShardState#graphs}, perhaps for one tenant.
+   *
+   * @param query the vector of the task
+   */
   public ShardSearch(
       ShardState state,
-      ShardReads reads,
       Optional<TenantRows> tenant,
       ShardVectors vectors,
-      SearchSpec spec,
+      NearestTask task,
+      float[] query,
       long stamp,
       Deadline deadline) {
     this.tenant = tenant;
     this.state = state;
-    this.reads = reads;
     this.rows = state.rows();
     this.vectors = vectors;
-    this.spec = spec;
-    this.options = spec.options();
+    this.task = task;
+    this.query = query;
     this.stamp = stamp;
     this.deadline = deadline;
+    this.estimating = task.getEstimatesSuffice() && hasCoarseCodes();
   }
 
-  /** Hits as ordinals of the vectors; the rest as in {@link SearchHits}. */
+  /**
+   * What a search has found.
+   *
+   * @param result ordinals of the vectors, nearest first
+   * @param strategy {@code scan}, {@code graph} or {@code graph_filtered}
+   * @param visited vectors that were compared
+   */
   public record Found(SearchResult result, boolean exact, String strategy, long visited) {}
 
-  /** Runs it. */
-  public SearchHits run() {
-    return hits(find());
-  }
-
-  /** As {@link RecordReader#searchOrEstimate}. A scan has read its hits by the time it ends. */
-  public SearchHits runOrEstimate() {
-    estimating = hasCoarseCodes();
-    Found found = find();
+  /** Present if the distances are only those of the codes. A scan has read the exact ones. */
+  public Optional<Estimates> estimates(Found found) {
     if (!estimating || found.strategy().equals(SCAN)) {
-      return hits(found);
+      return Optional.empty();
     }
-    List<Float> distances =
-        IntStream.range(0, found.result().size())
-            .mapToObj(i -> found.result().distances()[i])
-            .toList();
-    var estimates = new SearchHits.Estimates(distances, error);
-    return new SearchHits(
-        List.of(), false, found.strategy(), found.visited(), Optional.of(estimates));
+    var estimates = Estimates.newBuilder().setError(error);
+    for (int i = 0; i < found.result().size(); i++) {
+      estimates.addDistances(found.result().distances()[i]);
+    }
+    return Optional.of(estimates.build());
   }
 
   private boolean hasCoarseCodes() {
@@ -111,24 +110,26 @@ public final class ShardSearch {
         .isPresent();
   }
 
-  /** Runs it without reading the records. */
-  public Found find() {
+  /** Finds so many vectors; of estimates only as many as the limit of the task. */
+  public Found find(Optional<Filter> filter, int count) {
+    k = count;
+    walkK = estimating ? task.getLimit() : count;
     Optional<VectorIndex> index = vectors.index();
     if (index.isEmpty()) {
       return new Found(new SearchResult(new int[0], new float[0], 0, 0), true, SCAN, 0);
     }
-    Optional<Narrowing> narrowing = Narrowing.of(state, tenant, spec.filter(), stamp, deadline);
+    Optional<Narrowing> narrowing = Narrowing.of(state, tenant, filter, stamp, deadline);
     return narrowing.isPresent() ? filtered(index.get(), narrowing.get()) : unfiltered(index.get());
   }
 
   private Found unfiltered(VectorIndex index) {
     OrdinalFilter visible = ordinal -> look() && vectors.visibleRow(ordinal, stamp) != NONE;
     int size = index.size();
-    if (options.getExact() || SearchPlanner.scanAll(size, effort())) {
+    if (task.getExact() || SearchPlanner.scanAll(size, effort())) {
       return scan(index, IntIterator.range(0, size), visible, 0);
     }
     SearchResult result = throughGraph(index, visible, WalkLimit.NONE);
-    if (result.size() < Math.min(options.getK(), vectors.visibleAtMost(stamp))) {
+    if (result.size() < Math.min(walkK, vectors.visibleAtMost(stamp))) {
       return scan(index, IntIterator.range(0, size), visible, result.visited());
     }
     return new Found(result, false, "graph", result.visited());
@@ -136,7 +137,7 @@ public final class ShardSearch {
 
   private Found filtered(VectorIndex index, Narrowing narrowing) {
     int end = rows.firstAbove(stamp);
-    if (tenant.isPresent() && SearchPlanner.scanTenant(tenant.get().records(), options.getEf())) {
+    if (tenant.isPresent() && SearchPlanner.scanTenant(tenant.get().records(), task.getEf())) {
       return scanMatching(index, narrowing, end, 0);
     }
     long possible = narrowing.possibleCount(end);
@@ -157,23 +158,22 @@ public final class ShardSearch {
 
   private Found filtered(
       VectorIndex index, Narrowing narrowing, int end, long possible, double share) {
-    if (options.getExact()
-        || SearchPlanner.scanMatching(index, possible, share, options.getK(), effort())) {
+    if (task.getExact()
+        || SearchPlanner.scanMatching(index, possible, share, task.getLimit(), effort())) {
       return scanMatching(index, narrowing, end, 0);
     }
     var matches = new CountedMatches(narrowing);
     long visitMax = SearchPlanner.visitMax(possible);
-    boolean scanAmongRefused =
-        options.getEf() == 0 && scansAmongRefused(index, possible, share / 2);
+    boolean scanAmongRefused = task.getEf() == 0 && scansAmongRefused(index, possible, share / 2);
     WalkLimit limit =
         compared -> compared > visitMax || scanAmongRefused && matches.isClearlyBelow(share);
     SearchResult result = throughGraph(index, matches, limit);
     long visited = result.visited();
     boolean scanAfterAll =
-        options.getEf() == 0
+        task.getEf() == 0
             && SearchPlanner.isAmongRefused(share, matches.share())
             && scansAmongRefused(index, possible, matches.share());
-    if (scanAfterAll || result.size() < options.getK()) {
+    if (scanAfterAll || result.size() < walkK) {
       return scanMatching(index, narrowing, end, visited);
     }
     return new Found(result, false, "graph_filtered", visited);
@@ -182,7 +182,7 @@ public final class ShardSearch {
   /** A tenant always does: a walk among its neighbours' vectors misses some of its own. */
   private boolean scansAmongRefused(VectorIndex index, long possible, double met) {
     return tenant.isPresent()
-        || SearchPlanner.scanAmongRefused(index, possible, met, options.getK(), effort());
+        || SearchPlanner.scanAmongRefused(index, possible, met, task.getLimit(), effort());
   }
 
   private boolean accepts(Narrowing narrowing, int row) {
@@ -199,36 +199,35 @@ public final class ShardSearch {
 
   private Found scan(VectorIndex index, IntIterator ordinals, OrdinalFilter filter, long visited) {
     SearchResult result =
-        options.getExact()
-            ? index.scan(spec.vector(), options.getK(), ordinals, filter)
-            : index.scanCodes(spec.vector(), options.getK(), ordinals, filter);
+        task.getExact()
+            ? index.scan(query, k, ordinals, filter)
+            : index.scanCodes(query, k, ordinals, filter);
     return new Found(
-        result, options.getExact() || !hasCoarseCodes(), SCAN, visited + result.visited());
+        result, task.getExact() || !hasCoarseCodes(), SCAN, visited + result.visited());
   }
 
   /** The graph, and exactly the vectors that were not in it when the search began. */
   private SearchResult throughGraph(VectorIndex index, OrdinalFilter filter, WalkLimit limit) {
-    int ef = options.getEf() > 0 ? options.getEf() : VectorIndex.EF_AUTO;
+    int ef = task.getEf() > 0 ? task.getEf() : VectorIndex.EF_AUTO;
     int[] unlinked = index.unlinked();
     SearchResult graph;
     if (estimating) {
-      Estimate estimate = index.estimate(spec.vector(), options.getK(), ef, filter, limit);
+      Estimate estimate = index.estimate(query, walkK, ef, filter, limit);
       graph = estimate.result();
       error = estimate.error();
     } else {
-      graph = index.search(spec.vector(), options.getK(), ef, filter, limit);
+      graph = index.search(query, walkK, ef, filter, limit);
     }
     // A walk that gave up has no hits; those of the tail alone must not pass for its result.
     if (unlinked.length == 0 || graph.size() == 0 && unlinked.length < index.size()) {
       return graph;
     }
-    SearchResult tail =
-        index.scanCodes(spec.vector(), options.getK(), IntIterator.of(unlinked), filter);
+    SearchResult tail = index.scanCodes(query, walkK, IntIterator.of(unlinked), filter);
     return merge(graph, tail);
   }
 
   private SearchResult merge(SearchResult graph, SearchResult tail) {
-    int[] ordinals = new int[Math.min(options.getK(), graph.size() + tail.size())];
+    int[] ordinals = new int[Math.min(walkK, graph.size() + tail.size())];
     float[] distances = new float[ordinals.length];
     int size = 0;
     int g = 0;
@@ -261,26 +260,8 @@ public final class ShardSearch {
     return true;
   }
 
-  private SearchHits hits(Found found) {
-    SearchResult result = found.result();
-    List<SearchHits.Hit> hits = new ArrayList<>(result.size());
-    Include include = Include.of(options.getInclude());
-    int[] visible = new int[result.size()];
-    for (int i = 0; i < visible.length; i++) {
-      visible[i] = vectors.visibleRow(result.ordinals()[i], stamp);
-      state.payloads().readAhead(rows.payload(visible[i]));
-    }
-    var large = new LargeRecords();
-    for (int i = 0; i < visible.length; i++) {
-      hits.add(
-          new SearchHits.Hit(
-              large.admit(reads.view(visible[i], include), "k"), result.distances()[i]));
-    }
-    return new SearchHits(hits, found.exact(), found.strategy(), found.visited());
-  }
-
   private int effort() {
-    return Math.max(options.getK(), options.getEf() > 0 ? options.getEf() : EF_PLANNED);
+    return Math.max(task.getLimit(), task.getEf() > 0 ? task.getEf() : EF_PLANNED);
   }
 
   /** Looks at the clock once in a while; always true. */

@@ -1,6 +1,7 @@
 package io.vecraft.storage.shard.task;
 
 import io.vecraft.proto.storage.RankedIds;
+import io.vecraft.storage.read.CollectionMetric;
 import io.vecraft.storage.shard.state.ShardState;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -9,11 +10,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 
-/** The records with the highest scores; equal ones by id, also at the cut. Not thread-safe. */
+/**
+ * The records with the highest scores; equal ones by distance and id, also at the cut. Not
+ * thread-safe.
+ */
 final class BestRows {
   private static final Comparator<Entry> BEST_FIRST =
-      (a, b) ->
-          a.score != b.score ? Float.compare(b.score, a.score) : Arrays.compareUnsigned(a.id, b.id);
+      (a, b) -> {
+        int better = CollectionMetric.compare(a.score, a.distance, b.score, b.distance);
+        return better != 0 ? better : Arrays.compareUnsigned(a.id, b.id);
+      };
 
   private final ShardState state;
   private final int limit;
@@ -25,6 +31,10 @@ final class BestRows {
   BestRows(ShardState state, int limit) {
     this.state = state;
     this.limit = limit;
+  }
+
+  int limit() {
+    return limit;
   }
 
   /** Whether a record with that score may be kept. */
@@ -46,7 +56,7 @@ final class BestRows {
     }
   }
 
-  RankedIds ranked(boolean exact, long visited) {
+  RankedIds.Builder ranked(boolean exact, long visited) {
     List<Entry> entries = new ArrayList<>(worstFirst);
     entries.sort(BEST_FIRST);
     var ranked = RankedIds.newBuilder().setExact(exact).setVisited(visited);
@@ -56,6 +66,6 @@ final class BestRows {
         ranked.addDistances(entry.distance);
       }
     }
-    return ranked.build();
+    return ranked;
   }
 }

@@ -3,12 +3,14 @@ package io.vecraft.storage.shard.task;
 import com.google.protobuf.UnsafeByteOperations;
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.metadata.Projection;
+import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.storage.FetchTask;
 import io.vecraft.proto.storage.FetchedRecords;
 import io.vecraft.proto.storage.RankedIds;
 import io.vecraft.proto.storage.StoredRecord;
 import io.vecraft.storage.read.AnswerSize;
 import io.vecraft.storage.read.Include;
+import io.vecraft.storage.read.LargeRecords;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.shard.format.Floats;
 import io.vecraft.storage.shard.read.ShardReads;
@@ -33,13 +35,18 @@ final class FetchTasks {
         Projection.of(
             task.getFieldsList().stream().map(path -> new FieldPath(path.getKeysList())).toList());
     var found = FetchedRecords.newBuilder();
+    var large = new LargeRecords();
     // One record at a time, because the whole list might not fit into the heap.
     for (String id : task.getIdsCount() > 0 ? task.getIdsList() : preceding.getIdsList()) {
       for (RecordView view : reads.get(List.of(id), asOf, include)) {
         limit.spend((view.metadata().length + view.vectorBytes()) / WorkLimit.RECORD_BYTES);
         StoredRecord record = record(view, task, fields);
-        bytes += record.getSerializedSize();
-        AnswerSize.check(bytes);
+        if (task.getOnlyLargeCount()) {
+          large.admit(view, "k");
+        } else {
+          bytes += record.getSerializedSize();
+          AnswerSize.check(bytes);
+        }
         found.addRecords(record);
       }
     }
@@ -52,12 +59,14 @@ final class FetchTasks {
             .setId(view.id())
             .setVersion(view.version())
             .setMetadata(UnsafeByteOperations.unsafeWrap(fields.apply(view.metadata())));
-    if (task.getOnlyVector().isEmpty()) {
+    if (task.getOnlyVector().isEmpty() && view.vector().length > 0) {
       record.setVector(Floats.bytes(view.vector()));
     }
-    view.vectors().stream()
-        .filter(vector -> !task.hasOnlyVector() || vector.getName().equals(task.getOnlyVector()))
-        .forEach(record::addVectors);
+    for (NamedVector vector : view.vectors()) {
+      if (!task.hasOnlyVector() || vector.getName().equals(task.getOnlyVector())) {
+        record.addVectors(vector);
+      }
+    }
     return record.build();
   }
 }

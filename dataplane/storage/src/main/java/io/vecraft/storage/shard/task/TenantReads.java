@@ -7,11 +7,8 @@ import io.vecraft.proto.storage.ShardTasks;
 import io.vecraft.proto.storage.TaskResults;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
-import io.vecraft.storage.read.SearchHits;
-import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.shard.read.MatchingRows;
 import io.vecraft.storage.shard.read.ShardReads;
-import io.vecraft.storage.shard.read.ShardSearch;
 import io.vecraft.storage.shard.read.TenantRows;
 import io.vecraft.storage.shard.state.ShardState;
 import java.util.List;
@@ -32,17 +29,6 @@ public final class TenantReads {
     this.asOf = asOf;
     this.deadline = deadline;
     this.rows = Optional.of(new TenantRows(state, tenant, asOf, deadline));
-  }
-
-  public SearchHits search(SearchSpec spec) {
-    SearchHits found =
-        new ShardSearch(state, new ShardReads(state), rows, state.vectors(), spec, asOf, deadline)
-            .run();
-    List<SearchHits.Hit> hits =
-        found.hits().stream()
-            .map(hit -> new SearchHits.Hit(TenantIds.shown(hit.record()), hit.distance()))
-            .toList();
-    return new SearchHits(hits, found.exact(), found.strategy(), found.visited());
   }
 
   public TaskResults run(ShardTasks tasks) {

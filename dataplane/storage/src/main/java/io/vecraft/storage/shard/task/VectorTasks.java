@@ -13,16 +13,15 @@ import io.vecraft.index.vector.OrdinalFilter;
 import io.vecraft.index.vector.SearchResult;
 import io.vecraft.index.vector.VectorIndex;
 import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.proto.storage.Estimates;
 import io.vecraft.proto.storage.Examples;
 import io.vecraft.proto.storage.NearestTask;
 import io.vecraft.proto.storage.RankedIds;
 import io.vecraft.proto.storage.ScoreTask;
-import io.vecraft.proto.storage.SearchOptions;
 import io.vecraft.proto.storage.SparseStatistics;
 import io.vecraft.proto.storage.VectorQuery;
 import io.vecraft.storage.read.CollectionMetric;
 import io.vecraft.storage.read.NamedVectors;
-import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.Similarity;
 import io.vecraft.storage.read.WireFilters;
 import io.vecraft.storage.shard.format.Floats;
@@ -56,7 +55,8 @@ import java.util.stream.IntStream;
  */
 final class VectorTasks {
   private static final int NONE = VersionTable.NONE;
-  private static final RankedIds NOTHING = RankedIds.newBuilder().setExact(true).build();
+  private static final RankedIds NOTHING =
+      RankedIds.newBuilder().setExact(true).setStrategy(ShardSearch.SCAN).build();
 
   /** Vectors that an exact comparison takes at a time. */
   private static final int BATCH = 1024;
@@ -252,23 +252,25 @@ final class VectorTasks {
       return NOTHING;
     }
     float[] query = dense(vectors, task.getQuery());
-    Metric metric = vectors.config().metric();
     int limit = task.getLimit();
+    var search = new ShardSearch(state, tenant, vectors, task, query, asOf, deadline);
     long visited = 0;
     for (long k = limit + 1L; k <= VectorIndex.K_MAX; k *= TIE_FACTOR) {
-      var options =
-          SearchOptions.newBuilder().setK((int) k).setEf(task.getEf()).setExact(task.getExact());
-      var spec = new SearchSpec(query, filter, options.build());
-      ShardSearch.Found found =
-          new ShardSearch(state, reads, tenant, vectors, spec, asOf, deadline).find();
-      SearchResult hits = found.result();
+      ShardSearch.Found found = search.find(filter, (int) k);
       visited += found.visited();
-      if (hits.size() < k
-          || score(metric, hits.distances()[(int) k - 1])
-              < score(metric, hits.distances()[limit - 1])) {
+      Optional<Estimates> estimates = search.estimates(found);
+      if (estimates.isPresent()) {
+        return RankedIds.newBuilder()
+            .setEstimates(estimates.get())
+            .setStrategy(found.strategy())
+            .setVisited(visited)
+            .build();
+      }
+      int counting = upToTies(vectors, found.result(), limit);
+      if (counting < k) {
         var best = new BestRows(state, limit);
-        addHits(vectors, hits, best);
-        return best.ranked(found.exact(), visited);
+        addHits(vectors, found.result(), counting, best);
+        return best.ranked(found.exact(), visited).setStrategy(found.strategy()).build();
       }
       work.requireNone();
     }
@@ -280,6 +282,16 @@ final class VectorTasks {
     return compareAll(vectors, task.getQuery(), rows, limit);
   }
 
+  /** How many hits are within the limit, or as near as the last of these. */
+  private static int upToTies(ShardVectors vectors, SearchResult hits, int limit) {
+    int count = Math.min(limit, hits.size());
+    while (count < hits.size()
+        && distance(vectors, hits, count) == distance(vectors, hits, limit - 1)) {
+      count++;
+    }
+    return count;
+  }
+
   /** Compares the query with visible rows that have the vector. */
   private RankedIds compareAll(ShardVectors vectors, VectorQuery task, IntStream rows, int limit) {
     float[] query = dense(vectors, task);
@@ -289,18 +301,28 @@ final class VectorTasks {
     for (int from = 0; from < ordinals.length; from += BATCH) {
       checkTime();
       int[] batch = Arrays.copyOfRange(ordinals, from, Math.min(ordinals.length, from + BATCH));
-      addHits(
-          vectors, index.scan(query, batch.length, IntIterator.of(batch), OrdinalFilter.ALL), best);
+      SearchResult hits = index.scan(query, batch.length, IntIterator.of(batch), OrdinalFilter.ALL);
+      addHits(vectors, hits, hits.size(), best);
     }
-    return best.ranked(true, ordinals.length);
+    return best.ranked(true, ordinals.length).setStrategy(ShardSearch.SCAN).build();
   }
 
-  private void addHits(ShardVectors vectors, SearchResult hits, BestRows best) {
-    Metric metric = vectors.config().metric();
-    for (int i = 0; i < hits.size(); i++) {
-      float distance = CollectionMetric.inRange(metric, hits.distances()[i]);
-      best.add(vectors.visibleRow(hits.ordinals()[i], asOf), score(metric, distance), distance);
+  private void addHits(ShardVectors vectors, SearchResult hits, int count, BestRows best) {
+    int[] rows = new int[count];
+    for (int i = 0; i < count; i++) {
+      rows[i] = vectors.visibleRow(hits.ordinals()[i], asOf);
+      if (count <= best.limit()) {
+        state.payloads().readAhead(state.rows().payload(rows[i]));
+      }
     }
+    for (int i = 0; i < count; i++) {
+      float distance = distance(vectors, hits, i);
+      best.add(rows[i], score(vectors.config().metric(), distance), distance);
+    }
+  }
+
+  private static float distance(ShardVectors vectors, SearchResult hits, int index) {
+    return CollectionMetric.inRange(vectors.config().metric(), hits.distances()[index]);
   }
 
   private static float score(Metric metric, float distance) {
@@ -330,7 +352,7 @@ final class VectorTasks {
     } else {
       values.begun().score(query.indices(), query.weights(), end, this::checkTime, scored);
     }
-    return best.ranked(true, visited[0]);
+    return best.ranked(true, visited[0]).build();
   }
 
   private SparseQuery query(VectorColumn column, VectorQuery task) {
@@ -386,7 +408,7 @@ final class VectorTasks {
         best.add(batch[i], finite(scores[i]), Float.NaN);
       }
     }
-    return best.ranked(true, rows.length);
+    return best.ranked(true, rows.length).build();
   }
 
   /** Fusion and JSON have no use for an infinite score, nor for a negative zero. */

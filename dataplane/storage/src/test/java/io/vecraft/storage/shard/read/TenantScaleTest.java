@@ -11,12 +11,12 @@ import io.vecraft.proto.journal.Delete;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.Upsert;
-import io.vecraft.proto.storage.SearchOptions;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.SearchHits;
 import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.ShardId;
+import io.vecraft.storage.read.TestSearch;
 import io.vecraft.storage.shard.format.Floats;
 import io.vecraft.storage.shard.format.ShardContents;
 import io.vecraft.storage.shard.format.ShardShape;
@@ -95,9 +95,8 @@ class TenantScaleTest {
   }
 
   private static SearchHits search(ShardState shard, String tenant, float[] query, boolean exact) {
-    var options = SearchOptions.newBuilder().setK(K).setExact(exact).build();
-    return reads(shard, tenant, shard.appliedStamp())
-        .search(new SearchSpec(query, Optional.empty(), options));
+    SearchSpec search = TestSearch.near(query).k(K).exact(exact).include(Include.NOTHING).build();
+    return SearchHits.of(reads(shard, tenant, shard.appliedStamp()).run(search.round()));
   }
 
   /** From some thousand rows on a tenant keeps its bitmap, which reads at other times share. */

@@ -23,12 +23,11 @@ import io.vecraft.proto.journal.VectorDefinition;
 import io.vecraft.proto.storage.NearestTask;
 import io.vecraft.proto.storage.RankedIds;
 import io.vecraft.proto.storage.ScoreTask;
-import io.vecraft.proto.storage.SearchOptions;
 import io.vecraft.proto.storage.VectorQuery;
 import io.vecraft.storage.read.Include;
-import io.vecraft.storage.read.SearchHits;
 import io.vecraft.storage.read.SearchSpec;
 import io.vecraft.storage.read.ShardId;
+import io.vecraft.storage.read.TestSearch;
 import io.vecraft.storage.read.VectorKind;
 import io.vecraft.storage.read.WireFilters;
 import io.vecraft.storage.shard.format.Floats;
@@ -36,7 +35,6 @@ import io.vecraft.storage.shard.format.Part;
 import io.vecraft.storage.shard.format.ShardContents;
 import io.vecraft.storage.shard.format.ShardShape;
 import io.vecraft.storage.shard.read.ShardReads;
-import io.vecraft.storage.shard.read.ShardSearch;
 import io.vecraft.storage.shard.rewrite.Horizon;
 import io.vecraft.storage.shard.rewrite.ShardCompaction;
 import io.vecraft.storage.shard.state.ShardState;
@@ -149,11 +147,8 @@ class NamedVectorsTest {
       assertThat(found.getIdsList()).hasSize(5).isEqualTo(exact.getIdsList());
       assertThat(found.getDistancesList()).hasSize(5).isSorted();
     }
-    var options = SearchOptions.newBuilder().setK(5).build();
-    var spec = new SearchSpec(new float[] {0.5f, 0.5f}, Optional.of(filter), options);
-    SearchHits hits =
-        new ShardSearch(shard, new ShardReads(shard), spec, shard.appliedStamp(), deadline).run();
-    assertThat(hits.strategy()).isEqualTo("graph_filtered");
+    SearchSpec search = TestSearch.near(0.5f, 0.5f).k(5).filter(Optional.of(filter)).build();
+    assertThat(tasks().nearest(search.task()).getStrategy()).isEqualTo("graph_filtered");
   }
 
   @Test

@@ -3,20 +3,18 @@ package io.vecraft.coordinator.read;
 import io.grpc.Context;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.coordinator.Warning;
-import io.vecraft.coordinator.read.SearchAnswer.ScoredHit;
-import io.vecraft.storage.read.RecordView;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.proto.query.QueryHit;
+import io.vecraft.proto.query.QueryPage;
+import io.vecraft.proto.storage.StoredRecord;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 
-/** Runs the searches of one batch within bounded memory, and joins their answers. Used once. */
-final class SearchRows {
+/** Runs the searches of one batch within bounded memory, and joins their answers. */
+public final class BatchRows {
   /** The hits of one batch. Their size is known only as they are found. */
   static final long BYTES_MAX = 32 << 20;
 
@@ -32,26 +30,41 @@ final class SearchRows {
   /** A number of a vector counts with its size in JSON, which is three times that in memory. */
   private static final int NUMBER_BYTES = 12;
 
-  private final SearchManySpec request;
+  private final QuerySpec request;
   private final long startedNanos = System.nanoTime();
-  private final SearchAnswer[] answers;
+  private final QueryAnswer[] answers;
   private final AtomicInteger answered = new AtomicInteger();
   private final AtomicLong bytes = new AtomicLong();
 
-  SearchRows(SearchManySpec request) {
+  private BatchRows(QuerySpec request) {
     this.request = request;
-    this.answers = new SearchAnswer[request.searches().size()];
+    this.answers = new QueryAnswer[request.trees().size()];
+  }
+
+  /** The place of the vector of a row. */
+  public static String vectorOf(int row) {
+    return "queries[" + row + "].query.nearest.vector";
   }
 
   /**
-   * The answer of all rows.
+   * The answer to all trees of the request.
    *
    * @param remote whether a search waits for other processes
+   * @param search answers the tree at a position
    */
-  SearchManyAnswer run(boolean remote, IntFunction<SearchAnswer> search) {
+  public static QueryAnswer run(
+      QuerySpec request, boolean remote, IntFunction<QueryAnswer> search) {
+    if (request.trees().isEmpty()) {
+      throw new VecraftException(ErrorCode.INVALID_ARGUMENT, "at least one is needed", "queries");
+    }
+    return new BatchRows(request).run(remote, search);
+  }
+
+  private QueryAnswer run(boolean remote, IntFunction<QueryAnswer> search) {
     try {
       RowTurns.run(answers.length, remote, row -> keep(row, searched(row, search)));
-      return joined();
+      return QueryAnswer.joined(
+          List.of(answers), TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - startedNanos));
     } catch (VecraftException e) {
       throw e.code() == ErrorCode.DEADLINE_EXCEEDED ? late(e) : e;
     } finally {
@@ -59,7 +72,7 @@ final class SearchRows {
     }
   }
 
-  private SearchAnswer searched(int row, IntFunction<SearchAnswer> search) {
+  private QueryAnswer searched(int row, IntFunction<QueryAnswer> search) {
     if (Context.current().isCancelled()) {
       request.options().deadline().check("searching");
       throw new VecraftException(ErrorCode.UNAVAILABLE, "the caller has cancelled the searches");
@@ -74,14 +87,14 @@ final class SearchRows {
             .formatted(e.reason(), answered.get(), answers.length));
   }
 
-  private void keep(int row, SearchAnswer answer) {
+  private void keep(int row, QueryAnswer answer) {
     answers[row] = answer;
     int rows = answered.incrementAndGet();
     // One row may have what a single search may have, so that dividing a batch always helps.
     if (answers.length == 1) {
       return;
     }
-    long size = size(answer.hits());
+    long size = size(answer.pages().getFirst());
     long ofAll = ALL_BYTES.addAndGet(size);
     if (bytes.addAndGet(size) > BYTES_MAX) {
       throw new VecraftException(
@@ -89,7 +102,7 @@ final class SearchRows {
           ("the results of %d of the %d queries are over the limit of %d MiB; send fewer in one"
                   + " request, lower k, or include less")
               .formatted(rows, answers.length, BYTES_MAX >> 20),
-          SearchManySpec.FIELD);
+          "queries");
     }
     if (ofAll > ALL_BYTES_MAX) {
       throw new VecraftException(
@@ -99,40 +112,17 @@ final class SearchRows {
     }
   }
 
-  private static long size(List<ScoredHit> hits) {
+  private static long size(QueryPage page) {
     long size = 0;
-    for (ScoredHit hit : hits) {
-      RecordView record = hit.record();
-      size += HIT_BYTES + record.id().length() + record.metadata().length;
-      size += NUMBER_BYTES * record.vectorBytes() / Float.BYTES;
+    for (QueryHit hit : page.getHitsList()) {
+      StoredRecord record = hit.getRecord();
+      long vectorBytes = record.getVector().size();
+      for (NamedVector named : record.getVectorsList()) {
+        vectorBytes += named.getSerializedSize();
+      }
+      size += HIT_BYTES + record.getId().length() + record.getMetadata().size();
+      size += NUMBER_BYTES * vectorBytes / Float.BYTES;
     }
     return size;
-  }
-
-  private SearchManyAnswer joined() {
-    var rows = new ArrayList<List<ScoredHit>>(answers.length);
-    var warnings = new LinkedHashSet<Warning>();
-    var strategies = new TreeSet<String>();
-    ConsistencyInfo leastWhole = answers[0].consistency();
-    boolean exact = true;
-    long visited = 0;
-    for (SearchAnswer answer : answers) {
-      rows.add(answer.hits());
-      warnings.addAll(answer.warnings());
-      if (!strategies.contains(answer.info().strategy())) {
-        strategies.addAll(List.of(answer.info().strategy().split("\\+", -1)));
-      }
-      exact &= answer.info().exact();
-      visited += answer.info().visited();
-      if (answer.consistency().shardsAnswered() < leastWhole.shardsAnswered()) {
-        leastWhole = answer.consistency();
-      }
-    }
-    long micros = TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - startedNanos);
-    return new SearchManyAnswer(
-        rows,
-        answers[0].consistency().withShardsOf(leastWhole),
-        new SearchInfo(exact, String.join("+", strategies), visited, micros),
-        List.copyOf(warnings));
   }
 }
