@@ -41,12 +41,12 @@ public final class ClusterSetup {
     void run(LocalCluster cluster) throws IOException;
   }
 
-  ClusterSetup journals(int value) {
+  public ClusterSetup journals(int value) {
     journals = value;
     return this;
   }
 
-  ClusterSetup storages(int value) {
+  public ClusterSetup storages(int value) {
     storages = value;
     return this;
   }
@@ -66,17 +66,17 @@ public final class ClusterSetup {
     return this;
   }
 
-  ClusterSetup replicas(int value) {
+  public ClusterSetup replicas(int value) {
     replicas = value;
     return this;
   }
 
-  ClusterSetup graceSeconds(int value) {
+  public ClusterSetup graceSeconds(int value) {
     graceSeconds = value;
     return this;
   }
 
-  ClusterSetup dataPartitions(int value) {
+  public ClusterSetup dataPartitions(int value) {
     dataPartitions = value;
     return this;
   }

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * A standalone in a process of its own, of the classes that the tests run with, to be killed with
  * SIGKILL. Its log goes to a file beside the data directory.
  */
-final class KilledServer implements AutoCloseable {
+public final class KilledServer implements AutoCloseable {
   private static final Pattern ENDPOINT = Pattern.compile("ready at (http\\S+)");
 
   private final Process process;
@@ -37,8 +37,14 @@ final class KilledServer implements AutoCloseable {
 
   /** The same with any options of {@code vecraft standalone}. */
   static KilledServer launch(Path data, List<String> options) throws IOException {
+    return launch(data, 0, options);
+  }
+
+  /** The same on a given port. */
+  public static KilledServer launch(Path data, int port, List<String> options) throws IOException {
     var command = new ArrayList<>(Program.command("512m"));
-    command.addAll(List.of("standalone", "--data", data.toString(), "--port", "0"));
+    command.addAll(
+        List.of("standalone", "--data", data.toString(), "--port", Integer.toString(port)));
     command.addAll(options);
     return start(data, command);
   }
@@ -59,7 +65,7 @@ final class KilledServer implements AutoCloseable {
   }
 
   /** The log of all processes that have used the directory. */
-  static Path log(Path data) {
+  public static Path log(Path data) {
     return data.resolveSibling(data.getFileName() + ".log");
   }
 
@@ -79,7 +85,7 @@ final class KilledServer implements AutoCloseable {
   }
 
   /** Waits until it says where it answers. */
-  URI awaitReady(Path data) throws IOException {
+  public URI awaitReady(Path data) throws IOException {
     BufferedReader out = process.inputReader(StandardCharsets.UTF_8);
     for (String line = out.readLine(); line != null; line = out.readLine()) {
       Matcher ready = ENDPOINT.matcher(line);
@@ -103,7 +109,7 @@ final class KilledServer implements AutoCloseable {
         });
   }
 
-  ProcessHandle handle() {
+  public ProcessHandle handle() {
     return process.toHandle();
   }
 
@@ -117,7 +123,7 @@ final class KilledServer implements AutoCloseable {
   }
 
   /** SIGKILL. */
-  void kill() {
+  public void kill() {
     try {
       process.destroyForcibly().waitFor();
     } catch (InterruptedException e) {

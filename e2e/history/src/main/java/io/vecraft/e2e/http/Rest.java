@@ -13,6 +13,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 
 /** The REST interface of one server. Safe for concurrent use. */
@@ -92,6 +93,13 @@ public final class Rest implements AutoCloseable {
    */
   public Reply send(String method, String path, String requestId, String sessionToken, String body)
       throws IOException {
+    return send(
+        method, path, Map.of("X-Request-Id", requestId, "X-Session-Token", sessionToken), body);
+  }
+
+  /** Sends a request with any headers; those with an empty value are left out. */
+  public Reply send(String method, String path, Map<String, String> headers, String body)
+      throws IOException {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(endpoint.resolve(path))
             .timeout(patience)
@@ -100,12 +108,11 @@ public final class Rest implements AutoCloseable {
                 method, body.isEmpty() ? BodyPublishers.noBody() : BodyPublishers.ofString(body));
     apiKey.ifPresent(key -> request.header("Authorization", "Bearer " + key));
     deadline.ifPresent(d -> request.header("X-Timeout-Ms", Long.toString(d.toMillis())));
-    if (!requestId.isEmpty()) {
-      request.header("X-Request-Id", requestId);
-    }
-    if (!sessionToken.isEmpty()) {
-      request.header("X-Session-Token", sessionToken);
-    }
+    headers.forEach((name, value) -> {
+      if (!value.isEmpty()) {
+        request.header(name, value);
+      }
+    });
     try {
       HttpResponse<byte[]> response = http.send(request.build(), BodyHandlers.ofByteArray());
       return new Reply(

@@ -38,6 +38,7 @@ class DocumentsTest {
           "package",
           "test",
           "test-crash",
+          "test-everything",
           "test-faults",
           "test-kubernetes");
 

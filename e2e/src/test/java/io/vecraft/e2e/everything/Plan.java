@@ -1,0 +1,165 @@
+package io.vecraft.e2e.everything;
+
+import io.vecraft.e2e.everything.feature.Aliases;
+import io.vecraft.e2e.everything.feature.Batches;
+import io.vecraft.e2e.everything.feature.Checksums;
+import io.vecraft.e2e.everything.feature.Conditions;
+import io.vecraft.e2e.everything.feature.Counts;
+import io.vecraft.e2e.everything.feature.DefaultVectors;
+import io.vecraft.e2e.everything.feature.Diversity;
+import io.vecraft.e2e.everything.feature.Examples;
+import io.vecraft.e2e.everything.feature.Expiry;
+import io.vecraft.e2e.everything.feature.Facets;
+import io.vecraft.e2e.everything.feature.FilterWrites;
+import io.vecraft.e2e.everything.feature.Filters;
+import io.vecraft.e2e.everything.feature.Groups;
+import io.vecraft.e2e.everything.feature.Highlights;
+import io.vecraft.e2e.everything.feature.Histories;
+import io.vecraft.e2e.everything.feature.HybridSearches;
+import io.vecraft.e2e.everything.feature.Indexes;
+import io.vecraft.e2e.everything.feature.MultiVectors;
+import io.vecraft.e2e.everything.feature.NamedVectors;
+import io.vecraft.e2e.everything.feature.PastReads;
+import io.vecraft.e2e.everything.feature.Patches;
+import io.vecraft.e2e.everything.feature.Records;
+import io.vecraft.e2e.everything.feature.Repetitions;
+import io.vecraft.e2e.everything.feature.Rescoring;
+import io.vecraft.e2e.everything.feature.Scrolls;
+import io.vecraft.e2e.everything.feature.SearchBatches;
+import io.vecraft.e2e.everything.feature.SparseVectors;
+import io.vecraft.e2e.everything.feature.Tenants;
+import io.vecraft.e2e.everything.feature.Texts;
+import io.vecraft.e2e.everything.feature.Transactions;
+import io.vecraft.e2e.everything.feature.WeakReads;
+import io.vecraft.e2e.everything.maintenance.Compaction;
+import io.vecraft.e2e.everything.maintenance.Damage;
+import io.vecraft.e2e.everything.maintenance.Kill;
+import io.vecraft.e2e.everything.maintenance.PartitionMove;
+import io.vecraft.e2e.everything.maintenance.Recreation;
+import io.vecraft.e2e.everything.maintenance.ReplicaMove;
+import io.vecraft.e2e.everything.maintenance.Restart;
+import io.vecraft.e2e.everything.maintenance.Split;
+import io.vecraft.e2e.everything.maintenance.Swap;
+import io.vecraft.e2e.everything.server.Cluster;
+import io.vecraft.e2e.everything.server.Server;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * What a seed has drawn.
+ *
+ * @param before the maintenance before the restore, in the order in which it begins
+ * @param restores whether the database is replaced by a restore of its archive
+ * @param after the maintenance after it
+ */
+record Plan(
+    List<Feature> features, List<Maintenance> before, boolean restores, List<Maintenance> after) {
+  /** Every feature of data. The first is in every seed. */
+  private static List<Feature> allFeatures() {
+    return List.of(
+        new Records(),
+        new Filters(),
+        new Indexes(),
+        new DefaultVectors(),
+        new NamedVectors(),
+        new SparseVectors(),
+        new MultiVectors(),
+        new Texts(),
+        new HybridSearches(),
+        new SearchBatches(),
+        new Highlights(),
+        new Examples(),
+        new Rescoring(),
+        new Diversity(),
+        new Groups(),
+        new Tenants(),
+        new Expiry(),
+        new Aliases(),
+        new Patches(),
+        new Conditions(),
+        new FilterWrites(),
+        new Batches(),
+        new Transactions(),
+        new Repetitions(),
+        new WeakReads(),
+        new PastReads(),
+        new Histories(),
+        new Scrolls(),
+        new Counts(),
+        new Facets(),
+        new Checksums());
+  }
+
+  /** Every kind of maintenance that these features and this server have. */
+  private static List<Maintenance> allMaintenance(List<Feature> features, Server server) {
+    List<Maintenance> all =
+        new ArrayList<>(
+            List.of(
+                new Split(),
+                new Compaction(),
+                new Damage(),
+                new Recreation(),
+                new Swap(),
+                new Restart()));
+    if (server.hasProcesses()) {
+      all.add(new Kill());
+    }
+    if (server instanceof Cluster) {
+      all.addAll(List.of(new ReplicaMove(), new PartitionMove()));
+    }
+    features.forEach(feature -> all.addAll(feature.maintenance()));
+    return all;
+  }
+
+  /**
+   * Draws a plan with every kind of maintenance, in a random order.
+   *
+   * @param whole whether it has all features and a restore, instead of each by chance
+   * @param rounds how often each kind of maintenance is in it
+   */
+  static Plan draw(Dice dice, Server server, boolean whole, int rounds) {
+    List<Feature> all = allFeatures();
+    Set<Class<?>> drawn = new HashSet<>(Set.of(Records.class));
+    for (Feature feature : all) {
+      if (dice.nextInt(5) < 2 || whole) {
+        drawn.add(feature.getClass());
+        drawn.addAll(feature.needs());
+      }
+    }
+    List<Feature> features =
+        all.stream().filter(feature -> drawn.contains(feature.getClass())).toList();
+    List<Maintenance> steps =
+        dice.shuffled(
+            Collections.nCopies(rounds, allMaintenance(features, server)).stream()
+                .flatMap(List::stream)
+                .toList());
+    int restore = 1 + dice.nextInt(steps.size() - 1);
+    return new Plan(
+        features,
+        steps.subList(0, restore),
+        dice.nextBoolean() || whole,
+        steps.subList(restore, steps.size()));
+  }
+
+  /** What must have happened on such a server after enough seeds. */
+  static Set<String> evidence(Server server) {
+    Set<String> evidence = new TreeSet<>(Set.of(Run.RESTORE));
+    allFeatures().forEach(feature -> evidence.addAll(feature.evidence()));
+    allMaintenance(allFeatures(), server).forEach(kind -> evidence.add(kind.name()));
+    return evidence;
+  }
+
+  @Override
+  public String toString() {
+    return "features %s%nmaintenance %s%s%s"
+        .formatted(
+            features.stream().map(Feature::name).toList(),
+            before.stream().map(Maintenance::name).toList(),
+            restores ? ", a restore, " : ", ",
+            after.stream().map(Maintenance::name).toList());
+  }
+}

@@ -1,0 +1,94 @@
+package io.vecraft.e2e.everything;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.TreeMultiset;
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import io.vecraft.e2e.everything.server.Server;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs seeds on one kind of server until everything has happened.
+ *
+ * <p>{@code -Dvecraft.seed=N} is the first seed. {@code -Dvecraft.everything.minutes=N} continues
+ * with further seeds for that time; 0 runs the first seed alone.
+ */
+final class Seeds {
+  private static final Long MINUTES = Long.getLong("vecraft.everything.minutes");
+
+  /** Other maintenance may hide an effect, but not so often. */
+  private static final int EXTRA_SEEDS_MAX = 8;
+
+  private final Multiset<String> evidence = ConcurrentHashMultiset.create();
+  private final Set<String> wanted = new TreeSet<>();
+  private final Path directory;
+  private final String option;
+  private final Kind kind;
+
+  /** Chooses the server of a seed. */
+  interface Kind {
+    Server server(Path directory, long seed, Dice dice);
+  }
+
+  /**
+   * @param option of {@code ./vecraft test-everything} that chooses this kind of server
+   */
+  Seeds(Path directory, String option, Kind kind) {
+    this.directory = directory;
+    this.option = option;
+    this.kind = kind;
+  }
+
+  /**
+   * @param skipped seeds that another tier runs
+   * @param count the least number of seeds, unless a time is set
+   */
+  void run(int skipped, int count) throws IOException {
+    long seed = Long.getLong("vecraft.seed", 1) + skipped;
+    long first = seed;
+    long end = System.nanoTime() + (MINUTES == null ? 0 : TimeUnit.MINUTES.toNanos(MINUTES));
+    do {
+      run(seed++);
+    } while (MINUTES == null ? seed - first < count : System.nanoTime() - end < 0);
+    if (MINUTES == null || MINUTES > 0) {
+      for (int extra = 0; extra < EXTRA_SEEDS_MAX && !evidence.containsAll(wanted); extra++) {
+        run(seed++);
+      }
+      assertThat(evidence.elementSet()).as("what has happened").containsAll(wanted);
+    }
+    System.out.printf("Checked in %d seeds: %s%n", seed - first, TreeMultiset.create(evidence));
+  }
+
+  /** Every fourth seed has all features, and every eighth is three times as long. */
+  private void run(long seed) throws IOException {
+    var dice = new Dice(seed);
+    Path own = Files.createDirectory(directory.toRealPath().resolve("seed-" + seed));
+    Server server = kind.server(own, seed, dice);
+    Plan plan = Plan.draw(dice, server, seed % 4 == 1, seed % 8 == 7 ? 3 : 1);
+    wanted.addAll(Plan.evidence(server));
+    String repeat = "./vecraft test-everything %s --seed %d --minutes 0".formatted(option, seed);
+    // A failure of the storage node ends the process in which it runs, so this comes first.
+    System.out.printf("Seed %d on %s: %s%n", seed, server, repeat);
+    var run = new Run(plan, dice, server, evidence);
+    Optional<Throwable> failure = run.run();
+    if (failure.isPresent()) {
+      throw new AssertionError(
+          "seed %d failed on %s%n%s%n%s%nIts files are in %s. Repeat its choices with: %s"
+              .formatted(seed, server, plan, run.steps(), own, repeat),
+          failure.get());
+    }
+    if (Boolean.getBoolean("vecraft.everything.steps")) {
+      System.out.println(run.steps());
+    }
+    MoreFiles.deleteRecursively(own, RecursiveDeleteOption.ALLOW_INSECURE);
+  }
+}
