@@ -162,7 +162,11 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
   private void beginStep() {
     if (hasAppliedEarly) {
       beginning.stop();
-      begin();
+      try {
+        begin();
+      } catch (RuntimeException | Error e) {
+        config.onFailure().accept(e);
+      }
       return;
     }
     hasAppliedEarly = true;

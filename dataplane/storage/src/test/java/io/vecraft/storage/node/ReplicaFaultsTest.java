@@ -59,7 +59,7 @@ class ReplicaFaultsTest {
 
   private volatile boolean isCut;
   private volatile boolean isAway;
-  private final AtomicInteger refusedToFetches = new AtomicInteger();
+  private final AtomicInteger refusedPulls = new AtomicInteger();
 
   @BeforeEach
   void start() {
@@ -116,12 +116,24 @@ class ReplicaFaultsTest {
     damage("b", "rows");
     isAway = true;
     b.scrub();
-    await(() -> refusedToFetches.get() > 0);
+    await(() -> refusedPulls.get() > 0);
     assertThat(damageOf(b)).isPresent();
     isAway = false;
 
     await(() -> damageOf(b).isEmpty());
     assertThat(count(b)).isEqualTo(10);
+  }
+
+  @Test
+  void aMoveIsNoticedAfterAnOutageOfTheJournal() {
+    StorageNode a = checkpointed("a", config -> config);
+
+    isAway = true;
+    placeOn("b");
+    await(() -> refusedPulls.get() > 1);
+    isAway = false;
+
+    await(() -> a.replicas().isEmpty());
   }
 
   @Test
@@ -295,7 +307,7 @@ class ReplicaFaultsTest {
     }
   }
 
-  /** The journal, which may have lost its beginning, or refuse the single pulls of a repair. */
+  /** The journal, which may have lost its beginning, or refuse all pulls but those of replays. */
   private final class Unreliable extends ForwardingJournal {
     Unreliable() {
       super(journal.api());
@@ -304,7 +316,7 @@ class ReplicaFaultsTest {
     @Override
     public PullResponse pull(PullRequest request) {
       if (isAway) {
-        refusedToFetches.incrementAndGet();
+        refusedPulls.incrementAndGet();
         throw new VecraftException(ErrorCode.UNAVAILABLE, "the journal does not respond");
       }
       return super.pull(request);

@@ -1,5 +1,6 @@
 package io.vecraft.storage.node.feed;
 
+import io.vecraft.common.BackgroundLoop;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
@@ -11,6 +12,7 @@ import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.PullResponse;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.TailRequest;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -20,23 +22,29 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The catalog of the newest SYSTEM record that can be seen, ahead of the partitions' frontiers.
- * Pulls on the thread of whoever waits, and when the tail announces something. Thread-safe.
+ * Pulls on the thread of whoever waits, and when the tail announces something; a pull that fails is
+ * repeated. Thread-safe.
  */
 public final class CatalogFollower implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogFollower.class);
   private static final int PULL_RECORDS = 1_000;
   private static final long PULL_BYTES = 8L << 20;
   private static final long POLL_MS = 5;
+  private static final Duration RETRY = Duration.ofSeconds(1);
+  private static final Duration IDLE = Duration.ofHours(1);
 
   private final JournalApi journal;
   private final Consumer<Catalog> onChange;
   private final ReentrantLock lock = new ReentrantLock();
+  private final BackgroundLoop retries;
 
   // Guarded by lock.
   private long nextOffset = 1;
 
   private volatile Catalog catalog;
   private volatile long closed;
+  private volatile boolean isBehind;
+  private volatile boolean hasNoTail;
   private Optional<JournalApi.Subscription> tail = Optional.empty();
 
   /**
@@ -47,11 +55,14 @@ public final class CatalogFollower implements AutoCloseable {
     this.journal = journal;
     this.onChange = onChange;
     this.catalog = Catalog.empty(partitions);
+    this.retries =
+        new BackgroundLoop("catalog", () -> isBehind || hasNoTail ? RETRY : IDLE, this::retry);
   }
 
   /** Reads all there is and follows what comes. */
   public void start() {
     refresh();
+    retries.start();
     tail =
         Optional.of(
             journal.tail(
@@ -63,21 +74,41 @@ public final class CatalogFollower implements AutoCloseable {
                 new JournalApi.TailListener() {
                   @Override
                   public void onRecords(PullResponse batch) {
-                    refreshQuietly();
+                    refreshOrRetry();
                   }
 
                   @Override
                   public void onEnd(Throwable cause) {
                     LOG.debug("tail of SYSTEM ended: {}", cause.toString());
+                    hasNoTail = true;
+                    retries.wake();
                   }
                 }));
   }
 
-  private void refreshQuietly() {
+  private void refreshOrRetry() {
+    try {
+      refresh();
+    } catch (RuntimeException | Error e) {
+      // No further record may come that would announce the missing ones.
+      isBehind = true;
+      retries.wake();
+    }
+  }
+
+  private void retry() {
+    if (!isBehind && !hasNoTail) {
+      return;
+    }
+    isBehind = false;
     try {
       refresh();
     } catch (VecraftException e) {
+      isBehind = true;
       LOG.info("SYSTEM cannot be read for now: {}", e.toString());
+    } catch (RuntimeException | Error e) {
+      isBehind = true;
+      throw e;
     }
   }
 
@@ -107,11 +138,12 @@ public final class CatalogFollower implements AutoCloseable {
         FeatureLevels.requireKnown(Partitions.SYSTEM, record);
         next = next.apply(record);
       }
-      nextOffset = Math.max(nextOffset, response.getNextOffset());
       if (next != catalog) {
         onChange.accept(next);
         catalog = next;
       }
+      // Only now, so that records whose catalog was not taken over are pulled again.
+      nextOffset = Math.max(nextOffset, response.getNextOffset());
       closed = Math.max(closed, response.getClosedStamp());
     } while (nextOffset <= response.getLastOffset());
   }
@@ -146,6 +178,7 @@ public final class CatalogFollower implements AutoCloseable {
 
   @Override
   public void close() {
+    retries.close();
     tail.ifPresent(JournalApi.Subscription::close);
   }
 }
