@@ -47,3 +47,13 @@ jobs:
         with:
           name: suites-${{ matrix.tier }}-${{ matrix.runner }}
           path: target/suites
+
+  macos:
+    name: the index and a server on macOS
+    runs-on: macos-15
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with: {distribution: temurin, java-version: "25", cache: maven}
+      - run: ./vecraft test --only dataplane/index python

@@ -27,7 +27,7 @@
   <profiles>
     <profile>
       <id>native-kernel</id>
-      <activation><os><name>linux</name><arch>amd64</arch></os></activation>
+      <activation><os><family>unix</family></os></activation>
       <build>
         <plugins>
           <plugin>

@@ -1,60 +1,46 @@
 /*
- * EdgeCodes.put for x86-64 with AVX2 and FMA. It writes the same neighbours and bits; the two
- * numbers of a slot may differ by rounding. No library is used.
+ * EdgeCodes.put in C. It writes the same neighbours and bits; the two numbers of a slot may differ
+ * by rounding. No library is used.
  */
-#include <immintrin.h>
-#include <stdint.h>
-
 #include "edge_block.h"
+#include "lanes.h"
 
-#define AVX2 __attribute__((target("avx2,fma")))
-
-/* The processor keeps the order of stores; this makes the compiler keep it too. */
-#define IN_ORDER() __asm__ volatile("" ::: "memory")
+/* Other threads see the stores before it first. On x86-64 it only restrains the compiler. */
+#define IN_ORDER() __atomic_thread_fence(__ATOMIC_RELEASE)
 
 struct edge {
   float add, scale;
 };
 
 /* A bit for each slot of a block that holds one of the ordinals; free slots hold -1. */
-AVX2 static inline uint32_t slots_of(const char *block, const int32_t *ordinals, int count) {
+SIMD static inline uint32_t slots_of(const char *block, const int32_t *ordinals, int count) {
   uint32_t slots = 0;
   for (int part = 0; part < SLOTS / 8; part++) {
-    __m256i held = _mm256_sub_epi32(_mm256_loadu_si256((const __m256i *)block + part),
-                                    _mm256_set1_epi32(1));
-    __m256i same = _mm256_setzero_si256();
+    i8 held = i8_sub(i8_load((const int32_t *)block + 8 * part), i8_all(1)), same = i8_all(0);
     for (int i = 0; i < count; i++) {
-      same = _mm256_or_si256(same, _mm256_cmpeq_epi32(held, _mm256_set1_epi32(ordinals[i])));
+      same = i8_or(same, i8_equal(held, i8_all(ordinals[i])));
     }
-    slots |= (uint32_t)_mm256_movemask_ps(_mm256_castsi256_ps(same)) << 8 * part;
+    slots |= i8_negative(same) << 8 * part;
   }
   return slots;
 }
 
-AVX2 static inline double sum_of_lanes(__m256 lanes) {
-  __m128 four = _mm_add_ps(_mm256_castps256_ps128(lanes), _mm256_extractf128_ps(lanes, 1));
-  __m128 two = _mm_add_ps(four, _mm_movehl_ps(four, four));
-  return _mm_cvtss_f32(_mm_add_ss(two, _mm_movehdup_ps(two)));
-}
-
 /* As EdgeCodes.Edge.between. */
-AVX2 static inline struct edge between(const float *from, const float *to, int length, int l2) {
-  const __m256 sign = _mm256_set1_ps(-0.0f);
-  __m256 sum = _mm256_setzero_ps(), squared = sum, signed_sum = sum, product = sum;
+SIMD static inline struct edge between(const float *from, const float *to, int length, int l2) {
+  f8 sum = f8_all(0), squared = sum, signed_sum = sum, product = sum;
   for (int j = 0; j < length; j += 8) {
-    __m256 c = _mm256_loadu_ps(from + j), o = _mm256_loadu_ps(to + j), r = _mm256_sub_ps(o, c);
-    __m256 flip = _mm256_andnot_ps(_mm256_cmp_ps(o, c, _CMP_GT_OQ), sign);
-    sum = _mm256_add_ps(sum, _mm256_andnot_ps(sign, r));
-    squared = _mm256_fmadd_ps(r, r, squared);
-    product = _mm256_fmadd_ps(r, c, product);
-    signed_sum = _mm256_add_ps(signed_sum, _mm256_xor_ps(c, flip));
+    f8 c = f8_load(from + j), o = f8_load(to + j), r = f8_sub(o, c);
+    sum = f8_add(sum, f8_abs(r));
+    squared = f8_fma(r, r, squared);
+    product = f8_fma(r, c, product);
+    signed_sum = f8_add(signed_sum, f8_negated_unless_less(c, o));
   }
-  double distance = sum_of_lanes(squared), size = sum_of_lanes(sum);
+  double distance = f8_sum(squared), size = f8_sum(sum);
   if (size == 0) {
     return (struct edge){0, 0};
   }
-  double factor = distance / size, along = factor * sum_of_lanes(signed_sum);
-  struct edge edge = {(float)(l2 ? distance + 2 * along : along - sum_of_lanes(product)),
+  double factor = distance / size, along = factor * f8_sum(signed_sum);
+  struct edge edge = {(float)(l2 ? distance + 2 * along : along - f8_sum(product)),
                       (float)((l2 ? -4 : -2) * factor)};
   return __builtin_isfinite(edge.add) && __builtin_isfinite(edge.scale)
              ? edge
@@ -62,7 +48,7 @@ AVX2 static inline struct edge between(const float *from, const float *to, int l
 }
 
 /* As EdgeCodes.write: searches read the block meanwhile. */
-AVX2 static inline void write_slot(char *block, int slot, int32_t neighbour, struct edge edge,
+SIMD static inline void write_slot(char *block, int slot, int32_t neighbour, struct edge edge,
                                    const float *from, const float *to, int length) {
   float *add = (float *)(block + ADDS) + slot;
   *add = __builtin_inff();
@@ -70,8 +56,7 @@ AVX2 static inline void write_slot(char *block, int slot, int32_t neighbour, str
   const int shift = slot >> 4 << 2, kept = 0xf0 >> shift;
   uint8_t *at = (uint8_t *)block + CODES + 2 * (slot & 7) + (slot >> 3 & 1);
   for (int j = 0; j < length; j += 8, at += SLOTS) {
-    int bits = _mm256_movemask_ps(
-        _mm256_cmp_ps(_mm256_loadu_ps(to + j), _mm256_loadu_ps(from + j), _CMP_GT_OQ));
+    uint32_t bits = f8_less(f8_load(from + j), f8_load(to + j));
     at[0] = (uint8_t)((at[0] & kept) | (bits & 15) << shift);
     at[SLOTS / 2] = (uint8_t)((at[SLOTS / 2] & kept) | bits >> 4 << shift);
   }
@@ -89,7 +74,7 @@ struct place {
 };
 
 /* As EdgeCodes.farthestOther. */
-AVX2 static inline struct place farthest_other(char *block, int blocks, long block_bytes,
+SIMD static inline struct place farthest_other(char *block, int blocks, long block_bytes,
                                                const int32_t *links, int count) {
   struct place farthest = {0, 0, -1};
   for (int i = 0; i < blocks; i++, block += block_bytes) {
@@ -105,7 +90,7 @@ AVX2 static inline struct place farthest_other(char *block, int blocks, long blo
 }
 
 /* Returns whether the row, whose first block is given, has changed. */
-AVX2 int vecraft_put_edge(char *first, int blocks, int length, int l2, int32_t neighbour,
+SIMD int vecraft_put_edge(char *first, int blocks, int length, int l2, int32_t neighbour,
                           const float *from, const float *to, const int32_t *links, int count) {
   const long block_bytes = CODES + 4L * length;
   const int32_t none = -1;

@@ -1,11 +1,10 @@
-/* The two passes of QueryTable over a rotated query, with the same bits; for x86-64 with AVX2. */
-#include <immintrin.h>
-#include <stdint.h>
+/* The two passes of QueryTable over a rotated query, with the same bits. */
+#include "lanes.h"
 
-#define TABLE_AVX2 __attribute__((target("avx2")))
+#if defined(__x86_64__)
 
 /* The bits of the largest sum of four magnitudes; length is a multiple of 8. */
-TABLE_AVX2 int32_t vecraft_widest(const float *rotated, int length) {
+SIMD int32_t vecraft_widest(const float *rotated, int length) {
   const __m256i magnitude = _mm256_set1_epi32(INT32_MAX);
   __m256i widest = _mm256_setzero_si256();
   for (int i = 0; i < length; i += 8) {
@@ -19,7 +18,7 @@ TABLE_AVX2 int32_t vecraft_widest(const float *rotated, int length) {
 }
 
 /* Writes four bytes of entries for each number; returns the sum of the rounded magnitudes. */
-TABLE_AVX2 int32_t vecraft_entries(const float *rotated, int length, float factor, char *entries) {
+SIMD int32_t vecraft_entries(const float *rotated, int length, float factor, char *entries) {
   /* A number adds its positive part (byte 0) where its bit is set, else its negative part. */
   const __m256i picks[4] = {
       _mm256_set1_epi16(0x0001),
@@ -46,3 +45,41 @@ TABLE_AVX2 int32_t vecraft_entries(const float *rotated, int length, float facto
   four = _mm_hadd_epi32(four, four);
   return _mm_cvtsi128_si32(_mm_hadd_epi32(four, four));
 }
+
+#else
+
+int32_t vecraft_widest(const float *rotated, int length) {
+  const int32x4_t magnitude = vdupq_n_s32(INT32_MAX);
+  int32x4_t widest = vdupq_n_s32(0);
+  for (int i = 0; i < length; i += 8) {
+    f8 x = f8_abs(f8_load(rotated + i));
+    float32x4_t pairs = vpaddq_f32(x.low, x.high), fours = vpaddq_f32(pairs, pairs);
+    widest = vmaxq_s32(widest, vandq_s32(vreinterpretq_s32_f32(fours), magnitude));
+  }
+  return vmaxvq_s32(widest);
+}
+
+int32_t vecraft_entries(const float *rotated, int length, float factor, char *entries) {
+  static const uint8_t picks[4][16] = {
+      {1, 0, 1, 0, 1, 0, 1, 0, 1, 0, 1, 0, 1, 0, 1, 0},
+      {5, 5, 4, 4, 5, 5, 4, 4, 5, 5, 4, 4, 5, 5, 4, 4},
+      {9, 9, 9, 9, 8, 8, 8, 8, 9, 9, 9, 9, 8, 8, 8, 8},
+      {13, 13, 13, 13, 13, 13, 13, 13, 12, 12, 12, 12, 12, 12, 12, 12},
+  };
+  int32x4_t total = vdupq_n_s32(0);
+  for (int i = 0; i < length; i += 4) {
+    int32x4_t x = vcvtnq_s32_f32(vmulq_n_f32(vld1q_f32(rotated + i), factor));
+    int32x4_t positive = vmaxq_s32(x, vdupq_n_s32(0));
+    uint8x16_t parts =
+        vreinterpretq_u8_s32(vorrq_s32(positive, vshlq_n_s32(vsubq_s32(positive, x), 8)));
+    uint8x16_t sums = vdupq_n_u8(0);
+    for (int number = 0; number < 4; number++) {
+      sums = vaddq_u8(sums, vqtbl1q_u8(parts, vld1q_u8(picks[number])));
+    }
+    vst1q_u8((uint8_t *)entries + 4 * i, sums);
+    total = vaddq_s32(total, vabsq_s32(x));
+  }
+  return vaddvq_s32(total);
+}
+
+#endif

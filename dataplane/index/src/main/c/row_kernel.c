@@ -1,6 +1,6 @@
 /*
- * Distances of a query to rows, for x86-64 with AVX2 and FMA. Unlike the Vector API they are fast
- * before the JVM has compiled anything, and they prefetch.
+ * Distances of a query to rows. Unlike the Vector API they are fast before the JVM has compiled
+ * anything, and they prefetch.
  *
  * JavaKernels computes the same bits. The order of its additions depends on the lanes of the JVM's
  * vectors, so the functions take those, 8 or 16, as an argument. Lengths are multiples of them.
@@ -10,16 +10,16 @@
 enum { GROUP = 4 };
 
 /* Prefetches the next rows while it compares GROUP of them, whose additions overlap. */
-ROW_INLINE void group(enum row_kind kind, int lanes, const float *query, int length,
-                      const char *const rows[2 * GROUP], float totals[GROUP]) {
-  __m256 sums[GROUP][2];
+INLINE void group(enum row_kind kind, int lanes, const float *query, int length,
+                  const char *const rows[2 * GROUP], float totals[GROUP]) {
+  f8 sums[GROUP][2];
   for (int r = 0; r < GROUP; r++) {
-    sums[r][0] = sums[r][1] = _mm256_setzero_ps();
+    sums[r][0] = sums[r][1] = f8_all(0);
   }
   for (int j = 0; j < length; j += 16) {
     for (int r = 0; r < GROUP; r++) {
       if (kind != CODE_PRODUCT || j % 64 == 0) {
-        _mm_prefetch(rows[GROUP + r] + (kind == CODE_PRODUCT ? j : 4 * j), _MM_HINT_T0);
+        __builtin_prefetch(rows[GROUP + r] + (kind == CODE_PRODUCT ? j : 4 * j));
       }
       sums[r][0] = row_add(kind, sums[r][0], query, rows[r], j);
       sums[r][lanes / 16] = row_add(kind, sums[r][lanes / 16], query, rows[r], j + 8);
@@ -30,13 +30,13 @@ ROW_INLINE void group(enum row_kind kind, int lanes, const float *query, int len
   }
 }
 
-ROW_INLINE void groups(enum row_kind kind, int lanes, const float *query, int length,
-                       const char *const *rows, int count, float *into) {
+INLINE void groups(enum row_kind kind, int lanes, const float *query, int length,
+                   const char *const *rows, int count, float *into) {
   if (kind == CODE_PRODUCT) {
     /* Such rows are short, and the numbers that decode them follow. */
     for (int i = 0; i < count; i++) {
-      _mm_prefetch(rows[i], _MM_HINT_T0);
-      _mm_prefetch(rows[i] + length, _MM_HINT_T0);
+      __builtin_prefetch(rows[i]);
+      __builtin_prefetch(rows[i] + length);
     }
   }
   for (int i = 0; i < count; i += GROUP) {
@@ -65,32 +65,32 @@ ROW_INLINE void groups(enum row_kind kind, int lanes, const float *query, int le
                         : BY_LANES(function, SQUARED_DISTANCE, __VA_ARGS__))
 
 /* Compares rows[from] to rows[to - 1]; length is a multiple of 16. */
-ROW_AVX2 void vecraft_rows(int kind, int lanes, const float *query, int length,
-                           const char *const *rows, int from, int to, float *into) {
+SIMD void vecraft_rows(int kind, int lanes, const float *query, int length,
+                       const char *const *rows, int from, int to, float *into) {
   BY_KIND(groups, query, length, rows + from, to - from, into + from);
 }
 
-ROW_AVX2 float vecraft_row(int kind, int lanes, const float *query, int length, const char *row) {
+SIMD float vecraft_row(int kind, int lanes, const float *query, int length, const char *row) {
   return BY_KIND(row_one, query, length, row);
 }
 
-ROW_AVX2 float vecraft_dot(int lanes, const float *a, const float *b, int length) {
+SIMD float vecraft_dot(int lanes, const float *a, const float *b, int length) {
   return BY_LANES(row_one, PRODUCT, a, length, (const char *)b);
 }
 
 /* Copies the numbers or codes of a row, each times factor. */
-ROW_AVX2 void vecraft_copy(int kind, const char *row, float factor, float *into, int length) {
+SIMD void vecraft_copy(int kind, const char *row, float factor, float *into, int length) {
   for (int j = 0; j < length; j += 8) {
-    _mm256_storeu_ps(into + j, _mm256_mul_ps(row_load(kind, row, j), _mm256_set1_ps(factor)));
+    f8_store(into + j, f8_mul(row_load(kind, row, j), f8_all(factor)));
   }
 }
 
-ROW_AVX2 float vecraft_sum(int lanes, const float *numbers, int length) {
-  __m256 lower = _mm256_setzero_ps(), upper = lower;
+SIMD float vecraft_sum(int lanes, const float *numbers, int length) {
+  f8 lower = f8_all(0), upper = lower;
   for (int j = 0; j < length; j += lanes) {
-    lower = _mm256_add_ps(lower, _mm256_loadu_ps(numbers + j));
+    lower = f8_add(lower, f8_load(numbers + j));
     if (lanes == 16) {
-      upper = _mm256_add_ps(upper, _mm256_loadu_ps(numbers + j + 8));
+      upper = f8_add(upper, f8_load(numbers + j + 8));
     }
   }
   return row_total(lanes, lower, upper);

@@ -40,7 +40,10 @@ static void one_round(int missing) {
     keys[i] = INFINITY;
     nodes[i] = -1;
   }
-  int wide = vecraft_supported() == 512 && rand() % 2 == 0;
+  __typeof__(vecraft_offer) *offer = vecraft_offer;
+#if defined(__x86_64__)
+  offer = vecraft_supported() == 512 && rand() % 2 == 0 ? vecraft_offer_512 : offer;
+#endif
   for (int step = 0; step < 20; step++) {
     for (int slot = 0; slot < SLOTS; slot++) {
       /* Free slots and nodes beyond the marks are among them. */
@@ -48,8 +51,7 @@ static void one_round(int missing) {
       estimates[slot] = rand() % 1000;
     }
     uint32_t slots = step == 0 ? ~0u : (uint32_t)rand() << 16 ^ rand();
-    (wide ? vecraft_offer_512 : vecraft_offer)(keys, nodes, width, neighbours, slots, estimates,
-                                               marks, marked, 1);
+    offer(keys, nodes, width, neighbours, slots, estimates, marks, marked, 1);
   }
   void *all[] = {table, block, estimates, keys, nodes, marks, neighbours};
   for (size_t i = 0; i < sizeof all / sizeof *all; i++) {

@@ -204,7 +204,10 @@ final class EdgeCodes implements AutoCloseable {
 
   /** Whether a row has codes of all links; else those have to be scored one by one. */
   static boolean isComplete(long row) {
-    return AllMemory.getInt(row, COMPLETE) != 0;
+    boolean complete = AllMemory.getInt(row, COMPLETE) != 0;
+    // ARM may otherwise read the slots first.
+    VarHandle.acquireFence();
+    return complete;
   }
 
   /**

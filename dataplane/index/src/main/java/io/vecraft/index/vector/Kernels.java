@@ -6,17 +6,20 @@ import jdk.incubator.vector.FloatVector;
 
 /**
  * Distances of a query to rows outside the heap, by {@link NativeKernels} where there are some and
- * by {@link JavaKernels} otherwise. Both compute the same bits.
+ * by {@link JavaKernels} otherwise. With the same number of lanes both compute the same bits.
  *
  * <p>Rows come as addresses, checked by {@link io.vecraft.index.memory.RowStore#addresses} once
  * each. Rows and queries are padded with zeros to {@link #padded} numbers, so there are no
  * remainders. With assertions on, each method checks its rows for the length of the array.
  */
 final class Kernels {
-  /** Sums are kept in so many lanes, which decides the last bit of a result. */
-  static final int LANES = FloatVector.SPECIES_PREFERRED.length();
+  private static final boolean NATIVE = NativeLibrary.AVAILABLE;
 
-  private static final boolean NATIVE = NativeLibrary.AVAILABLE && (LANES == 8 || LANES == 16);
+  /**
+   * Sums are kept in so many lanes, which decides the last bit of a result. With NEON the native
+   * kernel has eight, as with AVX2, and the JVM has four.
+   */
+  static final int LANES = Math.max(FloatVector.SPECIES_PREFERRED.length(), NATIVE ? 8 : 1);
 
   /** Rows are padded to this many numbers: no vector unit that is supported has more lanes. */
   private static final int PADDING = 16;

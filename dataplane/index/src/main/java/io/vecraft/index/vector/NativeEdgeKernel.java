@@ -43,7 +43,7 @@ final class NativeEdgeKernel implements EdgeKernel {
                 .appendArgumentLayouts(JAVA_LONG, JAVA_LONG, JAVA_FLOAT, JAVA_FLOAT, JAVA_FLOAT)
                 .appendArgumentLayouts(ADDRESS));
     static final MethodHandle OFFER = offer("vecraft_offer");
-    static final MethodHandle OFFER_512 = offer("vecraft_offer_512");
+    static final MethodHandle OFFER_512 = NativeLibrary.WIDE ? offer("vecraft_offer_512") : OFFER;
 
     private static MethodHandle offer(String name) {
       return NativeLibrary.link(

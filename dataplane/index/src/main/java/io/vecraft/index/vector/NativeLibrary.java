@@ -60,10 +60,11 @@ final class NativeLibrary {
     if (isTurnedOff()) {
       return without("vecraft.native is false");
     }
+    // On macOS the JVM has other names for the system, and for x86-64.
     String platform =
-        System.getProperty("os.name").toLowerCase(Locale.ROOT)
+        System.getProperty("os.name").toLowerCase(Locale.ROOT).replace("mac os x", "macos")
             + "-"
-            + System.getProperty("os.arch");
+            + System.getProperty("os.arch").replace("x86_64", "amd64");
     try (InputStream packed =
         NativeLibrary.class.getResourceAsStream("edge-kernel-" + platform + ".so")) {
       if (packed == null) {

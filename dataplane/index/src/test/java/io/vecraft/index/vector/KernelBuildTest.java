@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Compiles the native kernel: as the build does, and with sanitizers. */
+/** Compiles the native kernel: as the build does, for ARM64, and with sanitizers. */
 class KernelBuildTest {
   @TempDir Path directory;
 
@@ -40,6 +40,32 @@ class KernelBuildTest {
     Outcome outcome = run("CC=none bash src/main/c/build \"$1\"");
     assertThat(outcome.code()).isZero();
     assertThat(outcome.output()).contains("no C compiler");
+  }
+
+  @Test
+  @Tag("last_tier")
+  void neonComputesTheBitsOfThisProcessor() throws Exception {
+    if (!TestKernels.canBuildAndRun() || System.getProperty("os.arch").equals("aarch64")) {
+      return;
+    }
+    if (run("hash aarch64-linux-gnu-gcc qemu-aarch64").code() != 0) {
+      System.out.println(
+          "Left out: NEON, because aarch64-linux-gnu-gcc or qemu-aarch64 is missing");
+      return;
+    }
+    String arguments =
+        " -std=c11 -O3 -ffp-contract=off -o \"$1/bits\" src/test/c/all_bits.c && %s \"$1/bits\" "
+            + Long.getLong("vecraft.seed", 1);
+
+    Outcome here = run("${CC:-cc}" + arguments.formatted(""));
+    Outcome arm = run("aarch64-linux-gnu-gcc -static" + arguments.formatted("qemu-aarch64"));
+
+    assertThat(here.code()).as(here.output()).isZero();
+    assertThat(here.output()).hasLineCount(7);
+    assertThat(arm).isEqualTo(here);
+    assertThat(run("CC=aarch64-linux-gnu-gcc bash src/main/c/build \"$1\""))
+        .isEqualTo(new Outcome(0, ""));
+    assertThat(directory.resolve("io/vecraft/index/vector/edge-kernel-linux-aarch64.so")).exists();
   }
 
   @ParameterizedTest

@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.function.BiFunction;
+import jdk.incubator.vector.FloatVector;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The native distances and query tables have the bits of those in Java. */
 class NativeKernelsTest {
   private static final int ROWS = 11;
+  private static final int JAVA_LANES = FloatVector.SPECIES_PREFERRED.length();
 
   private final Random random = new Random(Long.getLong("vecraft.seed", 1));
 
@@ -37,7 +40,7 @@ class NativeKernelsTest {
         }
       }
       for (Kind kind : Kind.values()) {
-        assertThat(inJava(kind, query, rows)).isEqualTo(model(kind, Kernels.LANES, query, rows));
+        assertThat(inJava(kind, query, rows)).isEqualTo(model(kind, JAVA_LANES, query, rows));
         for (int lanes : new int[] {8, 16}) {
           float[] expected = model(kind, lanes, query, rows);
           assertThat(NativeKernels.row(kind, lanes, query, rows[0])).isEqualTo(expected[0]);
@@ -58,8 +61,15 @@ class NativeKernelsTest {
       JavaKernels.scaleRow(rows[0], 0.3f, expected);
       Kernels.scaleRow(rows[0], 0.3f, found);
       assertThat(found).isEqualTo(expected);
-      assertThat(Kernels.dot(query, found)).isEqualTo(JavaKernels.dot(query, found, length));
-      assertThat(Kernels.sum(query)).isEqualTo(JavaKernels.sum(query));
+      assertThat(Kernels.dot(query, found))
+          .isEqualTo(
+              model(Kernels.LANES, length, (i, sum) -> Math.fma(query[i], expected[i], sum)));
+      assertThat(JavaKernels.dot(query, found, length))
+          .isEqualTo(model(JAVA_LANES, length, (i, sum) -> Math.fma(query[i], expected[i], sum)));
+      assertThat(Kernels.sum(query))
+          .isEqualTo(model(Kernels.LANES, length, (i, sum) -> sum + query[i]));
+      assertThat(JavaKernels.sum(query))
+          .isEqualTo(model(JAVA_LANES, length, (i, sum) -> sum + query[i]));
     }
   }
 
@@ -84,25 +94,36 @@ class NativeKernelsTest {
   private static float[] model(Kind kind, int lanes, float[] query, long[] rows) {
     float[] totals = new float[rows.length];
     for (int row = 0; row < rows.length; row++) {
-      float[] sums = new float[lanes];
-      for (int i = 0; i < query.length; i++) {
-        float x =
-            kind == Kind.CODE_PRODUCT
-                ? AllMemory.getByte(rows[row], i)
-                : AllMemory.getFloat(rows[row], 4L * i);
-        sums[i % lanes] =
-            kind == Kind.SQUARED_DISTANCE
-                ? Math.fma(x - query[i], x - query[i], sums[i % lanes])
-                : Math.fma(x, query[i], sums[i % lanes]);
-      }
-      for (int half = lanes / 2; half > 0; half /= 2) {
-        for (int i = 0; i < half; i++) {
-          sums[i] += sums[i + half];
-        }
-      }
-      totals[row] = sums[0];
+      long at = rows[row];
+      totals[row] =
+          model(
+              lanes,
+              query.length,
+              (i, sum) -> {
+                float x =
+                    kind == Kind.CODE_PRODUCT
+                        ? AllMemory.getByte(at, i)
+                        : AllMemory.getFloat(at, 4L * i);
+                return kind == Kind.SQUARED_DISTANCE
+                    ? Math.fma(x - query[i], x - query[i], sum)
+                    : Math.fma(x, query[i], sum);
+              });
     }
     return totals;
+  }
+
+  /** Adds each position to the sum of its lane, and then the lanes by halves. */
+  private static float model(int lanes, int length, BiFunction<Integer, Float, Float> add) {
+    float[] sums = new float[lanes];
+    for (int i = 0; i < length; i++) {
+      sums[i % lanes] = add.apply(i, sums[i % lanes]);
+    }
+    for (int half = lanes / 2; half > 0; half /= 2) {
+      for (int i = 0; i < half; i++) {
+        sums[i] += sums[i + half];
+      }
+    }
+    return sums[0];
   }
 
   @Test

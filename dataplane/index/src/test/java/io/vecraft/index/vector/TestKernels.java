@@ -35,16 +35,18 @@ final class TestKernels {
   }
 
   private static Optional<String> obstacle() throws IOException, InterruptedException {
-    if (!System.getProperty("os.name").equals("Linux")
-        || !System.getProperty("os.arch").equals("amd64")) {
-      return Optional.of("it is for Linux on x86-64");
+    String platform = System.getProperty("os.name") + " " + System.getProperty("os.arch");
+    if (!platform.matches("(Linux|Mac OS X) (amd64|x86_64|aarch64)")) {
+      return Optional.of("it is for Linux and macOS on x86-64 and ARM64");
     }
     if (NativeLibrary.isTurnedOff()) {
       return Optional.of(SWITCH + " is false");
     }
-    String processor = Files.readString(Path.of("/proc/cpuinfo"));
-    if (!processor.contains(" avx2 ") || !processor.contains(" fma ")) {
-      return Optional.of("the processor lacks AVX2 or FMA");
+    if (platform.equals("Linux amd64")) {
+      String processor = Files.readString(Path.of("/proc/cpuinfo"));
+      if (!processor.contains(" avx2 ") || !processor.contains(" fma ")) {
+        return Optional.of("the processor lacks AVX2 or FMA");
+      }
     }
     var search = new ProcessBuilder("bash", "-c", "set -- ${CC:-cc}; command -v \"$1\" >/dev/null");
     return search.start().waitFor() == 0 ? Optional.empty() : Optional.of("there is no C compiler");
