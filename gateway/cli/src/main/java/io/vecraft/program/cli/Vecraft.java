@@ -146,7 +146,7 @@ public final class Vecraft implements Runnable {
     // Whatever the locale says: the files and the terminal of this century are in UTF-8.
     PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
     PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
-    CommandLine line = commandLine(neededBy(arguments)).setOut(out).setErr(err);
+    CommandLine line = commandLineFor(arguments).setOut(out).setErr(err);
     try {
       TypedText.requireIntact(arguments);
       Defaults defaults = Defaults.of(arguments, System.getenv());
@@ -195,6 +195,10 @@ public final class Vecraft implements Runnable {
     line.setExecutionExceptionHandler(Vecraft::report);
     line.setParameterExceptionHandler((misuse, arguments) -> report(misuse));
     return line;
+  }
+
+  static CommandLine commandLineFor(String[] arguments) {
+    return commandLine(neededBy(arguments));
   }
 
   private static Optional<CommandSpec> specOf(CommandLine line, String command) {

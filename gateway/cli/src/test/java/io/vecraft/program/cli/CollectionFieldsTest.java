@@ -477,7 +477,7 @@ class CollectionFieldsTest {
     String[] line =
         Stream.concat(arguments.stream(), Stream.of("--endpoint=" + endpoint()))
             .toArray(String[]::new);
-    int exit = Vecraft.commandLine().setOut(out).setErr(out).execute(line);
+    int exit = Vecraft.commandLineFor(line).setOut(out).setErr(out).execute(line);
     assertThat(exit).as("%s: %s", arguments, printed).isZero();
   }
 }

@@ -113,7 +113,8 @@ class DocumentsTest {
               .skip(1)
               .toList();
       if (!OF_THE_LAUNCHER.contains(words.getFirst())) {
-        assertThatCode(() -> Vecraft.commandLine().parseArgs(words.toArray(String[]::new)))
+        String[] arguments = words.toArray(String[]::new);
+        assertThatCode(() -> Vecraft.commandLineFor(arguments).parseArgs(arguments))
             .as(line)
             .doesNotThrowAnyException();
       }
