@@ -17,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
  * returns, and snapshots are made, in a random order. After every step the first default read
  * equals the model, and every acknowledged snapshot restores to the model of its moment.
  */
-@Tag("last_tier")
 class SingleNodeLifeTest {
   private static final long SEED = Long.getLong("vecraft.seed", 1);
   private static final int LIVES = Integer.getInteger("vecraft.life.rounds", 2);
@@ -26,11 +25,21 @@ class SingleNodeLifeTest {
   Path directory;
 
   @Test
+  void readsAndSnapshotsAreTrueInAShortLife() throws IOException {
+    live(
+        SEED,
+        new Random(SEED),
+        List.of(Step.MOVE_ARCHIVE, Step.SNAPSHOT, Step.CUT, Step.KILL, Step.SNAPSHOT));
+  }
+
+  @Test
+  @Tag("last_tier")
   void readsAndSnapshotsAreTrue() throws IOException {
     live(SEED, 1);
   }
 
   @Test
+  @Tag("last_tier")
   void readsAndSnapshotsAreTrueInLongerLives() throws IOException {
     for (int life = 0; life < LIVES; life++) {
       live(SEED + life, 2);
@@ -48,6 +57,10 @@ class SingleNodeLifeTest {
     Collections.shuffle(steps, random);
     // A cut brings the archive back, so the last snapshot must succeed whatever came before.
     steps.addAll(List.of(Step.CUT, Step.SNAPSHOT));
+    live(seed, random, steps);
+  }
+
+  private void live(long seed, Random random, List<Step> steps) throws IOException {
     System.out.printf("Life of a single node, -Dvecraft.seed=%d, in %s%n", seed, directory);
     try (var life = new SingleNodeLife(directory.resolve("life-" + seed), random)) {
       life.begin();

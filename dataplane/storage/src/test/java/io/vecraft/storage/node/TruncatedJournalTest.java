@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A journal whose beginning has been removed: only what no shard needs, and a shard that is damaged
  * afterwards is made again from what is left, or said to be lost.
  */
-@Tag("last_tier")
+@Tag("default_tier")
 class TruncatedJournalTest {
   @TempDir Path directory;
   private final long seed = Long.getLong("vecraft.seed", 1);
