@@ -219,6 +219,13 @@ def test_an_interrupted_run_leaves_no_process_and_is_continued(
     assert "store-last-HeirTest" not in checkout.ran()
 
 
+def test_python_files_of_this_checkout_are_cut_by_their_marks_alone() -> None:
+    command = [sys.executable, TIERS / "main.py", "--all", "--list"]
+    listed = subprocess.check_output(command, text=True).split()
+    assert "launcher:last:test_undo" in listed
+    assert "launcher:last:test_tiers" not in listed
+
+
 def test_an_unknown_tag_is_refused_before_anything_runs(checkout: Checkout) -> None:
     checkout.write("store/src/test/OldTest.java", '@Tag("long")\nclass OldTest {}')
     (line,) = checkout.run("--quick", code=1)

@@ -139,19 +139,21 @@ def _by_tags(suite: Suite, tests: dict[str, str]) -> Iterator[Suite]:
 
 def _last_tier(suite: Suite, tests: dict[str, str]) -> Iterator[Suite]:
     """Each class or file is a part, so that an interruption loses little."""
-    parts = [name for name, test in tests.items() if _has_last_tier(test)]
+    parts = [name for name, test in tests.items() if _has_last_tier(name, test)]
     # A class of e2e is a suite already, and the Python packages have one script for all tests.
     if parts and suite.target in (*parts, "python"):
         parts = [""]
     return (replace(suite, tier=Tier.ALL, last=True, part=part) for part in parts)
 
 
-def _has_last_tier(test: str) -> bool:
+def _has_last_tier(name: str, test: str) -> bool:
     """A Java class also has the tests that it inherits."""
+    if name.startswith("test_"):
+        return "mark.last_tier" in test
     parents = re.findall(r"^(?:\w+ )*class \w+\s+extends (\w+)", test, re.MULTILINE)
-    inherited = (_source(path) for path in _java_tests() if path.stem in parents)
-    own = '@Tag("last_tier")' in test or "mark.last_tier" in test
-    return own or any(map(_has_last_tier, inherited))
+    return '@Tag("last_tier")' in test or any(
+        _has_last_tier(path.stem, _source(path)) for path in _java_tests() if path.stem in parents
+    )
 
 
 @functools.cache
@@ -173,7 +175,7 @@ def _source(path: Path) -> str:
     """Reads a test. JUnit ignores a tag that nobody asks for, so it would run in the quick tier."""
     text = path.read_text(encoding="utf-8")
     for tag in re.findall(r"@(?:[\w.]+\.)?Tag\((.*?)\)", text):
-        if tag.strip('"') not in TAGS:
+        if path.suffix == ".java" and tag.strip('"') not in TAGS:
             name = path.relative_to(HOME)
             sys.exit(f"vecraft: {name} has the unknown tag {tag}; use one of {', '.join(TAGS)}")
     return text
