@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import os
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -11,6 +12,9 @@ import pytest
 from program import Program, Server, free_port
 
 pytest.register_assert_rewrite("qdrant_face")
+
+# No test may leave a server behind.
+os.environ["VECRAFT_LINGER_S"] = "0"
 
 
 @pytest.fixture

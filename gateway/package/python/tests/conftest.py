@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import uuid
 from collections.abc import Iterator
 from pathlib import Path
@@ -9,6 +10,9 @@ from pathlib import Path
 import pytest
 
 import vecraft
+
+# No test may leave a server behind.
+os.environ["VECRAFT_LINGER_S"] = "0"
 
 
 @pytest.fixture(scope="session")

@@ -18,7 +18,7 @@ from pathlib import Path
 import pytest
 
 import vecraft
-from vecraft import _folder, _program
+from vecraft import _folder, _locks, _program
 
 #: Another process, as a second notebook is one: it writes a record and waits.
 OTHER = """
@@ -52,9 +52,9 @@ def server_of(folder: Path) -> int:
 
 def is_served(folder: Path) -> bool:
     """Whether a server runs for the folder."""
-    locks = _folder._LockFile(folder / "endpoint.lock")
+    locks = _locks.LockFile(folder / "endpoint.lock")
     try:
-        return locks.is_held_elsewhere(_folder._SERVER)
+        return locks.is_held_elsewhere(_locks.SERVER)
     finally:
         locks.close()
 

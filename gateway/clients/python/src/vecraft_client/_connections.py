@@ -52,14 +52,14 @@ class Connections:
             connection.expires = time.monotonic() + IDLE_SECONDS
             self._idle.append(connection)
             if self.is_closed:
-                self._close_idle()
+                self.close_idle()
         else:
             connection.close()
         return response
 
     def close(self) -> None:
         self.is_closed = True
-        self._close_idle()
+        self.close_idle()
         self._target.close()
 
     def _take(self, port: int) -> _Connection | None:
@@ -74,7 +74,7 @@ class Connections:
             return None
         return connection
 
-    def _close_idle(self) -> None:
+    def close_idle(self) -> None:
         with contextlib.suppress(IndexError):
             while True:
                 self._idle.pop().close()

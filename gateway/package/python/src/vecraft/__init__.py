@@ -7,24 +7,30 @@
 >>> books.search([0.8, 0.2, 0.3], filters={"year": {"$lt": 1970}})
 """
 
-from vecraft_client import (
-    Analysis,
-    Facet,
-    Passage,
-    Record,
-    RejectedRow,
-    SearchResult,
-    UploadResult,
-    Upsert,
-    VecraftError,
-    VecraftWarning,
-    __version__,
-)
+from importlib import import_module
+from typing import TYPE_CHECKING
 
-from ._answers import HitLists, Hits, Records, Scroll
-from ._collection import Collection
-from ._database import Database, connect
-from ._folder import ServerStartError
+from ._connect import connect
+
+if TYPE_CHECKING:
+    from vecraft_client import (
+        Analysis,
+        Facet,
+        Passage,
+        Record,
+        RejectedRow,
+        SearchResult,
+        UploadResult,
+        Upsert,
+        VecraftError,
+        VecraftWarning,
+        __version__,
+    )
+
+    from ._answers import HitLists, Hits, Records, Scroll
+    from ._collection import Collection
+    from ._database import Database
+    from ._errors import ServerStartError
 
 __all__ = [
     "Analysis",
@@ -47,3 +53,17 @@ __all__ = [
     "__version__",
     "connect",
 ]
+
+_MODULES = ("._answers", "._collection", "._database", "._errors", "vecraft_client")
+
+if not TYPE_CHECKING:
+
+    def __getattr__(name: str) -> object:
+        """Imports a name at its first use, so that ``connect`` can start a server before that."""
+        if name not in __all__:
+            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        modules = (import_module(module, __name__) for module in _MODULES)
+        return next(getattr(module, name) for module in modules if hasattr(module, name))
+
+    def __dir__() -> list[str]:
+        return sorted({*globals(), *__all__})

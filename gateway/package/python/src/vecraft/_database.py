@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import os
-import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping, Sized
 from dataclasses import replace
 from pathlib import Path
 from types import TracebackType
@@ -20,6 +19,7 @@ from vecraft_client import (
     VecraftError,
     _calls,
 )
+from vecraft_client._connections import Connections
 from vecraft_client._embedding import Embedding, settings_of
 from vecraft_client._warn import warn
 from vecraft_client.errors import InvalidValueError
@@ -27,69 +27,33 @@ from vecraft_client.options import CollectionOptions, Unpack
 
 from . import _backup, _console, _files, _models
 from ._collection import Collection
-from ._folder import folder_of
+from ._folder import Folder
 from ._transport import FolderTransport
 
-_ADDRESS = re.compile(r"[A-Za-z][A-Za-z0-9+.-]*://.*|(\[[^]/]*]|[^:/\\]+):\d+")
+
+def open_address(address: str, models: Sized, options: Mapping[str, Any]) -> Database:
+    """The second half of ``connect`` for an address; the options are those of the client."""
+    if models:
+        raise InvalidValueError(
+            "models applies to a folder: a server at an address allows them with --model",
+            code="invalid_argument",
+            field="models",
+        )
+    return Database(VecraftClient(address, **options), None)
 
 
-def connect(
-    target: str | os.PathLike[str],
-    *,
-    api_key: str | None = None,
-    token_file: str | os.PathLike[str] | None = None,
-    token_command: str | None = None,
-    timeout_seconds: float = 30.0,
-    start_timeout_seconds: float = 300.0,
-    models: Iterable[str | os.PathLike[str]] = (),
+def open_folder(
+    folder: Folder, was_running: bool, start_timeout_seconds: float, options: Mapping[str, Any]
 ) -> Database:
-    """Opens the database in a folder, or that of a server.
-
-    Args:
-        target: a folder such as ``./data``, which is created if necessary, or an address such as
-            ``http://db:8750``. The folder's server is started if none runs. It listens on this
-            machine alone, requires the key in ``admin.key`` of the folder, and ends with the last
-            process that uses it. Reads see every write that was acknowledged before this call.
-        api_key: of a server; without one, that of the environment's VECRAFT_API_KEY.
-        token_file: has a token or a key, instead of ``api_key``, and is read again when it changes.
-        token_command: prints a token, instead of ``api_key``, and runs again before that ends.
-        timeout_seconds: of one request.
-        start_timeout_seconds: how long a server may take to start. In a checkout it is built first.
-        models: local models to allow for a folder, in the forms of ``--model``. Those that
-            ``create_collection`` names are allowed anyway. The folder remembers both.
-    """
-    listed = [models] if isinstance(models, str | os.PathLike) else models
-    names = [_models.source_of(model) for model in listed]
-    if isinstance(target, str) and _ADDRESS.fullmatch(target):
-        if names:
-            raise InvalidValueError(
-                "models applies to a folder: a server at an address allows them with --model",
-                code="invalid_argument",
-                field="models",
-            )
-        client = VecraftClient(
-            target,
-            api_key=api_key,
-            token_file=token_file,
-            token_command=token_command,
-            timeout_seconds=timeout_seconds,
-        )
-        return Database(client, None)
-    folder = folder_of(target)
-    for name in names:
-        _models.allow(folder.path, name)
-    was_running = folder.attach(start_timeout_seconds)
+    """The same for a folder that is attached."""
     transport = FolderTransport(folder.path, start_timeout_seconds, folder)
-    has_credential = any(given is not None for given in (api_key, token_file, token_command))
     try:
-        client = VecraftClient(
-            folder.endpoint(start_timeout_seconds),
-            api_key=api_key if has_credential else folder.api_key(),
-            token_file=token_file,
-            token_command=token_command,
-            timeout_seconds=timeout_seconds,
-            transport=transport,
-        )
+        if all(options[name] is None for name in ("api_key", "token_file", "token_command")):
+            options = {**options, "api_key": folder.api_key()}
+        endpoint = folder.endpoint(start_timeout_seconds)
+        client = VecraftClient(endpoint, transport=transport, **options)
+        if isinstance(client._http, Connections):
+            folder.connections.add(client._http)
         if was_running:
             _await_writes(client)
     except BaseException:

@@ -6,43 +6,38 @@ their process, however it ends. The server's side is the Java class EndpointFile
 
 A folder is known by the identity of that file, not by its path: once the path leads to another
 file or to none, the folder was deleted, moved or replaced, and its server ends.
+
+Errors are named through the package, which imports them and the client at their first use.
 """
 
 from __future__ import annotations
 
 import atexit
 import contextlib
+import importlib
 import json
 import os
 import re
 import signal
-import struct
 import subprocess
 import sys
 import threading
 import time
+import weakref
 from collections.abc import Iterator
 from pathlib import Path
+from typing import TYPE_CHECKING
 
-from vecraft_client import VecraftError
+import vecraft
 
-from . import _program
+from . import _linger, _locks, _program
+from ._locks import LINGERS, SERVER, STARTING, STAY, USERS, LockFile
 from ._output import cause_of_end
 
-try:
-    import fcntl
-except ImportError:  # Windows
-    fcntl = None  # type: ignore[assignment]
+if TYPE_CHECKING:
+    from vecraft_client._connections import Connections
 
-# Bytes of endpoint.lock.
-_SERVER = 0
-_USERS = 1
-_STARTING = 2
-
-#: The ``struct flock`` of Linux.
-_LOCK = "hhqqi4x"
-
-_POLL_SECONDS = 0.02
+_POLL_SECONDS = 0.005
 _STOP_SECONDS = 30.0
 #: For the end of a server before a backup, which writes its last checkpoints.
 _PAUSE_SECONDS = 300.0
@@ -54,104 +49,74 @@ _PUBLISH_SECONDS = 10.0
 _NOTICE_GONE_SECONDS = 5.0
 
 
-class ServerStartError(VecraftError):
-    """The private server of a folder could not be started or reached."""
-
-
-class _LockFile:
-    """Locks on single bytes of a file, which do not wait.
-
-    On Linux they belong to the open file: other locks of a process are lost when any part of it
-    closes the same file, which also a copy of the folder does.
-    """
-
-    def __init__(self, path: Path) -> None:
-        self._file = os.open(path, os.O_RDWR | os.O_CREAT, 0o666)
-        self.identity = os.fstat(self._file)
-
-    def take(self, byte: int, *, shared: bool) -> bool:
-        """Takes a lock, or changes its kind; False while another process holds it."""
-        try:
-            self._lock(byte, fcntl.F_RDLCK if shared else fcntl.F_WRLCK)
-        except (BlockingIOError, PermissionError):
-            return False
-        return True
-
-    def release(self, byte: int) -> None:
-        self._lock(byte, fcntl.F_UNLCK)
-
-    def is_held_elsewhere(self, byte: int) -> bool:
-        """Whether another process holds a byte of which this one has no lock."""
-        if not self.take(byte, shared=True):
-            return True
-        self.release(byte)
-        return False
-
-    def holder(self, byte: int) -> int | None:
-        """The process that holds a byte; 0 if it is in another container, None except on Linux."""
-        if not hasattr(fcntl, "F_OFD_GETLK"):
-            return None
-        asked = struct.pack(_LOCK, fcntl.F_RDLCK, os.SEEK_SET, byte, 1, 0)
-        return int(struct.unpack(_LOCK, fcntl.fcntl(self._file, fcntl.F_OFD_GETLK, asked))[-1])
-
-    def close(self) -> None:
-        os.close(self._file)
-
-    def _lock(self, byte: int, kind: int) -> None:
-        if hasattr(fcntl, "F_OFD_SETLK"):
-            lock = struct.pack(_LOCK, kind, os.SEEK_SET, byte, 1, 0)
-            fcntl.fcntl(self._file, fcntl.F_OFD_SETLK, lock)
-            return
-        flags = {fcntl.F_RDLCK: fcntl.LOCK_SH, fcntl.F_WRLCK: fcntl.LOCK_EX}
-        operation = flags[kind] | fcntl.LOCK_NB if kind in flags else fcntl.LOCK_UN
-        fcntl.lockf(self._file, operation, 1, byte)
-
-
 class Folder:
     """This process's use of the server of one folder. Safe for use by many threads."""
 
     def __init__(self, path: Path) -> None:
         self.path = path
+        #: Of this process's clients. The server would wait a second for one that stays open.
+        self.connections: weakref.WeakSet[Connections] = weakref.WeakSet()
         #: As text: it is looked up before each request, and a Path would double the time of that.
         self._lock_path = str(path / "endpoint.lock")
         self._address_path = str(path / "endpoint.json")
         #: Identifies the endpoint.json that the address was read from.
         self._address_version: tuple[int, int] | None = None
         self._mutex = threading.Lock()
-        self._locks: _LockFile | None = None
+        self._locks: LockFile | None = None
         #: Of endpoint.lock, while the folder is in use.
         self._identity: os.stat_result | None = None
         self._gone = False
         self._endpoint = ""
         self._ends_unused = False
         self._users = 0
+        self._linger_seconds = 0
+        #: Whether the last call of attach has had a server open the folder.
+        self._opened = False
         #: The server, if this process has started it.
         self._server: subprocess.Popen[bytes] | None = None
 
-    def attach(self, timeout_seconds: float) -> bool:
+    def attach(self, timeout_seconds: float, linger_seconds: int) -> bool:
         """Adds a user of this process; the first one finds or starts the server.
 
         Returns:
             Whether the server was running already.
         """
         with self._mutex:
-            before = self._server
+            self._linger_seconds = linger_seconds
+            self._opened = False
             self._connect(timeout_seconds)
             self._users += 1
-            return self._server is before or self._server is None
+            return not self._opened
 
     def detach(self) -> None:
         """Removes a user; after the last one of all processes, waits for the server's end."""
         with self._mutex:
             self._users -= 1
-            if self._users == 0 and self._locks is not None:
-                locks, self._locks = self._locks, None
-                self._identity = None
-                locks.release(_USERS)
-                if self._ends_unused and _await_end(locks) and self._server is not None:
-                    self._server.wait()
-                    self._server = None
-                locks.close()
+            if self._users == 0 and self._locks is not None and self._release(self._locks):
+                # Another script may have asked it to linger in the same moment.
+                _linger.dismiss(self.path)
+                self._collect()
+
+    def exit(self) -> None:
+        """At the end of the last script, has the server close the folder and linger."""
+        # A daemon thread that holds the mutex may never release it.
+        if self._linger_seconds and not self.is_gone() and self._mutex.acquire(timeout=1):
+            try:
+                if self._locks is not None:
+                    for connections in list(self.connections):
+                        connections.close_idle()
+                    self._locks.take(STAY, shared=True)
+                    self._release(self._locks)
+            finally:
+                self._mutex.release()
+        self.leave()
+
+    def _release(self, locks: LockFile) -> bool:
+        """Ends the use; whether it was the last one, and the server has closed the folder."""
+        self._locks = self._identity = None
+        with contextlib.closing(locks):
+            locks.release(USERS)
+            return self._ends_unused and _await_end(locks)
 
     def endpoint(self, timeout_seconds: float) -> str:
         """Where the server listens. One that was killed is started again, by any process."""
@@ -159,7 +124,7 @@ class Folder:
             self._require_in_place()
             if (
                 self._locks is None
-                or not self._locks.is_held_elsewhere(_SERVER)
+                or not self._locks.is_held_elsewhere(SERVER)
                 or self._address_version != _version(self._address_path)
             ):
                 self._connect(timeout_seconds)
@@ -171,33 +136,33 @@ class Folder:
         give_up = time.monotonic() + _PAUSE_SECONDS
         with self._mutex:
             self._require_in_place()
-            locks = self._locks or _LockFile(self.path / "endpoint.lock")
+            locks = self._locks or LockFile(self.path / "endpoint.lock")
             try:
-                while not locks.take(_STARTING, shared=False):
+                while not locks.take(STARTING, shared=False):
                     self._wait(give_up, "is being started or copied by another process")
                 self._stop(locks, give_up)
                 yield
             finally:
-                locks.release(_STARTING)
+                locks.release(STARTING)
                 if locks is not self._locks:
                     locks.close()
 
-    def _stop(self, locks: _LockFile, give_up: float) -> None:
+    def _stop(self, locks: LockFile, give_up: float) -> None:
         # Without that file, the server is ending already.
         with contextlib.suppress(FileNotFoundError, ProcessLookupError):
             server = json.loads((self.path / "endpoint.json").read_text())
-            if locks.is_held_elsewhere(_SERVER):
-                if not server["exit_when_unused"] or locks.holder(_SERVER) not in (
+            if locks.is_held_elsewhere(SERVER):
+                if not server["exit_when_unused"] or locks.holder(SERVER) not in (
                     None,
                     server["pid"],
                 ):
-                    raise ServerStartError(
+                    raise vecraft.ServerStartError(
                         f"the server of {self.path} was started by hand or in another container,"
                         " so it is not stopped from here: give it an --archive, or end it first",
                         code="folder_in_use",
                     )
                 os.kill(server["pid"], signal.SIGTERM)
-        while locks.is_held_elsewhere(_SERVER):
+        while locks.is_held_elsewhere(SERVER):
             self._wait(give_up, "has not ended")
         if self._server is not None:
             self._server.wait()
@@ -205,7 +170,7 @@ class Folder:
 
     def _wait(self, give_up: float, state: str) -> None:
         if time.monotonic() > give_up:
-            raise ServerStartError(
+            raise vecraft.ServerStartError(
                 f"the server of {self.path} {state} after {_PAUSE_SECONDS:.0f} s",
                 code="folder_in_use",
             )
@@ -230,6 +195,10 @@ class Folder:
         if self._locks is not None:
             self._locks.close()
             self._locks = None
+        self._collect()
+
+    def _collect(self) -> None:
+        """Waits for the process of a server that is ending."""
         if self._server is not None:
             with contextlib.suppress(subprocess.TimeoutExpired):
                 self._server.wait(_NOTICE_GONE_SECONDS)
@@ -238,7 +207,7 @@ class Folder:
     def _require_in_place(self) -> None:
         if self.is_gone():
             self._abandon()
-            raise ServerStartError(
+            raise vecraft.ServerStartError(
                 f"{self.path} was deleted, moved or replaced while it was open: call"
                 " vecraft.connect again to open what is there now",
                 code="folder_changed",
@@ -268,7 +237,7 @@ class Folder:
     def _connect(self, timeout_seconds: float) -> None:
         self._require_in_place()
         try:
-            locks = self._locks or _LockFile(self.path / "endpoint.lock")
+            locks = self._locks or LockFile(self.path / "endpoint.lock")
         except OSError as error:
             raise _unusable(self.path, error) from None
         self._locks = None
@@ -276,10 +245,10 @@ class Folder:
         give_up = time.monotonic() + timeout_seconds
         try:
             # A server holds this byte once it has decided to end.
-            while not (locks.take(_USERS, shared=True) and self._find_or_start(locks, give_up)):
+            while not (locks.take(USERS, shared=True) and self._find_or_start(locks, give_up)):
                 self._require_in_place()
                 if time.monotonic() > give_up:
-                    raise ServerStartError(
+                    raise vecraft.ServerStartError(
                         f"the server of {self.path} is not ready within {timeout_seconds:.0f} s"
                         " (start_timeout_seconds): it is still starting or stopping, see"
                         f" {self.path / 'server.log'}",
@@ -293,17 +262,17 @@ class Folder:
             raise
         self._locks = locks
 
-    def _find_or_start(self, locks: _LockFile, give_up: float) -> bool:
+    def _find_or_start(self, locks: LockFile, give_up: float) -> bool:
         """Whether the address is known; if not, it is worth another try."""
-        if locks.is_held_elsewhere(_SERVER):
+        if locks.is_held_elsewhere(SERVER):
             return self._read()
-        if not locks.take(_STARTING, shared=False):
+        if not locks.take(STARTING, shared=False):
             return False
         try:
             # Another process may have started one meanwhile.
-            return self._read() if locks.is_held_elsewhere(_SERVER) else self._start(locks, give_up)
+            return self._read() if locks.is_held_elsewhere(SERVER) else self._start(locks, give_up)
         finally:
-            locks.release(_STARTING)
+            locks.release(STARTING)
 
     def _read(self) -> bool:
         """Reads the address; there is none while the server starts or ends."""
@@ -316,30 +285,51 @@ class Folder:
         self._ends_unused = server["exit_when_unused"]
         return True
 
-    def _start(self, locks: _LockFile, give_up: float) -> bool:
-        log = self.path / "server.log"
+    def _start(self, locks: LockFile, give_up: float) -> bool:
         arguments = ["standalone", "--data", str(self.path), "--host", "127.0.0.1", "--port", "0"]
+        try:
+            command = [*_program.command(), *arguments, "--require-keys", "--exit-when-unused"]
+            environment = _linger.environment(command, self._linger_seconds)
+            settings = environment["VECRAFT_LINGER_SETTINGS"]
+            if locks.is_held_elsewhere(LINGERS) and _linger.wake(self.path, settings):
+                _import_the_rest()
+                while locks.is_held_elsewhere(LINGERS) and time.monotonic() < give_up:
+                    time.sleep(_POLL_SECONDS)
+                # If it has failed, the next try starts a server, which reports the cause.
+                self._opened = locks.is_held_elsewhere(SERVER)
+                return False
+            return self._run(command, environment, locks, give_up)
+        except FileNotFoundError as missing:
+            raise vecraft.ServerStartError(str(missing), code="program_missing") from None
+
+    def _run(
+        self, command: list[str], environment: dict[str, str], locks: LockFile, give_up: float
+    ) -> bool:
+        log = self.path / "server.log"
         try:
             output = log.open("wb")
         except OSError as error:
             raise _unusable(self.path, error) from None
-        try:
-            with output:
-                server = subprocess.Popen(
-                    [*_program.command(), *arguments, "--require-keys", "--exit-when-unused"],
-                    stdin=subprocess.DEVNULL,
-                    stdout=output,
-                    stderr=subprocess.STDOUT,
-                    # An interrupt of this process is not one of the server.
-                    start_new_session=True,
-                )
-        except FileNotFoundError as missing:
-            raise ServerStartError(str(missing), code="program_missing") from None
+        _linger.dismiss(self.path)
+        with output:
+            server = subprocess.Popen(
+                command,
+                env=environment,
+                # Nothing that waits for the output of this process may wait for the server.
+                stdin=subprocess.DEVNULL,
+                stdout=output,
+                stderr=subprocess.STDOUT,
+                # An interrupt of this process is not one of the server.
+                start_new_session=True,
+            )
+        self.leave()
         self._server = server
         notice = time.monotonic() + _NOTICE_SECONDS
         try:
+            _import_the_rest()
             while server.poll() is None and time.monotonic() < give_up:
-                if locks.is_held_elsewhere(_SERVER) and self._read():
+                if locks.is_held_elsewhere(SERVER) and self._read():
+                    self._opened = True
                     return True
                 if self.is_gone():
                     break
@@ -356,31 +346,36 @@ class Folder:
         self._server = None
         return self._may_be_found(locks, server.returncode, log)
 
-    def _may_be_found(self, locks: _LockFile, status: int, log: Path) -> bool:
+    def _may_be_found(self, locks: LockFile, status: int, log: Path) -> bool:
         """Reads why the server ended: another one may have been first."""
         self._require_in_place()
         output = log.read_text(errors="replace")
         if owner := re.search(r"in use by process (\d+)", output):
             give_up = time.monotonic() + _PUBLISH_SECONDS
             while time.monotonic() < give_up:
-                if locks.is_held_elsewhere(_SERVER):
+                if locks.is_held_elsewhere(SERVER):
                     return self._read()
                 time.sleep(_POLL_SECONDS)
-            raise ServerStartError(
+            raise vecraft.ServerStartError(
                 f"{self.path} is in use by process {owner[1]}, whose address is unknown: end it, or"
                 " connect to its address",
                 code="folder_in_use",
             )
         if "--exit-when-unused" in output:
-            raise ServerStartError(
+            raise vecraft.ServerStartError(
                 f"the program {_program.command()[0]} is older than this package: update it",
                 code="program_too_old",
             )
         cause = cause_of_end(output, status)
-        raise ServerStartError(
+        raise vecraft.ServerStartError(
             f"the server of {self.path} did not start: {cause} (its output is in {log})",
             code="server_start_failed",
         )
+
+
+def _import_the_rest() -> None:
+    """That takes about as long as a lingering server needs to open its folder."""
+    importlib.import_module("vecraft._database")
 
 
 def _version(path: str) -> tuple[int, int] | None:
@@ -391,8 +386,8 @@ def _version(path: str) -> tuple[int, int] | None:
     return status.st_ino, status.st_mtime_ns
 
 
-def _unusable(folder: Path, error: OSError) -> ServerStartError:
-    return ServerStartError(
+def _unusable(folder: Path, error: OSError) -> vecraft.ServerStartError:
+    return vecraft.ServerStartError(
         f"{folder} cannot be opened: {error.strerror}; a database needs a folder that it can write"
         " to, also for reading",
         code="folder_not_writable",
@@ -410,9 +405,10 @@ _folders_mutex = threading.Lock()
 
 def folder_of(path: str | os.PathLike[str]) -> Folder:
     """The folder, which is made when it does not exist; one object for each in a process."""
-    if fcntl is None:
-        raise ServerStartError(
-            "a server can be started on Linux and macOS only: connect to an address",
+    if not _locks.AVAILABLE:
+        raise vecraft.ServerStartError(
+            f"{os.fspath(path)} is taken for a folder, whose server runs on Linux and macOS only:"
+            " start one there or in WSL, and connect to its address, such as http://HOST:8750",
             code="unsupported_platform",
         )
     with _folders_mutex:
@@ -423,7 +419,9 @@ def folder_of(path: str | os.PathLike[str]) -> Folder:
     try:
         folder.mkdir(parents=True, exist_ok=True)
     except FileExistsError:
-        raise ServerStartError(f"{folder} is a file, not a folder", code="not_a_folder") from None
+        raise vecraft.ServerStartError(
+            f"{folder} is a file, not a folder", code="not_a_folder"
+        ) from None
     except OSError as error:
         raise _unusable(folder, error) from None
     real = folder.resolve()
@@ -431,15 +429,15 @@ def folder_of(path: str | os.PathLike[str]) -> Folder:
         return _folders.setdefault(real, Folder(real))
 
 
-def _await_end(locks: _LockFile) -> bool:
-    """Waits for the end of the server; False when another process uses it."""
+def _await_end(locks: LockFile) -> bool:
+    """Waits until the server has closed the folder; False when another process uses it."""
     give_up = time.monotonic() + _STOP_SECONDS
-    while locks.is_held_elsewhere(_SERVER):
-        if locks.take(_USERS, shared=False):
+    while locks.is_held_elsewhere(SERVER):
+        if locks.take(USERS, shared=False):
             # It has not noticed yet.
-            locks.release(_USERS)
-        elif locks.take(_USERS, shared=True):
-            locks.release(_USERS)
+            locks.release(USERS)
+        elif locks.take(USERS, shared=True):
+            locks.release(USERS)
             return False
         if time.monotonic() > give_up:
             return False
@@ -447,9 +445,9 @@ def _await_end(locks: _LockFile) -> bool:
     return True
 
 
-def _leave_all() -> None:
-    for folder in _folders.values():
-        folder.leave()
+def _exit_all() -> None:
+    for folder in list(_folders.values()):
+        folder.exit()
 
 
 def _forget_all() -> None:
@@ -459,6 +457,6 @@ def _forget_all() -> None:
         folder.forget()
 
 
-atexit.register(_leave_all)
+atexit.register(_exit_all)
 if hasattr(os, "register_at_fork"):
     os.register_at_fork(after_in_child=_forget_all)

@@ -6,7 +6,8 @@ from pathlib import Path
 
 from vecraft_client._wire import Locator
 
-from ._folder import Folder, ServerStartError, folder_of
+from ._errors import ServerStartError
+from ._folder import Folder, folder_of
 
 
 class FolderTransport(Locator):

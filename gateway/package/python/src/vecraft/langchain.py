@@ -9,7 +9,8 @@ from vecraft_client import langchain
 from vecraft_client.langchain import VecraftRetriever
 from vecraft_client.langchain._store import Server
 
-from ._database import Database, connect
+from ._connect import connect
+from ._database import Database
 
 __all__ = ["VecraftRetriever", "VecraftVectorStore"]
 

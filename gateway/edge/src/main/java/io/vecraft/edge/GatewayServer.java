@@ -32,6 +32,7 @@ import io.vecraft.edge.call.Traffic;
 import io.vecraft.edge.call.Writes;
 import io.vecraft.edge.grpc.GrpcInterface;
 import io.vecraft.edge.issuer.Issuers;
+import io.vecraft.edge.limits.Gate;
 import io.vecraft.edge.limits.InFlight;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.limits.Limits;
@@ -217,9 +218,10 @@ public final class GatewayServer implements AutoCloseable {
     return values;
   }
 
-  /** Whether a request has begun and not ended; open tails and watches do not count. */
-  public boolean isBusy() {
-    return inFlight.requests().taken() > inFlight.subscriptions().taken();
+  /** Whether a request was in flight since the last call; open tails and watches do not count. */
+  public boolean wasBusy() {
+    Gate requests = inFlight.requests();
+    return requests.takeUsed() || requests.taken() > inFlight.subscriptions().taken();
   }
 
   /** The port it listens on. */

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpServer;
 import io.vecraft.program.cli.output.ExitCodes;
+import io.vecraft.program.cli.serve.Rehearsal;
+import io.vecraft.program.recovery.ScratchDirectory;
 import io.vecraft.program.rest.RestClient;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
@@ -17,12 +19,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -33,8 +32,6 @@ import picocli.CommandLine.Option;
 @Command(name = "train", hidden = true)
 final class TrainCommand implements Callable<Integer> {
   private static final String FULL = RestClient.path("train-restart");
-  private static final int RESTART_DIMENSION = 32;
-  private static final int RESTART_VECTORS = 3_000;
   private static final int RESTART_SEARCHES = 10;
   private static final Duration WARM_UP = Duration.ofMillis(200);
 
@@ -78,24 +75,24 @@ final class TrainCommand implements Callable<Integer> {
       try (Standalone server = Standalone.start(config.build());
           RestClient api = api(server)) {
         use(api);
-        fill(api);
+        Rehearsal.fill(api, FULL, /* texts= */ false, () -> false);
         server.nodes().forEach(StorageNode::checkpoint);
       }
       // What a restart with data takes: mapped checkpoints, a first walk through their graph.
       try (Standalone server = Standalone.start(config.warmUp(WARM_UP).build());
           RestClient api = api(server)) {
         for (int i = 0; i < RESTART_SEARCHES; i++) {
-          api.post(FULL + "/search", search(RESTART_DIMENSION).put("k", 10));
+          api.post(FULL + "/search", search(Rehearsal.DIMENSION).put("k", 10));
         }
         ObjectNode batch = RestClient.object();
-        JsonNode query = search(RESTART_DIMENSION).required("vector");
+        JsonNode query = search(Rehearsal.DIMENSION).required("vector");
         batch.putArray("vectors").addAll(Collections.nCopies(RESTART_SEARCHES, query));
         api.post(FULL + "/search/batch", batch);
         // Its searches are those of the Python client, with a key.
         server.awaitWarm();
       }
     } finally {
-      delete(directory);
+      ScratchDirectory.delete(directory);
     }
   }
 
@@ -105,27 +102,6 @@ final class TrainCommand implements Callable<Integer> {
         Optional.empty(),
         Duration.ofSeconds(30),
         Duration.ofSeconds(10));
-  }
-
-  /** A collection that is searched through its graph. */
-  private static void fill(RestClient api) {
-    ObjectNode definition = RestClient.object().put("dimension", RESTART_DIMENSION);
-    // What the default becomes for embeddings, which would take longer to index.
-    definition.putObject("index").put("layout", "fast").put("quantization", "lvq8");
-    api.send(RestClient.Call.of("PUT", FULL).body(definition));
-    Random random = new Random(1);
-    for (int from = 0; from < RESTART_VECTORS; from += 500) {
-      ObjectNode body = RestClient.object();
-      ArrayNode vectors = body.putArray("vectors");
-      for (int i = from; i < from + 500; i++) {
-        ArrayNode vector = vectors.addObject().put("id", "" + i).putArray("vector");
-        for (int d = 0; d < RESTART_DIMENSION; d++) {
-          vector.add((float) random.nextGaussian());
-        }
-      }
-      api.post(FULL + "/vectors", body);
-    }
-    api.post(FULL + "/search", search(RESTART_DIMENSION).put("consistency_level", "strong"));
   }
 
   private static ObjectNode search(int dimension) {
@@ -163,14 +139,6 @@ final class TrainCommand implements Callable<Integer> {
     }
     for (String get : List.of("/v1/collections", "/v1/cluster", "/v1/journal", "/metrics")) {
       api.get(get);
-    }
-  }
-
-  private static void delete(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(file);
-      }
     }
   }
 }

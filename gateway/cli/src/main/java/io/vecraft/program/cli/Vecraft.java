@@ -24,6 +24,7 @@ import io.vecraft.program.cli.journal.JournalCommand;
 import io.vecraft.program.cli.mcp.McpCommand;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.serve.ControlCommand;
+import io.vecraft.program.cli.serve.FolderCommand;
 import io.vecraft.program.cli.serve.GatewayCommand;
 import io.vecraft.program.cli.serve.JournalServeCommand;
 import io.vecraft.program.cli.serve.LimitOptions;
@@ -69,6 +70,7 @@ public final class Vecraft implements Runnable {
       List.of(
           QuickstartCommand.class,
           StandaloneCommand.class,
+          FolderCommand.class,
           GatewayCommand.class,
           QueryCommand.class,
           StorageCommand.class,

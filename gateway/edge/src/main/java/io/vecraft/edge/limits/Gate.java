@@ -24,6 +24,7 @@ public final class Gate {
   private final Map<String, Long> byCaller = new HashMap<>();
   private final Map<String, Long> byCustomer = new HashMap<>();
   private long taken;
+  private boolean used;
 
   /**
    * An empty gate.
@@ -47,6 +48,13 @@ public final class Gate {
   /** What is taken now. */
   public synchronized long taken() {
     return taken;
+  }
+
+  /** Whether anything was taken or given back since the last call. */
+  public synchronized boolean takeUsed() {
+    boolean was = used;
+    used = false;
+    return was;
   }
 
   /** What one request holds. */
@@ -89,6 +97,7 @@ public final class Gate {
     private void add(long n) {
       size += n;
       taken += n;
+      used = true;
       count(byCaller, share.caller(), n);
       count(byCustomer, share.customer(), n);
     }

@@ -171,7 +171,7 @@ public final class Standalone implements AutoCloseable {
                   config.warmUp(),
                   nodes.getFirst(),
                   served.catalogs(),
-                  gateway::isBusy,
+                  gateway::wasBusy,
                   () -> new WarmingGateway(assembly, apart)));
       opened.add(warming.get()).start();
     }
@@ -247,6 +247,17 @@ public final class Standalone implements AutoCloseable {
       warming.get().awaitFirstRound();
     }
     return warming.map(Warming::searches).orElse(0);
+  }
+
+  /** Whether the first round of warming is still to come, or in progress. */
+  public boolean isCold() {
+    return warming.filter(found -> !found.hadFirstRound()).isPresent();
+  }
+
+  /** Whether a collection has text fields. */
+  public boolean hasTexts() {
+    return assembly.cluster().catalogs().current().collections().stream()
+        .anyMatch(collection -> collection.getDefinition().getTextFieldsCount() > 0);
   }
 
   /** What its gateway is built from, for tests. */

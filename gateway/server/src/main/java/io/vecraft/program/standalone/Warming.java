@@ -1,5 +1,6 @@
 package io.vecraft.program.standalone;
 
+import io.vecraft.common.Threads;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.CatalogSource;
@@ -26,7 +27,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Searches by vector and searches with words each get a round when a collection has records for
  * them. A second one follows for the first large collection, if the first round saw none: small
- * ones are scanned, which is other code.
+ * ones are scanned, which is other code. It searches only while clients are quiet, and a round that
+ * they interrupt continues afterwards.
  */
 final class Warming implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Warming.class);
@@ -42,11 +44,11 @@ final class Warming implements AutoCloseable {
   /** One of so many bursts is a single request with all its queries. */
   private static final int BURSTS_PER_BATCH = 10;
 
-  /** A round that clients keep from its work ends then: their requests have warmed the server. */
-  private static final Duration ROUND_MAX = Duration.ofMinutes(1);
+  /** A round ends if none of its searches succeeds for so long, although clients are quiet. */
+  private static final Duration STALL_MAX = Duration.ofMinutes(1);
 
-  private static final Duration POLL = Duration.ofMillis(200);
-  private static final Duration YIELD = Duration.ofMillis(20);
+  /** The server is idle after this time without a request. */
+  private static final Duration QUIET = Duration.ofMillis(200);
 
   /** While vectors wait for the graph, a pause is so many times as long as the work before it. */
   private static final int PAUSE_FACTOR = 9;
@@ -67,15 +69,15 @@ final class Warming implements AutoCloseable {
   private final Gateways gateways;
   private final CountDownLatch closing = new CountDownLatch(1);
   private final CountDownLatch firstRound = new CountDownLatch(1);
-  private final Thread thread = Thread.ofPlatform().name("warming").daemon().unstarted(this::run);
   private final List<Kind> kinds =
       List.of(new Kind(/* words= */ false), new Kind(/* words= */ true));
+  private volatile Optional<Thread> thread = Optional.empty();
   private volatile int searches;
 
   /**
    * @param budget how long the searches of each kind may take in a round
    * @param node has a replica of every shard
-   * @param busy whether a request of a client is in flight
+   * @param busy whether a request of a client was in flight since the last call
    */
   Warming(
       Duration budget,
@@ -91,11 +93,16 @@ final class Warming implements AutoCloseable {
   }
 
   void start() {
-    thread.start();
+    thread = Optional.of(Threads.startOnPlatform("warming", this::run));
   }
 
   void awaitFirstRound() throws InterruptedException {
     firstRound.await();
+  }
+
+  /** Whether the first round has ended, also by a failure or by {@link #close}. */
+  boolean hadFirstRound() {
+    return firstRound.getCount() == 0;
   }
 
   /** How many searches were answered so far. */
@@ -119,9 +126,10 @@ final class Warming implements AutoCloseable {
   /** Waits for kinds that need a round; none if all are done, or the server closes before. */
   private List<Kind> awaitDue() {
     long lookNanos = 0;
-    while (!kinds.stream().allMatch(Kind::isDone) && pause(POLL.toNanos() + 100 * lookNanos)) {
+    while (!kinds.stream().allMatch(Kind::isDone) && pause(QUIET.toNanos() + 100 * lookNanos)) {
       long began = System.nanoTime();
-      List<Kind> due = kinds.stream().filter(Kind::isDue).toList();
+      List<Kind> due =
+          busy.getAsBoolean() ? List.of() : kinds.stream().filter(Kind::isDue).toList();
       if (!due.isEmpty()) {
         return due;
       }
@@ -132,17 +140,24 @@ final class Warming implements AutoCloseable {
 
   /** The kinds take turns, each until it has used its budget. */
   private void round(List<Kind> due) throws IOException {
-    long began = System.nanoTime();
+    long progressed = System.nanoTime();
     int before = searches;
     due.forEach(Kind::beginRound);
     var waiting = new ArrayDeque<>(due);
     try (WarmingGateway gateway = gateways.open()) {
       long pauseNanos = 0;
       while (!waiting.isEmpty()
-          && System.nanoTime() - began < ROUND_MAX.toNanos()
+          && System.nanoTime() - progressed < STALL_MAX.toNanos()
           && pause(pauseNanos)) {
+        if (busy.getAsBoolean()) {
+          progressed = System.nanoTime();
+          pauseNanos = QUIET.toNanos();
+          continue;
+        }
+        int answered = searches;
         Kind kind = waiting.remove();
         pauseNanos = kind.turn(gateway);
+        progressed = searches > answered ? System.nanoTime() : progressed;
         if (kind.continues(gateway)) {
           waiting.add(kind);
         }
@@ -203,14 +218,12 @@ final class Warming implements AutoCloseable {
         dueSize = Long.MAX_VALUE;
       }
       boolean linking = target.filter(Target::linking).isPresent();
-      return linking || answered < BURST ? Math.max(YIELD.toNanos(), PAUSE_FACTOR * took) : 0;
+      return Math.max(answered < BURST ? QUIET.toNanos() : 0, linking ? PAUSE_FACTOR * took : 0);
     }
 
     /** Returns how many searches were answered: fewer than all when a client's request came. */
     private int burst(WarmingGateway gateway, Target target) throws IOException {
-      // Clients wait for an import all the time, and search as soon as it is complete.
-      BooleanSupplier wanted = () -> target.linking() || !busy.getAsBoolean();
-      if (!wanted.getAsBoolean() || !aim(gateway, target)) {
+      if (!aim(gateway, target)) {
         return 0;
       }
       if (!words && ++bursts % BURSTS_PER_BATCH == 0) {
@@ -218,7 +231,7 @@ final class Warming implements AutoCloseable {
       }
       int answered = 0;
       while (answered < BURST
-          && wanted.getAsBoolean()
+          && !busy.getAsBoolean()
           && (words ? gateway.searchWords() : gateway.search())) {
         answered++;
       }
@@ -287,6 +300,8 @@ final class Warming implements AutoCloseable {
   @Override
   public void close() throws InterruptedException {
     closing.countDown();
-    thread.join();
+    if (thread.isPresent()) {
+      thread.get().join();
+    }
   }
 }

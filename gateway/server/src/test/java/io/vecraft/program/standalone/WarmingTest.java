@@ -106,17 +106,40 @@ class WarmingTest {
       warming.start();
       fill(server);
       asked.acquire();
-      // It may have searched while the vectors waited for the graph.
-      int before = warming.searches();
       asked.drainPermits();
       asked.acquire(3);
-      assertThat(warming.searches()).isEqualTo(before);
+      assertThat(warming.searches()).isZero();
       busy.set(false);
 
       // It asks before each search, and counts them after a few.
       asked.drainPermits();
       asked.acquire(50);
+      assertThat(warming.searches()).isPositive();
+
+      // A client interrupts the round, which then continues.
+      busy.set(true);
+      asked.drainPermits();
+      asked.acquire(3);
+      int before = warming.searches();
+      asked.acquire(2);
+      assertThat(warming.searches()).isEqualTo(before);
+      busy.set(false);
+      asked.acquire(50);
       assertThat(warming.searches()).isGreaterThan(before);
+    }
+  }
+
+  @Test
+  void aRequestBetweenTwoLooksCountsAsWork() throws Exception {
+    try (var server = Standalone.start(config().build())) {
+      String key = AdminKey.random();
+      GatewayAssembly assembly = server.assembly();
+      try (GatewayServer gateway = assembly.startPrivate(assembly.query(), key);
+          var connection = new SearchConnection(gateway.port(), key)) {
+        assertThat(gateway.wasBusy()).isFalse();
+        assertThat(connection.search("missing", QUERY)).isFalse();
+        assertThat(gateway.wasBusy()).isTrue();
+      }
     }
   }
 

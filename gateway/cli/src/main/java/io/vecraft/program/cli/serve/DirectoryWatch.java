@@ -1,5 +1,6 @@
 package io.vecraft.program.cli.serve;
 
+import io.vecraft.common.BackgroundLoop;
 import io.vecraft.common.FileIdentity;
 import io.vecraft.common.HeldDirectory;
 import java.io.IOException;
@@ -23,27 +24,16 @@ final class DirectoryWatch {
   private static final int EXIT_FATAL = 70;
 
   private final List<HeldDirectory> directories;
+  private final BackgroundLoop loop;
 
   private DirectoryWatch(List<HeldDirectory> directories) {
     this.directories = directories;
+    this.loop = new BackgroundLoop("directory-watch", INTERVAL, this::check).start();
   }
 
-  /** Watches until the process ends. */
+  /** Watches until the server that it guards is closed. */
   static DirectoryWatch start(Path... directories) {
-    var watch = new DirectoryWatch(Stream.of(directories).map(HeldDirectory::open).toList());
-    Thread.ofPlatform().name("directory-watch").daemon().start(watch::run);
-    return watch;
-  }
-
-  private void run() {
-    try {
-      while (true) {
-        Thread.sleep(INTERVAL);
-        check();
-      }
-    } catch (InterruptedException e) {
-      LOG.debug("the data directory is not watched any more");
-    }
+    return new DirectoryWatch(Stream.of(directories).map(HeldDirectory::open).toList());
   }
 
   /** The server, which is closed only while its directories are in place: closing writes files. */
@@ -51,6 +41,8 @@ final class DirectoryWatch {
     return () -> {
       check();
       server.close();
+      loop.close();
+      directories.forEach(HeldDirectory::close);
     };
   }
 

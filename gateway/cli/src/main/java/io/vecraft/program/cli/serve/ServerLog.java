@@ -1,5 +1,6 @@
 package io.vecraft.program.cli.serve;
 
+import ch.qos.logback.classic.Level;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
@@ -16,5 +17,13 @@ final class ServerLog {
     SLF4JBridgeHandler.install();
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, failure) -> LOG.error("uncaught exception in thread {}", thread, failure));
+  }
+
+  /** Logs only warnings and errors, until the result is run. */
+  static Runnable quieten() {
+    var root = (ch.qos.logback.classic.Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+    Level before = root.getLevel();
+    root.setLevel(before.isGreaterOrEqual(Level.WARN) ? before : Level.WARN);
+    return () -> root.setLevel(before);
   }
 }

@@ -1,5 +1,6 @@
 package io.vecraft.program.cli.serve;
 
+import io.vecraft.common.CloseStack;
 import io.vecraft.edge.model.AllowedModels;
 import io.vecraft.journal.clock.MachineTime;
 import io.vecraft.program.assembly.ArchiveSettings;
@@ -9,8 +10,10 @@ import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.recovery.Past;
 import io.vecraft.program.standalone.EndpointFile;
+import io.vecraft.program.standalone.Lingering;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -82,11 +85,11 @@ public final class StandaloneCommand implements Callable<Integer> {
   @Option(
       names = "--warm-up-s",
       paramLabel = "SECONDS",
-      defaultValue = "3",
+      defaultValue = "20",
       description =
-          "How long the server may search its own data after a start, so that the first searches"
-              + " of clients are fast; 0 for never. Default: 3.")
-  int warmUpSeconds = 3;
+          "How long the idle server may take for 20,000 searches of its own data, which make the"
+              + " first searches of clients fast; 0 for none. Default: 20.")
+  int warmUpSeconds = 20;
 
   @Mixin ArchiveOptions archive = new ArchiveOptions();
 
@@ -118,6 +121,22 @@ public final class StandaloneCommand implements Callable<Integer> {
   boolean exitWhenUnused;
 
   @Option(
+      names = "--linger-s",
+      paramLabel = "SECONDS",
+      defaultValue = "0",
+      description =
+          "With --exit-when-unused: how long the process waits for the next script, with the"
+              + " database closed. vecraft.connect sets it. Default: 0.")
+  long lingerSeconds;
+
+  @Option(
+      names = "--linger-settings",
+      hidden = true,
+      paramLabel = "DIGEST",
+      description = "Stands for the program and the environment that the next script must have.")
+  String lingerSettings = "";
+
+  @Option(
       names = "--clock-offset-file",
       hidden = true,
       paramLabel = "FILE",
@@ -133,68 +152,103 @@ public final class StandaloneCommand implements Callable<Integer> {
   Optional<Path> configFile = Optional.empty();
 
   @Override
-  public Integer call() throws InterruptedException {
+  public Integer call() throws IOException, InterruptedException {
     ServerLog.install();
-    StandaloneConfig config;
-    try {
-      config =
-          StandaloneConfig.builder(data)
-              .host(edge.host)
-              .port(edge.port)
-              .dataPartitions(dataPartitions)
-              .replicas(replicas)
-              .tls(edge.tls())
-              .requireKeys(edge.keysRequired())
-              .allowedHosts(edge.allowedHosts)
-              .console(!edge.noConsole)
-              .qdrantPorts(edge.qdrant.ports())
-              .issuers(edge.issuers)
-              .embeddingUrls(edge.embeddingUrls)
-              .embeddingKeys(edge.embeddingKeys)
-              .models(edge.loadModels(Optional.of(new AllowedModels(data))))
-              .limits(LimitOptions.edge(spec))
-              .engineLimits(LimitOptions.engine(spec))
-              .journalBytesMax(journalBytesMax)
-              .checkpointInterval(Duration.ofMillis(checkpointIntervalMs))
-              .journalKeepBytes(journalKeepBytes)
-              .archive(at.isPresent() ? Optional.empty() : archive.settings())
-              .past(past())
-              .acceptLoss(acceptLoss)
-              .audit(audit.settings())
-              .warmUp(Duration.ofSeconds(warmUpSeconds))
-              .time(clockOffset.<MachineTime>map(MovedClock::new).orElse(MachineTime.SYSTEM))
-              .build();
-    } catch (IllegalArgumentException e) {
-      throw new UsageException(Optional.ofNullable(e.getMessage()).orElse("bad setting"));
-    }
+    StandaloneConfig config = config();
     skipUnusedLibraries(config);
     Output out = new Output(spec.commandLine().getOut());
     if (at.isPresent()) {
       return showPast(config, out);
     }
+    var opened = new CloseStack();
     Standalone server = Standalone.start(config);
-    DirectoryWatch watch =
-        DirectoryWatch.start(
-            config.dataDirectory().resolve("journal"), config.dataDirectory().resolve("nodes"));
+    var address = new EndpointFile(config.dataDirectory());
+    Running running = Running.closing(opened);
+    publish(server, config, address, opened, out);
+    if (!exitWhenUnused) {
+      return running.await();
+    }
+    var lingering = new Lingering(config.dataDirectory(), address, lingerSettings);
+    boolean isCold = true;
+    while (address.awaitUnused() && lingerSeconds > 0 && Lingering.hasRoom()) {
+      isCold &= server.isCold();
+      boolean hasTexts = server.hasTexts();
+      opened.close();
+      // Even a line in server.log would disturb a copy of the folder.
+      Runnable logAgain = ServerLog.quieten();
+      opened.add(lingering).begin();
+      Optional<Rehearsal> rehearsal =
+          isCold
+              ? Optional.of(opened.add(new Rehearsal(config.warmUp(), hasTexts)))
+              : Optional.empty();
+      if (!lingering.awaitScript(Duration.ofSeconds(lingerSeconds))) {
+        break;
+      }
+      isCold = rehearsal.filter(started -> !started.cancel()).isPresent();
+      logAgain.run();
+      config = config();
+      server = Standalone.start(config);
+      publish(server, config, address, opened, out);
+    }
+    return ExitCodes.OK;
+  }
+
+  private StandaloneConfig config() {
+    try {
+      return StandaloneConfig.builder(data)
+          .host(edge.host)
+          .port(edge.port)
+          .dataPartitions(dataPartitions)
+          .replicas(replicas)
+          .tls(edge.tls())
+          .requireKeys(edge.keysRequired())
+          .allowedHosts(edge.allowedHosts)
+          .console(!edge.noConsole)
+          .qdrantPorts(edge.qdrant.ports())
+          .issuers(edge.issuers)
+          .embeddingUrls(edge.embeddingUrls)
+          .embeddingKeys(edge.embeddingKeys)
+          .models(edge.loadModels(Optional.of(new AllowedModels(data))))
+          .limits(LimitOptions.edge(spec))
+          .engineLimits(LimitOptions.engine(spec))
+          .journalBytesMax(journalBytesMax)
+          .checkpointInterval(Duration.ofMillis(checkpointIntervalMs))
+          .journalKeepBytes(journalKeepBytes)
+          .archive(at.isPresent() ? Optional.empty() : archive.settings())
+          .past(past())
+          .acceptLoss(acceptLoss)
+          .audit(audit.settings())
+          .warmUp(Duration.ofSeconds(warmUpSeconds))
+          .time(clockOffset.<MachineTime>map(MovedClock::new).orElse(MachineTime.SYSTEM))
+          .build();
+    } catch (IllegalArgumentException e) {
+      throw new UsageException(Optional.ofNullable(e.getMessage()).orElse("bad setting"));
+    }
+  }
+
+  /** Lets other processes find the server, and has {@code opened} close it. */
+  private void publish(
+      Standalone server,
+      StandaloneConfig config,
+      EndpointFile address,
+      CloseStack opened,
+      Output out)
+      throws IOException {
+    Path directory = config.dataDirectory();
+    var watch = DirectoryWatch.start(directory.resolve("journal"), directory.resolve("nodes"));
+    opened.add(
+        watch.guarding(() -> {
+          address.withdraw();
+          server.close();
+        }));
     String endpoint = edge.endpoint(server.port());
-    EndpointFile published = EndpointFile.publish(config.dataDirectory(), endpoint, exitWhenUnused);
-    Running running =
-        Running.closing(
-            watch.guarding(() -> {
-              published.withdraw();
-              server.close();
-            }));
+    address.publish(endpoint, exitWhenUnused);
     out.line("Vecraft is ready at %s", endpoint);
     edge.announceConsole(out, server.port());
     edge.announceQdrant(out, server.qdrantPorts());
     out.line("Data: %s", config.dataDirectory());
     archive.place.ifPresent(place -> out.line("Archive: %s", place));
     announceKeys(config, out);
-    if (exitWhenUnused) {
-      published.awaitUnused();
-      return ExitCodes.OK;
-    }
-    return running.await();
   }
 
   /** Netty's flight recorder events and OpenSSL delay the start even if they are not used. */
