@@ -161,6 +161,12 @@ def test_the_port_of_a_kubernetes_service_is_no_option(program: Program, tmp_pat
     assert "--port is set by the configuration settings." in refused.stderr
 
 
+def test_a_setting_that_no_command_has_is_refused(program: Program, tmp_path: Path) -> None:
+    (tmp_path / "settings").write_text("port=1\nprot=2\n")
+    refused = program.run("status", env={"VECRAFT_CONFIG": "settings"}, code=2)
+    assert "the configuration sets 'prot', which no command has" in refused.stderr
+
+
 @pytest.mark.parametrize("option", ["port", "max-k"])
 def test_an_error_names_the_variable_of_a_value(program: Program, option: str) -> None:
     variable = "VECRAFT_" + option.upper().replace("-", "_")

@@ -1,50 +1,66 @@
 package io.vecraft.bench;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
-/** What a measurement was made on. */
-final class Machine {
+/** What a measurement runs on, and what this process has used of it. */
+public final class Machine {
+  private static final OperatingSystemMXBean SYSTEM =
+      (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
+  private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+
   private Machine() {}
 
-  /** Processor, cores, memory, Java and load, for the head of a report. */
-  static Map<String, Object> describe() {
-    var machine = new LinkedHashMap<String, Object>();
-    machine.put("cpu", cpuModel());
-    machine.put("cores", Runtime.getRuntime().availableProcessors());
-    var os = ManagementFactory.getOperatingSystemMXBean();
-    if (os instanceof com.sun.management.OperatingSystemMXBean known) {
-      machine.put("memory_mib", known.getTotalMemorySize() >> 20);
-    }
-    machine.put("os", System.getProperty("os.name") + " " + System.getProperty("os.version"));
-    machine.put("java", Runtime.version().toString());
-    machine.put("load_average", loadAverage());
-    return machine;
+  static ObjectNode describe() {
+    return Harness.JSON
+        .createObjectNode()
+        .put("cpu", field("/proc/cpuinfo", "model name").orElse(SYSTEM.getArch()))
+        .put("cores", Runtime.getRuntime().availableProcessors())
+        .put("memory_mib", SYSTEM.getTotalMemorySize() >> 20)
+        .put("os", SYSTEM.getName() + " " + SYSTEM.getVersion())
+        .put("java", Runtime.version().toString())
+        .put("load_average", loadAverage());
   }
 
   /** Of the last minute; a machine that does nothing else has less than 1. */
   static double loadAverage() {
-    var os = ManagementFactory.getOperatingSystemMXBean();
-    return Math.round(os.getSystemLoadAverage() * 100) / 100.0;
+    return Math.round(SYSTEM.getSystemLoadAverage() * 100) / 100.0;
   }
 
-  private static String cpuModel() {
-    Path info = Path.of("/proc/cpuinfo");
-    if (Files.isReadable(info)) {
-      try (var lines = Files.lines(info)) {
-        return lines
-            .filter(l -> l.startsWith("model name"))
-            .findFirst()
-            .map(l -> l.substring(l.indexOf(':') + 1).trim())
-            .orElse(System.getProperty("os.arch"));
-      } catch (IOException e) {
-        return System.getProperty("os.arch");
-      }
+  /** The value of the first line "name: value" in a file that only Linux has. */
+  public static Optional<String> field(String file, String name) {
+    try (Stream<String> lines = Files.lines(Path.of(file))) {
+      return lines
+          .filter(line -> line.startsWith(name))
+          .findFirst()
+          .map(line -> line.substring(line.indexOf(':') + 1).trim());
+    } catch (IOException | UncheckedIOException e) {
+      return Optional.empty();
     }
-    return System.getProperty("os.arch");
+  }
+
+  public static long processNanos() {
+    return SYSTEM.getProcessCpuTime();
+  }
+
+  public static long threadNanos() {
+    return THREADS.getCurrentThreadCpuTime();
+  }
+
+  public static long compilingMillis() {
+    return ManagementFactory.getCompilationMXBean().getTotalCompilationTime();
+  }
+
+  /** The seconds on the wall clock since that {@link System#nanoTime}. */
+  public static double secondsSince(long began) {
+    return (System.nanoTime() - began) / 1e9;
   }
 }

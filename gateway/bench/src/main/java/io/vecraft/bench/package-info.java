@@ -1,7 +1,4 @@
-/**
- * The measurements of {@code vecraft bench}: each a ratio or a figure of one run, with the machine
- * named.
- */
+/** The harness that all measurements of {@code vecraft bench} share. */
 @NullMarked
 package io.vecraft.bench;
 

@@ -4,7 +4,7 @@
   embeddings.py take FILE BASE_VECTORS QUERIES DIRECTORY
 
 "make" embeds sentences with all-MiniLM-L6-v2 and keeps them in KEPT: what a stopped run had done is not done again.
-Each data set is DIRECTORY/NAME-cosine with base.npy and query.npy. Prints progress, then a JSON object with the paths.
+Each data set is DIRECTORY/NAME-cosine with base.npy and query.npy. The result has their paths.
 """
 
 import json
@@ -17,6 +17,8 @@ import time
 import zipfile
 
 import numpy as np
+
+from harness import OnnxModel, main, progress, unit
 
 MODEL = "Xenova/all-MiniLM-L6-v2"
 WIDTH = 384
@@ -50,57 +52,39 @@ def listed(kept, archive):
     """The sentences of the first run, also when the JDK has become another one since."""
     file = kept / "sentences.json"
     if not file.exists():
-        print("Reading the documentation comments of the JDK", flush=True)
+        progress("Reading the documentation comments of the JDK")
         part = file.with_suffix(".part")
         part.write_text(json.dumps(sentences(archive)))
         part.rename(file)
     return json.loads(file.read_text())
 
 
-class Model:
-    def __init__(self, kept):
-        import onnxruntime
-        from huggingface_hub import hf_hub_download
-        from tokenizers import Tokenizer, Truncation
+def load_model(kept):
+    from huggingface_hub import hf_hub_download
 
-        print(f"Loading the model {MODEL}", flush=True)
-        tokenizer, weights = (
-            hf_hub_download(MODEL, file, cache_dir=kept / "model") for file in ("tokenizer.json", "onnx/model.onnx")
+    progress(f"Loading the model {MODEL}")
+    files = (hf_hub_download(MODEL, file, cache_dir=kept / "model") for file in ("tokenizer.json", "onnx/model.onnx"))
+    return OnnxModel(*files, TOKENS_MAX)
+
+
+def embed(model, texts):
+    """One row for each text: its poolings side by side, each of unit length."""
+    tokens = model.tokens(texts)
+    rows = np.empty((len(texts), len(POOLINGS) * WIDTH), np.float32)
+    # Texts of about one length go together: less is computed for padding.
+    order = sorted(range(len(texts)), key=lambda i: len(tokens[i]))
+    for at in range(0, len(order), BATCH):
+        batch = order[at : at + BATCH]
+        vectors, mask = model.run([tokens[i] for i in batch])
+        used = mask[:, :, None] == 1
+        pooled = (
+            np.where(used, vectors, 0).sum(1) / mask.sum(1, keepdims=True),
+            np.where(used, vectors, -np.inf).max(1),
+            np.where(used, vectors, np.inf).min(1),
+            vectors[:, 0],
         )
-        editable = Tokenizer.from_file(tokenizer)
-        editable.truncation = Truncation(max_length=TOKENS_MAX)
-        editable.padding = None
-        self.tokenizer = editable.compile()
-        self.session = onnxruntime.InferenceSession(weights, providers=["CPUExecutionProvider"])
-
-    def embed(self, texts):
-        """One row for each text: its poolings side by side, each of unit length."""
-        tokens = [encoded.ids for encoded in self.tokenizer.encode_batch(texts)]
-        rows = np.empty((len(texts), len(POOLINGS) * WIDTH), np.float32)
-        # Texts of about one length go together: less is computed for padding.
-        order = sorted(range(len(texts)), key=lambda i: len(tokens[i]))
-        for at in range(0, len(order), BATCH):
-            batch = order[at : at + BATCH]
-            ids = np.zeros((len(batch), max(len(tokens[i]) for i in batch)), np.int64)
-            mask = np.zeros_like(ids)
-            for row, i in enumerate(batch):
-                ids[row, : len(tokens[i])] = tokens[i]
-                mask[row, : len(tokens[i])] = 1
-            inputs = {"input_ids": ids, "attention_mask": mask, "token_type_ids": np.zeros_like(ids)}
-            (vectors,) = self.session.run(None, inputs)
-            used = mask[:, :, None] == 1
-            pooled = (
-                np.where(used, vectors, 0).sum(1) / mask.sum(1, keepdims=True),
-                np.where(used, vectors, -np.inf).max(1),
-                np.where(used, vectors, np.inf).min(1),
-                vectors[:, 0],
-            )
-            rows[batch] = np.concatenate([unit(pool) for pool in pooled], axis=1)
-        return rows
-
-
-def unit(vectors):
-    return vectors / np.maximum(np.linalg.norm(vectors, axis=1, keepdims=True), 1e-30)
+        rows[batch] = np.concatenate([unit(pool) for pool in pooled], axis=1)
+    return rows
 
 
 def embedded(kept, archive, count):
@@ -111,17 +95,17 @@ def embedded(kept, archive, count):
     row_bytes = len(POOLINGS) * WIDTH * 4
     done = file.stat().st_size // row_bytes if file.exists() else 0
     if done < count:
-        model = Model(kept)
+        model = load_model(kept)
         with open(file, "ab") as out:
             out.truncate(done * row_bytes)
             begin, first = time.monotonic(), done
             while done < count:
                 block = texts[done : min(done + BLOCK, count)]
-                out.write(model.embed(block).tobytes())
+                out.write(embed(model, block).tobytes())
                 out.flush()
                 done += len(block)
                 left = (time.monotonic() - begin) / (done - first) * (count - done)
-                print(f"Embedded {done:,} of {count:,} sentences, {left:.0f} s left", flush=True)
+                progress(f"Embedded {done:,} of {count:,} sentences, {left:.0f} s left")
     return np.memmap(file, np.float32, "r", shape=(count, len(POOLINGS) * WIDTH))
 
 
@@ -147,10 +131,8 @@ def save(directory, name, vectors, queries):
 def make(kept, archive, count, queries, directory, *dimensions):
     pathlib.Path(kept).mkdir(parents=True, exist_ok=True)
     embeddings = embedded(pathlib.Path(kept), archive, int(count))
-    return [
-        save(pathlib.Path(directory), f"embeddings{d}", of_dimension(embeddings, d), int(queries))
-        for d in map(int, dimensions)
-    ]
+    sets = ((f"embeddings{d}", of_dimension(embeddings, d)) for d in map(int, dimensions))
+    return {"sets": [save(pathlib.Path(directory), name, vectors, int(queries)) for name, vectors in sets]}
 
 
 def take(file, count, queries, directory):
@@ -163,11 +145,7 @@ def take(file, count, queries, directory):
         sys.exit(f"{file}: must have {wanted}, has {vectors.dtype} of shape {vectors.shape}")
     rows = np.random.default_rng(2).permutation(len(vectors))[: int(count) + int(queries)]
     name = re.sub(r"\W+", "_", os.path.basename(file).removesuffix(".npy"))
-    return [save(pathlib.Path(directory), name, vectors[np.sort(rows)], int(queries))]
+    return {"sets": [save(pathlib.Path(directory), name, vectors[np.sort(rows)], int(queries))]}
 
 
-def main():
-    print(json.dumps({"sets": {"make": make, "take": take}[sys.argv[1]](*sys.argv[2:])}))
-
-
-main()
+main(make, take)

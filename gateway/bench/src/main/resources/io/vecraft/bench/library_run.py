@@ -1,21 +1,17 @@
-"""One library on one data set: one thread, CPU time of the process. Prints one JSON object.
-
-Arguments: ENGINE DIRECTORY M EF_CONSTRUCTION PASSES ENOUGH EF...; the sweep ends at the first recall of ENOUGH.
-"""
+"""One library on one data set: one thread, CPU time of the process."""
 
 import ctypes
 import gc
-import json
 import os
 import pathlib
-import sys
 import time
 
 os.environ["OMP_NUM_THREADS"] = os.environ["OPENBLAS_NUM_THREADS"] = "1"
 
 import numpy as np
 
-K = 10
+from harness import K, main, unit
+
 PAGE_BYTES = os.sysconf("SC_PAGE_SIZE")
 # Vectors that a library indexes first, so that what it allocates once is not counted for the data set.
 FIRST = 200
@@ -106,18 +102,15 @@ def load(directory):
     base, queries, worst = (np.load(directory / f"{name}.npy") for name in ("base", "query", "worst"))
     metric = directory.name.rsplit("-", 1)[1]
     if metric == "cosine":
-        base, queries = (x / np.maximum(np.linalg.norm(x, axis=1, keepdims=True), 1e-30) for x in (base, queries))
+        base, queries = unit(base), unit(queries)
         worst = worst - 1
     return "l2" if metric == "l2" else "ip", base, queries, worst
 
 
-def main():
-    result = os.fdopen(os.dup(1), "w")
-    os.dup2(2, 1)  # What a library prints is no result.
-    engine = ENGINES[sys.argv[1]]
-    m, ef_construction, passes = (int(x) for x in sys.argv[3:6])
-    enough = float(sys.argv[6])
-    space, base, queries, worst = load(pathlib.Path(sys.argv[2]))
+def run(name, directory, m, ef_construction, passes, enough, *efs):
+    """The sweep over the efs ends at the first recall that is enough."""
+    engine, m, ef_construction, passes = ENGINES[name], int(m), int(ef_construction), int(passes)
+    space, base, queries, worst = load(pathlib.Path(directory))
     first = engine(space, base[:FIRST], m, ef_construction)
     first.search(queries, K)
     del first
@@ -127,7 +120,7 @@ def main():
     build = time.process_time() - begin
     size = resident_bytes() - before
     points = []
-    for ef in map(int, sys.argv[7:]):
+    for ef in map(int, efs):
         best = float("inf")
         done = 0
         until = 0 if passes == 1 else time.process_time() + POINT_SECONDS_MIN
@@ -138,9 +131,9 @@ def main():
             best = min(best, time.process_time() - begin)
         recall = right(space, base, queries, worst, found) / (len(queries) * K)
         points.append({"ef": ef, "recall": recall, "perSecond": len(queries) / best})
-        if recall >= enough:
+        if recall >= float(enough):
             break
-    print(json.dumps({"buildCpuSeconds": build, "bytes": size, "points": points}), file=result, flush=True)
+    return {"buildCpuSeconds": build, "buildThreadSeconds": build, "bytes": size, "points": points}
 
 
-main()
+main(run)

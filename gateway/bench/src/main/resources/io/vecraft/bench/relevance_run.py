@@ -6,7 +6,7 @@
   relevance_run.py speed SET PORT MODEL_FOLDER
 
 SET is a folder in the form of BEIR (Thakur and others, 2021). "rank" fills the collection that the
-later steps use. Each step prints progress, then a JSON object.
+later steps use.
 """
 
 from __future__ import annotations
@@ -16,15 +16,15 @@ import json
 import math
 import pathlib
 import sys
-import time
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from typing import Any
 
+from harness import Figures, K, OnnxModel, main, progress, timed
+
 Json = dict[str, Any]
 
-TOP = 10
 #: As the upload of the Python client has them.
 TEXTS_PER_REQUEST, REQUESTS_AT_ONCE = 128, 4
 SPEED_TEXTS = 256
@@ -32,7 +32,8 @@ PYTHON_BATCHES = (1, 8, 32)
 
 
 class LabelledSet:
-    def __init__(self, folder: pathlib.Path) -> None:
+    def __init__(self, directory: str) -> None:
+        folder = pathlib.Path(directory)
         self.documents = dict(texts_of(folder / "corpus.jsonl"))
         self.grades: dict[str, dict[str, int]] = {}
         file = next(
@@ -68,7 +69,7 @@ class LabelledSet:
 
 
 def gain(grades: Sequence[int]) -> float:
-    return sum(grade / math.log2(rank + 2) for rank, grade in enumerate(grades[:TOP]))
+    return sum(grade / math.log2(rank + 2) for rank, grade in enumerate(grades[:K]))
 
 
 def lines_of(file: pathlib.Path) -> Iterator[tuple[int, str]]:
@@ -115,9 +116,8 @@ class Server:
                 pool.map(partial(self.call, "POST", f"{collection}/vectors"), bodies), 1
             ):
                 if done % 8 == 0:
-                    print(
-                        f"Embedded about {done * TEXTS_PER_REQUEST:,} of {len(records):,} texts",
-                        flush=True,
+                    progress(
+                        f"Embedded about {done * TEXTS_PER_REQUEST:,} of {len(records):,} texts"
                     )
 
     def vectors(self, collection: str, ids: list[str]) -> list[list[float]]:
@@ -137,34 +137,35 @@ class Server:
         return embedding
 
 
-def check(labelled: LabelledSet) -> Json:
+def check(directory: str) -> Figures:
+    labelled = LabelledSet(directory)
     return {"documents": len(labelled.documents), "queries": len(labelled.queries)}
 
 
-def rank(labelled: LabelledSet, port: str, model: str) -> Json:
-    server = Server(port)
+def rank(directory: str, port: str, model: str) -> Figures:
+    labelled, server = LabelledSet(directory), Server(port)
     server.call("PUT", "set", {"embedding": {"provider": "onnx", "model": model}})
     server.write("set", labelled.documents)
     figures = {}
     for mode in ("text", "vector", "hybrid"):
-        print(f"Searching in the mode {mode}", flush=True)
+        progress(f"Searching in the mode {mode}")
         answers = (
-            server.call("POST", "set/search", {"text": text, "mode": mode, "k": TOP})
+            server.call("POST", "set/search", {"text": text, "mode": mode, "k": K})
             for text in labelled.queries.values()
         )
         figures[mode] = labelled.ndcg(
             [[hit["id"] for hit in answer["results"]] for answer in answers]
         )
     for warning in sorted(server.warnings):
-        print("warning:", warning)
+        progress(f"warning: {warning}")
     return figures
 
 
-def peer(labelled: LabelledSet, port: str, folder: str) -> Json:
+def peer(directory: str, port: str, folder: str) -> Figures:
     """LanceDB's default hybrid search, with the vectors that the server has made."""
     import lancedb
 
-    server = Server(port)
+    labelled, server = LabelledSet(directory), Server(port)
     server.create_like_set(
         "queries", document_prefix=server.call("GET", "set")["embedding"]["query_prefix"]
     )
@@ -181,7 +182,7 @@ def peer(labelled: LabelledSet, port: str, folder: str) -> Json:
         table.search(query_type="hybrid")
         .vector(vector)
         .text(text)
-        .limit(TOP)
+        .limit(K)
         .to_arrow()["id"]
         .to_pylist()
         for text, vector in zip(
@@ -193,24 +194,20 @@ def peer(labelled: LabelledSet, port: str, folder: str) -> Json:
     return {"version": lancedb.__version__, "hybrid": labelled.ndcg(rankings)}
 
 
-def speed(labelled: LabelledSet, port: str, folder: str) -> Json:
+def speed(directory: str, port: str, folder: str) -> Figures:
     """The server also stores and indexes the texts; Python only embeds, in its best batches."""
     import onnxruntime
 
-    server = Server(port)
+    labelled, server = LabelledSet(directory), Server(port)
     in_python = python_embedder(pathlib.Path(folder), server.create_like_set("speed"))
     rows = []
     for kind, all_texts in (("documents", labelled.documents), ("queries", labelled.queries)):
         texts = [text for text in all_texts.values() if text][:SPEED_TEXTS]
-        print(f"Timing {len(texts)} {kind}", flush=True)
+        progress(f"Timing {len(texts)} {kind}")
         # The server's indexing continues after its turn, so Python's comes first.
         in_python(texts[:8], 8)
-        seconds, batch = min(
-            (timed(partial(in_python, texts, batch)), batch) for batch in PYTHON_BATCHES
-        )
-        ours = timed(
-            partial(server.write, "speed", {f"{kind}{n}": text for n, text in enumerate(texts)})
-        )
+        seconds, batch = min((timed(in_python, texts, batch)[1], batch) for batch in PYTHON_BATCHES)
+        _, ours = timed(server.write, "speed", {f"{kind}{n}": t for n, t in enumerate(texts)})
         server.call("POST", "speed/search", {"text": texts[0]})
         rows.append(
             {"kind": kind, "texts": len(texts), "vecraft": ours, "python": seconds, "batch": batch}
@@ -219,54 +216,21 @@ def speed(labelled: LabelledSet, port: str, folder: str) -> Json:
 
 
 def python_embedder(folder: pathlib.Path, settings: Json) -> Callable[[list[str], int], None]:
-    """With default threads, and with texts sorted by length as sentence-transformers sorts them."""
+    """It sorts texts by length, as sentence-transformers does."""
     import numpy as np
-    import onnxruntime
-    from tokenizers import Tokenizer, Truncation
 
-    editable = Tokenizer.from_file(str(folder / "tokenizer.json"))
-    editable.truncation = Truncation(max_length=settings["max_tokens"])
-    editable.padding = None
-    tokenizer = editable.compile()
-    file = next(
-        path for path in (folder / "onnx/model.onnx", folder / "model.onnx") if path.is_file()
-    )
-    session = onnxruntime.InferenceSession(file, providers=["CPUExecutionProvider"])
+    file = next(f for f in (folder / "onnx/model.onnx", folder / "model.onnx") if f.is_file())
+    model = OnnxModel(str(folder / "tokenizer.json"), str(file), settings["max_tokens"])
 
     def embed(texts: list[str], batch: int) -> None:
-        encoded = tokenizer.encode_batch([settings["document_prefix"] + text for text in texts])
-        tokens = sorted((one.ids for one in encoded), key=len)
+        tokens = sorted(model.tokens([settings["document_prefix"] + t for t in texts]), key=len)
         for at in range(0, len(tokens), batch):
-            rows = tokens[at : at + batch]
-            ids = np.array([row + [0] * (len(rows[-1]) - len(row)) for row in rows], np.int64)
-            positions = np.broadcast_to(np.arange(ids.shape[1]), ids.shape)
-            mask = (positions < np.array([[len(row)] for row in rows])).astype(np.int64)
-            known = {
-                "input_ids": ids,
-                "attention_mask": mask,
-                "token_type_ids": 0 * ids,
-                "position_ids": positions,
-            }
-            output = session.run(
-                None, {wanted.name: known[wanted.name] for wanted in session.get_inputs()}
-            )[0]
+            output, mask = model.run(tokens[at : at + batch])
             if output.ndim == 3:
                 np.einsum("btd,bt->bd", output, mask.astype(np.float32))
 
     return embed
 
 
-def timed(work: Callable[[], None]) -> float:
-    began = time.perf_counter()
-    work()
-    return time.perf_counter() - began
-
-
 if __name__ == "__main__":
-    steps: dict[str, Callable[..., Json]] = {
-        "check": check,
-        "rank": rank,
-        "peer": peer,
-        "speed": speed,
-    }
-    print(json.dumps(steps[sys.argv[1]](LabelledSet(pathlib.Path(sys.argv[2])), *sys.argv[3:])))
+    main(check, rank, peer, speed)

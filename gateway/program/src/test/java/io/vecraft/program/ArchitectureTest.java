@@ -160,6 +160,26 @@ class ArchitectureTest {
   }
 
   @Test
+  void onlyItsCommandsUseTheBench() {
+    assertThat(usersFromOutside("io.vecraft.bench"))
+        .isNotEmpty()
+        .allMatch(user -> user.startsWith("io.vecraft.program.cli.bench."));
+    assertThat(usersFromOutside("io.vecraft.program.cli.bench"))
+        .containsExactly("io.vecraft.program.cli.Vecraft");
+  }
+
+  /** The classes of other packages that depend on the package or on one below it. */
+  private static List<String> usersFromOutside(String name) {
+    return classes.stream()
+        .filter(type -> type.getName().startsWith(name + "."))
+        .flatMap(type -> type.getDirectDependenciesToSelf().stream())
+        .map(dependency -> dependency.getOriginClass().getName())
+        .filter(user -> !user.startsWith(name + "."))
+        .distinct()
+        .toList();
+  }
+
+  @Test
   void onlyTheServicesOfCallsUseTheEngine() {
     noClasses()
         .that()

@@ -43,6 +43,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -66,6 +67,7 @@ import picocli.CommandLine.ParameterException;
       "Start here: vecraft quickstart"
     })
 public final class Vecraft implements Runnable {
+  /** All but {@code bench}, which {@link #all} adds. */
   private static final List<Class<?>> COMMANDS =
       List.of(
           QuickstartCommand.class,
@@ -106,7 +108,6 @@ public final class Vecraft implements Runnable {
           ModelCommand.class,
           McpCommand.class,
           NodeCommand.class,
-          BenchCommand.class,
           CompletionCommand.class,
           TrainCommand.class,
           CommandLine.HelpCommand.class);
@@ -152,7 +153,7 @@ public final class Vecraft implements Runnable {
     try {
       TypedText.requireIntact(arguments);
       Defaults defaults = Defaults.of(arguments, System.getenv());
-      defaults.requireKnown(Vecraft::commandLine);
+      defaults.requireKnown(List.of(() -> line, () -> commandLine(COMMANDS), Vecraft::commandLine));
       line.setDefaultValueProvider(defaults);
     } catch (UsageException e) {
       err.println(e.getMessage());
@@ -164,17 +165,28 @@ public final class Vecraft implements Runnable {
   /** The command that the arguments name, else all: reading all their options delays a start. */
   private static List<Class<?>> neededBy(String[] arguments) {
     if (arguments.length == 0 || NEED_ALL.contains(arguments[0])) {
-      return COMMANDS;
+      return all();
     }
     return COMMANDS.stream()
-        .filter(command -> command.getAnnotation(Command.class).name().equals(arguments[0]))
+        .filter(command -> isNamed(command.getAnnotation(Command.class), arguments[0]))
         .findFirst()
         .<List<Class<?>>>map(List::of)
-        .orElse(COMMANDS);
+        .orElseGet(() -> arguments[0].equals("bench") ? List.of(BenchCommand.class) : all());
+  }
+
+  private static boolean isNamed(Command command, String name) {
+    return command.name().equals(name) || List.of(command.aliases()).contains(name);
+  }
+
+  /** The JVM loads the command {@code bench} only when this runs, so a server never does. */
+  private static List<Class<?>> all() {
+    var all = new ArrayList<>(COMMANDS);
+    all.add(all.indexOf(CompletionCommand.class), BenchCommand.class);
+    return all;
   }
 
   static CommandLine commandLine() {
-    return commandLine(COMMANDS);
+    return commandLine(all());
   }
 
   private static CommandLine commandLine(List<Class<?>> commands) {

@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -85,20 +86,19 @@ public final class Defaults implements IDefaultValueProvider {
   /**
    * Refuses a file with a setting that no command has.
    *
+   * @param programs ever larger sets of commands; each is built only while a setting is unknown
    * @throws UsageException that names it
    */
-  public void requireKnown(Supplier<CommandLine> whole) {
-    if (file.isEmpty()) {
-      return;
-    }
-    CommandLine program = whole.get();
-    for (String name : file.stringPropertyNames()) {
-      boolean known =
-          program.getSubcommands().values().stream()
-              .anyMatch(command -> command.getCommandSpec().findOption("--" + name) != null);
-      if (!known) {
-        throw new UsageException("the configuration sets '" + name + "', which no command has");
+  public void requireKnown(List<Supplier<CommandLine>> programs) {
+    var unknown = new TreeSet<>(file.stringPropertyNames());
+    for (int i = 0; i < programs.size() && !unknown.isEmpty(); i++) {
+      for (CommandLine command : programs.get(i).get().getSubcommands().values()) {
+        unknown.removeIf(name -> command.getCommandSpec().findOption("--" + name) != null);
       }
+    }
+    if (!unknown.isEmpty()) {
+      throw new UsageException(
+          "the configuration sets '" + unknown.first() + "', which no command has");
     }
   }
 

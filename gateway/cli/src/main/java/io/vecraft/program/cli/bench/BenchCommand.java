@@ -1,30 +1,31 @@
 package io.vecraft.program.cli.bench;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.vecraft.bench.Bench;
 import io.vecraft.bench.BenchPlan;
-import io.vecraft.bench.ReportOutput;
-import io.vecraft.bench.ServerStarter;
+import io.vecraft.bench.Harness;
+import io.vecraft.bench.consistency.ConsistencyPart;
+import io.vecraft.bench.journal.ClockPart;
+import io.vecraft.bench.journal.JournalPart;
+import io.vecraft.bench.journal.RatisPart;
+import io.vecraft.bench.python.NotebookPart;
+import io.vecraft.bench.vectors.ComparisonPart;
+import io.vecraft.bench.vectors.FilterPart;
+import io.vecraft.bench.vectors.LibraryPart;
+import io.vecraft.bench.vectors.ServerOverhead;
+import io.vecraft.bench.vectors.ServerPart;
 import io.vecraft.index.vector.Layout;
-import io.vecraft.program.cli.output.ExitCodes;
-import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.failure.UsageException;
-import io.vecraft.program.rest.RestClient;
-import io.vecraft.program.standalone.Standalone;
-import io.vecraft.program.standalone.StandaloneConfig;
-import io.vecraft.storage.replay.ReplayGate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Measures. */
 @Command(
@@ -42,17 +43,27 @@ import picocli.CommandLine.Spec;
       BenchQdrantCommand.class
     })
 public final class BenchCommand implements Callable<Integer> {
-  @Spec CommandSpec spec = CommandSpec.create();
+  /** The measurements, in the order in which they run. */
+  enum Part {
+    JOURNAL,
+    REPLICATION,
+    INGEST,
+    SEARCH,
+    PROTOCOL,
+    FILTERS,
+    CONSISTENCY,
+    /** The comparison with several libraries, of which hnswlib was the first. */
+    HNSWLIB,
+    /** The comparison with embedded databases, from Python. */
+    NOTEBOOK
+  }
 
   @Option(
       names = "--only",
       split = ",",
       paramLabel = "PART",
       description = "Of ${COMPLETION-CANDIDATES}, separated by commas; all by default.")
-  Set<BenchPlan.Part> only = EnumSet.noneOf(BenchPlan.Part.class);
-
-  @Option(names = "--json", paramLabel = "FILE", description = "Write all figures to a file.")
-  Optional<Path> json = Optional.empty();
+  Set<Part> only = EnumSet.noneOf(Part.class);
 
   @Option(
       names = "--quick",
@@ -112,91 +123,49 @@ public final class BenchCommand implements Callable<Integer> {
               + " to the default one: compact (default) or fast.")
   Layout layout = Layout.COMPACT;
 
-  @Option(
-      names = "--work",
-      paramLabel = "DIR",
-      description = "Where to write while measuring. Default: .vecraft/bench.")
-  Optional<Path> work = Optional.empty();
+  @Mixin ReportOptions report = new ReportOptions();
 
   @Override
-  public Integer call() throws Exception {
-    var report =
-        Bench.run(
-            plan(), work.orElseGet(BenchCommand::usualWork), screen(spec), BenchCommand::start);
-    save(report, json);
-    return ExitCodes.OK;
-  }
-
-  private BenchPlan plan() {
-    List<Integer> usual = quick ? List.of(32) : BenchPlan.DIMENSIONS;
-    BenchPlan plan =
-        new BenchPlan(
-            only.isEmpty() ? EnumSet.allOf(BenchPlan.Part.class) : only,
-            dimensions.isEmpty() ? usual : dimensions,
-            vectors,
-            layout,
-            new BenchPlan.Comparison(
-                sentences.orElse(quick ? 0 : BenchPlan.SENTENCES),
-                sentences.orElse(quick ? 0 : BenchPlan.NOTEBOOK_SENTENCES),
-                embeddings,
-                quick && dimensions.isEmpty() ? List.of(64) : dimensions),
-            seed,
-            new BenchPlan.Size(quick, rounds));
-    plan.problem()
-        .ifPresent(problem -> {
-          throw new UsageException(problem);
-        });
-    return plan;
-  }
-
-  /** Writes a report to the file of {@code --json}, if there is one. */
-  static void save(JsonNode report, Optional<Path> json) throws IOException {
-    if (json.isPresent()) {
-      Files.write(
-          json.get(), RestClient.JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(report));
+  public Integer call() throws IOException {
+    check();
+    var plan =
+        new BenchPlan(dimensions, vectors, layout, sentences, embeddings, seed, quick, rounds);
+    Set<Part> parts = only.isEmpty() ? EnumSet.allOf(Part.class) : EnumSet.copyOf(only);
+    if (parts.contains(Part.PROTOCOL)) {
+      // Its first server measures the ingest too.
+      parts.remove(Part.INGEST);
+    }
+    try (Harness harness = Harnesses.open(report)) {
+      harness.seed(seed).put("quick", quick).put("layout", layout.name().toLowerCase(Locale.ROOT));
+      for (Part part : parts) {
+        switch (part) {
+          case JOURNAL -> JournalPart.run(harness, quick);
+          case REPLICATION -> {
+            RatisPart.run(harness, quick);
+            ClockPart.run(harness, quick);
+          }
+          case INGEST, PROTOCOL -> ServerPart.run(harness, plan, part == Part.PROTOCOL);
+          case SEARCH -> LibraryPart.run(harness, plan);
+          case FILTERS -> FilterPart.run(harness, plan);
+          case CONSISTENCY -> ConsistencyPart.run(harness, plan, Harnesses::startServer);
+          case HNSWLIB -> ComparisonPart.run(harness, plan);
+          case NOTEBOOK -> NotebookPart.run(harness, plan, parts.size() == 1);
+        }
+      }
+      ServerOverhead.add(harness);
+      return report.save(harness.finish());
     }
   }
 
-  /** Where to write while measuring, unless told otherwise. */
-  static Path usualWork() {
-    return Path.of(System.getProperty("vecraft.work", ".vecraft"), "bench");
-  }
-
-  /** Starts a server whose replay can be held back. */
-  static ServerStarter.Running start(Path data, ReplayGate gate) throws IOException {
-    var config = StandaloneConfig.builder(data).port(0).gates(node -> gate).build();
-    Standalone server = Standalone.start(config);
-    return new ServerStarter.Running() {
-      @Override
-      public int port() {
-        return server.port();
-      }
-
-      @Override
-      public void close() {
-        server.close();
-      }
-    };
-  }
-
-  /** What shows a report on the output of a command. */
-  static ReportOutput screen(CommandSpec spec) {
-    Output out = new Output(spec.commandLine().getOut());
-    return new ReportOutput() {
-      @Override
-      public void line(String text) {
-        out.line("%s", text);
-      }
-
-      @Override
-      public void working(String text) {
-        spec.commandLine().getErr().println(text);
-      }
-
-      @Override
-      public void table(List<String> header, List<List<String>> rows) {
-        out.table(header, rows);
-      }
-    };
+  private void check() {
+    dimensions.forEach(one -> ReportOptions.requireWithin("--dimensions", one, 2, 65_536));
+    vectors.ifPresent(count -> ReportOptions.requireWithin("--vectors", count, 1_000, 50_000_000));
+    ReportOptions.requireWithin("--rounds", rounds, 1, Integer.MAX_VALUE);
+    if (sentences.filter(count -> count != 0 && count < 2_000).isPresent()) {
+      throw new UsageException("--sentences must be 0 or at least 2,000, not " + sentences.get());
+    }
+    if (embeddings.filter(file -> !Files.isRegularFile(file)).isPresent()) {
+      throw new UsageException("--embeddings: no file " + embeddings.get());
+    }
   }
 }

@@ -1,17 +1,14 @@
 package io.vecraft.program.cli.bench;
 
-import io.vecraft.bench.HybridBench;
-import io.vecraft.program.cli.output.ExitCodes;
+import io.vecraft.bench.Harness;
+import io.vecraft.bench.python.HybridBench;
 import io.vecraft.program.failure.UsageException;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Compares text and hybrid queries with those of other embedded databases. */
 @Command(
@@ -22,7 +19,8 @@ import picocli.CommandLine.Spec;
         "Time text and hybrid queries from Python beside other embedded databases, on generated"
             + " documents and vectors. Needs python3, and installs the peers with pip.")
 final class BenchHybridCommand implements Callable<Integer> {
-  @Spec CommandSpec spec = CommandSpec.create();
+  private static final List<String> PEERS =
+      List.of("lancedb", "zvec", "qdrant-edge-py", "qdrant-edge-py:sparse");
 
   @Option(
       names = "--documents",
@@ -54,7 +52,7 @@ final class BenchHybridCommand implements Callable<Integer> {
       description =
           "Of lancedb, zvec, qdrant-edge-py (BM25 of its text index) and qdrant-edge-py:sparse (BM25"
               + " as sparse vectors), separated by commas; all by default.")
-  List<String> peers = HybridBench.PEERS;
+  List<String> peers = PEERS;
 
   @Option(
       names = "--seed",
@@ -63,39 +61,23 @@ final class BenchHybridCommand implements Callable<Integer> {
       description = "Of everything that is generated. Default: ${DEFAULT-VALUE}.")
   long seed = 1;
 
-  @Option(names = "--json", paramLabel = "FILE", description = "Write all figures to a file.")
-  Optional<Path> json = Optional.empty();
-
-  @Option(
-      names = "--work",
-      paramLabel = "DIR",
-      description = "Where to write meanwhile. Default: .vecraft/bench.")
-  Optional<Path> work = Optional.empty();
+  @Mixin ReportOptions report = new ReportOptions();
 
   @Override
   public Integer call() throws IOException {
-    requireWithin("--documents", documents, 500, 10_000_000);
-    requireWithin("--dimension", dimension, 8, 4_096);
-    requireWithin("--queries", queries, 10, 100_000);
+    ReportOptions.requireWithin("--documents", documents, 500, 10_000_000);
+    ReportOptions.requireWithin("--dimension", dimension, 8, 4_096);
+    ReportOptions.requireWithin("--queries", queries, 10, 100_000);
     for (String peer : peers) {
-      if (!HybridBench.PEERS.contains(peer)) {
+      if (!PEERS.contains(peer)) {
         throw new UsageException(
-            "--peers must be some of " + String.join(", ", HybridBench.PEERS) + ", not " + peer);
+            "--peers must be some of " + String.join(", ", PEERS) + ", not " + peer);
       }
     }
-    var plan =
-        new HybridBench.Plan(
-            documents, dimension, queries, peers.stream().distinct().toList(), seed);
-    var report =
-        HybridBench.run(plan, work.orElseGet(BenchCommand::usualWork), BenchCommand.screen(spec));
-    BenchCommand.save(report, json);
-    return ExitCodes.OK;
-  }
-
-  private static void requireWithin(String option, int value, int least, int most) {
-    if (value < least || value > most) {
-      throw new UsageException(
-          "%s must be %,d to %,d, not %,d".formatted(option, least, most, value));
+    try (Harness harness = Harnesses.open(report)) {
+      List<String> distinct = peers.stream().distinct().toList();
+      new HybridBench(documents, dimension, queries, distinct, seed).run(harness);
+      return report.save(harness.finish());
     }
   }
 }

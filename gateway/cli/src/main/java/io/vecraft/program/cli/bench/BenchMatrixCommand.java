@@ -1,17 +1,12 @@
 package io.vecraft.program.cli.bench;
 
-import io.vecraft.bench.Matrix;
-import io.vecraft.program.cli.output.ExitCodes;
-import io.vecraft.program.failure.UsageException;
-import io.vecraft.program.rest.RestClient;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Optional;
+import io.vecraft.bench.Harness;
+import io.vecraft.bench.consistency.Matrix;
+import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Measures the cells of the performance matrix. */
 @Command(
@@ -24,8 +19,6 @@ import picocli.CommandLine.Spec;
       "performance matrix, each with the figure that was expected there, and up to 50 shards."
     })
 final class BenchMatrixCommand implements Callable<Integer> {
-  @Spec CommandSpec spec = CommandSpec.create();
-
   @Option(
       names = "--divisor",
       defaultValue = "10",
@@ -45,30 +38,14 @@ final class BenchMatrixCommand implements Callable<Integer> {
   @Option(names = "--quick", description = "Only see that it works: the figures are worth nothing.")
   boolean quick;
 
-  @Option(names = "--json", paramLabel = "FILE", description = "Write all figures to a file.")
-  Optional<Path> json = Optional.empty();
-
-  @Option(
-      names = "--work",
-      paramLabel = "DIR",
-      description = "Where to write meanwhile. Default: .vecraft/bench.")
-  Optional<Path> work = Optional.empty();
+  @Mixin ReportOptions report = new ReportOptions();
 
   @Override
-  public Integer call() throws Exception {
-    if (divisor < 1 || divisor > 100) {
-      throw new UsageException("--divisor must be 1 to 100");
+  public Integer call() throws IOException {
+    ReportOptions.requireWithin("--divisor", divisor, 1, 100);
+    try (Harness harness = Harnesses.open(report)) {
+      new Matrix(harness, Harnesses::startServer, divisor, seed, quick).run();
+      return report.save(harness.finish());
     }
-    var report =
-        Matrix.run(
-            new Matrix.Plan(divisor, seed, quick),
-            work.orElseGet(BenchCommand::usualWork),
-            BenchCommand.screen(spec),
-            BenchCommand::start);
-    if (json.isPresent()) {
-      Files.write(
-          json.get(), RestClient.JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(report));
-    }
-    return ExitCodes.OK;
   }
 }

@@ -1,20 +1,16 @@
 package io.vecraft.program.cli.bench;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.vecraft.bench.LargeGrowth;
-import io.vecraft.bench.LargeImport;
-import io.vecraft.bench.LargeRestore;
-import io.vecraft.program.cli.output.ExitCodes;
+import io.vecraft.bench.Harness;
+import io.vecraft.bench.large.LargeGrowth;
+import io.vecraft.bench.large.LargeImport;
+import io.vecraft.bench.large.LargeRestore;
+import io.vecraft.bench.large.LargeRun;
 import io.vecraft.program.failure.UsageException;
-import io.vecraft.program.rest.RestClient;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Optional;
+import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Imports many vectors and measures what comes of it. */
 @Command(
@@ -26,10 +22,6 @@ import picocli.CommandLine.Spec;
       "restarts and memory, and imports again after kill -9 in the midst."
     })
 final class BenchMillionCommand implements Callable<Integer> {
-  private static final int VECTORS_MIN = 10_000;
-
-  @Spec CommandSpec spec = CommandSpec.create();
-
   @Option(
       names = "--vectors",
       defaultValue = "1000000",
@@ -62,37 +54,25 @@ final class BenchMillionCommand implements Callable<Integer> {
           "Measure search and memory at a hundredth, a tenth and all of the vectors instead.")
   boolean growth;
 
-  @Option(names = "--json", paramLabel = "FILE", description = "Write all figures to a file.")
-  Optional<Path> json = Optional.empty();
-
-  @Option(
-      names = "--work",
-      paramLabel = "DIR",
-      description = "Where to write meanwhile. Default: .vecraft/bench.")
-  Optional<Path> work = Optional.empty();
+  @Mixin ReportOptions report = new ReportOptions();
 
   @Override
-  public Integer call() throws Exception {
-    if (vectors < VECTORS_MIN || dimension < 2) {
-      throw new UsageException("--vectors must be at least 10,000 and --dimension at least 2");
-    }
+  public Integer call() throws IOException {
+    ReportOptions.requireWithin("--vectors", vectors, 10_000, Integer.MAX_VALUE);
+    ReportOptions.requireWithin("--dimension", dimension, 2, Integer.MAX_VALUE);
     if (restore && growth) {
       throw new UsageException("--restore and --growth are separate measurements; choose one");
     }
-    var plan = new LargeImport.Plan(vectors, dimension, seed);
-    Path directory = work.orElseGet(BenchCommand::usualWork);
-    ObjectNode report;
-    if (restore) {
-      report = LargeRestore.run(plan, directory, BenchCommand.screen(spec));
-    } else if (growth) {
-      report = LargeGrowth.run(plan, directory, BenchCommand.screen(spec));
-    } else {
-      report = LargeImport.run(plan, directory, BenchCommand.screen(spec));
+    try (Harness harness = Harnesses.open(report)) {
+      var run = new LargeRun(harness, vectors, dimension, seed);
+      if (restore) {
+        LargeRestore.run(run);
+      } else if (growth) {
+        new LargeGrowth(run).run();
+      } else {
+        new LargeImport(run).run();
+      }
+      return report.save(harness.finish());
     }
-    if (json.isPresent()) {
-      Files.write(
-          json.get(), RestClient.JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(report));
-    }
-    return ExitCodes.OK;
   }
 }

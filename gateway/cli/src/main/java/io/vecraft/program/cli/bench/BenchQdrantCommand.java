@@ -1,12 +1,12 @@
 package io.vecraft.program.cli.bench;
 
-import io.vecraft.bench.QdrantBench;
-import io.vecraft.program.cli.output.ExitCodes;
+import io.vecraft.bench.Harness;
+import io.vecraft.bench.cost.QdrantBench;
+import io.vecraft.bench.driver.Rounds;
+import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Measures what Qdrant's API adds to a search. */
 @Command(
@@ -17,13 +17,15 @@ import picocli.CommandLine.Spec;
         "Measure the processor time of a search through Qdrant's API and of the same native search,"
             + " over REST and gRPC, on one server.")
 final class BenchQdrantCommand implements Callable<Integer> {
-  @Spec CommandSpec spec = CommandSpec.create();
   @Mixin RoundsOptions options = new RoundsOptions();
+  @Mixin ReportOptions report = new ReportOptions();
 
   @Override
-  public Integer call() throws Exception {
-    var report = QdrantBench.run(options.plan(), options.work(), BenchCommand.screen(spec));
-    BenchCommand.save(report, options.json);
-    return ExitCodes.OK;
+  public Integer call() throws IOException {
+    Rounds.Plan plan = Harnesses.plan(options);
+    try (Harness harness = Harnesses.open(report)) {
+      QdrantBench.run(harness, plan);
+      return report.save(harness.finish());
+    }
   }
 }

@@ -1,21 +1,19 @@
 package io.vecraft.program.cli.bench;
 
-import io.vecraft.bench.Relevance;
+import io.vecraft.bench.Harness;
+import io.vecraft.bench.python.Relevance;
 import io.vecraft.edge.model.ModelSource;
 import io.vecraft.program.cli.arguments.ModelArgument;
-import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.output.ModelDownloads;
 import io.vecraft.program.failure.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Measures the quality of searches on a labelled set. */
 @Command(
@@ -26,8 +24,6 @@ import picocli.CommandLine.Spec;
         "Measure nDCG@10 of text, vector and hybrid search on a labelled set, and the speed of"
             + " embedding. Needs python3.")
 final class BenchRelevanceCommand implements Callable<Integer> {
-  @Spec CommandSpec spec = CommandSpec.create();
-
   @Parameters(
       paramLabel = "SET",
       description =
@@ -47,26 +43,17 @@ final class BenchRelevanceCommand implements Callable<Integer> {
       description = "Do not install and measure LanceDB and ONNX Runtime for Python.")
   boolean noPeers;
 
-  @Option(names = "--json", paramLabel = "FILE", description = "Write all figures to a file.")
-  Optional<Path> json = Optional.empty();
-
-  @Option(
-      names = "--work",
-      paramLabel = "DIR",
-      description = "Where to write meanwhile. Default: .vecraft/bench.")
-  Optional<Path> work = Optional.empty();
+  @Mixin ReportOptions report = new ReportOptions();
 
   @Override
   public Integer call() throws IOException {
     if (!Files.isRegularFile(set.resolve("corpus.jsonl"))) {
       throw new UsageException(set + " is not a folder with corpus.jsonl");
     }
-    var plan =
-        new Relevance.Plan(
-            set.toAbsolutePath().normalize(), model, ModelDownloads.download(model), !noPeers);
-    var report =
-        Relevance.run(plan, work.orElseGet(BenchCommand::usualWork), BenchCommand.screen(spec));
-    BenchCommand.save(report, json);
-    return ExitCodes.OK;
+    Path modelFolder = ModelDownloads.download(model);
+    try (Harness harness = Harnesses.open(report)) {
+      new Relevance(harness, set).run(model, modelFolder, !noPeers);
+      return report.save(harness.finish());
+    }
   }
 }

@@ -1,15 +1,12 @@
 package io.vecraft.program.cli.bench;
 
-import io.vecraft.bench.TextBench;
-import io.vecraft.program.cli.output.ExitCodes;
-import io.vecraft.program.failure.UsageException;
-import java.nio.file.Path;
-import java.util.Optional;
+import io.vecraft.bench.Harness;
+import io.vecraft.bench.text.TextBench;
+import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Compares the text index with plain Lucene. */
 @Command(
@@ -18,8 +15,6 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     description = "Compare the text index of a shard with plain Lucene, on generated documents.")
 final class BenchTextCommand implements Callable<Integer> {
-  @Spec CommandSpec spec = CommandSpec.create();
-
   @Option(
       names = "--documents",
       defaultValue = "100000",
@@ -41,29 +36,15 @@ final class BenchTextCommand implements Callable<Integer> {
       description = "Of the documents and queries. Default: ${DEFAULT-VALUE}.")
   long seed = 1;
 
-  @Option(names = "--json", paramLabel = "FILE", description = "Write all figures to a file.")
-  Optional<Path> json = Optional.empty();
-
-  @Option(
-      names = "--work",
-      paramLabel = "DIR",
-      description = "Where to write meanwhile. Default: .vecraft/bench.")
-  Optional<Path> work = Optional.empty();
+  @Mixin ReportOptions report = new ReportOptions();
 
   @Override
-  public Integer call() throws Exception {
-    if (documents < 1_000 || documents > 10_000_000) {
-      throw new UsageException("--documents must be 1,000 to 10,000,000, not " + documents);
+  public Integer call() throws IOException {
+    ReportOptions.requireWithin("--documents", documents, 1_000, 10_000_000);
+    ReportOptions.requireWithin("--queries", queries, 1, Integer.MAX_VALUE);
+    try (Harness harness = Harnesses.open(report)) {
+      TextBench.run(harness, new TextBench.Plan(documents, queries, seed));
+      return report.save(harness.finish());
     }
-    if (queries < 1) {
-      throw new UsageException("--queries must be at least 1, not " + queries);
-    }
-    var report =
-        TextBench.run(
-            new TextBench.Plan(documents, queries, seed),
-            work.orElseGet(BenchCommand::usualWork),
-            BenchCommand.screen(spec));
-    BenchCommand.save(report, json);
-    return ExitCodes.OK;
   }
 }
