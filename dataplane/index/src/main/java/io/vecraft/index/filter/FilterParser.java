@@ -21,6 +21,9 @@ import java.util.regex.Pattern;
  * exponent up to 10,000.
  */
 public final class FilterParser {
+  /** The operators that the JSON form has for a field, as a sentence lists them. */
+  public static final String FIELD_OPERATORS = JsonFilterReader.OPERATORS;
+
   private static final JsonMapper MAPPER =
       JsonMapper.builder()
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)

@@ -15,7 +15,7 @@ import java.util.Set;
 
 /** Reads one filter from JSON with {@code $} operators. */
 final class JsonFilterReader {
-  private static final String OPERATORS =
+  static final String OPERATORS =
       "$eq, $ne, $gt, $gte, $lt, $lte, $in, $nin, $except, $exists, $empty, $null, $size, $text,"
           + " $text_any, $phrase, $prefix, $contains, $like, $elem_match, $geo and $not";
   private static final Map<String, Operator> COMPARISONS =

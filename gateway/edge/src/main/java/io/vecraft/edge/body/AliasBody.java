@@ -1,6 +1,8 @@
 package io.vecraft.edge.body;
 
+import com.google.protobuf.Message;
 import io.vecraft.edge.call.AliasService;
+import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.json.JsonIn;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,8 +36,9 @@ public final class AliasBody {
             .field(
                 "actions",
                 Type.of(
-                    Schemas.list(Schemas.ref(ACTION), AliasService.ACTIONS_MAX),
-                    AliasBody::actions),
+                        Schemas.list(Schemas.ref(ACTION), AliasService.ACTIONS_MAX),
+                        AliasBody::actions)
+                    .inMessages(List.class, AliasBody::actionsOfMessage),
                 (p, v) -> p.actions = v,
                 "Applied in order, all or none")
             .needs("actions");
@@ -44,6 +47,10 @@ public final class AliasBody {
     private Optional<String> collection = Optional.empty();
     private Optional<String> remove = Optional.empty();
     private List<AliasService.Action> actions = List.of();
+
+    private AliasService.Action action() {
+      return new AliasService.Action(set, collection, remove);
+    }
   }
 
   /** Reads a request; {@link AliasService} checks its actions. */
@@ -51,12 +58,22 @@ public final class AliasBody {
     return bodies.read(body, Parts.TABLE, new Parts()).actions;
   }
 
+  public static List<AliasService.Action> read(Message request, Checks checks) {
+    return MessageFields.read(Parts.TABLE, request, checks, "", new Parts()).actions;
+  }
+
+  private static List<AliasService.Action> actionsOfMessage(
+      List<?> all, Checks checks, String path) {
+    return MessageFields.readAll(Parts.ACTION, all, checks, path, Parts::new).stream()
+        .map(Parts::action)
+        .toList();
+  }
+
   private static List<AliasService.Action> actions(JsonIn in, Bodies bodies) {
     var actions = new ArrayList<AliasService.Action>();
     in.array();
     while (in.element()) {
-      Parts p = Parts.ACTION.read(in, bodies, new Parts());
-      actions.add(new AliasService.Action(p.set, p.collection, p.remove));
+      actions.add(Parts.ACTION.read(in, bodies, new Parts()).action());
       AliasService.checkCount(actions.size());
     }
     return actions;

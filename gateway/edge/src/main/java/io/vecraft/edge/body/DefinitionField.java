@@ -100,6 +100,11 @@ public record DefinitionField(String group, Field<CollectionParams> row, FieldDe
     return storedIn.getName().endsWith("_json");
   }
 
+  /** Released clients expect the fields up to the quantization in every description. */
+  public boolean isAlwaysDescribed() {
+    return storedIn.getNumber() <= CollectionDefinition.QUANTIZATION_FIELD_NUMBER;
+  }
+
   /** Its value in the description of a collection; empty where the description omits it. */
   public Optional<Object> described(CollectionDefinition definition) {
     if (storedIn.getNumber() == CollectionDefinition.LAYOUT_FIELD_NUMBER
@@ -113,13 +118,12 @@ public record DefinitionField(String group, Field<CollectionParams> row, FieldDe
     if (storedIn.getNumber() == CollectionDefinition.TEXT_REVISION_FIELD_NUMBER) {
       return Optional.of(TextFields.revision(definition));
     }
-    // Released clients expect the fields up to this one in every description.
-    boolean always = storedIn.getNumber() <= CollectionDefinition.QUANTIZATION_FIELD_NUMBER;
+
     // A copy that is created from the description must not get the default text field instead.
     boolean noText =
         storedIn.getNumber() == CollectionDefinition.TEXT_FIELDS_FIELD_NUMBER
             && TextFields.areImplied(definition);
-    return always || noText || definition.getAllFields().containsKey(storedIn)
+    return isAlwaysDescribed() || noText || definition.getAllFields().containsKey(storedIn)
         ? Optional.of(definition.getField(storedIn))
         : Optional.empty();
   }

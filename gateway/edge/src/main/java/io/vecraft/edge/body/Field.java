@@ -28,6 +28,20 @@ public record Field<P>(String name, String description, boolean changeable, Bind
         : Optional.empty();
   }
 
+  /** Its JSON Schema, with its description; empty where a change refuses the field. */
+  public Map<String, Object> schema() {
+    return switch (binding) {
+      case Value<P, ?> value -> described(value.type().schema());
+      case Nested<P> nested -> described(Schemas.ref(nested.table()));
+      case Custom<P> custom -> described(custom.schema());
+      case Fixed<P> _ -> Map.of();
+    };
+  }
+
+  private Map<String, Object> described(Map<String, Object> schema) {
+    return Schemas.with(schema, "description", description);
+  }
+
   /** Reads the value that the reader stands on into the parameters. */
   @FunctionalInterface
   interface Reader<P> {

@@ -12,6 +12,12 @@ import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.IdentityService;
 import io.vecraft.edge.call.TokenService;
 import io.vecraft.edge.json.JsonIn;
+import io.vecraft.proto.api.AccessDocument;
+import io.vecraft.proto.api.CreateTokenRequest;
+import io.vecraft.proto.api.CustomRole;
+import io.vecraft.proto.api.LoginRequest;
+import io.vecraft.proto.api.PutIdentityRequest;
+import io.vecraft.proto.api.SetPasswordRequest;
 import io.vecraft.proto.journal.Identity;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -19,6 +25,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Roles, identities, logins, tokens and the document of all access; services check the values. */
 public final class IdentityBody {
@@ -56,14 +63,16 @@ public final class IdentityBody {
                 "permissions"));
     private static final Type<String> READ_FILTER =
         Type.of(
-            Schemas.of("type", "object"),
-            (in, bodies) -> new String(in.rawObject(), StandardCharsets.UTF_8));
+                Schemas.of("type", "object"),
+                (in, bodies) -> new String(in.rawObject(), StandardCharsets.UTF_8))
+            .inMessages(String.class, (json, checks, path) -> json);
     private static final Type<Identity.Kind> KIND =
         Type.ofText(
             Types.names(IdentityService.KINDS),
             (text, checks, path) -> IdentityService.kind(text, path));
     private static final Type<String> PASSWORD =
-        Type.of(Schemas.of("type", "string", "format", "password"), (in, bodies) -> password(in));
+        Type.of(Schemas.of("type", "string", "format", "password"), (in, bodies) -> password(in))
+            .inMessages(String.class, (text, checks, path) -> text);
     private static final Type<String> NEW_PASSWORD =
         PASSWORD.describedAs(
             Schemas.with(
@@ -186,17 +195,17 @@ public final class IdentityBody {
             .example("{\"groups\": [{\"name\": \"readers\", \"grants\": [\"read:docs\"]}]}")
             .field(
                 "roles",
-                entries(NAMED_ROLE, Draft.ROLES_MAX),
+                entries(NAMED_ROLE, Draft.ROLES_MAX, Parts::new),
                 (p, v) -> p.roles = v.stream().map(Parts::role).toList(),
                 "Custom roles")
             .field(
                 "identities",
-                entries(NAMED_IDENTITY, Draft.IDENTITIES_MAX),
+                entries(NAMED_IDENTITY, Draft.IDENTITIES_MAX, Parts::identityOfMessage),
                 (p, v) -> p.identities = v.stream().map(Parts::identity).toList(),
                 "Users, without their passwords, and subjects of issuers")
             .field(
                 "groups",
-                entries(NAMED_GROUP, Draft.IDENTITIES_MAX),
+                entries(NAMED_GROUP, Draft.IDENTITIES_MAX, Parts::groupOfMessage),
                 (p, v) -> p.groups = v.stream().map(Parts::identity).toList(),
                 "Groups, also those of issuers");
 
@@ -221,12 +230,35 @@ public final class IdentityBody {
           .needs("name");
     }
 
-    private static Type<List<Parts>> entries(Table<Parts> table, int most) {
-      return list(Schemas.ref(table), most, "entries", (in, b) -> table.read(in, b, new Parts()));
+    private static Type<List<Parts>> entries(
+        Table<Parts> table, int most, Supplier<Parts> ofMessage) {
+      return list(Schemas.ref(table), most, "entries", (in, b) -> table.read(in, b, new Parts()))
+          .inMessages(
+              List.class,
+              (all, checks, path) -> MessageFields.readAll(table, all, checks, path, ofMessage));
+    }
+
+    /** In a document's message an empty field counts as given, also for the digest of a retry. */
+    private static Parts identityOfMessage() {
+      var parts = new Parts();
+      parts.grants = Optional.of(List.of());
+      parts.disabled = Optional.of(false);
+      return parts;
+    }
+
+    private static Parts groupOfMessage() {
+      var parts = new Parts();
+      parts.grants = parts.members = parts.owners = Optional.of(List.of());
+      return parts;
     }
 
     private static Type<List<String>> texts(Map<String, Object> items, int most, String noun) {
-      return list(items, most, noun, (in, bodies) -> in.text());
+      return list(items, most, noun, (in, bodies) -> in.text())
+          .inMessages(List.class, (all, checks, path) -> texts(all));
+    }
+
+    private static List<String> texts(List<?> ofMessage) {
+      return ofMessage.stream().map(String.class::cast).toList();
     }
 
     /** The service that takes the list refuses an empty one. */
@@ -260,6 +292,10 @@ public final class IdentityBody {
 
     public Optional<Long> ttlS() {
       return ttlS;
+    }
+
+    private Document document() {
+      return new Document(roles, identities, groups);
     }
 
     private RoleSpec role() {
@@ -323,8 +359,31 @@ public final class IdentityBody {
   }
 
   public Document document(byte[] body) {
-    Parts p = bodies.read(body, Parts.DOCUMENT, new Parts());
-    return new Document(p.roles, p.identities, p.groups);
+    return bodies.read(body, Parts.DOCUMENT, new Parts()).document();
+  }
+
+  public static RoleSpec role(CustomRole request, Checks checks) {
+    return MessageFields.read(Parts.NAMED_ROLE, request, checks, "", new Parts()).role();
+  }
+
+  public static Parts identity(PutIdentityRequest request, Checks checks) {
+    return MessageFields.read(Parts.IDENTITY, request, checks, "", withName(request.getName()));
+  }
+
+  public static Parts passwordChange(SetPasswordRequest request, Checks checks) {
+    return MessageFields.read(Parts.PASSWORD_CHANGE, request, checks, "", new Parts());
+  }
+
+  public static Parts login(LoginRequest request, Checks checks) {
+    return MessageFields.read(Parts.LOGIN, request, checks, "", new Parts());
+  }
+
+  public static Parts token(CreateTokenRequest request, Checks checks) {
+    return MessageFields.read(Parts.TOKEN, request, checks, "", new Parts());
+  }
+
+  public static Document document(AccessDocument request, Checks checks) {
+    return MessageFields.read(Parts.DOCUMENT, request, checks, "", new Parts()).document();
   }
 
   private static Parts withName(String name) {

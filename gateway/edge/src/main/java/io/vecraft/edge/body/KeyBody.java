@@ -1,9 +1,12 @@
 package io.vecraft.edge.body;
 
+import com.google.protobuf.Message;
 import io.vecraft.edge.access.Draft;
 import io.vecraft.edge.access.Wanted.KeySpec;
+import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.KeyService;
 import io.vecraft.edge.call.StampText;
+import io.vecraft.journal.clock.Stamp;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,10 +28,13 @@ public final class KeyBody {
         Types.STRING.describedAs(Schemas.text(Draft.NAME_CHARS_MAX));
     private static final Type<Long> EXPIRES =
         Type.of(
-            orNull("format", "date-time"),
-            (in, bodies) -> in.isNull() ? 0L : StampText.expiry(in.text(), in.path()));
+                orNull("format", "date-time"),
+                (in, bodies) -> in.isNull() ? 0L : StampText.expiry(in.text(), in.path()))
+            .inMessages(
+                Long.class, (ms, checks, path) -> Types.within(ms, 0, Stamp.MAX_MILLIS, path));
     private static final Type<String> OWNER =
-        Type.of(orNull("minLength", 1), (in, bodies) -> in.isNull() ? "" : IdentityBody.name(in));
+        Type.of(orNull("minLength", 1), (in, bodies) -> in.isNull() ? "" : IdentityBody.name(in))
+            .inMessages(String.class, (name, checks, path) -> name);
 
     private static final Table<Parts> FIELDS =
         new Table<Parts>("KeyFields")
@@ -101,6 +107,11 @@ public final class KeyBody {
 
   public KeySpec readChange(byte[] body) {
     return bodies.read(body, Parts.CHANGE, new Parts()).key();
+  }
+
+  /** Reads the message of a creation or a change. */
+  public static KeySpec read(Message request, Checks checks) {
+    return MessageFields.read(Parts.FIELDS, request, checks, "", new Parts()).key();
   }
 
   /** The body may be missing. */

@@ -5,15 +5,19 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.MapEntry;
 import com.google.protobuf.Message;
 import io.vecraft.edge.call.Checks;
+import io.vecraft.proto.api.TextList;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Reads a gRPC message by a {@link Table}: each row takes the message's field of the same name,
- * with the check and the setter that a JSON body gets. Safe for concurrent use.
+ * with the check and the setter that a JSON body gets. A time may add {@code _ms} to the name, and
+ * a list may stand in a message of its own. Safe for concurrent use.
  */
 public final class MessageFields<P> {
   private final Table<P> table;
@@ -36,9 +40,33 @@ public final class MessageFields<P> {
    * @throws IllegalArgumentException when another row has no field of its name and type
    */
   public MessageFields(Table<P> table, Descriptor message, String... byHand) {
+    this(table, message, Set.of(byHand), "");
+  }
+
+  private MessageFields(Table<P> table, Descriptor message, Set<String> byHand, String path) {
     this.table = table;
-    this.byHand = Set.of(byHand);
-    pair(table, message, List.of(), "");
+    this.byHand = byHand;
+    pair(table, message, List.of(), path);
+  }
+
+  /**
+   * Reads a message that has a field for each row; returns {@code params}.
+   *
+   * @param path of the message in its request; empty for the request
+   */
+  static <P> P read(Table<P> table, Message message, Checks checks, String path, P params) {
+    return new MessageFields<>(table, message.getDescriptorForType(), Set.of(), path)
+        .read(message, checks, params);
+  }
+
+  /** Reads the messages of a repeated field, each into new parameters. */
+  static <P> List<P> readAll(
+      Table<P> table, List<?> messages, Checks checks, String path, Supplier<P> params) {
+    var all = new ArrayList<P>();
+    for (Object message : messages) {
+      all.add(read(table, (Message) message, checks, path + "[" + all.size() + "]", params.get()));
+    }
+    return all;
   }
 
   private void pair(Table<P> of, Descriptor message, List<FieldDescriptor> parents, String under) {
@@ -46,8 +74,9 @@ public final class MessageFields<P> {
       if (byHand.contains(row.name()) || row.binding() instanceof Field.Fixed) {
         continue;
       }
-      FieldDescriptor field = message.findFieldByName(row.name());
-      String path = Checks.under(under, row.name());
+      FieldDescriptor time = message.findFieldByName(row.name() + "_ms");
+      FieldDescriptor field = time == null ? message.findFieldByName(row.name()) : time;
+      String path = Checks.under(under, time == null ? row.name() : time.getName());
       if (row.binding() instanceof Field.Nested<P> nested) {
         if (field == null) {
           pair(nested.table(), message, parents, under);
@@ -73,10 +102,17 @@ public final class MessageFields<P> {
       return false;
     }
     Class<?> kind = type.plain().get().kind();
-    return field.isMapField()
-        ? kind.equals(Map.class)
-        : field.getJavaType() != FieldDescriptor.JavaType.MESSAGE
-            && kind.isInstance(field.getDefaultValue());
+    if (field.isRepeated()) {
+      return kind.equals(field.isMapField() ? Map.class : List.class);
+    }
+    return field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
+        ? kind.equals(isList(field.getMessageType()) ? List.class : Message.class)
+        : kind.isInstance(field.getDefaultValue());
+  }
+
+  /** Such a message distinguishes an empty list from none. */
+  private static boolean isList(Descriptor message) {
+    return message.equals(TextList.getDescriptor());
   }
 
   /**
@@ -90,16 +126,18 @@ public final class MessageFields<P> {
       for (FieldDescriptor parent : row.parents()) {
         message = (Message) message.getField(parent);
       }
-      if (row.field().isMapField()) {
-        Map<Object, Object> entries = entries(message, row.field());
-        if (!entries.isEmpty()) {
-          row.value().set(entries, checks, row.path(), params);
-        }
-      } else if (message.hasField(row.field())) {
-        row.value().set(message.getField(row.field()), checks, row.path(), params);
-      }
+      valueOf(message, row.field())
+          .ifPresent(value -> row.value().set(value, checks, row.path(), params));
     }
     return params;
+  }
+
+  private static Optional<Object> valueOf(Message message, FieldDescriptor field) {
+    if (field.isRepeated() ? message.getRepeatedFieldCount(field) == 0 : !message.hasField(field)) {
+      return Optional.empty();
+    }
+    Object value = field.isMapField() ? entries(message, field) : message.getField(field);
+    return Optional.of(value instanceof TextList list ? list.getValuesList() : value);
   }
 
   private static Map<Object, Object> entries(Message message, FieldDescriptor field) {

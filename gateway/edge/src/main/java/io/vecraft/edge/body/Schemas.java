@@ -8,21 +8,21 @@ import java.util.Map;
  * JSON Schema as maps, from which the OpenAPI document is generated. A {@link
  * io.vecraft.edge.limits.Limit} may stand for a number.
  */
-final class Schemas {
+public final class Schemas {
   private Schemas() {}
 
   /** A value as JSON text, which a server never parses. */
-  record Json(String text) {}
+  public record Json(String text) {}
 
   /** A schema that the document has once, under a name. */
-  record Named(String name, Map<String, Object> schema) {}
+  public record Named(String name, Map<String, Object> schema) {}
 
   /** A schema of keywords, each followed by its value. */
-  static Map<String, Object> of(Object... keywords) {
+  public static Map<String, Object> of(Object... keywords) {
     return with(Map.of(), keywords);
   }
 
-  static Map<String, Object> with(Map<String, Object> schema, Object... keywords) {
+  public static Map<String, Object> with(Map<String, Object> schema, Object... keywords) {
     var all = new LinkedHashMap<>(schema);
     for (int i = 0; i < keywords.length; i += 2) {
       all.put((String) keywords[i], keywords[i + 1]);
@@ -30,8 +30,8 @@ final class Schemas {
     return Collections.unmodifiableMap(all);
   }
 
-  /** A reference to a {@link Table}, a {@link Named}, or by its name to a hand-written schema. */
-  static Map<String, Object> ref(Object target) {
+  /** A reference to a table, a {@link Named}, or by its name to a schema of openapi-source.json. */
+  public static Map<String, Object> ref(Object target) {
     return of("$ref", target);
   }
 

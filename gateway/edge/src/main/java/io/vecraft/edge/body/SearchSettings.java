@@ -7,7 +7,6 @@ import static io.vecraft.coordinator.write.CollectionAdmin.WEIGHT_MAX;
 import static io.vecraft.edge.body.Schemas.ref;
 import static io.vecraft.edge.body.Types.choice;
 
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.CollectionParams;
@@ -21,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 
 /**
  * The text fields, the named vectors and the expiry in a collection's definition. A default that is
@@ -97,6 +97,15 @@ public final class SearchSettings {
                       bodies,
                       TEXT_FIELDS_MAX,
                       (i, b) -> TEXT_FIELD.read(i, b, TextField.newBuilder()).build()))
+          .inMessages(
+              Map.class,
+              (given, checks, path) ->
+                  entries(
+                      given,
+                      path,
+                      (one, at) ->
+                          MessageFields.read(TEXT_FIELD, one, checks, at, TextField.newBuilder())
+                              .build()))
           .named("TextFields");
 
   static final Type<Map<String, VectorDefinition>> VECTORS =
@@ -111,30 +120,33 @@ public final class SearchSettings {
                           i.isNull()
                               ? CollectionParams.DROPPED
                               : VECTOR.read(i, b, VectorDefinition.newBuilder()).build()))
+          .inMessages(
+              Map.class,
+              (given, checks, path) ->
+                  entries(
+                      given,
+                      path,
+                      (one, at) ->
+                          MessageFields.read(VECTOR, one, checks, at, VectorDefinition.newBuilder())
+                              .build()))
           .named("VectorDefinitions");
 
   /** Empty for {@code null}, which asks for no expiry. */
   static final Type<Optional<Expiry>> TTL =
-      Type.of(
-          Schemas.of("oneOf", List.of(ref(EXPIRY), Schemas.of("type", "null"))),
-          (in, bodies) ->
-              in.isNull()
-                  ? Optional.empty()
-                  : Optional.of(EXPIRY.read(in, bodies, Expiry.newBuilder()).build()));
+      Type.<Optional<Expiry>>of(
+              Schemas.of("oneOf", List.of(ref(EXPIRY), Schemas.of("type", "null"))),
+              (in, bodies) ->
+                  in.isNull()
+                      ? Optional.empty()
+                      : Optional.of(EXPIRY.read(in, bodies, Expiry.newBuilder()).build()))
+          .inMessages(
+              Message.class,
+              (given, checks, path) ->
+                  Optional.of(
+                      MessageFields.read(EXPIRY, given, checks, path, Expiry.newBuilder())
+                          .build()));
 
   private SearchSettings() {}
-
-  /** The rows of one of the tables that have a value in what is stored, with these values. */
-  public static Map<String, Object> described(Table<?> table, Message stored) {
-    var values = new LinkedHashMap<String, Object>();
-    for (Field<?> row : table.fields()) {
-      FieldDescriptor field = stored.getDescriptorForType().findFieldByName(row.name());
-      if (stored.hasField(field)) {
-        values.put(row.name(), stored.getField(field));
-      }
-    }
-    return values;
-  }
 
   private static float weight(float weight, String path) {
     if (!(weight > 0)) {
@@ -157,6 +169,14 @@ public final class SearchSettings {
           }
         };
     Shapes.eachMember(in, most, "entries", one);
+    return entries;
+  }
+
+  private static <V> Map<String, V> entries(
+      Map<?, ?> given, String path, BiFunction<Message, String, V> entry) {
+    var entries = new LinkedHashMap<String, V>();
+    given.forEach(
+        (name, one) -> entries.put((String) name, entry.apply((Message) one, path + "." + name)));
     return entries;
   }
 }

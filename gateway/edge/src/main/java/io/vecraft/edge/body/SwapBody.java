@@ -1,5 +1,7 @@
 package io.vecraft.edge.body;
 
+import io.vecraft.edge.call.Checks;
+
 /** Two collections that exchange their names. */
 public final class SwapBody {
   private final Bodies bodies;
@@ -29,6 +31,10 @@ public final class SwapBody {
   /** Reads a request. */
   public Pair read(byte[] body) {
     Parts p = bodies.read(body, Parts.TABLE, new Parts());
-    return new Pair(bodies.checks().collection(p.a, "a"), bodies.checks().collection(p.b, "b"));
+    return checked(p.a, p.b, bodies.checks());
+  }
+
+  public static Pair checked(String a, String b, Checks checks) {
+    return new Pair(checks.collection(a, "a"), checks.collection(b, "b"));
   }
 }

@@ -199,7 +199,7 @@ final class Types {
     return others.isEmpty() ? names.getLast() : others + " or " + names.getLast();
   }
 
-  private static long within(Number number, long min, long max, String path) {
+  static long within(Number number, long min, long max, String path) {
     long value = number.longValue();
     if (value < min || value > max) {
       throw Checks.invalid(value + " is not in " + min + ".." + max, path);

@@ -1,5 +1,10 @@
 package io.vecraft.edge.grpc;
 
+import static io.vecraft.edge.grpc.ResponseMessages.fill;
+import static io.vecraft.edge.response.ArchiveResponses.ARCHIVE;
+import static io.vecraft.edge.response.ArchiveResponses.SNAPSHOT;
+import static io.vecraft.edge.response.ArchiveResponses.SNAPSHOTS;
+
 import io.grpc.stub.StreamObserver;
 import io.vecraft.edge.body.SnapshotBody;
 import io.vecraft.edge.call.Archives;
@@ -14,8 +19,6 @@ import io.vecraft.proto.api.GetSnapshotRequest;
 import io.vecraft.proto.api.ListSnapshotsRequest;
 import io.vecraft.proto.api.ListSnapshotsResponse;
 import io.vecraft.proto.api.Snapshot;
-import io.vecraft.proto.journal.ArchivedSnapshot;
-import io.vecraft.proto.journal.DescribeArchiveResponse;
 
 /** {@code ArchiveService}. */
 final class ArchiveGrpc extends ArchiveServiceGrpc.ArchiveServiceImplBase {
@@ -31,18 +34,22 @@ final class ArchiveGrpc extends ArchiveServiceGrpc.ArchiveServiceImplBase {
   public void createSnapshot(CreateSnapshotRequest request, StreamObserver<Snapshot> out) {
     runner.write(
         out,
-        call ->
-            snapshot(
-                archives.create(
-                    call.call(),
-                    SnapshotBody.checked(request.getName(), request.getAt(), request.getKeepS()))));
+        call -> {
+          Archives.NewSnapshot wanted =
+              SnapshotBody.checked(request.getName(), request.getAt(), request.getKeepS());
+          return fill(Snapshot.newBuilder(), SNAPSHOT, archives.create(call.call(), wanted))
+              .build();
+        });
   }
 
   @Override
   public void getSnapshot(GetSnapshotRequest request, StreamObserver<Snapshot> out) {
     runner.read(
         out,
-        call -> snapshot(archives.get(call.call(), Checks.snapshot(request.getName(), "name"))));
+        call -> {
+          String name = Checks.snapshot(request.getName(), "name");
+          return fill(Snapshot.newBuilder(), SNAPSHOT, archives.get(call.call(), name)).build();
+        });
   }
 
   @Override
@@ -51,9 +58,7 @@ final class ArchiveGrpc extends ArchiveServiceGrpc.ArchiveServiceImplBase {
     runner.read(
         out,
         call ->
-            ListSnapshotsResponse.newBuilder()
-                .addAllSnapshots(
-                    archives.list(call.call()).stream().map(ArchiveGrpc::snapshot).toList())
+            fill(ListSnapshotsResponse.newBuilder(), SNAPSHOTS, archives.list(call.call()))
                 .build());
   }
 
@@ -68,32 +73,11 @@ final class ArchiveGrpc extends ArchiveServiceGrpc.ArchiveServiceImplBase {
         });
   }
 
-  private static Snapshot snapshot(ArchivedSnapshot snapshot) {
-    return Snapshot.newBuilder()
-        .setName(snapshot.getName())
-        .setHlc(snapshot.getStamp())
-        .setExpiresMs(snapshot.getExpiresMs())
-        .setProblem(snapshot.getProblem())
-        .build();
-  }
-
   @Override
   public void getArchive(GetArchiveRequest request, StreamObserver<ArchiveDescription> out) {
     runner.read(
         out,
-        call -> {
-          Archives.Description archive = archives.describe(call.call());
-          DescribeArchiveResponse moments = archive.moments();
-          return ArchiveDescription.newBuilder()
-              .setConfigured(moments.getConfigured())
-              .setPlace(moments.getPlace())
-              .setOldestHlc(moments.getOldestStamp())
-              .setNewestHlc(moments.getNewestStamp())
-              .putAllPartitionLagMs(archive.lagMs())
-              .setProblem(archive.problem().orElse(""))
-              .setCleanedMs(moments.getCleanedMs())
-              .setCleaningProblem(moments.getCleaningProblem())
-              .build();
-        });
+        call ->
+            fill(ArchiveDescription.newBuilder(), ARCHIVE, archives.describe(call.call())).build());
   }
 }

@@ -1,28 +1,32 @@
 package io.vecraft.edge.grpc;
 
+import static io.vecraft.edge.grpc.ResponseMessages.fill;
+import static io.vecraft.edge.response.LineageResponses.AUDIT_PAGE;
+
 import io.grpc.stub.StreamObserver;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.edge.audit.AuditScan;
 import io.vecraft.edge.call.AuditService;
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.limits.Limit;
+import io.vecraft.edge.response.LineageResponses;
 import io.vecraft.proto.api.AuditLine;
 import io.vecraft.proto.api.AuditServiceGrpc;
 import io.vecraft.proto.api.QueryAuditRequest;
 import io.vecraft.proto.api.QueryAuditResponse;
+import java.util.Map;
 import java.util.Optional;
 
 /** {@code AuditService}. */
 final class AuditGrpc extends AuditServiceGrpc.AuditServiceImplBase {
   private final GrpcRunner runner;
   private final AuditService audit;
-  private final Checks checks;
+  private final Convert convert;
 
-  AuditGrpc(GrpcRunner runner, AuditService audit, Checks checks) {
+  AuditGrpc(GrpcRunner runner, AuditService audit, Convert convert) {
     this.runner = runner;
     this.audit = audit;
-    this.checks = checks;
+    this.convert = convert;
   }
 
   @Override
@@ -30,15 +34,10 @@ final class AuditGrpc extends AuditServiceGrpc.AuditServiceImplBase {
     runner.read(
         out,
         call -> {
-          int limit =
-              request.getLimit() == 0
-                  ? Checks.DEFAULT_LIMIT
-                  : checks.positive(Limit.PAGE, request.getLimit(), "limit");
-          AuditService.Page page = audit.page(call.call(), parameters(request), limit);
-          return QueryAuditResponse.newBuilder()
-              .addAllEvents(page.events())
-              .setCursor(page.cursor().orElse(""))
-              .build();
+          AuditService.Page page =
+              audit.page(call.call(), parameters(request), convert.limit(request.getLimit()));
+          var events = new LineageResponses.Events(page, Map.of());
+          return fill(QueryAuditResponse.newBuilder(), AUDIT_PAGE, events).build();
         });
   }
 

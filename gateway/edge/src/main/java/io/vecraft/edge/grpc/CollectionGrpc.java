@@ -1,19 +1,26 @@
 package io.vecraft.edge.grpc;
 
-import com.google.protobuf.Descriptors.FieldDescriptor;
+import static io.vecraft.edge.grpc.ResponseMessages.fill;
+import static io.vecraft.edge.response.CollectionResponses.ALIASES;
+import static io.vecraft.edge.response.CollectionResponses.ALIASES_CHANGED;
+import static io.vecraft.edge.response.CollectionResponses.CHANGED;
+import static io.vecraft.edge.response.CollectionResponses.DESCRIPTION;
+import static io.vecraft.edge.response.CollectionResponses.DROPPED;
+import static io.vecraft.edge.response.CollectionResponses.LIST;
+import static io.vecraft.edge.response.CollectionResponses.SWAPPED;
+
 import com.google.protobuf.Message;
 import io.grpc.stub.StreamObserver;
+import io.vecraft.edge.body.AliasBody;
 import io.vecraft.edge.body.CollectionBody;
-import io.vecraft.edge.body.DefinitionField;
 import io.vecraft.edge.body.MessageFields;
+import io.vecraft.edge.body.SwapBody;
 import io.vecraft.edge.call.AliasService;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.CollectionParams;
 import io.vecraft.edge.call.CollectionService;
 import io.vecraft.edge.call.Reads;
-import io.vecraft.journal.api.AutoLayout;
-import io.vecraft.journal.api.Manhattan;
-import io.vecraft.journal.catalog.ShardSplits;
+import io.vecraft.edge.response.CollectionResponses;
 import io.vecraft.proto.api.AlterCollectionRequest;
 import io.vecraft.proto.api.ChangeAliasesRequest;
 import io.vecraft.proto.api.ChangeAliasesResponse;
@@ -30,12 +37,8 @@ import io.vecraft.proto.api.ListAliasesRequest;
 import io.vecraft.proto.api.ListAliasesResponse;
 import io.vecraft.proto.api.ListCollectionsRequest;
 import io.vecraft.proto.api.ListCollectionsResponse;
-import io.vecraft.proto.api.ReplicaState;
-import io.vecraft.proto.api.ShardState;
 import io.vecraft.proto.api.SwapCollectionsRequest;
 import io.vecraft.proto.api.SwapCollectionsResponse;
-import io.vecraft.proto.journal.CollectionDefinition;
-import io.vecraft.proto.journal.ShardPlacement;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -45,19 +48,9 @@ import java.util.Optional;
 final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBase {
   private static final MessageFields<CollectionParams> CREATION =
       new MessageFields<>(
-          CollectionBody.TABLE,
-          CreateCollectionRequest.getDescriptor(),
-          "embedding",
-          "text_fields",
-          "vectors",
-          "ttl");
+          CollectionBody.TABLE, CreateCollectionRequest.getDescriptor(), "embedding");
   private static final MessageFields<CollectionParams> CHANGE =
-      new MessageFields<>(
-          CollectionBody.CHANGES,
-          AlterCollectionRequest.getDescriptor(),
-          "text_fields",
-          "vectors",
-          "ttl");
+      new MessageFields<>(CollectionBody.CHANGES, AlterCollectionRequest.getDescriptor());
 
   private final GrpcRunner runner;
   private final Convert convert;
@@ -77,19 +70,13 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
     runner.write(
         out,
         call -> {
-          String name = convert.checks().collection(request.getName(), "name");
+          String name = name(request.getName());
           return changed(call, collections.create(call.call(), name, definition(request)));
         });
   }
 
   private CollectionParams definition(CreateCollectionRequest request) {
     CollectionParams params = read(CREATION, request);
-    var settings = new SettingsMessages(convert.checks(), params);
-    settings.textFields(request.getTextFieldsMap());
-    settings.vectors(request.getVectorsMap());
-    if (request.hasTtl()) {
-      settings.ttl(request.getTtl());
-    }
     if (request.hasEmbedding()) {
       params.embedding(
           new String(Structs.json(request.getEmbedding(), "embedding"), StandardCharsets.UTF_8));
@@ -98,21 +85,17 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
   }
 
   private CollectionParams change(AlterCollectionRequest request) {
+    if (request.hasTtl() && request.getRemoveTtl()) {
+      throw Checks.invalid("ttl and remove_ttl exclude each other", "remove_ttl");
+    }
     CollectionParams params = read(CHANGE, request);
-    var settings = new SettingsMessages(convert.checks(), params);
-    settings.textFields(request.getTextFieldsMap());
-    settings.vectors(request.getVectorsMap());
     for (String name : request.getRemoveVectorsList()) {
       if (request.containsVectors(name)) {
         throw Checks.invalid("the vector " + name + " is also in vectors", "remove_vectors");
       }
       params.vectors(Map.of(name, CollectionParams.DROPPED));
     }
-    if (request.hasTtl() && request.getRemoveTtl()) {
-      throw Checks.invalid("ttl and remove_ttl exclude each other", "remove_ttl");
-    } else if (request.hasTtl()) {
-      settings.ttl(request.getTtl());
-    } else if (request.getRemoveTtl()) {
+    if (request.getRemoveTtl()) {
       params.ttl(Optional.empty());
     }
     return params;
@@ -128,19 +111,14 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
     runner.write(
         out,
         call -> {
-          String name = convert.checks().collection(request.getName(), "name");
+          String name = name(request.getName());
           return changed(call, collections.alter(call.call(), name, change(request)));
         });
   }
 
   private CollectionResponse changed(GrpcCall call, CollectionService.Changed done) {
-    return CollectionResponse.newBuilder()
-        .setCollection(description(done.description()))
-        .setCreated(done.created())
-        .setHlc(done.stamp())
-        .setRequestId(call.call().requestId())
-        .setSessionToken(call.token(convert.tokens().encode(done.stamp())))
-        .build();
+    var result = convert.written(call, done, done.stamp());
+    return fill(CollectionResponse.newBuilder(), CHANGED, result).build();
   }
 
   @Override
@@ -148,11 +126,11 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
       GetCollectionRequest request, StreamObserver<CollectionDescription> out) {
     runner.read(
         out,
-        call ->
-            description(
-                collections.withModelWarnings(
-                    reads.describe(
-                        call.call(), convert.checks().collection(request.getName(), "name")))));
+        call -> {
+          var found =
+              collections.withModelWarnings(reads.describe(call.call(), name(request.getName())));
+          return fill(CollectionDescription.newBuilder(), DESCRIPTION, found).build();
+        });
   }
 
   @Override
@@ -160,11 +138,12 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
       ListCollectionsRequest request, StreamObserver<ListCollectionsResponse> out) {
     runner.read(
         out,
-        call ->
-            ListCollectionsResponse.newBuilder()
-                .addAllCollections(
-                    reads.list(call.call()).stream().map(CollectionGrpc::description).toList())
-                .build());
+        call -> {
+          var all =
+              new CollectionResponses.Listing(
+                  reads.list(call.call()), /* summary= */ false, Optional.empty());
+          return fill(ListCollectionsResponse.newBuilder(), LIST, all).build();
+        });
   }
 
   @Override
@@ -173,14 +152,9 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
     runner.write(
         out,
         call -> {
-          String name = convert.checks().collection(request.getName(), "name");
-          long stamp = collections.drop(call.call(), name);
-          return DropCollectionResponse.newBuilder()
-              .setName(name)
-              .setHlc(stamp)
-              .setRequestId(call.call().requestId())
-              .setSessionToken(call.token(convert.tokens().encode(stamp)))
-              .build();
+          String name = name(request.getName());
+          var result = convert.written(call, name, collections.drop(call.call(), name));
+          return fill(DropCollectionResponse.newBuilder(), DROPPED, result).build();
         });
   }
 
@@ -190,16 +164,10 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
     runner.write(
         out,
         call -> {
-          long stamp =
-              collections.swap(
-                  call.call(),
-                  convert.checks().collection(request.getA(), "a"),
-                  convert.checks().collection(request.getB(), "b"));
-          return SwapCollectionsResponse.newBuilder()
-              .setHlc(stamp)
-              .setRequestId(call.call().requestId())
-              .setSessionToken(call.token(convert.tokens().encode(stamp)))
-              .build();
+          var pair = SwapBody.checked(request.getA(), request.getB(), convert.checks());
+          var result =
+              convert.written(call, pair, collections.swap(call.call(), pair.a(), pair.b()));
+          return fill(SwapCollectionsResponse.newBuilder(), SWAPPED, result).build();
         });
   }
 
@@ -209,23 +177,14 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
     runner.write(
         out,
         call -> {
-          List<AliasService.Action> actions =
-              request.getActionsList().stream()
-                  .map(a ->
-                      new AliasService.Action(
-                          given(a.getSet()), given(a.getCollection()), given(a.getRemove())))
-                  .toList();
+          List<AliasService.Action> actions = AliasBody.read(request, convert.checks());
           long stamp = collections.aliases().change(call.call(), actions);
-          return ChangeAliasesResponse.newBuilder()
-              .setHlc(stamp)
-              .setRequestId(call.call().requestId())
-              .setSessionToken(call.token(convert.tokens().encode(stamp)))
+          return fill(
+                  ChangeAliasesResponse.newBuilder(),
+                  ALIASES_CHANGED,
+                  convert.written(call, actions, stamp))
               .build();
         });
-  }
-
-  private static Optional<String> given(String name) {
-    return name.isEmpty() ? Optional.empty() : Optional.of(name);
   }
 
   @Override
@@ -233,13 +192,8 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
     runner.read(
         out,
         call -> {
-          var response = ListAliasesResponse.newBuilder();
-          collections
-              .aliases()
-              .list(call.call())
-              .forEach((alias, name) ->
-                  response.addAliasesBuilder().setAlias(alias).setCollection(name));
-          return response.build();
+          Map<String, String> aliases = collections.aliases().list(call.call());
+          return fill(ListAliasesResponse.newBuilder(), ALIASES, aliases).build();
         });
   }
 
@@ -249,92 +203,14 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
     runner.write(
         out,
         call -> {
-          collections.compact(call.call(), convert.checks().collection(request.getName(), "name"));
+          collections.compact(call.call(), name(request.getName()));
           return CompactCollectionResponse.newBuilder()
               .setRequestId(call.call().requestId())
               .build();
         });
   }
 
-  private static CollectionDescription description(
-      io.vecraft.coordinator.read.CollectionDescription description) {
-    CollectionDefinition definition = description.state().getDefinition();
-    var message =
-        CollectionDescription.newBuilder()
-            .setName(definition.getName())
-            .setId(description.state().getId())
-            .putAllSchema(definition.getSchemaMap())
-            .putAllIndexes(definition.getIndexesMap())
-            .putAllAnnotations(definition.getAnnotationsMap())
-            .setActualMetric(Manhattan.isChosen(definition) ? Manhattan.NAME : "")
-            .setAutoLayout(AutoLayout.isChosen(definition))
-            .setOwner(definition.getOwner())
-            .addAllAliases(description.state().getAliasesList())
-            .addAllWarnings(Convert.warnings(description.warnings(), ""))
-            .setCreated(description.state().getCreatedStamp())
-            .setSchemaVersion(description.state().getSchemaStamp())
-            .setRecords(description.records());
-    for (DefinitionField field : DefinitionField.all()) {
-      if (field.storedIn().getJavaType() != FieldDescriptor.JavaType.MESSAGE) {
-        field.described(definition).ifPresent(value -> set(message, field, value));
-      }
-    }
-    SettingsMessages.describe(definition, message);
-    description
-        .shards()
-        .forEach(shard ->
-            message.addShardStates(shard(description.state().getPlacements(shard.shard()), shard)));
-    return message.build();
-  }
-
-  private static void set(Message.Builder description, DefinitionField field, Object value) {
-    Message.Builder parent =
-        field.group().isEmpty()
-            ? description
-            : description.getFieldBuilder(named(description, field.group()));
-    FieldDescriptor target = named(parent, field.name());
-    parent.setField(
-        target,
-        field.isJson()
-            ? Structs.struct(value.toString().getBytes(StandardCharsets.UTF_8))
-            : DefinitionField.typed(value, target));
-  }
-
-  private static FieldDescriptor named(Message.Builder message, String name) {
-    FieldDescriptor field = message.getDescriptorForType().findFieldByName(name);
-    if (field == null) {
-      throw new IllegalStateException(
-          message.getDescriptorForType().getName() + " in collections.proto has no field " + name);
-    }
-    return field;
-  }
-
-  private static ShardState shard(
-      ShardPlacement placement,
-      io.vecraft.coordinator.read.CollectionDescription.ShardDescription description) {
-    var shard =
-        ShardState.newBuilder()
-            .setShard(description.shard())
-            .setPartition(description.partition())
-            .setEpoch(description.epoch())
-            .setRoot(ShardSplits.root(placement))
-            .addAllSplittingInto(placement.getChildrenList());
-    description
-        .replicas()
-        .forEach(replica ->
-            shard.addReplicas(
-                ReplicaState.newBuilder()
-                    .setNode(replica.node())
-                    .setRecords(replica.records())
-                    .setAppliedOffset(replica.appliedOffset())
-                    .setFrontier(replica.frontier())
-                    .setStalenessMs(replica.stalenessMs())
-                    .setIndexedVectors(replica.vectorsIndexed())
-                    .setNotIndexedVectors(replica.vectorsNotIndexed())
-                    .setOffHeapBytes(replica.offHeapBytes())
-                    .setCompacting(replica.compacting())
-                    .setLayout(replica.layout())
-                    .setQuantization(replica.quantization())));
-    return shard.build();
+  private String name(String given) {
+    return convert.checks().collection(given, "name");
   }
 }

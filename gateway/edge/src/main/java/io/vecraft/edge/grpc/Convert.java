@@ -12,6 +12,9 @@ import io.vecraft.edge.call.ReadParams;
 import io.vecraft.edge.call.RecordParams;
 import io.vecraft.edge.call.SessionTokens;
 import io.vecraft.edge.call.StampText;
+import io.vecraft.edge.limits.Limit;
+import io.vecraft.edge.response.Found;
+import io.vecraft.edge.response.Written;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.index.metadata.MetadataEdit;
 import io.vecraft.proto.api.ConsistencyInfo;
@@ -47,6 +50,34 @@ final class Convert {
 
   SessionTokens tokens() {
     return tokens;
+  }
+
+  /** The result of a write; its session token also goes into the headers of the answer. */
+  <T> Written<T> written(GrpcCall call, T value, long stamp) {
+    return written(call, value, stamp, stamp);
+  }
+
+  <T> Written<T> written(GrpcCall call, T value, long stamp, long sessionStamp) {
+    return new Written<>(value, call.call(), stamp, call.token(tokens.encode(sessionStamp)));
+  }
+
+  /** The result of a read; its session token also goes into the headers of the answer. */
+  <T> Found<T> found(
+      GrpcCall call,
+      T value,
+      io.vecraft.coordinator.read.ConsistencyInfo info,
+      List<io.vecraft.coordinator.Warning> warnings) {
+    return new Found<>(value, info, warnings, call.token(tokens.encode(info.sessionStamp())));
+  }
+
+  /** A text of a message, in which the empty one is none. */
+  static Optional<String> given(String text) {
+    return text.isEmpty() ? Optional.empty() : Optional.of(text);
+  }
+
+  /** The size of a page; 0 is the default one. */
+  int limit(int limit) {
+    return limit == 0 ? Checks.DEFAULT_LIMIT : checks.positive(Limit.PAGE, limit, "limit");
   }
 
   /** A collection's name; empty is the default one. */

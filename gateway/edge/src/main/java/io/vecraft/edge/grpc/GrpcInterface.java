@@ -55,11 +55,10 @@ public final class GrpcInterface {
             new TenantGrpc(
                 runner, convert, services.writes(), services.reads(), services::tenantGrants),
             new CollectionGrpc(runner, convert, services.collections(), services.reads()),
-            new LineageGrpc(
-                runner, convert, services.journals(), services.reads(), services.audit()),
-            new AuditGrpc(runner, services.audit(), services.checks()),
+            new LineageGrpc(runner, convert, services),
+            new AuditGrpc(runner, services.audit(), convert),
             new ArchiveGrpc(runner, services.archives()),
-            new IdentityGrpc(runner, services),
+            new IdentityGrpc(runner, convert, services),
             new MetaGrpc(runner, convert, services));
     return serve(services, api);
   }

@@ -1,16 +1,28 @@
 package io.vecraft.edge.grpc;
 
-import static io.vecraft.edge.grpc.IdentityMessages.ifSet;
-import static io.vecraft.edge.grpc.IdentityMessages.listIfSet;
-import static io.vecraft.edge.grpc.IdentityMessages.message;
-import static io.vecraft.edge.grpc.IdentityMessages.spec;
+import static io.vecraft.edge.grpc.ResponseMessages.fill;
+import static io.vecraft.edge.response.IdentityResponses.APPLIED;
+import static io.vecraft.edge.response.IdentityResponses.DELETED;
+import static io.vecraft.edge.response.IdentityResponses.DOCUMENT;
+import static io.vecraft.edge.response.IdentityResponses.IDENTITIES;
+import static io.vecraft.edge.response.IdentityResponses.IDENTITY;
+import static io.vecraft.edge.response.IdentityResponses.IDENTITY_CHANGED;
+import static io.vecraft.edge.response.IdentityResponses.ROLE;
+import static io.vecraft.edge.response.IdentityResponses.ROLES;
+import static io.vecraft.edge.response.IdentityResponses.ROLE_CHANGED;
+import static io.vecraft.edge.response.KeyResponses.NEW_TOKEN;
+import static io.vecraft.edge.response.KeyResponses.TOKENS;
 
 import io.grpc.stub.StreamObserver;
+import io.vecraft.edge.access.Wanted.Document;
+import io.vecraft.edge.body.IdentityBody;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.IdentityService;
 import io.vecraft.edge.call.Services;
 import io.vecraft.edge.call.TokenService;
 import io.vecraft.edge.limits.LoginLimit;
+import io.vecraft.edge.response.IdentityResponses;
+import io.vecraft.edge.response.Written;
 import io.vecraft.proto.api.AccessDocument;
 import io.vecraft.proto.api.AccessReceipt;
 import io.vecraft.proto.api.ApplyAccessRequest;
@@ -44,10 +56,12 @@ import io.vecraft.proto.api.SetPasswordRequest;
 /** {@code IdentityService}. */
 final class IdentityGrpc extends IdentityServiceGrpc.IdentityServiceImplBase {
   private final GrpcRunner runner;
+  private final Convert convert;
   private final Services services;
 
-  IdentityGrpc(GrpcRunner runner, Services services) {
+  IdentityGrpc(GrpcRunner runner, Convert convert, Services services) {
     this.runner = runner;
+    this.convert = convert;
     this.services = services;
   }
 
@@ -64,17 +78,17 @@ final class IdentityGrpc extends IdentityServiceGrpc.IdentityServiceImplBase {
     runner.read(
         out,
         call ->
-            ListRolesResponse.newBuilder()
-                .addAllRoles(
-                    identities().roles(call.call()).stream()
-                        .map(IdentityMessages::message)
-                        .toList())
-                .build());
+            fill(ListRolesResponse.newBuilder(), ROLES, identities().roles(call.call())).build());
   }
 
   @Override
   public void getRole(GetRoleRequest request, StreamObserver<RoleDescription> out) {
-    runner.read(out, call -> message(identities().role(call.call(), request.getName())));
+    runner.read(
+        out,
+        call -> {
+          var role = identities().role(call.call(), request.getName());
+          return fill(RoleDescription.newBuilder(), ROLE, role).build();
+        });
   }
 
   @Override
@@ -82,18 +96,20 @@ final class IdentityGrpc extends IdentityServiceGrpc.IdentityServiceImplBase {
     runner.write(
         out,
         call -> {
-          var done = identities().putRole(call.call(), spec(request));
-          return PutRoleResponse.newBuilder()
-              .setRole(message(done.value()))
-              .setReceipt(receipt(call, done.stamp()))
-              .build();
+          var done =
+              identities().putRole(call.call(), IdentityBody.role(request, convert.checks()));
+          var result = written(call, done.value(), done.stamp());
+          return fill(PutRoleResponse.newBuilder(), ROLE_CHANGED, result).build();
         });
   }
 
   @Override
   public void deleteRole(DeleteRoleRequest request, StreamObserver<AccessReceipt> out) {
     runner.write(
-        out, call -> receipt(call, identities().deleteRole(call.call(), request.getName())));
+        out,
+        call ->
+            deleted(
+                call, request.getName(), identities().deleteRole(call.call(), request.getName())));
   }
 
   @Override
@@ -102,18 +118,19 @@ final class IdentityGrpc extends IdentityServiceGrpc.IdentityServiceImplBase {
     runner.read(
         out,
         call -> {
-          var found =
-              identities()
-                  .identities(call.call(), ifSet(!request.getKind().isEmpty(), request.getKind()));
-          return ListIdentitiesResponse.newBuilder()
-              .addAllIdentities(found.stream().map(IdentityMessages::message).toList())
-              .build();
+          var found = identities().identities(call.call(), Convert.given(request.getKind()));
+          return fill(ListIdentitiesResponse.newBuilder(), IDENTITIES, found).build();
         });
   }
 
   @Override
   public void getIdentity(GetIdentityRequest request, StreamObserver<IdentityDescription> out) {
-    runner.read(out, call -> message(identities().identity(call.call(), request.getName())));
+    runner.read(
+        out,
+        call -> {
+          var found = identities().identity(call.call(), request.getName());
+          return fill(IdentityDescription.newBuilder(), IDENTITY, found).build();
+        });
   }
 
   @Override
@@ -121,15 +138,20 @@ final class IdentityGrpc extends IdentityServiceGrpc.IdentityServiceImplBase {
     runner.write(
         out,
         call -> {
-          var password = ifSet(request.hasPassword(), request.getPassword());
-          return changed(call, identities().putIdentity(call.call(), spec(request), password));
+          IdentityBody.Parts p = IdentityBody.identity(request, convert.checks());
+          return changed(call, identities().putIdentity(call.call(), p.identity(), p.password()));
         });
   }
 
   @Override
   public void deleteIdentity(DeleteIdentityRequest request, StreamObserver<AccessReceipt> out) {
     runner.write(
-        out, call -> receipt(call, identities().deleteIdentity(call.call(), request.getName())));
+        out,
+        call ->
+            deleted(
+                call,
+                request.getName(),
+                identities().deleteIdentity(call.call(), request.getName())));
   }
 
   @Override
@@ -137,11 +159,12 @@ final class IdentityGrpc extends IdentityServiceGrpc.IdentityServiceImplBase {
     runner.write(
         out,
         call -> {
-          var current = ifSet(request.hasCurrentPassword(), request.getCurrentPassword());
+          IdentityBody.Parts p = IdentityBody.passwordChange(request, convert.checks());
+          String password = p.password().orElse("");
           return changed(
               call,
               identities()
-                  .setPassword(call.call(), request.getName(), request.getPassword(), current));
+                  .setPassword(call.call(), request.getName(), password, p.currentPassword()));
         });
   }
 
@@ -162,7 +185,10 @@ final class IdentityGrpc extends IdentityServiceGrpc.IdentityServiceImplBase {
 
   @Override
   public void exportAccess(ExportAccessRequest request, StreamObserver<AccessDocument> out) {
-    runner.read(out, call -> message(identities().export(call.call())));
+    runner.read(
+        out,
+        call ->
+            fill(AccessDocument.newBuilder(), DOCUMENT, identities().export(call.call())).build());
   }
 
   @Override
@@ -173,11 +199,11 @@ final class IdentityGrpc extends IdentityServiceGrpc.IdentityServiceImplBase {
           if (!request.hasDocument()) {
             throw Checks.invalid("a document is needed; an empty one deletes all", "document");
           }
-          var done =
-              identities().apply(call.call(), spec(request.getDocument()), request.getDryRun());
-          return ApplyAccessResponse.newBuilder()
-              .addAllChanges(done.value().stream().map(IdentityMessages::message).toList())
-              .setReceipt(receipt(call, done.stamp()))
+          Document document = IdentityBody.document(request.getDocument(), convert.checks());
+          var done = identities().apply(call.call(), document, request.getDryRun());
+          var applied = new IdentityResponses.Applied(request.getDryRun(), done.value());
+          return fill(
+                  ApplyAccessResponse.newBuilder(), APPLIED, written(call, applied, done.stamp()))
               .build();
         });
   }
@@ -188,9 +214,9 @@ final class IdentityGrpc extends IdentityServiceGrpc.IdentityServiceImplBase {
         out,
         call -> {
           LoginLimit.check(request.getSerializedSize());
-          var ttlS = ifSet(request.hasTtlS(), request.getTtlS());
-          return message(
-              tokens().login(call.call(), request.getName(), request.getPassword(), ttlS));
+          IdentityBody.Parts p = IdentityBody.login(request, convert.checks());
+          var made = tokens().login(call.call(), p.name(), p.password().orElse(""), p.ttlS());
+          return fill(NewToken.newBuilder(), NEW_TOKEN, made).build();
         });
   }
 
@@ -199,9 +225,9 @@ final class IdentityGrpc extends IdentityServiceGrpc.IdentityServiceImplBase {
     runner.write(
         out,
         call -> {
-          var grants = listIfSet(request.hasGrants(), request.getGrants());
-          var ttlS = ifSet(request.hasTtlS(), request.getTtlS());
-          return message(tokens().create(call.call(), request.getName(), grants, ttlS));
+          IdentityBody.Parts p = IdentityBody.token(request, convert.checks());
+          var made = tokens().create(call.call(), p.name(), p.grants(), p.ttlS());
+          return fill(NewToken.newBuilder(), NEW_TOKEN, made).build();
         });
   }
 
@@ -211,9 +237,7 @@ final class IdentityGrpc extends IdentityServiceGrpc.IdentityServiceImplBase {
         out,
         call -> {
           var found = tokens().list(call.call(), request.getAll());
-          return ListTokensResponse.newBuilder()
-              .addAllTokens(found.stream().map(IdentityMessages::message).toList())
-              .build();
+          return fill(ListTokensResponse.newBuilder(), TOKENS, found).build();
         });
   }
 
@@ -229,18 +253,15 @@ final class IdentityGrpc extends IdentityServiceGrpc.IdentityServiceImplBase {
 
   private IdentityResponse changed(
       GrpcCall call, IdentityService.Changed<IdentityService.Described> done) {
-    return IdentityResponse.newBuilder()
-        .setIdentity(message(done.value()))
-        .setReceipt(receipt(call, done.stamp()))
-        .build();
+    var result = written(call, done.value(), done.stamp());
+    return fill(IdentityResponse.newBuilder(), IDENTITY_CHANGED, result).build();
   }
 
-  private AccessReceipt receipt(GrpcCall call, long stamp) {
-    long seen = Math.max(stamp, call.call().sessionStamp());
-    return AccessReceipt.newBuilder()
-        .setHlc(stamp)
-        .setRequestId(call.call().requestId())
-        .setSessionToken(call.token(services.tokens().encode(seen)))
-        .build();
+  private AccessReceipt deleted(GrpcCall call, String name, long stamp) {
+    return fill(AccessReceipt.newBuilder(), DELETED, written(call, name, stamp)).build();
+  }
+
+  private <T> Written<T> written(GrpcCall call, T value, long stamp) {
+    return convert.written(call, value, stamp, Math.max(stamp, call.call().sessionStamp()));
   }
 }

@@ -1,13 +1,22 @@
 package io.vecraft.edge.grpc;
 
+import static io.vecraft.edge.grpc.ResponseMessages.fill;
+import static io.vecraft.edge.response.ClusterResponses.CLUSTER;
+import static io.vecraft.edge.response.KeyResponses.KEYS;
+import static io.vecraft.edge.response.KeyResponses.KEY_CHANGED;
+import static io.vecraft.edge.response.KeyResponses.KEY_REVOKED;
+import static io.vecraft.edge.response.KeyResponses.NEW_KEY;
+
 import io.grpc.stub.StreamObserver;
+import io.vecraft.edge.access.Wanted.KeySpec;
+import io.vecraft.edge.body.KeyBody;
 import io.vecraft.edge.call.CallFactory;
 import io.vecraft.edge.call.Cluster;
 import io.vecraft.edge.call.CollectionService;
-import io.vecraft.edge.call.Journals;
 import io.vecraft.edge.call.KeyService;
 import io.vecraft.edge.call.Services;
 import io.vecraft.edge.limits.Gate;
+import io.vecraft.edge.response.ClusterResponses;
 import io.vecraft.journal.api.Manhattan;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.ShardSplits;
@@ -15,19 +24,14 @@ import io.vecraft.proto.api.CatalogCollection;
 import io.vecraft.proto.api.CatalogDescription;
 import io.vecraft.proto.api.ChangeKeyRequest;
 import io.vecraft.proto.api.ChangeKeyResponse;
-import io.vecraft.proto.api.ClockMember;
 import io.vecraft.proto.api.ClusterDescription;
 import io.vecraft.proto.api.CreateKeyRequest;
 import io.vecraft.proto.api.CreateKeyResponse;
 import io.vecraft.proto.api.GetClusterRequest;
-import io.vecraft.proto.api.JournalNode;
 import io.vecraft.proto.api.ListKeysRequest;
 import io.vecraft.proto.api.ListKeysResponse;
 import io.vecraft.proto.api.MetaServiceGrpc;
-import io.vecraft.proto.api.Node;
-import io.vecraft.proto.api.NodeReplica;
 import io.vecraft.proto.api.Placement;
-import io.vecraft.proto.api.ResourceUse;
 import io.vecraft.proto.api.RevokeKeyRequest;
 import io.vecraft.proto.api.RevokeKeyResponse;
 import io.vecraft.proto.api.RotateKeyRequest;
@@ -62,12 +66,12 @@ final class MetaGrpc extends MetaServiceGrpc.MetaServiceImplBase {
 
   @Override
   public void getCluster(GetClusterRequest request, StreamObserver<ClusterDescription> out) {
-    runner.read(out, call -> description(cluster.describe(call.call())));
+    runner.read(out, this::cluster);
   }
 
   @Override
   public void watchCluster(WatchClusterRequest request, StreamObserver<ClusterDescription> out) {
-    watch(out, call -> description(cluster.describe(call.call())), CLUSTER_POLL_MS);
+    watch(out, this::cluster, CLUSTER_POLL_MS);
   }
 
   @Override
@@ -120,79 +124,17 @@ final class MetaGrpc extends MetaServiceGrpc.MetaServiceImplBase {
     return message.build();
   }
 
-  private static ClusterDescription description(Cluster.Description description) {
-    var message =
-        ClusterDescription.newBuilder()
-            .setClusterId(description.journal().getClusterId())
-            .setIncarnation(description.journal().getIncarnation())
-            .setVersion(description.version())
-            .setClock(description.clock().latest())
-            .setClockEpoch(description.clock().epoch())
-            .addAllRoles(Cluster.ROLES);
-    description.nodes().forEach(node -> message.addNodes(node(node)));
-    description
-        .clock()
-        .members()
-        .forEach(m ->
-            message.addClockMembers(
-                ClockMember.newBuilder()
-                    .setMember(m.name())
-                    .setValue(m.value())
-                    .setMachineMs(m.machineMs())
-                    .setOffsetMs(m.offsetMs())));
-    Journals.listed(description.journal())
-        .forEach(p -> message.addPartitions(LineageGrpc.partition(p)));
-    description
-        .journal()
-        .getDisksList()
-        .forEach(disk ->
-            message.addJournalNodes(
-                JournalNode.newBuilder()
-                    .setName(disk.getNode())
-                    .setDiskUsed(disk.getUsed())
-                    .setDiskLimit(disk.getLimit())
-                    .setDiskFree(disk.getFree())
-                    .setDiskProblem(disk.getProblem())
-                    .setArchives(disk.hasArchive())
-                    .setArchiveLagMs(disk.getArchive().getLagMs())
-                    .setArchiveProblem(disk.getArchive().getProblem())));
-    return message.build();
-  }
-
-  private static Node node(Cluster.Node node) {
-    var message =
-        Node.newBuilder()
-            .setName(node.name())
-            .setVersion(node.version())
-            .addAllRoles(node.roles())
-            .setCatalogStamp(node.catalogStamp());
-    node.replicas()
-        .forEach(r ->
-            message.addReplicas(
-                NodeReplica.newBuilder()
-                    .setCollectionId(r.collectionId())
-                    .setCollection(r.collection())
-                    .setShard(r.shard())
-                    .setFrontier(r.frontier())
-                    .setKnownStamp(r.knownStamp())
-                    .setLagMs(r.lagMs())
-                    .setRecords(r.records())));
-    node.resources()
-        .forEach(use ->
-            message.addResources(
-                ResourceUse.newBuilder()
-                    .setResource(use.resource().label())
-                    .setUsed(use.used())
-                    .setLimit(use.limit())
-                    .setCapacity(use.capacity())));
-    node.percentFull().ifPresent(message::setPercentFull);
-    return message.build();
+  private ClusterDescription cluster(GrpcCall call) {
+    var state = new ClusterResponses.State(cluster.describe(call.call()), services.catalog().get());
+    return fill(ClusterDescription.newBuilder(), CLUSTER, state).build();
   }
 
   @Override
   public void createKey(CreateKeyRequest request, StreamObserver<CreateKeyResponse> out) {
     runner.write(
-        out, call -> withSecret(call, keys().create(call.call(), IdentityMessages.spec(request))));
+        out,
+        call ->
+            withSecret(call, keys().create(call.call(), KeyBody.read(request, convert.checks()))));
   }
 
   @Override
@@ -209,13 +151,8 @@ final class MetaGrpc extends MetaServiceGrpc.MetaServiceImplBase {
   }
 
   private CreateKeyResponse withSecret(GrpcCall call, KeyService.Changed made) {
-    return CreateKeyResponse.newBuilder()
-        .setKey(IdentityMessages.message(made.key()))
-        .setText(made.secret().orElseThrow().text())
-        .setHlc(made.stamp())
-        .setRequestId(call.call().requestId())
-        .setSessionToken(call.token(convert.tokens().encode(made.stamp())))
-        .build();
+    var result = convert.written(call, made, made.stamp());
+    return fill(CreateKeyResponse.newBuilder(), NEW_KEY, result).build();
   }
 
   @Override
@@ -223,26 +160,17 @@ final class MetaGrpc extends MetaServiceGrpc.MetaServiceImplBase {
     runner.write(
         out,
         call -> {
-          KeyService.Changed done =
-              keys().change(call.call(), request.getId(), IdentityMessages.spec(request));
-          return ChangeKeyResponse.newBuilder()
-              .setKey(IdentityMessages.message(done.key()))
-              .setHlc(done.stamp())
-              .setRequestId(call.call().requestId())
-              .setSessionToken(call.token(convert.tokens().encode(done.stamp())))
-              .build();
+          KeySpec wanted = KeyBody.read(request, convert.checks());
+          KeyService.Changed done = keys().change(call.call(), request.getId(), wanted);
+          var result = convert.written(call, done, done.stamp());
+          return fill(ChangeKeyResponse.newBuilder(), KEY_CHANGED, result).build();
         });
   }
 
   @Override
   public void listKeys(ListKeysRequest request, StreamObserver<ListKeysResponse> out) {
     runner.read(
-        out,
-        call ->
-            ListKeysResponse.newBuilder()
-                .addAllKeys(
-                    keys().list(call.call()).stream().map(IdentityMessages::message).toList())
-                .build());
+        out, call -> fill(ListKeysResponse.newBuilder(), KEYS, keys().list(call.call())).build());
   }
 
   private KeyService keys() {
@@ -254,12 +182,9 @@ final class MetaGrpc extends MetaServiceGrpc.MetaServiceImplBase {
     runner.write(
         out,
         call -> {
-          long stamp = keys().revoke(call.call(), request.getId());
-          return RevokeKeyResponse.newBuilder()
-              .setHlc(stamp)
-              .setRequestId(call.call().requestId())
-              .setSessionToken(call.token(convert.tokens().encode(stamp)))
-              .build();
+          String id = request.getId();
+          var result = convert.written(call, id, keys().revoke(call.call(), id));
+          return fill(RevokeKeyResponse.newBuilder(), KEY_REVOKED, result).build();
         });
   }
 }

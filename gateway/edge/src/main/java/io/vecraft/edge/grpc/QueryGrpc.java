@@ -1,5 +1,8 @@
 package io.vecraft.edge.grpc;
 
+import static io.vecraft.edge.grpc.ResponseMessages.fill;
+import static io.vecraft.edge.response.ReadResponses.TERMS;
+
 import io.grpc.stub.StreamObserver;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.Warning;
@@ -13,7 +16,6 @@ import io.vecraft.edge.call.Pages;
 import io.vecraft.edge.call.QueryParams;
 import io.vecraft.edge.call.ReadParams;
 import io.vecraft.edge.call.Services;
-import io.vecraft.index.text.Token;
 import io.vecraft.proto.api.AnalyzeRequest;
 import io.vecraft.proto.api.AnalyzeResponse;
 import io.vecraft.proto.api.QueryRequest;
@@ -99,19 +101,7 @@ final class QueryGrpc extends QueryServiceGrpc.QueryServiceImplBase {
         services
             .analyses()
             .analyze(call.call(), collection, given.text(), given.field(), given.language());
-    AnalyzeResponse.Builder response =
-        AnalyzeResponse.newBuilder()
-            .setLanguage(terms.language())
-            .addAllQueryTerms(terms.queryTerms());
-    for (Token token : terms.tokens()) {
-      response
-          .addTokensBuilder()
-          .setTerm(token.term())
-          .setPosition(token.position())
-          .setStart(token.start())
-          .setEnd(token.end());
-    }
-    return response.build();
+    return fill(AnalyzeResponse.newBuilder(), TERMS, terms).build();
   }
 
   private Bodies bodies() {

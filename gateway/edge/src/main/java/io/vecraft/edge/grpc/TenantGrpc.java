@@ -1,19 +1,19 @@
 package io.vecraft.edge.grpc;
 
+import static io.vecraft.edge.grpc.ResponseMessages.fill;
+import static io.vecraft.edge.response.ReadResponses.TENANTS;
+
 import io.grpc.stub.StreamObserver;
 import io.vecraft.coordinator.read.TenantsAnswer;
 import io.vecraft.coordinator.write.FilterAnswer;
-import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.Reads;
 import io.vecraft.edge.call.TenantGrants;
 import io.vecraft.edge.call.Writes;
-import io.vecraft.edge.limits.Limit;
 import io.vecraft.proto.api.DeleteManyResponse;
 import io.vecraft.proto.api.DeleteTenantRequest;
 import io.vecraft.proto.api.ListTenantsRequest;
 import io.vecraft.proto.api.ListTenantsResponse;
 import io.vecraft.proto.api.TenantServiceGrpc;
-import java.util.Optional;
 import java.util.function.Supplier;
 
 /** {@code TenantService}. */
@@ -47,21 +47,11 @@ final class TenantGrpc extends TenantServiceGrpc.TenantServiceImplBase {
         reads.tenants(
             call.call().inSession(convert.token(request.getRead().getSessionToken())),
             convert.collection(request.getCollection(), "collection"),
-            request.getLimit() == 0
-                ? Checks.DEFAULT_LIMIT
-                : convert.checks().positive(Limit.PAGE, request.getLimit(), "limit"),
-            Optional.of(request.getCursor()).filter(cursor -> !cursor.isEmpty()),
+            convert.limit(request.getLimit()),
+            Convert.given(request.getCursor()),
             convert.read(request.getRead(), call.headers()));
-    var response = ListTenantsResponse.newBuilder().setCursor(answer.cursor().orElse(""));
-    answer
-        .tenants()
-        .forEach(one ->
-            response.addTenantsBuilder().setName(one.getTenant()).setRecords(one.getRecords()));
-    return response
-        .setConsistencyInfo(Convert.consistency(answer.consistency()))
-        .addAllWarnings(Convert.warnings(answer.warnings(), ""))
-        .setSessionToken(call.token(convert.tokens().encode(answer.consistency().sessionStamp())))
-        .build();
+    var found = convert.found(call, answer, answer.consistency(), answer.warnings());
+    return fill(ListTenantsResponse.newBuilder(), TENANTS, found).build();
   }
 
   @Override

@@ -3,7 +3,9 @@ package io.vecraft.edge.json;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.SerializableString;
 import com.fasterxml.jackson.core.StreamWriteFeature;
+import com.fasterxml.jackson.core.io.NumberOutput;
 import com.linecorp.armeria.common.HttpData;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -16,6 +18,7 @@ import java.util.Optional;
  * concurrent use.
  */
 public final class JsonOut {
+  private static final int LONG_DIGITS = 19;
   private static final JsonFactory JSON =
       new JsonFactoryBuilder()
           .enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
@@ -24,6 +27,7 @@ public final class JsonOut {
 
   private final Buffer buffer;
   private final JsonGenerator generator;
+  private final byte[] digits = new byte[LONG_DIGITS];
 
   /**
    * @param sizeHint bytes that are likely needed
@@ -69,6 +73,11 @@ public final class JsonOut {
     return write(g -> g.writeFieldName(name));
   }
 
+  /** A name that is encoded once for all bodies. */
+  public JsonOut name(SerializableString name) {
+    return write(g -> g.writeFieldName(name));
+  }
+
   public JsonOut text(String name, String value) {
     return name(name).text(value);
   }
@@ -84,7 +93,15 @@ public final class JsonOut {
 
   /** A stamp, as decimal text. */
   public JsonOut stamp(String name, long stamp) {
-    return text(name, Long.toUnsignedString(stamp));
+    return name(name).stamp(stamp);
+  }
+
+  /** Each record of a response has a stamp, so its digits are written without a string. */
+  public JsonOut stamp(long stamp) {
+    if (stamp < 0) {
+      return text(Long.toUnsignedString(stamp));
+    }
+    return write(g -> g.writeRawUTF8String(digits, 0, NumberOutput.outputLong(stamp, digits, 0)));
   }
 
   public JsonOut number(String name, long value) {

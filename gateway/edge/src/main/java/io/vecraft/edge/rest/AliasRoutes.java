@@ -5,8 +5,9 @@ import static com.linecorp.armeria.common.HttpMethod.POST;
 
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.body.AliasBody;
+import io.vecraft.edge.call.AliasService;
 import io.vecraft.edge.call.Services;
-import io.vecraft.edge.json.JsonOut;
+import io.vecraft.edge.response.CollectionResponses;
 import java.util.List;
 
 /** Aliases of collections. */
@@ -30,19 +31,13 @@ final class AliasRoutes {
   }
 
   private Answer change(Exchange x, byte[] body) {
-    long stamp = services.collections().aliases().change(x.call(), bodies.read(body));
-    JsonOut out = new JsonOut().object().text("outcome", "changed");
-    return writers.written(200, out, x.call(), stamp, stamp);
+    List<AliasService.Action> actions = bodies.read(body);
+    long stamp = services.collections().aliases().change(x.call(), actions);
+    return writers.written(200, x, CollectionResponses.ALIASES_CHANGED, actions, stamp);
   }
 
   private Answer list(Exchange x, byte[] body) {
-    JsonOut out = new JsonOut(1_024).object().array("aliases");
-    services
-        .collections()
-        .aliases()
-        .list(x.call())
-        .forEach((alias, collection) ->
-            out.object().text("alias", alias).text("collection", collection).endObject());
-    return Answer.json(200, out.endArray().endObject());
+    return Answer.json(
+        200, CollectionResponses.ALIASES, services.collections().aliases().list(x.call()));
   }
 }

@@ -13,6 +13,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.AsciiString;
 import io.vecraft.edge.json.JsonOut;
+import io.vecraft.edge.response.ResponseTable;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +38,10 @@ public final class Answer {
 
   public static Answer json(int status, JsonOut out) {
     return new Answer(status, MediaType.JSON, out.data());
+  }
+
+  static <T> Answer json(int status, ResponseTable<T> table, T value) {
+    return json(status, table.json(value));
   }
 
   /** An error, with the headers that its status needs. */

@@ -8,10 +8,7 @@ import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.body.SnapshotBody;
 import io.vecraft.edge.call.Archives;
 import io.vecraft.edge.call.Checks;
-import io.vecraft.edge.json.JsonOut;
-import io.vecraft.proto.journal.ArchivedSnapshot;
-import io.vecraft.proto.journal.DescribeArchiveResponse;
-import java.time.Instant;
+import io.vecraft.edge.response.ArchiveResponses;
 import java.util.List;
 
 /** The archive of the journal, and its snapshots. */
@@ -41,75 +38,25 @@ final class ArchiveRoutes {
   }
 
   private Answer create(Exchange x, byte[] body) {
-    JsonOut out = new JsonOut().object();
-    snapshot(out, archives.create(x.call(), bodies.read(body)));
-    return Answer.json(201, out.endObject());
+    return Answer.json(
+        201, ArchiveResponses.SNAPSHOT, archives.create(x.call(), bodies.read(body)));
   }
 
   private Answer list(Exchange x, byte[] body) {
-    JsonOut out = new JsonOut(2_048).object().array("snapshots");
-    for (ArchivedSnapshot snapshot : archives.list(x.call())) {
-      out.object();
-      snapshot(out, snapshot);
-      out.endObject();
-    }
-    return Answer.json(200, out.endArray().endObject());
+    return Answer.json(200, ArchiveResponses.SNAPSHOTS, archives.list(x.call()));
   }
 
   private Answer get(Exchange x, byte[] body) {
-    JsonOut out = new JsonOut().object();
-    snapshot(out, archives.get(x.call(), name(x)));
-    return Answer.json(200, out.endObject());
+    return Answer.json(200, ArchiveResponses.SNAPSHOT, archives.get(x.call(), name(x)));
   }
 
   private Answer delete(Exchange x, byte[] body) {
     String name = name(x);
     archives.delete(x.call(), name);
-    return Answer.json(
-        200, new JsonOut().object().text("name", name).text("outcome", "deleted").endObject());
-  }
-
-  private static void snapshot(JsonOut out, ArchivedSnapshot snapshot) {
-    out.text("name", snapshot.getName());
-    Writers.moment(out, "hlc", snapshot.getStamp());
-    if (snapshot.getExpiresMs() != 0) {
-      out.text("expires", Instant.ofEpochMilli(snapshot.getExpiresMs()).toString());
-    }
-    if (!snapshot.getProblem().isEmpty()) {
-      out.text("problem", snapshot.getProblem());
-    }
+    return Answer.json(200, ArchiveResponses.SNAPSHOT_DELETED, name);
   }
 
   private Answer describe(Exchange x, byte[] body) {
-    Archives.Description archive = archives.describe(x.call());
-    DescribeArchiveResponse moments = archive.moments();
-    JsonOut out = new JsonOut().object().bool("configured", moments.getConfigured());
-    if (!moments.getPlace().isEmpty()) {
-      out.text("place", moments.getPlace());
-    }
-    moment(out, "oldest", moments.getOldestStamp());
-    moment(out, "newest", moments.getNewestStamp());
-    out.array("partitions");
-    archive
-        .lagMs()
-        .forEach((partition, ms) ->
-            out.object().number("id", partition).number("lag_ms", ms).endObject());
-    out.endArray();
-    archive.problem().ifPresent(problem -> out.text("problem", problem));
-    if (moments.getCleanedMs() != 0) {
-      out.text("cleaned", Instant.ofEpochMilli(moments.getCleanedMs()).toString());
-    }
-    if (!moments.getCleaningProblem().isEmpty()) {
-      out.text("cleaning_problem", moments.getCleaningProblem());
-    }
-    return Answer.json(200, out.endObject());
-  }
-
-  private static void moment(JsonOut out, String name, long stamp) {
-    if (stamp != 0) {
-      out.object(name);
-      Writers.moment(out, "hlc", stamp);
-      out.endObject();
-    }
+    return Answer.json(200, ArchiveResponses.ARCHIVE, archives.describe(x.call()));
   }
 }

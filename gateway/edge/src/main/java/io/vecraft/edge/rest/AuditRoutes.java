@@ -14,11 +14,10 @@ import io.vecraft.edge.call.Callers;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.HeaderNames;
 import io.vecraft.edge.call.Services;
-import io.vecraft.edge.json.JsonOut;
-import io.vecraft.edge.limits.Limit;
-import java.nio.charset.StandardCharsets;
+import io.vecraft.edge.response.LineageResponses;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -63,25 +62,12 @@ final class AuditRoutes {
     if (accepted.toLowerCase(Locale.ROOT).contains(TailStream.Form.LINES.type().toString())) {
       return export(x);
     }
-    int limit =
-        x.queryNumber("limit")
-            .map(n -> checks.positive(Limit.PAGE, n, "limit"))
-            .orElse(Checks.DEFAULT_LIMIT);
-    AuditService.Page page = audit.page(x.call(), x::queryText, limit);
-    JsonOut out = events(new JsonOut(8_192).object(), "events", page.events()).name("cursor");
-    page.cursor().ifPresentOrElse(out::text, out::nothing);
-    Writers.principalNames(
-        out, callers.names(x.call()).of(page.events().stream().flatMap(AuditQuery::principalsIn)));
-    return Answer.json(200, out.endObject())
+    AuditService.Page page = audit.page(x.call(), x::queryText, x.limit(checks));
+    Map<String, String> names =
+        callers.names(x.call()).of(page.events().stream().flatMap(AuditQuery::principalsIn));
+    return Answer.json(200, LineageResponses.AUDIT_PAGE, new LineageResponses.Events(page, names))
         .header(HeaderNames.REQUEST_ID, x.call().requestId())
         .response();
-  }
-
-  /** Adds an array of events as they are stored. */
-  static JsonOut events(JsonOut out, String name, List<String> events) {
-    out.array(name);
-    events.forEach(event -> out.raw(event.getBytes(StandardCharsets.UTF_8)));
-    return out.endArray();
   }
 
   private HttpResponse export(Exchange x) {

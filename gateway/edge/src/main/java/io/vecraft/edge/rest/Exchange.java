@@ -8,6 +8,7 @@ import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.ReadParams;
 import io.vecraft.edge.call.StampText;
+import io.vecraft.edge.limits.Limit;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -63,6 +64,22 @@ public record Exchange(
 
   public Optional<String> queryText(String name) {
     return Optional.ofNullable(query.get(name));
+  }
+
+  /** A query parameter that is true or false; false if it is missing. */
+  boolean queryFlag(String name) {
+    return switch (queryText(name).orElse("false")) {
+      case "true" -> true;
+      case "false" -> false;
+      default -> throw Checks.invalid("true or false is needed", name);
+    };
+  }
+
+  /** The size of a page that the query asks for. */
+  int limit(Checks checks) {
+    return queryNumber("limit")
+        .map(n -> checks.positive(Limit.PAGE, n, "limit"))
+        .orElse(Checks.DEFAULT_LIMIT);
   }
 
   /** A whole number in the query, 0 or more. */

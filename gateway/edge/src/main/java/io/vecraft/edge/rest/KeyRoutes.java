@@ -13,7 +13,7 @@ import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.KeyService;
 import io.vecraft.edge.call.Services;
 import io.vecraft.edge.call.TokenService;
-import io.vecraft.edge.json.JsonOut;
+import io.vecraft.edge.response.KeyResponses;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -60,48 +60,28 @@ final class KeyRoutes {
   }
 
   private Answer createKey(Exchange x, byte[] body) {
-    return changed(201, x, keys().create(x.call(), keyBodies.read(body)));
+    KeyService.Changed made = keys().create(x.call(), keyBodies.read(body));
+    return writers.written(201, x, KeyResponses.NEW_KEY, made, made.stamp());
   }
 
   private Answer changeKey(Exchange x, byte[] body) {
-    return changed(200, x, keys().change(x.call(), keyId(x), keyBodies.readChange(body)));
+    KeyService.Changed done = keys().change(x.call(), keyId(x), keyBodies.readChange(body));
+    return writers.written(200, x, KeyResponses.KEY_CHANGED, done, done.stamp());
   }
 
   private Answer rotateKey(Exchange x, byte[] body) {
     KeyBody.Rotation how = keyBodies.readRotation(body);
-    return changed(200, x, keys().rotate(x.call(), keyId(x), how.overlapS(), how.keepPrevious()));
-  }
-
-  private Answer changed(int status, Exchange x, KeyService.Changed changed) {
-    JsonOut out = key(new JsonOut(), changed.key());
-    changed.secret().ifPresent(secret -> out.text("key", secret.text()));
-    return writers.written(status, out, x.call(), changed.stamp(), changed.stamp());
+    KeyService.Changed made = keys().rotate(x.call(), keyId(x), how.overlapS(), how.keepPrevious());
+    return writers.written(200, x, KeyResponses.NEW_KEY, made, made.stamp());
   }
 
   private Answer listKeys(Exchange x, byte[] body) {
-    JsonOut out = new JsonOut(2_048).object().array("keys");
-    keys().list(x.call()).forEach(key -> key(out, key).endObject());
-    return Answer.json(200, out.endArray().endObject());
-  }
-
-  /** Leaves the object open. */
-  private static JsonOut key(JsonOut out, KeyService.Key key) {
-    out.object().text("id", key.id()).text("name", key.name());
-    AccessJson.texts(out, "grants", key.grants());
-    AccessJson.textIfAny(out, "owner", key.owner());
-    AccessJson.time(out, "created", key.createdMs());
-    AccessJson.timeIfAny(out, "expires", key.expiresMs());
-    AccessJson.timeIfAny(out, "rotated", key.rotatedMs());
-    AccessJson.timeIfAny(out, "previous_expires", key.previousExpiresMs());
-    AccessJson.timeIfAny(out, "last_used", key.lastUsedMs());
-    return out;
+    return Answer.json(200, KeyResponses.KEYS, keys().list(x.call()));
   }
 
   private Answer revokeKey(Exchange x, byte[] body) {
     String id = keyId(x);
-    long stamp = keys().revoke(x.call(), id);
-    JsonOut out = new JsonOut().object().text("id", id).text("outcome", "revoked");
-    return writers.written(200, out, x.call(), stamp, stamp);
+    return writers.written(200, x, KeyResponses.KEY_REVOKED, id, keys().revoke(x.call(), id));
   }
 
   private static String keyId(Exchange x) {
@@ -127,10 +107,7 @@ final class KeyRoutes {
     if (!new String(body, StandardCharsets.UTF_8).matches("\\s*(\\{\\s*}\\s*)?")) {
       throw Checks.invalid("a code has all grants of the caller, and takes no fields", "body");
     }
-    TokenService.Made made = tokens().createCode(x.call());
-    JsonOut out = new JsonOut().object().text("code", made.secret().text());
-    AccessJson.time(out, "expires", made.token().expiresMs());
-    return Answer.json(201, out.endObject());
+    return Answer.json(201, KeyResponses.NEW_CODE, tokens().createCode(x.call()));
   }
 
   private Answer redeemCode(Exchange x, byte[] body) {
@@ -138,29 +115,15 @@ final class KeyRoutes {
   }
 
   private static Answer made(TokenService.Made made) {
-    JsonOut out = token(new JsonOut(), made.token()).text("token", made.secret().text());
-    return Answer.json(201, out.endObject());
+    return Answer.json(201, KeyResponses.NEW_TOKEN, made);
   }
 
   private Answer listTokens(Exchange x, byte[] body) {
-    JsonOut out = new JsonOut(2_048).object().array("tokens");
-    tokens().list(x.call(), AccessJson.flag(x, "all")).forEach(t -> token(out, t).endObject());
-    return Answer.json(200, out.endArray().endObject());
-  }
-
-  /** Leaves the object open. */
-  private static JsonOut token(JsonOut out, TokenService.Described token) {
-    out.object().text("id", token.id()).text("kind", token.kind()).text("owner", token.owner());
-    AccessJson.textIfAny(out, "name", token.name());
-    AccessJson.texts(out, "grants", token.grants());
-    AccessJson.time(out, "created", token.createdMs());
-    AccessJson.time(out, "expires", token.expiresMs());
-    return out;
+    return Answer.json(200, KeyResponses.TOKENS, tokens().list(x.call(), x.queryFlag("all")));
   }
 
   private Answer revokeToken(Exchange x, byte[] body) {
     tokens().revoke(x.call(), x.parameter(0));
-    JsonOut out = new JsonOut().object().text("id", x.parameter(0)).text("outcome", "revoked");
-    return Answer.json(200, out.endObject());
+    return Answer.json(200, KeyResponses.TOKEN_REVOKED, x.parameter(0));
   }
 }

@@ -14,17 +14,11 @@ import io.vecraft.edge.call.CallFactory;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.Journals;
 import io.vecraft.edge.call.StampText;
-import io.vecraft.edge.json.JsonOut;
-import io.vecraft.edge.limits.Limit;
+import io.vecraft.edge.response.JournalResponses;
+import io.vecraft.edge.response.LineageResponses;
 import io.vecraft.journal.catalog.Catalog;
-import io.vecraft.journal.catalog.NodePool;
-import io.vecraft.journal.catalog.PartitionHomes;
-import io.vecraft.proto.journal.OwnPartition;
-import io.vecraft.proto.journal.PartitionStatus;
 import io.vecraft.proto.journal.PullResponse;
-import io.vecraft.proto.journal.StatusResponse;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -104,114 +98,41 @@ final class LineageRoutes {
   private Answer operation(Exchange x, String requestId) {
     Optional<String> cursor = x.queryText("cursor");
     Optional<Lineage.Page> page =
-        x.queryText("limit").or(() -> cursor).map(asked -> new Lineage.Page(limit(x), cursor));
+        x.queryText("limit")
+            .or(() -> cursor)
+            .map(asked -> new Lineage.Page(x.limit(checks), cursor));
     AuditService.Operation found =
         audit.operation(
             x.call(),
             requestId,
             cursor.isEmpty(),
             () -> journals.operation(x.call(), requestId, page));
-    Lineage.RequestTrace trace = found.trace();
-    JsonOut out = new JsonOut(2_048).object().text("request_id", trace.requestId());
-    out.text("principal", trace.principal()).text("trace_id", trace.traceId());
-    if (!trace.operations().isEmpty()) {
-      Writers.moment(out, "hlc", trace.operations().getFirst().stamp());
-    }
-    out.array("operations");
-    trace.operations().forEach(o -> RecordJson.placed(out, o));
-    out.endArray();
-    if (!found.reads().isEmpty()) {
-      AuditRoutes.events(out, "reads", found.reads());
-    }
-    if (found.readsIncomplete()) {
-      out.bool("reads_incomplete", true);
-    }
-    return Answer.json(200, out.text("cursor", trace.cursor()).endObject());
-  }
-
-  private int limit(Exchange x) {
-    return x.queryNumber("limit")
-        .map(n -> checks.positive(Limit.PAGE, n, "limit"))
-        .orElse(Checks.DEFAULT_LIMIT);
+    return Answer.json(200, LineageResponses.TRACE, found);
   }
 
   private Answer partitions(Exchange x, byte[] body) {
-    JsonOut out = new JsonOut(2_048).object().array("partitions");
-    StatusResponse status = journals.status(x.call());
-    Journals.listed(status).forEach(partition -> partition(out, partition, catalog.get()));
-    size(out.endArray());
-    Journals.audit(status).ifPresent(log -> partition(out.name("audit"), log, catalog.get()));
-    return Answer.json(200, out.endObject());
+    var all = new JournalResponses.Partitions(journals.status(x.call()), catalog.get());
+    return Answer.json(200, JournalResponses.PARTITIONS, all);
   }
 
   private Answer grow(Exchange x, byte[] body) {
     long stamp = journals.grow(x.call(), bodies.dataPartitions(body));
-    JsonOut out = new JsonOut().object();
-    size(out);
-    return writers.written(200, out, x.call(), stamp, stamp);
+    return writers.written(200, x, JournalResponses.GROWN, catalog.get(), stamp);
   }
 
   private Answer move(Exchange x, byte[] body) {
     int partition = partition(x.parameter(0));
     long stamp = journals.move(x.call(), partition, places.params(body));
-    JsonOut out = new JsonOut().object().number("id", partition);
-    place(out, partition, catalog.get());
-    return writers.written(200, out, x.call(), stamp, stamp);
-  }
-
-  private static void place(JsonOut out, int partition, Catalog now) {
-    OwnPartition own =
-        PartitionHomes.of(now.cluster(), partition).orElse(OwnPartition.getDefaultInstance());
-    out.text("pool", NodePool.orShared(own.getWanted().getPool()))
-        .number("replicas_wanted", own.getWanted().getReplicas())
-        .bool("moving", !PartitionHomes.isThere(own));
-  }
-
-  private void size(JsonOut out) {
-    Catalog now = catalog.get();
-    out.number("data_partitions", now.partitions().dataPartitions())
-        .number("data_partitions_wanted", now.partitionsWanted().dataPartitions());
-  }
-
-  static void partition(JsonOut out, PartitionStatus partition, Catalog now) {
-    out.object()
-        .number("id", partition.getPartition())
-        .text("role", partition.getRole().name().toLowerCase(Locale.ROOT))
-        .text("leader", partition.getLeader())
-        .array("replicas");
-    partition.getReplicasList().forEach(out::text);
-    out.endArray();
-    place(out, partition.getPartition(), now);
-    out.number("first_offset", partition.getFirstOffset())
-        .number("last_offset", partition.getLastOffset())
-        .stamp("last_stamp", partition.getLastStamp())
-        .stamp("closed_stamp", partition.getClosedStamp())
-        .number("bytes", partition.getBytes())
-        .number("segments", partition.getSegments())
-        .number("feature_level", partition.getFeatureLevel())
-        .array("damage");
-    partition.getDamageList().forEach(out::text);
-    out.endArray();
-    if (!partition.getNeededBy().isEmpty()) {
-      out.number("needed_offset", partition.getNeededOffset())
-          .text("needed_by", partition.getNeededBy());
-    }
-    out.endObject();
+    var place = new JournalResponses.Place(partition, catalog.get());
+    return writers.written(200, x, JournalResponses.PLACED, place, stamp);
   }
 
   private Answer records(Exchange x, byte[] body) {
     int partition = partition(x.parameter(0));
     long from = x.queryNumber("from").orElse(1L);
-    PullResponse page = journals.records(x.call(), partition, Math.max(1, from), limit(x));
-    JsonOut out = new JsonOut(8_192).object().number("partition", partition).array("records");
-    page.getRecordsList().forEach(r -> RecordJson.record(out, r, journals));
-    out.endArray()
-        .number("next_offset", page.getNextOffset())
-        .number("first_offset", page.getFirstOffset())
-        .number("last_offset", page.getLastOffset())
-        .stamp("closed_stamp", page.getClosedStamp());
-    Writers.warnings(out, x.call().warnings().all());
-    return Answer.json(200, out.endObject());
+    PullResponse pulled = journals.records(x.call(), partition, Math.max(1, from), x.limit(checks));
+    var page = new JournalResponses.Page(partition, pulled, journals, x.call().warnings().all());
+    return Answer.json(200, JournalResponses.RECORDS, page);
   }
 
   private static int partition(String text) {

@@ -12,7 +12,7 @@ import io.vecraft.edge.call.QueryParams;
 import io.vecraft.edge.call.ReadParams;
 import io.vecraft.edge.call.Services;
 import io.vecraft.edge.json.JsonOut;
-import io.vecraft.index.text.Token;
+import io.vecraft.edge.response.ReadResponses;
 import java.util.List;
 import java.util.Optional;
 
@@ -87,13 +87,6 @@ final class QueryRoutes {
         services
             .analyses()
             .analyze(x.call(), collection, request.text(), request.field(), request.language());
-    JsonOut out = new JsonOut().object().text("language", terms.language()).array("tokens");
-    for (Token token : terms.tokens()) {
-      out.object().text("term", token.term()).number("position", token.position());
-      out.number("start", token.start()).number("end", token.end()).endObject();
-    }
-    out.endArray().array("query_terms");
-    terms.queryTerms().forEach(out::text);
-    return Answer.json(200, out.endArray().endObject());
+    return Answer.json(200, ReadResponses.TERMS, terms);
   }
 }

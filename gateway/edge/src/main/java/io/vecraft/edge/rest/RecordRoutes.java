@@ -27,12 +27,17 @@ import io.vecraft.edge.call.Services;
 import io.vecraft.edge.call.StampText;
 import io.vecraft.edge.call.Writes;
 import io.vecraft.edge.json.JsonOut;
-import io.vecraft.edge.limits.Limit;
+import io.vecraft.edge.response.ReadResponses;
+import io.vecraft.edge.response.ResponseTable;
+import io.vecraft.edge.response.WriteResponses;
+import io.vecraft.edge.response.Written;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.storage.read.Include;
-import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.VersionView;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Records: written, read, scrolled, counted, deleted; and transactions. */
 final class RecordRoutes {
@@ -91,46 +96,30 @@ final class RecordRoutes {
 
   private Answer insert(Exchange x, byte[] body) {
     RecordBody.Single params = bodies.record().single(body);
-    Writes.Single done = writes.one(x.call(), params.collection(), params.record(), params.ack());
-    JsonOut out = new JsonOut().object();
-    Writers.result(out, done.result());
-    return writers.written(201, out, x.call(), done.stamp(), done.sessionStamp());
+    return single(201, x, writes.one(x.call(), params.collection(), params.record(), params.ack()));
   }
 
   private Answer upsert(Exchange x, byte[] body) {
     String collection = collection(x);
     RecordBody.Batch params = bodies.record().batch(body);
     WriteAnswer answer = writes.batch(x.call(), collection, params.records(), params.ack());
-    JsonOut out = new JsonOut(128 + 80 * answer.results().size()).object();
-    results(out, answer.results());
-    return writers.written(200, out, x.call(), answer.stamp(), answer.sessionStamp());
+    return results(x, WriteResponses.UPSERTED, answer);
   }
 
-  private static void results(JsonOut out, List<ItemResult> results) {
-    out.array("results");
-    for (ItemResult result : results) {
-      out.object();
-      Writers.result(out, result);
-      out.endObject();
-    }
-    out.endArray();
+  private Answer results(
+      Exchange x, ResponseTable<Written<List<ItemResult>>> table, WriteAnswer answer) {
+    var result = writers.result(x, answer.results(), answer.stamp(), answer.sessionStamp());
+    return Writers.written(200, new JsonOut(128 + 80 * answer.results().size()), table, result);
   }
 
   private Answer one(Exchange x, byte[] body) {
     GetAnswer answer = reads.one(x.call(), collection(x), id(x), Include.ALL, x.read());
-    JsonOut out = new JsonOut(4_096).object();
-    if (answer.records().getFirst().vector().length == 0) {
-      // Released clients may rely on the field in this answer.
-      out.array("vector").endArray();
-    }
-    return one(out, answer, Include.ALL);
-  }
-
-  private Answer one(JsonOut out, GetAnswer answer, Include include) {
-    Writers.record(out, answer.records().getFirst(), include);
-    Writers.consistency(out, answer.consistency());
-    Writers.warnings(out, answer.warnings());
-    return writers.read(out.endObject(), answer.consistency());
+    return writers.read(
+        ReadResponses.buffer(answer.records()),
+        ReadResponses.WHOLE,
+        answer.records().getFirst(),
+        answer.consistency(),
+        answer.warnings());
   }
 
   private Answer get(Exchange x, byte[] body) {
@@ -144,28 +133,25 @@ final class RecordRoutes {
               params.ids().getFirst(),
               params.include(),
               x.read(params.read()));
-      return one(new JsonOut(4_096).object(), answer, params.include());
+      var record = new ReadResponses.Shown(answer.records().getFirst(), params.include());
+      return writers.read(
+          ReadResponses.buffer(answer.records()),
+          ReadResponses.ONE,
+          record,
+          answer.consistency(),
+          answer.warnings());
     }
     GetAnswer answer =
         reads.get(x.call(), collection, params.ids(), params.include(), x.read(params.read()));
-    JsonOut out = new JsonOut(4_096).object();
-    records(out, answer.records(), params.include());
-    out.array("missing");
-    answer.missing().forEach(out::text);
-    out.endArray();
-    Writers.consistency(out, answer.consistency());
-    Writers.warnings(out, answer.warnings());
-    return writers.read(out.endObject(), answer.consistency());
-  }
-
-  private static void records(JsonOut out, List<RecordView> records, Include include) {
-    out.array("vectors");
-    for (RecordView record : records) {
-      out.object();
-      Writers.record(out, record, include);
-      out.endObject();
-    }
-    out.endArray();
+    var page =
+        new ReadResponses.Page(
+            answer.records(), params.include(), answer.missing(), Optional.empty());
+    return writers.read(
+        ReadResponses.buffer(answer.records()),
+        ReadResponses.BY_IDS,
+        page,
+        answer.consistency(),
+        answer.warnings());
   }
 
   private Answer scroll(Exchange x, byte[] body) {
@@ -180,12 +166,14 @@ final class RecordRoutes {
             params.cursor(),
             params.include(),
             x.read(params.read()));
-    JsonOut out = new JsonOut(4_096).object();
-    records(out, answer.records(), params.include());
-    out.text("cursor", answer.cursor());
-    Writers.consistency(out, answer.consistency());
-    Writers.warnings(out, answer.warnings());
-    return writers.read(out.endObject(), answer.consistency());
+    var page =
+        new ReadResponses.Page(answer.records(), params.include(), List.of(), answer.cursor());
+    return writers.read(
+        ReadResponses.buffer(answer.records()),
+        ReadResponses.SCROLLED,
+        page,
+        answer.consistency(),
+        answer.warnings());
   }
 
   private Answer count(Exchange x, byte[] body) {
@@ -194,24 +182,18 @@ final class RecordRoutes {
     CountAnswer answer =
         reads.count(
             x.call(), collection, params.filter(), params.deleteTimes(), x.read(params.read()));
-    JsonOut out = new JsonOut().object().number("count", answer.count());
-    if (params.deleteTimes()) {
-      out.array("delete_times");
-      answer.deleteTimes().forEach(stamp -> out.text(Long.toUnsignedString(stamp)));
-      out.endArray();
-    }
-    Writers.consistency(out, answer.consistency());
-    Writers.warnings(out, answer.warnings());
-    return writers.read(out.endObject(), answer.consistency());
+    var counted =
+        new ReadResponses.Counted(
+            answer.count(),
+            params.deleteTimes() ? Optional.of(answer.deleteTimes()) : Optional.empty());
+    return writers.read(
+        new JsonOut(), ReadResponses.COUNTED, counted, answer.consistency(), answer.warnings());
   }
 
   private Answer history(Exchange x, byte[] body) {
     String collection = collection(x);
     String id = id(x);
-    int limit =
-        x.queryNumber("limit")
-            .map(n -> checks.positive(Limit.PAGE, n, "limit"))
-            .orElse(Checks.DEFAULT_LIMIT);
+    int limit = x.limit(checks);
     var cursor = x.queryText("cursor").map(c -> QueryBody.cursor(c, "cursor"));
     return history(x, collection, new QueryBody.History(id, limit, cursor, x.read()));
   }
@@ -227,40 +209,29 @@ final class RecordRoutes {
     HistoryAnswer answer =
         reads.history(
             x.call(), collection, params.id(), params.limit(), params.cursor(), params.read());
-    JsonOut out = new JsonOut(2_048).object().text("id", params.id()).array("versions");
-    for (VersionView version : answer.versions()) {
-      out.object().text("kind", version.kind());
-      Writers.moment(out, "version", version.version());
-      out.text("request_id", version.requestId()).text("principal", version.principal());
-      if (version.metadata().length > 0) {
-        out.raw("metadata", version.metadata());
-      }
-      out.endObject();
-    }
-    out.endArray().text("cursor", answer.cursor());
-    Writers.principalNames(
-        out, callers.names(x.call()).of(answer.versions().stream().map(VersionView::principal)));
-    Writers.consistency(out, answer.consistency());
-    Writers.warnings(out, answer.warnings());
-    return writers.read(out.endObject(), answer.consistency());
+    Map<String, String> names =
+        callers.names(x.call()).of(answer.versions().stream().map(VersionView::principal));
+    var history = new ReadResponses.History(params.id(), answer, names);
+    return writers.read(
+        new JsonOut(), ReadResponses.HISTORY, history, answer.consistency(), answer.warnings());
   }
 
   private Answer patch(Exchange x, byte[] body) {
     String collection = collection(x);
     RecordBody.Patch params = bodies.record().patch(body, id(x));
-    return single(x, writes.patch(x.call(), collection, params.item(), params.ack()));
+    return single(200, x, writes.patch(x.call(), collection, params.item(), params.ack()));
   }
 
   private Answer patchOne(Exchange x, byte[] body) {
     String collection = collection(x);
     RecordBody.Patch params = bodies.record().patchOne(body);
     if (params.filter().isEmpty()) {
-      return single(x, writes.patch(x.call(), collection, params.item(), params.ack()));
+      return single(200, x, writes.patch(x.call(), collection, params.item(), params.ack()));
     }
     Filter filter = params.filter().get();
     return writers.filtered(
-        x.call(),
-        "updated",
+        x,
+        WriteResponses.PATCHED_BY_FILTER,
         writes.patchByFilter(x.call(), collection, filter, params.item(), params.ack()));
   }
 
@@ -275,34 +246,27 @@ final class RecordRoutes {
           case "applied" -> Ack.APPLIED;
           default -> throw Checks.invalid("ack is journal or applied", "ack");
         };
-    return single(x, writes.delete(x.call(), collection, item, ack));
+    return single(200, x, writes.delete(x.call(), collection, item, ack));
   }
 
-  private Answer single(Exchange x, Writes.Single done) {
-    JsonOut out = new JsonOut().object();
-    Writers.result(out, done.result());
-    return writers.written(200, out, x.call(), done.stamp(), done.sessionStamp());
+  private Answer single(int status, Exchange x, Writes.Single done) {
+    var result = writers.result(x, done.result(), done.stamp(), done.sessionStamp());
+    return Writers.written(status, new JsonOut(), WriteResponses.ONE, result);
   }
 
   private Answer delete(Exchange x, byte[] body) {
     String collection = collection(x);
     return switch (bodies.delete().read(body)) {
       case DeleteBody.Delete.One(var item, var ack) ->
-          single(x, writes.delete(x.call(), collection, item, ack));
-      case DeleteBody.Delete.Ids(var items, var ack) -> {
-        WriteAnswer answer = writes.deleteAll(x.call(), collection, items, ack);
-        JsonOut out = new JsonOut(128 + 80 * items.size()).object();
-        out.number(
-            "accepted",
-            answer.results().stream()
-                .filter(r -> r.outcome() == ItemResult.Outcome.DELETED)
-                .count());
-        results(out, answer.results());
-        yield writers.written(200, out, x.call(), answer.stamp(), answer.sessionStamp());
-      }
+          single(200, x, writes.delete(x.call(), collection, item, ack));
+      case DeleteBody.Delete.Ids(var items, var ack) ->
+          results(
+              x, WriteResponses.DELETED_BY_IDS, writes.deleteAll(x.call(), collection, items, ack));
       case DeleteBody.Delete.Matching(var filter, var ack) ->
           writers.filtered(
-              x.call(), "deleted", writes.deleteByFilter(x.call(), collection, filter, ack));
+              x,
+              WriteResponses.DELETED_BY_FILTER,
+              writes.deleteByFilter(x.call(), collection, filter, ack));
     };
   }
 
@@ -312,25 +276,21 @@ final class RecordRoutes {
     BatchAnswer answer =
         writes.apply(
             x.call(), collection, params.changes(), params.ack(), /* stopAtMissing= */ false);
-    JsonOut out = new JsonOut().object().array("operations");
-    for (BatchAnswer.Result result : answer.results()) {
-      results(out.object(), result.items());
-      out.number("changed", result.changed()).number("skipped", result.skipped()).endObject();
-    }
     answer.warnings().forEach(x.call().warnings()::add);
-    return writers.written(200, out.endArray(), x.call(), answer.stamp(), answer.sessionStamp());
+    var result = writers.result(x, answer.results(), answer.stamp(), answer.sessionStamp());
+    return Writers.written(200, new JsonOut(), WriteResponses.BATCH, result);
   }
 
   private Answer transaction(Exchange x, byte[] body) {
     TransactionBody.Transaction params = bodies.transaction().read(body);
     WriteAnswer answer = writes.transaction(x.call(), params.steps(), params.ack());
-    JsonOut out = new JsonOut().object().text("outcome", "committed").array("results");
-    for (int i = 0; i < answer.results().size(); i++) {
-      out.object().text("collection", params.steps().get(i).collection());
-      Writers.result(out, answer.results().get(i));
-      out.endObject();
-    }
-    out.endArray();
-    return writers.written(200, out, x.call(), answer.stamp(), answer.sessionStamp());
+    List<WriteResponses.Item> items =
+        IntStream.range(0, answer.results().size())
+            .mapToObj(i ->
+                new WriteResponses.Item(
+                    params.steps().get(i).collection(), answer.results().get(i)))
+            .toList();
+    var result = writers.result(x, items, answer.stamp(), answer.sessionStamp());
+    return Writers.written(200, new JsonOut(), WriteResponses.COMMITTED, result);
   }
 }

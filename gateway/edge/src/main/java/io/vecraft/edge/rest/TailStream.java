@@ -12,6 +12,7 @@ import io.vecraft.edge.call.Call;
 import io.vecraft.edge.call.Faults;
 import io.vecraft.edge.call.HeaderNames;
 import io.vecraft.edge.json.JsonOut;
+import io.vecraft.edge.response.LineageResponses;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -171,8 +172,7 @@ final class TailStream {
   private static String events(List<Lineage.DecidedRecord> records) {
     var text = new StringBuilder(256 * records.size());
     for (Lineage.DecidedRecord record : records) {
-      JsonOut out = new JsonOut();
-      RecordJson.decided(out, record);
+      JsonOut out = LineageResponses.TAILED.json(record);
       text.append("id: ").append(Long.toUnsignedString(record.stamp())).append('\n');
       text.append("event: record\ndata: ").append(out.string()).append("\n\n");
     }

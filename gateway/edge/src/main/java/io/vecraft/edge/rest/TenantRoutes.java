@@ -6,10 +6,10 @@ import static com.linecorp.armeria.common.HttpMethod.GET;
 import io.vecraft.coordinator.read.TenantsAnswer;
 import io.vecraft.coordinator.write.FilterAnswer;
 import io.vecraft.edge.auth.Endpoint;
-import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.Services;
 import io.vecraft.edge.json.JsonOut;
-import io.vecraft.edge.limits.Limit;
+import io.vecraft.edge.response.ReadResponses;
+import io.vecraft.edge.response.WriteResponses;
 import java.util.List;
 
 /** The tenants of a collection. */
@@ -35,29 +35,16 @@ final class TenantRoutes {
   }
 
   private Answer list(Exchange x, byte[] body) {
-    int limit =
-        x.queryNumber("limit")
-            .map(n -> services.checks().positive(Limit.PAGE, n, "limit"))
-            .orElse(Checks.DEFAULT_LIMIT);
+    int limit = x.limit(services.checks());
     TenantsAnswer answer =
         services.reads().tenants(x.call(), collection(x), limit, x.queryText("cursor"), x.read());
-    JsonOut out = new JsonOut(2_048).object().array("tenants");
-    answer
-        .tenants()
-        .forEach(one ->
-            out.object()
-                .text("name", one.getTenant())
-                .number("records", one.getRecords())
-                .endObject());
-    out.endArray().text("cursor", answer.cursor());
-    Writers.consistency(out, answer.consistency());
-    Writers.warnings(out, answer.warnings());
-    return writers.read(out.endObject(), answer.consistency());
+    return writers.read(
+        new JsonOut(), ReadResponses.TENANTS, answer, answer.consistency(), answer.warnings());
   }
 
   private Answer delete(Exchange x, byte[] body) {
     FilterAnswer answer = services.writes().deleteTenant(x.call(), collection(x), x.parameter(1));
     services.tenantGrants().warn(x.call(), x.parameter(1));
-    return writers.filtered(x.call(), "deleted", answer);
+    return writers.filtered(x, WriteResponses.DELETED_BY_FILTER, answer);
   }
 }

@@ -5,7 +5,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.common.error.ErrorCode;
 import io.vecraft.edge.limits.Limit;
+import io.vecraft.edge.response.ResponseTable;
+import io.vecraft.edge.rest.RestService;
+import io.vecraft.index.filter.FilterParser;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -13,58 +17,22 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Generates the OpenAPI document: openapi-source.json, with the schemas of requests from their
- * tables. The source has two additions to OpenAPI. A text such as {@code "--max-k"} stands for the
- * default of that limit. An answer with {@code x-fields-of} also gets those fields of that request
- * which it does not list itself.
+ * Generates the OpenAPI document: openapi-source.json, with the paths from the routes, and the
+ * schemas of requests and responses from their tables. In the source, a text such as {@code
+ * "--max-k"} stands for the default of that limit, and {@code FIELD_OPERATORS} for those of
+ * filters.
  */
 public final class ApiDocument {
-  /** The tables of whole bodies; those of nested objects are found through them. */
-  static final List<Table<?>> BODIES =
-      List.of(
-          SearchBody.TABLE,
-          SearchManyBody.Parts.TABLE,
-          TreeBody.Parts.TABLE,
-          AnalyzeBody.Parts.TABLE,
-          RecordBody.Parts.SINGLE,
-          RecordBody.Parts.BATCH,
-          RecordBody.Parts.PATCH,
-          RecordBody.Parts.PATCH_ONE,
-          DeleteBody.Parts.TABLE,
-          BatchBody.Parts.TABLE,
-          TransactionBody.Parts.TABLE,
-          QueryBody.Parts.GET,
-          QueryBody.Parts.SCROLL,
-          QueryBody.Parts.COUNT,
-          QueryBody.Parts.HISTORY,
-          CollectionBody.TABLE,
-          CollectionBody.CHANGES,
-          SwapBody.Parts.TABLE,
-          AccessCheckBody.Parts.TABLE,
-          AliasBody.Parts.TABLE,
-          AliasBody.Parts.ACTION,
-          ShardBody.Parts.TABLE,
-          KeyBody.Parts.TABLE,
-          KeyBody.Parts.CHANGE,
-          KeyBody.Parts.ROTATE,
-          IdentityBody.Parts.LOGIN,
-          IdentityBody.Parts.TOKEN,
-          IdentityBody.Parts.CODE,
-          IdentityBody.Parts.ROLE,
-          IdentityBody.Parts.IDENTITY,
-          IdentityBody.Parts.PASSWORD_CHANGE,
-          IdentityBody.Parts.DOCUMENT,
-          SnapshotBody.Parts.TABLE,
-          JournalBody.Parts.TABLE,
-          JournalBody.Parts.OPERATION,
-          PartitionBody.Parts.TABLE,
-          DrainBody.Parts.TABLE);
+  /** These errors stay between the processes of a cluster. */
+  private static final Set<ErrorCode> INTERNAL = Set.of(ErrorCode.MOVED, ErrorCode.NOT_LEADER);
 
   private static final String SOURCE = "/io/vecraft/edge/openapi-source.json";
   private static final String SCHEMAS = "#/components/schemas/";
-  private static final String FIELDS_OF = "x-fields-of";
   private static final int LINE_CHARS = 130;
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -73,15 +41,15 @@ public final class ApiDocument {
   private final Map<String, Object> generated = new HashMap<>();
   private final List<Table<?>> tables = new ArrayList<>();
 
-  public ApiDocument() {
-    root.withObject("/info").put("x-generated-from", "openapi-source.json and the field tables");
-    BODIES.forEach(this::reference);
-    for (JsonNode schema : schemas) {
-      if (schema.has(FIELDS_OF)) {
-        var answer = (ObjectNode) schema;
-        addFields(answer, schemas.required(answer.remove(FIELDS_OF).asText()));
-      }
-    }
+  /** The document of a service's routes. */
+  public ApiDocument(RestService service) {
+    root.withObject("/info")
+        .put("x-generated-from", "openapi-source.json, the routes and the field tables");
+    schemas.set("ErrorCode", errorCodes());
+    ObjectNode filter = schemas.withObjectProperty("Filter");
+    String forms = filter.required("description").asText();
+    filter.put("description", forms.replace("FIELD_OPERATORS", FilterParser.FIELD_OPERATORS));
+    new ApiPaths(root, service, target -> node(Schemas.ref(target))).generate();
   }
 
   /** The document, with flags in place of limits. */
@@ -89,12 +57,12 @@ public final class ApiDocument {
     return root;
   }
 
-  /** All tables, each before those of its nested objects. */
+  /** All tables of requests, each before those of its nested objects. */
   List<Table<?>> tables() {
     return tables;
   }
 
-  /** The names of the schemas that are generated from tables. */
+  /** The names of the schemas that are generated from the tables of requests. */
   public List<String> requests() {
     return tables.stream().map(Table::name).toList();
   }
@@ -140,6 +108,7 @@ public final class ApiDocument {
     String name =
         switch (target) {
           case Table<?> table -> table.name();
+          case ResponseTable<?> table -> table.name();
           case Schemas.Named named -> named.name();
           default -> (String) target;
         };
@@ -152,6 +121,8 @@ public final class ApiDocument {
       if (target instanceof Table<?> table) {
         tables.add(table);
         schema.setAll(object(table));
+      } else if (target instanceof ResponseTable<?> table) {
+        schema.setAll((ObjectNode) node(table.schema()));
       } else {
         schema.setAll((ObjectNode) node(((Schemas.Named) target).schema()));
       }
@@ -171,23 +142,34 @@ public final class ApiDocument {
   }
 
   private JsonNode property(Field<?> field) {
-    return switch (field.binding()) {
-      case Field.Value<?, ?> value -> described(value.type().schema(), field);
-      case Field.Nested<?> nested -> described(Schemas.ref(nested.table()), field);
-      case Field.Custom<?> custom -> described(custom.schema(), field);
-      case Field.Fixed<?> _ -> node(false);
-    };
+    return field.binding() instanceof Field.Fixed ? node(false) : node(field.schema());
   }
 
-  private JsonNode described(Map<String, Object> schema, Field<?> field) {
-    return node(Schemas.with(schema, "description", field.description()));
+  private JsonNode errorCodes() {
+    List<ErrorCode> codes =
+        Stream.of(ErrorCode.values()).filter(code -> !INTERNAL.contains(code)).toList();
+    String statuses =
+        codes.stream()
+            .map(c -> "%s: HTTP %d, gRPC %s".formatted(c.code(), c.httpStatus(), c.grpcStatus()))
+            .collect(Collectors.joining("; "));
+    return node(
+        Schemas.with(
+            Types.names(codes.stream().map(ErrorCode::code).toList()), "description", statuses));
   }
 
   private JsonNode node(Object value) {
     return switch (value) {
       case Map<?, ?> map -> {
         ObjectNode object = JSON.createObjectNode();
-        map.forEach((k, v) -> object.set((String) k, node(k.equals("$ref") ? reference(v) : v)));
+        map.forEach((keyword, of) -> {
+          if (!keyword.equals("$ref")) {
+            object.set((String) keyword, node(of));
+          } else if (of instanceof ResponseTable<?> table && table.name().isEmpty()) {
+            object.setAll((ObjectNode) node(table.schema()));
+          } else {
+            object.put("$ref", reference(of));
+          }
+        });
         yield object;
       }
       case List<?> list -> JSON.createArrayNode().addAll(list.stream().map(this::node).toList());
@@ -202,21 +184,6 @@ public final class ApiDocument {
       return JSON.readTree(json);
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException(json, e);
-    }
-  }
-
-  /** Without bounds: what is stored may be older than a field, or than the limits in force. */
-  private void addFields(ObjectNode answer, JsonNode request) {
-    ObjectNode properties = answer.withObjectProperty("properties");
-    for (Map.Entry<String, JsonNode> field : request.required("properties").properties()) {
-      String target = target(field.getValue());
-      if (generated.get(target) instanceof Table) {
-        ObjectNode nested = properties.withObjectProperty(field.getKey());
-        addFields(nested.put("type", "object"), schema(target));
-      } else if (!properties.has(field.getKey())) {
-        ObjectNode copy = field.getValue().deepCopy();
-        properties.set(field.getKey(), copy.remove(List.of("default", "minimum", "maximum")));
-      }
     }
   }
 

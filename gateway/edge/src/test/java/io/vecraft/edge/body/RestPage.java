@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.UnaryOperator;
 
 /** Generates docs/rest.md. */
 public final class RestPage {
@@ -41,7 +40,6 @@ public final class RestPage {
           Map.entry("Stamp", "timestamp, as text"));
 
   private final ApiDocument document;
-  private final UnaryOperator<String> permission;
   private final List<String> readFields =
       ReadFields.TABLE.fields().stream().map(Field::name).toList();
   private final StringBuilder page = new StringBuilder(HEAD);
@@ -49,9 +47,8 @@ public final class RestPage {
   /** By "METHOD path". */
   private final Map<String, JsonNode> operations = new LinkedHashMap<>();
 
-  private RestPage(ApiDocument document, UnaryOperator<String> permission) {
+  private RestPage(ApiDocument document) {
     this.document = document;
-    this.permission = permission;
     for (Map.Entry<String, JsonNode> path : document.root().path("paths").properties()) {
       for (Map.Entry<String, JsonNode> method : path.getValue().properties()) {
         String route = method.getKey().toUpperCase(Locale.ROOT) + " " + path.getKey();
@@ -60,9 +57,8 @@ public final class RestPage {
     }
   }
 
-  /** The page, given what each route needs of a key. */
-  public static String of(ApiDocument document, UnaryOperator<String> permission) {
-    return new RestPage(document, permission).text();
+  public static String of(ApiDocument document) {
+    return new RestPage(document).text();
   }
 
   private String text() {
@@ -84,7 +80,7 @@ public final class RestPage {
         String name = "`" + route.replace(COLLECTION, "...") + "`";
         String body = bodyOf(operation);
         String summary = operation.path("summary").asText().split("; ", -1)[0];
-        row(body.isEmpty() ? name : link(name, body), summary, permission.apply(route));
+        row(body.isEmpty() ? name : link(name, body), summary, operation.path("x-needs").asText());
       }
     });
   }

@@ -40,11 +40,11 @@ class OpenApiTest {
           "POST /v1/collections/{collection}/compact",
           "PUT /v1/groups/{group}/members/{member}");
 
-  private static final ApiDocument GENERATED = new ApiDocument();
+  private static final RestService SERVICE = service();
+  private static final ApiDocument GENERATED = new ApiDocument(SERVICE);
   private static final String TEXT = GENERATED.text();
 
   private final JsonNode document = document();
-  private final RestService service = service();
 
   private static JsonNode document() {
     try {
@@ -97,12 +97,12 @@ class OpenApiTest {
                 .fieldNames()
                 .forEachRemaining(
                     m -> described.add(m.toUpperCase(Locale.ROOT) + " " + path.getKey())));
-    assertThat(described).isEqualTo(new TreeSet<>(service.routes()));
+    assertThat(described).isEqualTo(new TreeSet<>(SERVICE.routes()));
   }
 
   @Test
   void everyQueryParameterIsInTheDocumentAndNoOther() {
-    for (String route : service.routes()) {
+    for (String route : SERVICE.routes()) {
       var described = new TreeSet<String>();
       operation(route)
           .path("parameters")
@@ -112,7 +112,7 @@ class OpenApiTest {
             }
           });
       String[] parts = route.split(" ");
-      assertThat(described).as(route).isEqualTo(new TreeSet<>(service.queryOf(parts[0], parts[1])));
+      assertThat(described).as(route).isEqualTo(new TreeSet<>(SERVICE.queryOf(parts[0], parts[1])));
     }
   }
 
@@ -123,9 +123,7 @@ class OpenApiTest {
 
   @Test
   void theReferencePageIsCurrent() throws IOException {
-    assertCurrent(
-        Path.of("../../docs/rest.md"),
-        RestPage.of(GENERATED, route -> service.endpoints().get(route).requirement()));
+    assertCurrent(Path.of("../../docs/rest.md"), RestPage.of(GENERATED));
   }
 
   private static void assertCurrent(Path file, String text) throws IOException {
@@ -141,7 +139,7 @@ class OpenApiTest {
   @Test
   void everyRequestBodyIsOneThatIsRead() {
     var read = GENERATED.requests();
-    for (String route : service.routes()) {
+    for (String route : SERVICE.routes()) {
       JsonNode body = operation(route).path("requestBody");
       boolean has = route.matches("(POST|PUT|PATCH) .*") && !WITHOUT_BODY.contains(route);
       assertThat(body.isMissingNode()).as(route).isEqualTo(!has);

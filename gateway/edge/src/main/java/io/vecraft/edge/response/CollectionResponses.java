@@ -1,0 +1,211 @@
+package io.vecraft.edge.response;
+
+import static io.vecraft.edge.response.Formats.BOOL;
+import static io.vecraft.edge.response.Formats.COLLECTION;
+import static io.vecraft.edge.response.Formats.COUNT;
+import static io.vecraft.edge.response.Formats.INTEGER;
+import static io.vecraft.edge.response.Formats.PARTITION_ID;
+import static io.vecraft.edge.response.Formats.POSITIVE;
+import static io.vecraft.edge.response.Formats.STALENESS;
+import static io.vecraft.edge.response.Formats.STAMP;
+import static io.vecraft.edge.response.Formats.STAMP_OR_NONE;
+import static io.vecraft.edge.response.Formats.TEXT;
+import static io.vecraft.edge.response.Formats.TEXTS;
+import static io.vecraft.edge.response.Formats.TIME_OF_STAMP;
+import static io.vecraft.edge.response.Formats.list;
+
+import io.vecraft.coordinator.read.ChecksumAnswer;
+import io.vecraft.coordinator.read.CollectionDescription;
+import io.vecraft.coordinator.read.CollectionDescription.ReplicaDescription;
+import io.vecraft.edge.body.SwapBody;
+import io.vecraft.edge.call.AliasService;
+import io.vecraft.edge.call.CollectionService;
+import io.vecraft.journal.api.AutoLayout;
+import io.vecraft.journal.catalog.ShardHomes;
+import io.vecraft.journal.catalog.ShardSplits;
+import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.ShardPlacement;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The responses about collections, their shards and their aliases. */
+public final class CollectionResponses {
+  /**
+   * The collections that a caller may see.
+   *
+   * @param summary whether they are listed as summaries
+   * @param models the local models, if the request asks for them
+   */
+  public record Listing(
+      List<CollectionDescription> all, boolean summary, Optional<List<String>> models) {}
+
+  private record Shard(ShardPlacement placement, List<ReplicaDescription> replicas) {}
+
+  private static final ResponseTable<ReplicaDescription> PROGRESS =
+      new ResponseTable<ReplicaDescription>()
+          .field("records", COUNT, ReplicaDescription::records)
+          .field("applied_offset", COUNT, ReplicaDescription::appliedOffset)
+          .field("frontier", STAMP_OR_NONE, ReplicaDescription::frontier)
+          .field("staleness_ms", STALENESS, ReplicaDescription::stalenessMs)
+          .field("indexed_vectors", COUNT, ReplicaDescription::vectorsIndexed)
+          .field("not_indexed_vectors", COUNT, ReplicaDescription::vectorsNotIndexed)
+          .field("off_heap_bytes", COUNT, ReplicaDescription::offHeapBytes)
+          .field("compacting", BOOL.about("Is being compacted"), ReplicaDescription::compacting)
+          .ifAny(
+              "layout",
+              TEXT.about("That its index has now, such as fast or compact"),
+              ReplicaDescription::layout)
+          .field(
+              "quantization",
+              TEXT.about("That its index has now, such as lvq8 or none"),
+              ReplicaDescription::quantization)
+          .when(replica -> !replica.layout().isEmpty());
+
+  private static final ResponseTable<ReplicaDescription> REPLICA =
+      new ResponseTable<ReplicaDescription>("ReplicaState")
+          .field("node", TEXT, ReplicaDescription::node)
+          .include(PROGRESS, replica -> replica);
+
+  private static final ResponseTable<ShardPlacement> HOME =
+      new ResponseTable<ShardPlacement>()
+          .field("shard", COUNT, ShardPlacement::getShard)
+          .field("partition", PARTITION_ID, ShardPlacement::getPartition)
+          .field("epoch", COUNT, ShardPlacement::getEpoch)
+          .field(
+              "moving_to",
+              POSITIVE.about("Is on its way to this partition; not there: stays"),
+              ShardPlacement::getMovingTo)
+          .when(ShardHomes::isMoving);
+
+  private static final ResponseTable<Shard> SHARD =
+      new ResponseTable<Shard>("ShardState")
+          .about("The freshest replica as if it were the only one, then all of them")
+          .include(HOME, Shard::placement)
+          .field(
+              "root",
+              COUNT.about(
+                  "Of a shard that comes from a split: the one that the journal has its writes under"),
+              s -> ShardSplits.root(s.placement))
+          .when(s -> s.placement.hasOrigin())
+          .field(
+              "splitting_into",
+              Formats.<Integer>list(POSITIVE)
+                  .about("The shards that will replace it; not there: it is not being split"),
+              s -> s.placement.getChildrenList())
+          .when(s -> ShardSplits.isSplitting(s.placement))
+          .includeIfAny(PROGRESS, s -> SummaryTable.freshest(s.replicas))
+          .field("replicas", list(REPLICA), Shard::replicas);
+
+  private static final ResponseTable<CollectionState> STATE =
+      new ResponseTable<CollectionState>()
+          .field("name", COLLECTION, s -> s.getDefinition().getName())
+          .field("id", POSITIVE, CollectionState::getId)
+          .ifAny("aliases", list(COLLECTION), CollectionState::getAliasesList)
+          .include(DefinitionTable.TABLE, CollectionState::getDefinition)
+          .field(
+              "auto_layout",
+              BOOL.about(
+                  "The layout is auto: each replica chooses its layout and quantization, and"
+                      + " shard_states has them"),
+              s -> AutoLayout.isChosen(s.getDefinition()))
+          .ifAny("owner", TEXT, s -> s.getDefinition().getOwner())
+          .field("created", STAMP, CollectionState::getCreatedStamp)
+          .field("time", TIME_OF_STAMP.about("Of the creation"), CollectionState::getCreatedStamp)
+          .field("schema_version", STAMP, CollectionState::getSchemaStamp);
+
+  public static final ResponseTable<CollectionDescription> DESCRIPTION =
+      new ResponseTable<CollectionDescription>("CollectionDescription")
+          .include(STATE, CollectionDescription::state)
+          .field("records", COUNT, CollectionDescription::records)
+          .field("shard_states", list(SHARD), CollectionResponses::shards)
+          .ifAny("warnings", Found.WARNINGS, CollectionDescription::warnings);
+
+  public static final ResponseTable<Written<CollectionService.Changed>> CHANGED =
+      Written.table(
+          "CollectionChanged",
+          new ResponseTable<CollectionService.Changed>()
+              .include(DESCRIPTION, CollectionService.Changed::description)
+              .inMessage("collection")
+              .messageField("created", CollectionService.Changed::created));
+
+  public static final ResponseTable<Listing> LIST =
+      new ResponseTable<Listing>("CollectionList")
+          .field("collections", list(DESCRIPTION), l -> l.summary ? List.of() : l.all)
+          .optional(
+              "summaries",
+              list(SummaryTable.TABLE).about("Only with the parameter summary"),
+              l -> l.summary ? Optional.of(l.all) : Optional.empty())
+          .optional("models", TEXTS.about("Only with the parameter models"), Listing::models)
+          // Clients show the warnings at the top of a response.
+          .ifAny(
+              "warnings",
+              Found.WARNINGS,
+              l -> l.all.stream().flatMap(one -> one.warnings().stream()).toList());
+
+  public static final ResponseTable<Written<String>> DROPPED =
+      Written.outcome("DropAnswer", "name", COLLECTION, "dropped");
+
+  public static final ResponseTable<Written<SwapBody.Pair>> SWAPPED =
+      Written.table(
+          "SwapAnswer",
+          new ResponseTable<SwapBody.Pair>()
+              .field("a", COLLECTION, SwapBody.Pair::a)
+              .field("b", COLLECTION, SwapBody.Pair::b)
+              .constant("outcome", "swapped"));
+
+  public static final ResponseTable<String> COMPACTING =
+      new ResponseTable<String>("CompactAnswer")
+          .field("name", COLLECTION, name -> name)
+          .constant("outcome", "started");
+
+  public static final ResponseTable<Written<ShardPlacement>> MOVING =
+      Written.table("ShardAnswer", HOME);
+
+  private static final ResponseTable<Map.Entry<String, String>> ALIAS =
+      new ResponseTable<Map.Entry<String, String>>()
+          .field("alias", COLLECTION, Map.Entry::getKey)
+          .field("collection", COLLECTION, Map.Entry::getValue);
+
+  public static final ResponseTable<Map<String, String>> ALIASES =
+      new ResponseTable<Map<String, String>>("AliasList")
+          .field("aliases", list(ALIAS), aliases -> List.copyOf(aliases.entrySet()));
+
+  public static final ResponseTable<Written<List<AliasService.Action>>> ALIASES_CHANGED =
+      Written.table(
+          "ChangeAliasesAnswer",
+          new ResponseTable<List<AliasService.Action>>().constant("outcome", "changed"));
+
+  private static final ResponseTable<ChecksumAnswer.Replica> REPLICA_SUM =
+      new ResponseTable<ChecksumAnswer.Replica>()
+          .field("node", TEXT, ChecksumAnswer.Replica::node)
+          .optional(
+              "checksum",
+              TEXT.with("pattern", "^[0-9a-f]{16}$"),
+              replica -> replica.checksum().map(sum -> HexFormat.of().toHexDigits(sum)))
+          .ifAny("problem", TEXT.about("why the replica cannot be read"), r -> r.problem());
+
+  private static final ResponseTable<ChecksumAnswer.Shard> SHARD_SUMS =
+      new ResponseTable<ChecksumAnswer.Shard>()
+          .field("shard", INTEGER, ChecksumAnswer.Shard::shard)
+          .field("agree", BOOL, ChecksumAnswer.Shard::agree)
+          .field("replicas", list(REPLICA_SUM), ChecksumAnswer.Shard::replicas);
+
+  public static final ResponseTable<ChecksumAnswer> CHECKSUMS =
+      new ResponseTable<ChecksumAnswer>("Checksums")
+          .field(
+              "agree",
+              BOOL.about("whether the replicas of every shard agree"),
+              sums -> sums.shards().stream().allMatch(ChecksumAnswer.Shard::agree))
+          .field("shards", list(SHARD_SUMS), ChecksumAnswer::shards)
+          .field("consistency_info", Found.CONSISTENCY, ChecksumAnswer::consistency);
+
+  private CollectionResponses() {}
+
+  private static List<Shard> shards(CollectionDescription collection) {
+    return collection.shards().stream()
+        .map(one -> new Shard(collection.state().getPlacements(one.shard()), one.replicas()))
+        .toList();
+  }
+}
