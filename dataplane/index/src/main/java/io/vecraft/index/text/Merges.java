@@ -37,7 +37,9 @@ final class Merges extends MergeScheduler {
    */
   record Pool(Executor threads, Semaphore large, long largeBytes) {
     private static final long LARGE_BYTES = 8 << 20;
-    private static final long IDLE_SECONDS = 30;
+
+    /** Short, so that no thread outlives the last index for long. */
+    private static final long IDLE_SECONDS = 1;
 
     static final Pool OF_PROCESS = of(Math.max(2, Runtime.getRuntime().availableProcessors() / 2));
 

@@ -67,7 +67,7 @@ final class Segments implements AutoCloseable {
     this.directory = directory;
     this.merges = new Merges(pool);
     this.writer = new IndexWriter(directory, config().setMergeScheduler(merges));
-    this.reader = DirectoryReader.open(writer);
+    this.reader = shareable(DirectoryReader.open(writer));
     this.size = reader.maxDoc();
     List<FieldStatistics> sums = new ArrayList<>();
     for (int slot = 0; slot < fields.size(); slot++) {
@@ -147,7 +147,7 @@ final class Segments implements AutoCloseable {
     DirectoryReader newer = DirectoryReader.openIfChanged(old, writer);
     countBuffered(0);
     if (newer != null) {
-      reader = newer;
+      reader = shareable(newer);
       old.decRef();
     }
     if (reader.maxDoc() != size) {
@@ -156,6 +156,15 @@ final class Segments implements AutoCloseable {
     if (merges.takePostponed()) {
       writer.maybeMerge();
     }
+  }
+
+  /**
+   * Lucene creates the context of a reader at its first use, without a lock. Two views could then
+   * get different contexts, and a weight belongs to one of them.
+   */
+  private static DirectoryReader shareable(DirectoryReader opened) {
+    opened.getContext();
+    return opened;
   }
 
   /** The rows below {@code end}; null if that needs a refresh, or the index is closed. */

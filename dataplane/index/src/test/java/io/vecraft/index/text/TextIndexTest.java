@@ -81,6 +81,17 @@ class TextIndexTest {
     }
   }
 
+  /** The race for the context is too rare to wait for, so this looks at Lucene's field. */
+  @Test
+  void viewsDoNotRaceForTheContextOfANewReader() throws InterruptedException {
+    try (TextIndex index = index(Optional.empty())) {
+      rows.add(List.of("red shoes"));
+      try (TextView view = view(index, 1)) {
+        assertThat(view.reader()).extracting("readerContext").isNotNull();
+      }
+    }
+  }
+
   @Test
   void countsUnderASetOfRowsAsIfNoOthersExisted() throws InterruptedException {
     var tenant = new RoaringBitmap();
