@@ -23,8 +23,7 @@ import java.util.function.Supplier;
 /** Calls the server as a careful client does: a request is repeated until its answer is final. */
 public final class Api implements AutoCloseable {
   /** Nothing takes this long unless it is stuck, also on a loaded machine. */
-  public static final Duration TIMEOUT =
-      Duration.ofSeconds(Long.getLong("vecraft.everything.timeout", 240));
+  private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
   private static final Duration DEADLINE = Duration.ofSeconds(20);
   private static final Duration PAUSE = Duration.ofMillis(100);
@@ -54,7 +53,7 @@ public final class Api implements AutoCloseable {
   }
 
   public Rest.Reply get(String path) {
-    return send("GET", path, Map.of(), "");
+    return send("GET", path, Map.of("X-Consistency-Level", "strong"), "");
   }
 
   /** Sends a request that must succeed. */

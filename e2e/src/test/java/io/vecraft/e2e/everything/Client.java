@@ -1,12 +1,9 @@
 package io.vecraft.e2e.everything;
 
-import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
 import io.vecraft.e2e.everything.model.Change;
@@ -40,8 +37,8 @@ public final class Client {
 
   private static final int IDS_OF_SMALL_TENANT = 4;
 
-  /** What a request may end with if its collection was dropped or renamed under it. */
-  private static final Set<String> RENAMED =
+  /** The codes that a write may end with. The model decides whether one was right. */
+  private static final Set<String> ERROR_CODES =
       Set.of("", "conflict", "record_not_found", "collection_not_found", "request_id_reused");
 
   private final Database database;
@@ -205,7 +202,7 @@ public final class Client {
     Write write =
         asked.answered(
             Maps.toMap(names, each -> database.names().since(sent.began(), each)), reply);
-    if (!RENAMED.contains(reply.code())) {
+    if (!ERROR_CODES.contains(reply.code())) {
       fail("unexpected answer of %s", write);
     }
     database.ledger().add(write);
@@ -237,101 +234,21 @@ public final class Client {
    */
   public Optional<JsonNode> read(
       String route, ObjectNode body, Moment moment, BiConsumer<JsonNode, View> check) {
-    // Only a strong read is sure to know the latest change of a name.
-    long began = moment.equals(Moment.STRONG) ? database.names().now() : 0;
-    long floor = floor(moment);
-    String request = "%s %s %s %s".formatted(name, route, body, moment);
-    ObjectNode answer = Rest.object();
-    ObjectNode next = body.deepCopy();
-    do {
-      Rest.Reply reply = page(route, next, moment);
-      if (reply.status() != 200) {
-        boolean isHistory = route.endsWith("history");
-        assertThat(isRightlyRefused(reply, isHistory, began, moment, floor))
-            .as("%s was answered by %s", request, reply)
-            .isTrue();
-        if (!(isHistory && reply.code().equals("record_not_found"))) {
-          return Optional.empty();
-        }
-        // This answer names no timestamp. What existed before the request began must be in it.
-        answer.putObject("consistency_info").put("as_of", floor);
-        break;
-      }
-      append(answer, reply.body());
-      next.set("cursor", reply.body().get("cursor"));
-    } while (next.path("cursor").isTextual());
-    long asOf = answer.at("/consistency_info/as_of").asLong();
-    assertThat(asOf)
-        .as("the timestamp of %s", request)
-        .isBetween(floor, moment.asOf() == 0 ? Long.MAX_VALUE : floor);
-    if (moment.equals(Moment.STRONG)) {
-      database.clock().acknowledged(asOf);
-    }
-    List<Table> tables =
-        database.names().since(began, name).stream().flatMap(Optional::stream).toList();
-    database.ledger().add(new Read(feature, request, tables, tenant, asOf, answer, check));
-    return Optional.of(answer);
-  }
-
-  /** The oldest timestamp that a read may show. */
-  private long floor(Moment moment) {
-    return switch (moment.level()) {
-      case "strong" -> database.clock().newest();
-      case "read_your_writes" ->
-          session().map(sent -> sent.write().reply().body().path("hlc").asLong()).orElse(0L);
-      default -> moment.asOf();
-    };
-  }
-
-  private Rest.Reply page(String route, ObjectNode body, Moment moment) {
-    String token =
-        session()
-            .filter(_ -> moment.level().equals("read_your_writes"))
-            .map(sent -> sent.write().reply().sessionToken())
-            .orElse("");
-    var headers =
-        Map.of("X-Tenant", tenant, "X-Consistency-Level", moment.level(), "X-Session-Token", token);
-    if (moment.asOf() != 0) {
-      body.put("as_of", Long.toString(moment.asOf()));
-    }
-    if (!route.startsWith("GET ")) {
-      return database.api().send("POST", path(route), headers, body.toString());
-    }
-    String query =
-        body.propertyStream()
-            .map(field -> field.getKey() + "=" + Rest.encode(field.getValue().asText()))
-            .collect(joining("&"));
-    return database
-        .api()
-        .send(
-            "GET",
-            path(route.substring("GET ".length())) + (query.isEmpty() ? "" : "?" + query),
-            headers,
-            "");
-  }
-
-  private boolean isRightlyRefused(
-      Rest.Reply reply, boolean isHistory, long began, Moment moment, long floor) {
-    return switch (reply.code()) {
-      case "collection_not_found" -> database.names().since(began, name).contains(Optional.empty());
-      case "snapshot_expired" ->
-          !moment.equals(Moment.STRONG) && database.clock().hasExpired(floor);
-      // A query by example may have found its record in another collection of the name.
-      case "record_not_found", "invalid_argument" ->
-          (isHistory && reply.status() == 404)
-              || (moment.asOf() != 0 && database.names().since(began, name).size() > 2);
-      default -> false;
-    };
-  }
-
-  /** The first page keeps its other fields, so all pages are compared with its moment. */
-  private static void append(ObjectNode answer, JsonNode page) {
-    page.forEachEntry((field, value) -> {
-      if (answer.get(field) instanceof ArrayNode list) {
-        list.addAll((ArrayNode) value);
-      } else {
-        answer.putIfAbsent(field, value);
-      }
-    });
+    var reading = new Reading(this, route, moment, session().map(sent -> sent.write().reply()));
+    Optional<JsonNode> answer = reading.send(body);
+    List<Table> tables = reading.tables().stream().flatMap(Optional::stream).toList();
+    answer.ifPresent(found ->
+        database
+            .ledger()
+            .add(
+                new Read(
+                    feature,
+                    reading.describe(body),
+                    tables,
+                    tenant,
+                    Moment.of(found).asOf(),
+                    found,
+                    check)));
+    return answer;
   }
 }

@@ -9,8 +9,7 @@ import io.vecraft.e2e.everything.server.Server;
 import io.vecraft.e2e.everything.server.Traces;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -18,6 +17,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /** The database under test, as features and maintenance see it. Safe for concurrent use. */
 public final class Database {
@@ -30,7 +30,7 @@ public final class Database {
   private final List<Feature> features;
   private final Ledger ledger;
   private final Names names = new Names();
-  private final Set<String> damagedFiles = ConcurrentHashMap.newKeySet();
+  private final List<Pattern> expectedErrors = new CopyOnWriteArrayList<>();
 
   /** Clients hold it shared for each use of a feature. */
   private final ReadWriteLock traffic = new ReentrantReadWriteLock(/* fair= */ true);
@@ -62,9 +62,9 @@ public final class Database {
     return names;
   }
 
-  /** The names of the files that the test has damaged, which explain errors in the log. */
-  public Set<String> damagedFiles() {
-    return damagedFiles;
+  /** What errors in the log may say, because the test has caused them. */
+  public List<Pattern> expectedErrors() {
+    return expectedErrors;
   }
 
   List<Feature> features() {
@@ -96,6 +96,7 @@ public final class Database {
           table.created(created.required("id").asLong());
           clock.acknowledged(created.required("created").asLong());
         });
+    features.forEach(feature -> feature.created(this, name));
   }
 
   /** Drops a collection with its aliases, and returns what it was. */

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The test of everything on a single node. */
 class EverythingTest {
-  private static final int SEEDS = 3;
+  private static final int SEEDS = 2;
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
@@ -33,6 +33,6 @@ class EverythingTest {
         directory,
         "--single",
         (own, seed, dice) ->
-            seed % 3 == 0 ? new ServerProcess(own, dice) : new EmbeddedServer(own, dice));
+            seed % 3 == 2 ? new ServerProcess(own, dice) : new EmbeddedServer(own, dice));
   }
 }

@@ -27,6 +27,9 @@ public interface Feature {
   /** Adds its part to the definition of a new collection. */
   default void define(ObjectNode definition, Dice dice) {}
 
+  /** Follows the creation of a collection. */
+  default void created(Database database, String name) {}
+
   /** Adds its part to a record. */
   default void fill(ObjectNode record, Client client) {}
 

@@ -1,5 +1,7 @@
 package io.vecraft.e2e.everything;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 /**
  * What a read asks to see.
  *
@@ -11,5 +13,10 @@ public record Moment(String level, long asOf) {
 
   public static Moment at(long stamp) {
     return new Moment("eventual", stamp);
+  }
+
+  /** The moment that an answer shows. */
+  public static Moment of(JsonNode answer) {
+    return at(answer.requiredAt("/consistency_info/as_of").asLong());
   }
 }

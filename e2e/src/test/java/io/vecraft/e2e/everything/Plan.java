@@ -118,10 +118,14 @@ record Plan(
   /**
    * Draws a plan with every kind of maintenance, in a random order.
    *
-   * @param whole whether it has all features and a restore, instead of each by chance
-   * @param rounds how often each kind of maintenance is in it
+   * <p>The number of the seed decides what a few seeds in a row must not miss by chance: every
+   * fourth has all features, every eighth is three times as long, and every second has a restore.
    */
-  static Plan draw(Dice dice, Server server, boolean whole, int rounds) {
+  static Plan draw(long seed, Dice dice, Server server) {
+    boolean whole = seed == nextWithAllFeatures(seed);
+    int rounds = seed % 8 == 7 ? 3 : 1;
+    // A restore of a cluster starts all processes again, which the first seed has no time for.
+    boolean restores = seed % 2 == 0 || (whole && !(seed == 1 && server instanceof Cluster));
     List<Feature> all = allFeatures();
     Set<Class<?>> drawn = new HashSet<>(Set.of(Records.class));
     for (Feature feature : all) {
@@ -139,15 +143,16 @@ record Plan(
                 .toList());
     int restore = 1 + dice.nextInt(steps.size() - 1);
     return new Plan(
-        features,
-        steps.subList(0, restore),
-        dice.nextBoolean() || whole,
-        steps.subList(restore, steps.size()));
+        features, steps.subList(0, restore), restores, steps.subList(restore, steps.size()));
   }
 
-  /** What must have happened on such a server after enough seeds. */
+  static long nextWithAllFeatures(long seed) {
+    return seed + Math.floorMod(1 - seed, 4);
+  }
+
+  /** What must have happened on such a server after enough seeds, besides a restore. */
   static Set<String> evidence(Server server) {
-    Set<String> evidence = new TreeSet<>(Set.of(Run.RESTORE));
+    Set<String> evidence = new TreeSet<>();
     allFeatures().forEach(feature -> evidence.addAll(feature.evidence()));
     allMaintenance(allFeatures(), server).forEach(kind -> evidence.add(kind.name()));
     return evidence;

@@ -5,7 +5,6 @@ import io.vecraft.e2e.everything.feature.Checksums;
 import io.vecraft.e2e.everything.maintenance.Split;
 import io.vecraft.e2e.everything.server.Traces;
 import java.util.ArrayList;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
@@ -28,15 +27,7 @@ record Replicas(Database database, String name) {
     if (!Split.isFinished(collection)) {
       return Optional.of("a split in " + collection);
     }
-    JsonNode checksums =
-        database
-            .api()
-            .send(
-                "GET",
-                "/collections/%s/checksums".formatted(name),
-                Map.of("X-Consistency-Level", "strong"),
-                "")
-            .ok();
+    JsonNode checksums = database.api().get("/collections/" + name + "/checksums").ok();
     Checksums.assertAgree(checksums);
     String files = "/collection-" + collection.get("id");
     var traces = new ArrayList<>(Traces.of(database.server(), files + "/shard-[^/]*"));

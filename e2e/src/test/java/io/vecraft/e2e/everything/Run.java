@@ -38,6 +38,7 @@ final class Run {
 
   private static final int CLIENTS = 4;
   private static final int MAINTAINERS = 2;
+  private static final int ATTEMPTS = 3;
   private static final int USES_BETWEEN_STEPS = 40;
   private static final int PAUSE_MAX_MS = 40;
 
@@ -129,6 +130,14 @@ final class Run {
         restore();
       }
       maintain(plan.after());
+      // Other maintenance may have hidden an effect, for example by a drop.
+      for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+        maintain(
+            Stream.concat(plan.before().stream(), plan.after().stream())
+                .distinct()
+                .filter(kind -> !evidence.contains(kind.name()))
+                .toList());
+      }
       database.awaitUses(USES_BETWEEN_STEPS);
     });
     finishing = true;
@@ -200,7 +209,9 @@ final class Run {
 
   private void checkLog() {
     server.errors().stream()
-        .filter(error -> database.damagedFiles().stream().noneMatch(error::contains))
+        .filter(error ->
+            database.expectedErrors().stream()
+                .noneMatch(expected -> expected.matcher(error).find()))
         .forEach(error -> fail("an error in the log that no damaged file explains: %s", error));
   }
 

@@ -19,13 +19,13 @@ import java.util.concurrent.TimeUnit;
 /**
  * Runs seeds on one kind of server until everything has happened.
  *
- * <p>{@code -Dvecraft.seed=N} is the first seed. {@code -Dvecraft.everything.minutes=N} continues
- * with further seeds for that time; 0 runs the first seed alone.
+ * <p>{@code -Dvecraft.everything.minutes=N} runs seeds from {@code -Dvecraft.seed} on for that
+ * time; 0 runs that seed alone.
  */
 final class Seeds {
   private static final Long MINUTES = Long.getLong("vecraft.everything.minutes");
 
-  /** Other maintenance may hide an effect, but not so often. */
+  /** These include two with all features. */
   private static final int EXTRA_SEEDS_MAX = 8;
 
   private final Multiset<String> evidence = ConcurrentHashMultiset.create();
@@ -53,12 +53,17 @@ final class Seeds {
    * @param count the least number of seeds, unless a time is set
    */
   void run(int skipped, int count) throws IOException {
-    long seed = Long.getLong("vecraft.seed", 1) + skipped;
+    long chosen = Long.getLong("vecraft.seed", 1);
+    // A tier has time for few seeds, so it begins at one with all features.
+    long seed = MINUTES == null ? Plan.nextWithAllFeatures(chosen) + skipped : chosen;
     long first = seed;
     long end = System.nanoTime() + (MINUTES == null ? 0 : TimeUnit.MINUTES.toNanos(MINUTES));
     do {
       run(seed++);
     } while (MINUTES == null ? seed - first < count : System.nanoTime() - end < 0);
+    if (seed - first > 1) {
+      wanted.add(Run.RESTORE);
+    }
     if (MINUTES == null || MINUTES > 0) {
       for (int extra = 0; extra < EXTRA_SEEDS_MAX && !evidence.containsAll(wanted); extra++) {
         run(seed++);
@@ -68,12 +73,11 @@ final class Seeds {
     System.out.printf("Checked in %d seeds: %s%n", seed - first, TreeMultiset.create(evidence));
   }
 
-  /** Every fourth seed has all features, and every eighth is three times as long. */
   private void run(long seed) throws IOException {
     var dice = new Dice(seed);
     Path own = Files.createDirectory(directory.toRealPath().resolve("seed-" + seed));
     Server server = kind.server(own, seed, dice);
-    Plan plan = Plan.draw(dice, server, seed % 4 == 1, seed % 8 == 7 ? 3 : 1);
+    Plan plan = Plan.draw(seed, dice, server);
     wanted.addAll(Plan.evidence(server));
     String repeat = "./vecraft test-everything %s --seed %d --minutes 0".formatted(option, seed);
     // A failure of the storage node ends the process in which it runs, so this comes first.

@@ -17,12 +17,16 @@ public final class Aliases implements Feature {
     return List.of(move);
   }
 
+  /** A drop removes the aliases of its collection. */
+  @Override
+  public void created(Database database, String name) {
+    if (!database.names().present().containsKey(move.alias())) {
+      move.set(database, name);
+    }
+  }
+
   @Override
   public void use(Client client) {
-    // A drop removes the aliases of its collection.
-    if (!client.database().names().present().containsKey(move.alias())) {
-      move.set(client.database(), client.dice().one(Database.COLLECTIONS));
-    }
     client.aim(move.alias(), client.tenant());
     Records.get(client, client.ids(100), Moment.STRONG);
   }

@@ -6,57 +6,56 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.e2e.everything.Client;
 import io.vecraft.e2e.everything.Feature;
 import io.vecraft.e2e.everything.Moment;
-import io.vecraft.e2e.everything.model.View;
 import io.vecraft.e2e.http.Rest;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 
 /** The replicas of a shard agree, and the checksum of a moment never changes. */
 public final class Checksums implements Feature {
-  /** By table, timestamp and shard. Checks run on one thread. */
-  private final Map<List<Object>, String> known = new HashMap<>();
+  private final List<Seen> seen = new CopyOnWriteArrayList<>();
 
-  private final List<Long> moments = new CopyOnWriteArrayList<>();
+  private record Seen(String name, long began, JsonNode answer) {}
 
   @Override
   public void use(Client client) {
-    client.aim(client.name(), "");
-    long earlier = moments.isEmpty() ? 0 : client.dice().one(List.copyOf(moments));
+    if (seen.isEmpty() || client.dice().nextBoolean()) {
+      long began = client.database().names().now();
+      read(client, client.name(), Moment.STRONG)
+          .ifPresent(answer -> seen.add(new Seen(client.name(), began, answer)));
+      return;
+    }
+    Seen first = client.dice().one(List.copyOf(seen));
+    Moment moment = Moment.of(first.answer());
     // A restored database lacks the moments after its snapshot.
-    boolean again = client.dice().nextBoolean() && client.database().clock().knows(earlier);
-    client
-        .read(
-            "GET /checksums",
-            Rest.object(),
-            again ? Moment.at(earlier) : Moment.STRONG,
-            this::check)
-        .ifPresent(answer -> moments.add(answer.at("/consistency_info/as_of").asLong()));
+    if (client.database().clock().knows(moment.asOf())) {
+      read(client, first.name(), moment)
+          .filter(_ -> client.database().names().since(first.began(), first.name()).size() == 1)
+          .ifPresent(answer -> assertAgree(first.answer(), answer));
+    }
   }
 
-  private void check(JsonNode answer, View view) {
-    assertAgree(answer);
-    Map<List<Object>, String> found = new HashMap<>();
-    for (JsonNode shard : answer.get("shards")) {
-      List<Object> key = List.of(view.table(), view.asOf(), shard.get("shard"));
-      for (String checksum : shard.findValuesAsText("checksum")) {
-        assertThat(checksum)
-            .as("the checksum of %s", key)
-            .isEqualTo(known.getOrDefault(key, checksum));
-        found.put(key, checksum);
-      }
-    }
-    known.putAll(found);
+  private static Optional<JsonNode> read(Client client, String name, Moment moment) {
+    client.aim(name, "");
+    return client.read("GET /checksums", Rest.object(), moment, (answer, _) -> assertAgree(answer));
   }
 
   /** A replica that is being repaired or moved reports a problem instead of a checksum. */
-  public static void assertAgree(JsonNode answer) {
-    for (JsonNode shard : answer.get("shards")) {
-      assertThat(Set.copyOf(shard.findValuesAsText("checksum")))
-          .as("checksums in %s", shard)
-          .hasSizeLessThan(2);
-    }
+  public static void assertAgree(JsonNode... answers) {
+    Map<JsonNode, Set<String>> byShard = new HashMap<>();
+    Stream.of(answers)
+        .flatMap(answer -> answer.get("shards").valueStream())
+        .forEach(shard ->
+            byShard
+                .computeIfAbsent(shard.get("shard"), _ -> new HashSet<>())
+                .addAll(shard.findValuesAsText("checksum")));
+    assertThat(byShard.values())
+        .as("checksums in %s", List.of(answers))
+        .allMatch(sums -> sums.size() < 2);
   }
 }

@@ -40,7 +40,7 @@ public final class Examples implements Feature {
                 "{'recommend':{'positive':[%s],'negative':[%s],'using':'image','exact':true}}",
                 like, unlike)
             : Api.json("{'nearest':{'id':%s,'using':'image','exact':true}}", like);
-    Moment moment = Moment.at(found.at("/consistency_info/as_of").asLong());
+    Moment moment = Moment.of(found);
     Ranking.query(
         client,
         node,

@@ -11,6 +11,8 @@ import io.vecraft.e2e.everything.Dice;
 import io.vecraft.e2e.everything.Feature;
 import io.vecraft.e2e.everything.Filter;
 import io.vecraft.e2e.everything.Moment;
+import io.vecraft.e2e.everything.model.Change;
+import io.vecraft.e2e.http.Rest;
 import io.vecraft.journal.clock.Stamp;
 import java.time.Instant;
 import java.util.Set;
@@ -64,6 +66,14 @@ public final class Expiry implements Feature {
   @Override
   public void finish(Client client) {
     Filter due = dueBy(Instant.ofEpochMilli(client.database().clock().millis()));
+    // A gateway of a cluster learns of the jumps only when it asks the clock, as this write does.
+    Filter nothing = Filter.on("n", "-1", _ -> false);
+    client.aim(Database.COLLECTIONS.getFirst(), client.database().tenants().getFirst());
+    client.writeMatching(
+        "POST " + client.path("/vectors/delete"),
+        nothing.into(Rest.object()).toString(),
+        new Change(Change.DELETE, client.name(), Rest.object()),
+        nothing);
     for (String name : Database.COLLECTIONS) {
       for (String tenant : client.database().tenants()) {
         client.aim(name, tenant);

@@ -41,8 +41,7 @@ public final class Compaction implements Maintenance {
             .happensWithin(
                 LIMIT,
                 () -> {
-                  Database.COLLECTIONS.forEach(
-                      each -> database.api().send("POST", "/collections/" + each + "/compact", ""));
+                  database.api().send("POST", "/collections/" + name + "/compact", "");
                   database.awaitUses(10);
                   return !client
                       .at(name, tenant, () -> Histories.read(client, upsert.getFirst().id()))

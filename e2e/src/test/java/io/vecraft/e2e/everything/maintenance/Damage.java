@@ -13,6 +13,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Damages files of a checkpoint, which the node must notice and repair. */
 public final class Damage implements Maintenance {
@@ -21,16 +22,20 @@ public final class Damage implements Maintenance {
 
   @Override
   public boolean run(Database database, Client client) throws IOException {
-    List<String> damaged = new ArrayList<>();
+    List<Pattern> damaged = new ArrayList<>();
     database
         .server()
         .damage(
             client.dice(),
             node -> {
               for (Path file : victims(node, client.dice())) {
-                String name = node.relativize(file).toString();
-                damaged.add(name);
-                database.damagedFiles().add(name);
+                // Copies of the file are in directories with a suffix.
+                damaged.add(
+                    Pattern.compile(
+                        node.relativize(file.getParent())
+                            + "[.a-z]*/"
+                            + Pattern.quote(file.getFileName().toString())));
+                database.expectedErrors().add(damaged.getLast());
                 flipBit(file, database.server().directory(), client.dice());
               }
             });
@@ -41,7 +46,8 @@ public final class Damage implements Maintenance {
                 LIMIT,
                 () ->
                     database.server().errors().stream()
-                        .anyMatch(error -> damaged.stream().anyMatch(error::contains)));
+                        .anyMatch(error ->
+                            damaged.stream().anyMatch(name -> name.matcher(error).find())));
   }
 
   /** Some or all files of one or two replicas. */

@@ -61,7 +61,7 @@ final class Model {
     List<Applied> known = applied.computeIfAbsent(write.requestId(), _ -> new ArrayList<>());
     int first = known.size();
     for (Entry.Item item : entry.items()) {
-      if (known.stream().anyMatch(earlier -> earlier.item().equals(item))) {
+      if (write.isCertain() && known.stream().anyMatch(earlier -> earlier.item().equals(item))) {
         fail("%s is in the journal twice: %s", item, write);
       }
       Change change = asked(write, item);

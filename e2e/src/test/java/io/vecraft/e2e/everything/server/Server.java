@@ -98,7 +98,7 @@ public abstract class Server {
           .lines()
           .filter(
               line -> line.contains("\"level\":\"ERROR\"") || line.startsWith("# A fatal error"))
-          .map(line -> log.getFileName() + ": " + line);
+          .map(line -> log.getFileName() + ": " + line.replace("\\/", "/"));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -1,0 +1,31 @@
+package io.vecraft.e2e.everything;
+
+import io.vecraft.e2e.everything.server.Cluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The test of everything on a cluster of processes. */
+class ClusterEverythingTest {
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path directory;
+
+  @Test
+  void everyAnswerEqualsTheModel() throws IOException {
+    seeds().run(0, 1);
+  }
+
+  @Test
+  @Tag("last_tier")
+  void alsoWithManySeeds() throws IOException {
+    seeds().run(1, 4);
+  }
+
+  private Seeds seeds() {
+    return new Seeds(
+        directory, "--cluster", (own, seed, dice) -> new Cluster(own, seed % 3 == 0 ? 3 : 1, dice));
+  }
+}
