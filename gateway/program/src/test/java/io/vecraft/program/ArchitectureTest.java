@@ -1,5 +1,6 @@
 package io.vecraft.program;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
@@ -18,6 +19,7 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaType;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.vecraft.common.Threads;
 import io.vecraft.coordinator.AliasGuard;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.ReadOptions;
@@ -35,6 +37,7 @@ import io.vecraft.storage.node.replica.ReplicaMemory;
 import io.vecraft.storage.node.replica.ReplicaRegistry;
 import io.vecraft.storage.node.replica.ShardReplica;
 import io.vecraft.storage.shard.state.ShardState;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
@@ -42,6 +45,9 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -347,6 +353,42 @@ class ArchitectureTest {
         : name.matches(
             "<init>|create|open|add|append|store.*|cut|commit|checkpoint|releasables|siblings.*"
                 + "|step|follow|link(Some|Next)|(review|encode)Next");
+  }
+
+  @Test
+  void noWorkEndsInSilence() throws IOException {
+    // The first three cannot use Threads; the bench is no part of a server.
+    var exempt = EnumSet.of(Folder.INDEX, Folder.IMPORTER, Folder.JAVA_CLIENT, Folder.BENCH);
+    var silent = new TreeSet<String>();
+    for (JavaClass type : classes.that(not(belongToAnyOf(Threads.class)))) {
+      if (!exempt.contains(Folder.of(type).orElseThrow())) {
+        silent.addAll(SilentWork.in(type));
+      }
+    }
+    assertThat(silent).as("to be done through Threads or BackgroundLoop").isEmpty();
+  }
+
+  private static final class Careless {
+    CompletableFuture<Void> run(Runnable work, CompletableFuture<Void> future) {
+      Thread.ofVirtual().start(work);
+      Executors.newScheduledThreadPool(1).scheduleAtFixedRate(work, 0, 1, TimeUnit.SECONDS);
+      future.thenRun(work);
+      var unused = CompletableFuture.runAsync(work);
+      var kept = future.whenComplete((_, _) -> work.run());
+      return kept;
+    }
+  }
+
+  @Test
+  void workThatCouldEndInSilenceIsFound() throws IOException {
+    assertThat(SilentWork.in(new ClassFileImporter().importClass(Careless.class)))
+        .map(found -> found.substring(Careless.class.getName().length() + 1))
+        .containsExactlyInAnyOrder(
+            "uses ofVirtual",
+            "uses newScheduledThreadPool",
+            "uses scheduleAtFixedRate",
+            "drops the future of thenRun",
+            "drops the future of runAsync");
   }
 
   @Test

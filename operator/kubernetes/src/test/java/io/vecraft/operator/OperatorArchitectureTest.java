@@ -6,6 +6,9 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -13,6 +16,10 @@ import io.vecraft.control.Control;
 import io.vecraft.control.ControlFigures;
 import io.vecraft.control.EmbeddedController;
 import io.vecraft.control.plan.ReplicaPlan;
+import java.util.Timer;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -112,6 +119,29 @@ class OperatorArchitectureTest {
         .dependOnClassesThat()
         .resideInAPackage("io.vecraft.client..")
         .check(classes);
+  }
+
+  /** {@code Threads} and {@code BackgroundLoop} report every failure; these ways do not. */
+  @Test
+  void noWorkEndsInSilence() {
+    noClasses()
+        .should()
+        .accessTargetWhere(
+            DescribedPredicate.describe("it is raw", OperatorArchitectureTest::isRaw))
+        .check(classes);
+  }
+
+  private static boolean isRaw(JavaAccess<?> access) {
+    JavaClass owner = access.getTargetOwner();
+    if (owner.isAssignableTo(CompletionStage.class)) {
+      return access.getName().matches("(whenComplete|thenAccept|thenRun|runAsync).*");
+    }
+    if (owner.isAssignableTo(Thread.class) || owner.isAssignableTo(ExecutorService.class)) {
+      return access
+          .getName()
+          .matches("<init>|of(Platform|Virtual)|startVirtualThread|submit|schedule.*");
+    }
+    return owner.isEquivalentTo(Executors.class) || owner.isEquivalentTo(Timer.class);
   }
 
   @Test

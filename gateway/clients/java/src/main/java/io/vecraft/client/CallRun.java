@@ -175,7 +175,7 @@ final class CallRun<T> {
       if (result.isDone()) {
         sent.cancel(true);
       }
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       result.completeExceptionally(e);
     }
   }

@@ -21,8 +21,10 @@ import io.vecraft.proto.journal.ApiKey;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.PartitionStatus;
 import io.vecraft.proto.journal.PullRequest;
+import io.vecraft.proto.journal.PullResponse;
 import io.vecraft.proto.journal.PutKey;
 import io.vecraft.proto.journal.Record;
+import io.vecraft.proto.journal.TailRequest;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.shard.read.ShardReads;
 import java.nio.file.Path;
@@ -36,6 +38,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -210,6 +214,29 @@ class ArchiveFaultsTest {
     ArchiveRetention retention = retention(0);
     assertThatThrownBy(retention::run).hasMessageContaining("has a gap");
     assertThat(RestorableMoments.of(cluster()).problem()).isPresent();
+  }
+
+  @Test
+  void aTailThatFailsSaysSo() throws Exception {
+    long moment = write(1);
+    var fault = new InternalError("planted");
+    var ended = new CompletableFuture<Throwable>();
+    var listener =
+        new JournalApi.TailListener() {
+          @Override
+          public void onRecords(PullResponse batch) {
+            throw fault;
+          }
+
+          @Override
+          public void onEnd(Throwable cause) {
+            ended.complete(cause);
+          }
+        };
+    var request = TailRequest.newBuilder().setPartition(Partitions.SYSTEM).build();
+    try (var _ = ArchivedJournal.at(point(), moment).tail(request, listener)) {
+      assertThat(ended.get(1, TimeUnit.MINUTES)).isSameAs(fault);
+    }
   }
 
   /** Leaves objects of every kind; returns the newest moment, which has a snapshot. */

@@ -37,7 +37,7 @@ class ServerLogTest {
   void theEnvironmentChoosesFormatAndLevel() throws Exception {
     assertThat(log(Map.of("VECRAFT_LOG_FORMAT", "Text", "VECRAFT_LOG_LEVEL", "debug")))
         .anyMatch(line -> line.matches("[0-9:.]{12} DEBUG detail: of the server ?"))
-        .anyMatch(line -> line.contains("ERROR ServerLog: uncaught exception"));
+        .anyMatch(line -> line.contains("ERROR Threads: uncaught exception"));
   }
 
   private static List<String> log(Map<String, String> environment) throws IOException {
