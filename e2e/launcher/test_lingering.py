@@ -73,7 +73,8 @@ class Scripts:
 
     def lingering(self, folder: str = "data") -> int | None:
         file = self.program.directory / folder / "linger.json"
-        return int(json.loads(file.read_text())["pid"]) if file.exists() else None
+        pid = int(json.loads(file.read_text())["pid"]) if file.exists() else None
+        return pid if pid and runs(pid) else None
 
 
 @pytest.fixture
@@ -112,6 +113,7 @@ def test_the_next_script_gets_the_same_process_and_what_the_folder_holds_then(
     server, _ = scripts.run("a")
     assert scripts.lingering() == server
     assert not (folder / "endpoint.json").exists()
+    assert (folder / "linger.json").stat().st_mode & 0o777 == 0o600
     before = contents(folder)
     assert any(path.is_file() for path in (folder / "nodes").rglob("*")), "it has checkpoints"
     shutil.copytree(folder, copy)
@@ -140,9 +142,10 @@ def test_two_scripts_share_it_and_it_stops_only_after_both(
         assert "is in use" in program.run("folder", "stop", "data", code=4).stderr
         finish(b)
     assert scripts.lingering() == server
+    before = contents(scripts.folder)
     assert "Stopped the server" in program.run("folder", "stop", "data").stdout
     assert not runs(server)
-    assert scripts.lingering() is None
+    assert contents(scripts.folder) == before, "its end must not disturb a copy"
 
 
 def test_commands_take_the_folder(scripts: Scripts, program: Program) -> None:
@@ -198,6 +201,9 @@ def test_all_that_a_server_inherits_counts_as_settings(
     ):
         change()
         seen.append(settings())
+    umask = os.umask(0o027)
+    seen.append(settings())
+    os.umask(umask)
     assert len(set(seen)) == len(seen)
 
 

@@ -13,7 +13,7 @@ from vecraft_client._values import refused
 from ._folder import folder_of
 
 #: They belong to a process, not to the database.
-_OF_THE_SERVER = ("endpoint.json", "endpoint.lock", "server.log")
+_OF_THE_SERVER = ("endpoint.json", "endpoint.lock", "linger.json", "server.log")
 
 
 def copy(source: Path, target: Path) -> None:

@@ -92,8 +92,8 @@ class Folder:
         """Removes a user; after the last one of all processes, waits for the server's end."""
         with self._mutex:
             self._users -= 1
-            if self._users == 0 and self._locks is not None and self._release(self._locks):
-                # Another script may have asked it to linger in the same moment.
+            if self._users == 0 and (self._locks is None or self._release(self._locks)):
+                # It may linger already: for another script, or after this one's exit().
                 _linger.dismiss(self.path)
                 self._collect()
 
@@ -116,7 +116,7 @@ class Folder:
         self._locks = self._identity = None
         with contextlib.closing(locks):
             locks.release(USERS)
-            return self._ends_unused and _await_end(locks)
+            return self._ends_unused and _await_end(locks, self.path)
 
     def endpoint(self, timeout_seconds: float) -> str:
         """Where the server listens. One that was killed is started again, by any process."""
@@ -429,7 +429,7 @@ def folder_of(path: str | os.PathLike[str]) -> Folder:
         return _folders.setdefault(real, Folder(real))
 
 
-def _await_end(locks: LockFile) -> bool:
+def _await_end(locks: LockFile, folder: Path) -> bool:
     """Waits until the server has closed the folder; False when another process uses it."""
     give_up = time.monotonic() + _STOP_SECONDS
     while locks.is_held_elsewhere(SERVER):
@@ -440,6 +440,12 @@ def _await_end(locks: LockFile) -> bool:
             locks.release(USERS)
             return False
         if time.monotonic() > give_up:
+            from vecraft_client._warn import warn
+
+            warn(
+                f"the server has not closed {folder} after {_STOP_SECONDS:.0f} s and may still"
+                " write to it: wait until 'vecraft folder list' no longer shows it in use"
+            )
             return False
         time.sleep(_POLL_SECONDS)
     return True

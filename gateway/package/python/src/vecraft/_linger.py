@@ -42,6 +42,9 @@ def seconds(given: float | None) -> int:
 
 def environment(command: Sequence[str], linger_seconds: int) -> dict[str, str]:
     """The variables of a server. One of them is a digest of all that a new server would inherit."""
+    import resource  # Windows has none.
+
+    os.umask(umask := os.umask(0o077))
     variables = {**os.environ, "VECRAFT_LINGER_S": str(linger_seconds)}
     home = Path(command[0]).resolve().parent
     # An installation or a build changes one of the first three.
@@ -54,7 +57,12 @@ def environment(command: Sequence[str], linger_seconds: int) -> dict[str, str]:
         sorted(os.stat(file).st_ctime_ns for file in files if os.path.isfile(file)),
         # The working directory, and on Linux the container.
         [os.stat(at).st_ino for at in (".", "/proc/self/ns/net") if os.path.exists(at)],
-        (os.getuid(), os.getgroups(), os.nice(0)),
+        (os.getuid(), os.getgroups(), os.nice(0), umask),
+        [
+            resource.getrlimit(getattr(resource, name))
+            for name in dir(resource)
+            if "RLIMIT_" in name
+        ],
         sorted(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else None,
     ]
     digest = hashlib.sha256(ascii(inherited).encode()).hexdigest()

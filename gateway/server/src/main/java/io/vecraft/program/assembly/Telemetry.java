@@ -33,6 +33,9 @@ public final class Telemetry implements AutoCloseable {
           "otel.exporter.otlp.traces.endpoint",
           "otel.traces.exporter");
 
+  /** Sends no spans. */
+  public static final Telemetry NONE = new Telemetry(Optional.empty());
+
   private final Optional<OpenTelemetrySdk> sdk;
 
   private Telemetry(Optional<OpenTelemetrySdk> sdk) {
@@ -49,7 +52,7 @@ public final class Telemetry implements AutoCloseable {
    */
   public static Telemetry ofEnvironment(String role, String instance) {
     if (WANTED.stream().allMatch(name -> setting(name) == null)) {
-      return new Telemetry(Optional.empty());
+      return NONE;
     }
     Map<String, String> defaults =
         Map.of(

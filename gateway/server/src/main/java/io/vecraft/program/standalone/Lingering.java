@@ -9,6 +9,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -21,9 +22,10 @@ import java.util.Optional;
  *
  * <p>{@code linger.json} has that port. The process ends when the file is deleted, when the folder
  * leaves its path, or when another server opens it. The other side is {@code _linger.py} of the
- * Python package. Only {@link #close} may be called by another thread.
+ * Python package. It leaves the file behind when it ends, because a copy or a deletion of the
+ * folder may be in progress. Not for use by several threads.
  */
-public final class Lingering implements AutoCloseable {
+public final class Lingering {
   private static final String FILE = "linger.json";
 
   /** Scripts over many folders must not fill the memory with processes. */
@@ -34,7 +36,7 @@ public final class Lingering implements AutoCloseable {
   private final Path file;
   private final EndpointFile address;
   private final String settings;
-  private volatile Optional<ServerSocket> port = Optional.empty();
+  private Optional<ServerSocket> port = Optional.empty();
 
   /** A server that {@code vecraft.connect} or {@code vecraft mcp} has started. */
   public record Server(ProcessHandle process, Path folder, boolean lingers) {}
@@ -86,6 +88,10 @@ public final class Lingering implements AutoCloseable {
     var opened = new ServerSocket(0, 0, InetAddress.ofLiteral("127.0.0.1"));
     opened.setSoTimeout(LOOK_MS);
     port = Optional.of(opened);
+    Files.deleteIfExists(file);
+    // The digest wakes the process, and is made of variables that may hold secrets.
+    Files.createFile(
+        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     Files.writeString(
         file,
         "{\"pid\":%d,\"port\":%d,\"settings\":\"%s\"}\n"
@@ -105,7 +111,10 @@ public final class Lingering implements AutoCloseable {
       called = isCalled();
     }
     boolean continues = called && isWanted();
-    close();
+    port.orElseThrow().close();
+    if (continues) {
+      Files.deleteIfExists(file);
+    }
     return continues;
   }
 
@@ -120,17 +129,6 @@ public final class Lingering implements AutoCloseable {
       return Arrays.equals(caller.getInputStream().readNBytes(expected.length), expected);
     } catch (IOException e) {
       return false;
-    }
-  }
-
-  /** Takes no more calls. The file of a successor stays. */
-  @Override
-  public void close() throws IOException {
-    if (names(file, ProcessHandle.current())) {
-      Files.deleteIfExists(file);
-    }
-    if (port.isPresent()) {
-      port.get().close();
     }
   }
 }

@@ -80,16 +80,21 @@ public final class Standalone implements AutoCloseable {
    *     accepted, {@code unavailable} when another process uses the directory
    */
   public static Standalone start(StandaloneConfig config) {
+    return start(config, /* traced= */ true);
+  }
+
+  /** The same; unless it is traced, it sends no spans, whatever the environment says. */
+  public static Standalone start(StandaloneConfig config, boolean traced) {
     var opened = new CloseStack();
     try {
-      return assemble(config, opened);
+      return assemble(config, traced, opened);
     } catch (RuntimeException | Error e) {
       opened.close();
       throw e;
     }
   }
 
-  private static Standalone assemble(StandaloneConfig config, CloseStack opened) {
+  private static Standalone assemble(StandaloneConfig config, boolean traced, CloseStack opened) {
     CompletableFuture<Void> preloaded = GatewayServer.preload();
     ServedJournal served =
         config
@@ -150,7 +155,8 @@ public final class Standalone implements AutoCloseable {
             readiness(journal),
             served.store());
     preloaded.join();
-    var telemetry = opened.add(Telemetry.ofEnvironment("standalone", "standalone"));
+    var telemetry =
+        opened.add(traced ? Telemetry.ofEnvironment("standalone", "standalone") : Telemetry.NONE);
     opened.add(config.models());
     GatewayServer gateway =
         opened.add(assembly.start(gatewaySettings(config), metrics, telemetry.tracing()));

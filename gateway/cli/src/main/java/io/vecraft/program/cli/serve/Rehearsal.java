@@ -67,7 +67,7 @@ public final class Rehearsal implements AutoCloseable {
   private void rehearse(Path directory, Duration budget, boolean texts)
       throws IOException, InterruptedException {
     var config = StandaloneConfig.builder(directory).port(0).requireKeys(true);
-    try (Standalone server = Standalone.start(config.build());
+    try (Standalone server = Standalone.start(config.build(), /* traced= */ false);
         var api =
             new RestClient(
                 URI.create("http://127.0.0.1:" + server.port()),
@@ -78,7 +78,8 @@ public final class Rehearsal implements AutoCloseable {
     }
     // A script meets mapped checkpoints, which are read by other code than new records.
     if (!cancelled) {
-      try (Standalone server = Standalone.start(config.warmUp(budget).build())) {
+      try (Standalone server =
+          Standalone.start(config.warmUp(budget).build(), /* traced= */ false)) {
         while (server.isCold() && !cancelled) {
           Thread.sleep(LOOK);
         }

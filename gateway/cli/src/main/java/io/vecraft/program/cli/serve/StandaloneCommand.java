@@ -1,6 +1,7 @@
 package io.vecraft.program.cli.serve;
 
 import io.vecraft.common.CloseStack;
+import io.vecraft.common.Deadline;
 import io.vecraft.edge.model.AllowedModels;
 import io.vecraft.journal.clock.MachineTime;
 import io.vecraft.program.assembly.ArchiveSettings;
@@ -31,6 +32,8 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     description = "Run a single-node server.")
 public final class StandaloneCommand implements Callable<Integer> {
+  private static final long CLEAN_CLOSE_MS = 10_000;
+
   @Spec CommandSpec spec = CommandSpec.create();
 
   @Option(
@@ -173,10 +176,12 @@ public final class StandaloneCommand implements Callable<Integer> {
     while (address.awaitUnused() && lingerSeconds > 0 && Lingering.hasRoom()) {
       isCold &= server.isCold();
       boolean hasTexts = server.hasTexts();
-      opened.close();
+      if (!closesCleanly(opened)) {
+        break;
+      }
       // Even a line in server.log would disturb a copy of the folder.
       Runnable logAgain = ServerLog.quieten();
-      opened.add(lingering).begin();
+      lingering.begin();
       Optional<Rehearsal> rehearsal =
           isCold
               ? Optional.of(opened.add(new Rehearsal(config.warmUp(), hasTexts)))
@@ -191,6 +196,12 @@ public final class StandaloneCommand implements Callable<Integer> {
       publish(server, config, address, opened, out);
     }
     return ExitCodes.OK;
+  }
+
+  /** A part that fails to close, or is given up, may leave a thread that writes to the folder. */
+  private static boolean closesCleanly(CloseStack opened) {
+    Deadline limit = Deadline.afterMillis(CLEAN_CLOSE_MS);
+    return !ServerLog.warnsDuring(opened::close) && limit.remainingNanos() > 0;
   }
 
   private StandaloneConfig config() {

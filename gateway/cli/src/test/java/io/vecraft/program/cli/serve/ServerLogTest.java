@@ -3,6 +3,7 @@ package io.vecraft.program.cli.serve;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.vecraft.common.CloseStack;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,5 +53,16 @@ class ServerLogTest {
     try (var log = builder.redirectOutput(ProcessBuilder.Redirect.DISCARD).start().errorReader()) {
       return log.readAllLines();
     }
+  }
+
+  @Test
+  void aPartThatFailsToCloseIsNoticed() {
+    var opened = new CloseStack();
+    opened.add(() -> {});
+    assertThat(ServerLog.warnsDuring(opened::close)).isFalse();
+    opened.add(() -> {
+      throw new IllegalStateException("stuck");
+    });
+    assertThat(ServerLog.warnsDuring(opened::close)).isTrue();
   }
 }
