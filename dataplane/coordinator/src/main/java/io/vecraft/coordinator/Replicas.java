@@ -242,7 +242,7 @@ public final class Replicas {
           reader.awaitFrontier(stamp, deadline);
           reached = true;
         } catch (VecraftException e) {
-          if (e.code() == ErrorCode.DATA_DAMAGED) {
+          if (e.code() == ErrorCode.DATA_DAMAGED || isUnopened(reader, e, deadline)) {
             break;
           }
           if (System.nanoTime() - patienceEnds >= 0 || !PASSING.contains(e.code())) {
@@ -252,6 +252,17 @@ public final class Replicas {
           pause();
         }
       }
+    }
+  }
+
+  private static boolean isUnopened(
+      ShardReader reader, VecraftException failure, Deadline deadline) {
+    try {
+      return failure.code() == ErrorCode.UNAVAILABLE
+          && reader.currentFrom() == Long.MAX_VALUE
+          && reader.within(deadline).stats().damage().isPresent();
+    } catch (VecraftException e) {
+      return false;
     }
   }
 

@@ -64,6 +64,7 @@ public final class FakeShard implements ShardReader {
   public volatile long safePoint;
   public volatile int unlinked;
   public volatile long currentFrom;
+  public volatile Optional<String> damage = Optional.empty();
   public volatile boolean paused;
 
   /** Searches stand still while it is closed. */
@@ -316,15 +317,6 @@ public final class FakeShard implements ShardReader {
   @Override
   public synchronized ShardStats stats() {
     return new ShardStats(
-        at(frontier).size(),
-        versions.size(),
-        0,
-        frontier,
-        0,
-        1_000,
-        100,
-        Optional.empty(),
-        "fast",
-        "lvq8");
+        at(frontier).size(), versions.size(), 0, frontier, 0, 1_000, 100, damage, "fast", "lvq8");
   }
 }

@@ -16,6 +16,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class ReplicasTest {
   private final FakeCluster cluster = new FakeCluster();
@@ -36,6 +38,20 @@ class ReplicasTest {
 
   private static Deadline soon() {
     return Deadline.afterMillis(60_000);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DATA_DAMAGED", "UNAVAILABLE"})
+  void aWriteDoesNotWaitForADamagedReplica(ErrorCode refusal) {
+    a.shard(0).failure = Optional.of(refusal);
+    a.shard(0).damage = Optional.of("it cannot be opened");
+    a.shard(0).currentFrom = Long.MAX_VALUE;
+    long stamp = cluster.write("docs", "x", 0, 1);
+    b.shard(0).frontier = stamp;
+
+    replicas.awaitAll(shard, stamp, soon());
+
+    assertThat(replicas.appliedBy(shard, stamp)).containsExactly("b");
   }
 
   @Test

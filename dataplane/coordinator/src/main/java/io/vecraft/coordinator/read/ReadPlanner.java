@@ -110,6 +110,9 @@ final class ReadPlanner {
       }
       targets.add(new Target(shard, reader.get()));
     }
+    if (wouldHoldBack(targets, options)) {
+      return Optional.empty();
+    }
     // Before the frontiers are read: a replica may become current in between.
     List<Warning> warnings = warnings(collection, targets, options);
     long frontier = frontier(targets, Long.MAX_VALUE);
@@ -131,6 +134,16 @@ final class ReadPlanner {
             staleness(asOf, age),
             false,
             warnings));
+  }
+
+  /**
+   * The frontier of a damaged replica stands still. A read that may leave its shard out must not
+   * read the others at that frontier.
+   */
+  private static boolean wouldHoldBack(List<Target> targets, ReadOptions options) {
+    return options.allowPartial()
+        && !exactly(options)
+        && targets.stream().anyMatch(target -> target.reader().currentFrom() == Long.MAX_VALUE);
   }
 
   private static boolean needsFit(ReadOptions options, ShardChoice wanted) {
@@ -258,6 +271,9 @@ final class ReadPlanner {
             .of(collection, reach)
             .map(waits -> waits.targets(options.allowPartial()))
             .orElseGet(() -> awaitShards(shards, reach, barrier.stamp(), options));
+    if (wouldHoldBack(targets, options)) {
+      targets = awaitShards(shards, barrier.stamp(), barrier.stamp(), options);
+    }
     List<Warning> warnings = warnings(collection, targets, options);
     long asOf = exactly(options) ? reach : frontier(targets, reach);
     long age =

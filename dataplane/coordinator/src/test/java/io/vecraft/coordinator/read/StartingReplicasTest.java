@@ -7,12 +7,16 @@ import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.FakeCluster;
+import io.vecraft.coordinator.FakeShard;
 import io.vecraft.coordinator.PlainSearches;
 import io.vecraft.coordinator.Warning;
+import io.vecraft.journal.catalog.ShardHash;
 import io.vecraft.storage.read.Include;
+import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.TestSearch;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,6 +55,37 @@ class StartingReplicasTest {
       assertThat(answer.count()).isEqualTo(2);
       assertThat(answer.warnings()).isEmpty();
       assertThat(wired.query.atOnce(search(ConsistencyLevel.EVENTUAL, 0))).isPresent();
+    }
+  }
+
+  @Test
+  void aDamagedShardDoesNotHoldAPartialReadOfTheOthersBack() throws Exception {
+    cluster.collection("two", 2, 2, "l2");
+    long before = cluster.write("two", "r0", 0, 1);
+    long id = cluster.catalog.requireCollection("two").getId();
+    FakeShard damaged = starting.replicas.get(new ShardId(id, ShardHash.shardOf("r0", 2)));
+    FakeShard whole = starting.replicas.get(new ShardId(id, 1 - damaged.shard().shard()));
+    damaged.frontier = before;
+    damaged.currentFrom = Long.MAX_VALUE;
+    damaged.failure = Optional.of(ErrorCode.DATA_DAMAGED);
+    int expected = 0;
+    for (int i = 1; i < 10; i++) {
+      whole.frontier = cluster.write("two", "r" + i, 0, 1);
+      expected += ShardHash.shardOf("r" + i, 2) == whole.shard().shard() ? 1 : 0;
+    }
+
+    try (var wired = Wiring.ONE_PROCESS.wire(cluster, QueryConfig.defaults())) {
+      var partial =
+          new ReadOptions(
+              ConsistencyLevel.EVENTUAL,
+              0,
+              0,
+              0,
+              OptionalLong.empty(),
+              true,
+              Deadline.afterMillis(30_000));
+      CountAnswer answer = wired.query.read(new CountRequestSpec("two", Optional.empty(), partial));
+      assertThat(answer.count()).isPositive().isEqualTo(expected);
     }
   }
 

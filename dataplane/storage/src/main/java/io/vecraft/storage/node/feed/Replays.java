@@ -158,7 +158,10 @@ public final class Replays implements AutoCloseable {
   /** Ends the leases of feeds that have stopped, and the dedicated replays that feed nothing. */
   public void endUnused() {
     for (ReplicaGroup target : targets) {
-      if (!target.isShared() && target.feeds().isEmpty()) {
+      // A compaction leaves a group without a feed for a moment, while it holds the replay's lock.
+      if (!target.isShared()
+          && target.feeds().isEmpty()
+          && target.replay().whileStill(_ -> target.feeds().isEmpty())) {
         end(target);
       } else {
         target.endLeases();

@@ -29,7 +29,7 @@ public sealed interface ReplicaEvent {
     }
   }
 
-  /** The state has reached the frontier that the replica had reported before. */
+  /** The state has reached the frontier that the replica would have had. */
   record CaughtUp(int epoch) implements ReplicaEvent {}
 
   /** A job wants to begin. */

@@ -129,6 +129,8 @@ public record ReplicaLife(ReplicaState state, int epoch, int jobs, long archiveA
           place == Place.UNBUILT
               ? become(new Unbuilt())
               : inNextEpoch(new Fetching(Source.FILES, /* fromArchive= */ false, JOINS));
+      // The first checkpoint of the child was damaged, so it is built again.
+      case Lost _ when place == Place.UNBUILT -> become(new Unbuilt());
       case Lost lost when now >= lost.retryAt() ->
           become(new Fetching(lost.source(), /* fromArchive= */ false, lost.refusal()));
       default -> this;

@@ -11,7 +11,7 @@ public sealed interface ReplicaState {
   /** A job looks for a state of the shard, as soon as all other jobs have ended. */
   record Fetching(Source source, boolean fromArchive, Refusal refusal) implements ReplicaState {}
 
-  /** It is fed, and has not yet reached the frontier that it had reported before. */
+  /** It is fed, and has not yet reached the frontier that it would have had. */
   record CatchingUp(Source source, Refusal refusal) implements ReplicaState {}
 
   /**

@@ -241,11 +241,12 @@ public final class CheckpointFiles {
 
   /** A file that neither checkpoint names any more was removed while it was read. */
   private synchronized void failed(StoredFile file, Exception failure) throws IOException {
-    if (current.filter(manifest -> manifest.contents().all().contains(file)).isPresent()) {
+    boolean isCurrent = current.filter(m -> m.contents().all().contains(file)).isPresent();
+    Optional<Manifest> before = previous.filter(m -> m.contents().all().contains(file));
+    if (isCurrent || (before.isPresent() && failure instanceof IOException)) {
       Throwables.throwIfInstanceOf(failure, IOException.class);
       Throwables.throwIfUnchecked(failure);
     }
-    Optional<Manifest> before = previous.filter(m -> m.contents().all().contains(file));
     if (before.isPresent()) {
       LOG.error("the checkpoint before is damaged and given up: {}", failure.getMessage());
       previous = Optional.empty();

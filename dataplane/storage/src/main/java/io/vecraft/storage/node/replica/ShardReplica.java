@@ -58,7 +58,7 @@ public final class ShardReplica extends ReplicaReads {
    * What a replica consists of. It is replaced as a whole, so that no reader combines the memory of
    * one moment with the permission of another.
    *
-   * @param promised a frontier that has been reported, or below which the memory shows nothing
+   * @param promised the memory answers no reads below this frontier, which may have been reported
    */
   private record Standing(
       ReplicaMemory memory, Optional<Feed> feed, long promised, Optional<Refusal> refusal) {
@@ -111,12 +111,12 @@ public final class ShardReplica extends ReplicaReads {
   /**
    * For the supervisor: shows another memory or feed, and stops the present feed.
    *
-   * @param firstStamp the memory shows no moment before it
+   * @param goal what the memory has to reach, if that is above the present frontier
    */
-  public void mount(ReplicaMemory memory, Optional<Feed> feed, long firstStamp) {
+  public void mount(ReplicaMemory memory, Optional<Feed> feed, long goal) {
     Standing before = standing;
     long reported = Math.max(before.promised(), before.feed().map(Feed::stop).orElse(0L));
-    standing = new Standing(memory, feed, Math.max(reported, firstStamp), before.refusal());
+    standing = new Standing(memory, feed, Math.max(reported, goal), before.refusal());
   }
 
   /** For the supervisor: refuses reads for that reason, or answers them again. */

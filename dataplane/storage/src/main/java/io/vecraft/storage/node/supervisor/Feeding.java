@@ -109,7 +109,7 @@ final class Feeding implements ReplicaGroup.Owner {
   }
 
   private boolean offer(Opened opened, ReplicaGroup group) {
-    Mount mount = Mount.of(opened, group, Optional.empty());
+    Mount mount = Mount.of(opened, group, Optional.empty(), 0);
     Slot slot = slots.apply(opened.state().id());
     boolean accepted = slot.offer(new ReplicaEvent.Opened(opened.problem()), mount);
     if (!accepted) {
@@ -136,6 +136,11 @@ final class Feeding implements ReplicaGroup.Owner {
   /** A replay for shards of one partition and one journal, until {@link #start}. */
   ReplicaGroup dedicated(List<Opened> shards) {
     return group(shards.getFirst().partition(), shards, /* isShared= */ false);
+  }
+
+  /** How far the replicas of a partition have come that needed no repair. */
+  long frontier(int partition) {
+    return replays.shared(partition).map(group -> group.replay().frontier()).orElse(0L);
   }
 
   /** Called once the group has its replicas: a dedicated replay without any is ended. */
@@ -220,7 +225,8 @@ final class Feeding implements ReplicaGroup.Owner {
   private void handOver(ReplicaGroup from, ReplicaGroup to) {
     long behind = Stamp.millis(to.replay().frontier()) - Stamp.millis(from.replay().frontier());
     List<Feed> whole = from.feeds().stream().filter(f -> f.replica().refusal().isEmpty()).toList();
-    if (behind > BEHIND_MILLIS || whole.isEmpty()) {
+    // A replay that begins at a cut has a frontier below the cut until it has been at the end.
+    if (behind > BEHIND_MILLIS || whole.isEmpty() || !to.replay().hasReachedEnd()) {
       return;
     }
     to.replay()

@@ -141,7 +141,9 @@ final class Fetches implements AutoCloseable {
     for (Fetch fetch : fetches) {
       Opened opened = fetch.usable().orElseThrow();
       Optional<ShardReplica> replica = fetch.slot().replica();
-      mounts.put(fetch, Mount.of(opened, group, replica));
+      // Writes did not wait for the replica while it had no feed, and reads expect to see them.
+      long goal = replica.isPresent() ? feeding.frontier(opened.partition()) : 0;
+      mounts.put(fetch, Mount.of(opened, group, replica, goal));
       replica.ifPresent(own -> own.files().restored(opened.manifest(), opened.previous()));
     }
     // Readers may find the replay with the first replica, and would apply what the next one misses.

@@ -210,7 +210,7 @@ final class Slot {
       group.add(feed);
       fed = Optional.of(new Fed(feed, group));
     }
-    shown.mount(next, fed.map(Fed::feed), opened.state().compacted().stamp());
+    shown.mount(next, fed.map(Fed::feed), mount.goal());
     memory.ifPresent(ReplicaMemory::retire);
     memory = Optional.of(next);
     replica = Optional.of(shown);

@@ -121,6 +121,18 @@ class ReplicaLifeTest {
   }
 
   @Test
+  void aChildWhoseFirstCheckpointIsLostIsBuiltAgain() {
+    life = ReplicaLife.ABSENT;
+    tick(Place.UNBUILT, 0);
+    assertThat(tick(Place.HERE, 1)).containsExactly(FETCH);
+    on(new NotFetched(life.epoch(), Optional.empty()));
+
+    tick(Place.UNBUILT, 0);
+
+    assertThat(on(new Asked(JobKind.BUILD))).containsExactly(ACCEPT);
+  }
+
+  @Test
   void aRetiredShardStaysForAMomentAndWhileItIsPinned() {
     assertThat(tick(Place.RETIRED, 0)).isEmpty();
     assertThat(tick(Place.RETIRED, 4)).isEmpty();
