@@ -72,7 +72,9 @@ final class FacetCounter {
   }
 
   private List<Facet> of(FacetRequest.Scope scope) {
-    return facets.stream().filter(facet -> facet.request().getScope() == scope).toList();
+    return facets.isEmpty()
+        ? facets
+        : facets.stream().filter(facet -> facet.request().getScope() == scope).toList();
   }
 
   /** Counts the facets that are about the filter alone. */

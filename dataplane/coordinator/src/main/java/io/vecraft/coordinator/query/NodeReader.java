@@ -91,7 +91,9 @@ final class NodeReader {
     place.atMost(level, QueryLimits.LEVELS_MAX, "the level of this node");
     nodes++;
     place.atMost(nodes, QueryLimits.NODES_MAX, "the number of nodes up to this one");
-    names.reserve(node, place);
+    if (!node.getName().isEmpty()) {
+      names.reserve(node, place);
+    }
     for (int i = 0; i < node.getFuse().getNodesCount(); i++) {
       checkShape(node.getFuse().getNodes(i), place.at("fuse").at(i), level + 1);
     }

@@ -103,7 +103,7 @@ final class PageHits {
     readsAhead =
         distanceTo.isEmpty() && (rounds.hasOneShard() || (onlyLargeCount && rounds.areRemote()));
     if (readsAhead) {
-      tree.afterRanking(() -> rounds.fetchRanked(fetchTask(), records::putAll));
+      tree.afterRanking(() -> rounds.fetchRanked(fetchTask(), records));
     }
   }
 
@@ -194,7 +194,10 @@ final class PageHits {
           "record %s was found by one replica and is missing in another; repeat the query"
               .formatted(id));
     }
-    var hit = QueryHit.newBuilder().setRecord(record).addAllScores(scored.scores());
+    var hit = QueryHit.newBuilder().setRecord(record);
+    for (SourceScore score : scored.scores()) {
+      hit.addScores(score);
+    }
     if (!Float.isNaN(scored.score())) {
       hit.setScore(scored.score());
     }

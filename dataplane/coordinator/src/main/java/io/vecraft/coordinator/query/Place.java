@@ -4,25 +4,37 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.FieldPath;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A place in the REST form of a request, and the errors about it.
+ * A place in the REST form of a request, and the errors about it. Every search passes many places
+ * and names few, so their paths are put together only on demand.
  *
- * @param path such as {@code query.fuse[1].nearest}; empty for the request itself
+ * @param outer null for the request itself
+ * @param key empty for an element of a list
  */
-record Place(String path) {
-  static final Place TOP = new Place("");
+record Place(@Nullable Place outer, String key, int index) {
+  static final Place TOP = new Place(null, "", -1);
 
-  Place at(String key) {
-    return new Place(path.isEmpty() ? key : path + "." + key);
+  Place at(String inner) {
+    return new Place(this, inner, -1);
   }
 
-  Place at(int index) {
-    return new Place(path + "[" + index + "]");
+  Place at(int element) {
+    return new Place(this, "", element);
+  }
+
+  /** Such as {@code query.fuse[1].nearest}; empty for the request itself. */
+  String path() {
+    String before = outer == null ? "" : outer.path();
+    if (index >= 0) {
+      return before + "[" + index + "]";
+    }
+    return before.isEmpty() ? key : before + "." + key;
   }
 
   VecraftException error(ErrorCode code, String message) {
-    return new VecraftException(code, message, path);
+    return new VecraftException(code, message, path());
   }
 
   VecraftException invalid(String message) {
@@ -46,15 +58,15 @@ record Place(String path) {
 
   /** The field of the metadata that a text at this place names. */
   FieldPath field(String text) {
-    return path(text, FieldPath::inFilter);
+    return parsed(text, FieldPath::inFilter);
   }
 
   /** The same where the path may lead through arrays. */
   FieldPath fieldWithSteps(String text) {
-    return path(text, FieldPath::withSteps);
+    return parsed(text, FieldPath::withSteps);
   }
 
-  private FieldPath path(String text, Function<String, FieldPath> parser) {
+  private FieldPath parsed(String text, Function<String, FieldPath> parser) {
     if (text.isEmpty()) {
       throw invalid("the name of a field is empty");
     }

@@ -72,10 +72,13 @@ public final class QueryExecutor {
       Place place = trees.size() == 1 ? Place.TOP : list.at(runs.size());
       runs.add(new TreeRun(tree, collection, place, rounds));
     }
-    list.atMost(
-        runs.stream().mapToInt(TreeRun::candidates).sum(),
-        QueryLimits.CALL_CANDIDATES_MAX,
-        "the number of candidates of all queries together");
+    // The limits of one tree keep it within this one.
+    if (runs.size() > 1) {
+      list.atMost(
+          runs.stream().mapToInt(TreeRun::candidates).sum(),
+          QueryLimits.CALL_CANDIDATES_MAX,
+          "the number of candidates of all queries together");
+    }
     return runs;
   }
 }

@@ -49,7 +49,11 @@ final class QueryVector {
 
   private QueryVector(String name, CollectionDefinition collection, Place place, TreeState tree) {
     this.name = name;
-    this.definition = VectorChecks.definition(name, collection, place.at("using").path());
+    try {
+      this.definition = VectorChecks.definition(name, collection, "");
+    } catch (VecraftException e) {
+      throw e.about(place.at("using").path());
+    }
     this.collection = collection;
     this.place = place;
     this.tree = tree;
@@ -114,13 +118,17 @@ final class QueryVector {
   }
 
   private Example value(NamedVector value, Place own) {
-    NamedVector.Builder named = value.toBuilder().setName(name);
+    NamedVector named =
+        value.getName().equals(name) ? value : value.toBuilder().setName(name).build();
     // Clients cannot distinguish a matrix of one row from a vector.
     if (kind() == VectorKind.MULTI && !value.getDense().isEmpty()) {
-      named.clearDense().addMulti(value.getDense());
+      named = named.toBuilder().clearDense().addMulti(value.getDense()).build();
     }
-    return new Example(
-        Optional.of(VectorChecks.checked(named.build(), collection, own.path())), "", own);
+    try {
+      return new Example(Optional.of(VectorChecks.checked(named, collection, "")), "", own);
+    } catch (VecraftException e) {
+      throw e.about(own.path() + e.field().orElse(""));
+    }
   }
 
   private Example record(String id, Place own) {

@@ -105,19 +105,19 @@ final class Rounds {
     askOwners(
         ids,
         own -> ShardTask.newBuilder().setFetch(task.toBuilder().addAllIds(own)),
-        results -> then.accept(byId(results)));
+        results -> then.accept(byId(results, new HashMap<>())));
   }
 
   /** Reads the records that the tasks which were asked last rank, in their round. */
-  void fetchRanked(FetchTask task, Consumer<Map<String, StoredRecord>> then) {
+  void fetchRanked(FetchTask task, Map<String, StoredRecord> into) {
     ShardTask built = ShardTask.newBuilder().setFetch(task).build();
     var tasks = new TreeMap<>(pending.getLast().tasks());
     tasks.replaceAll((_, _) -> built);
-    ask(tasks, results -> then.accept(byId(results)));
+    ask(tasks, results -> byId(results, into));
   }
 
-  private static Map<String, StoredRecord> byId(List<TaskResult> results) {
-    var records = new HashMap<String, StoredRecord>();
+  private static Map<String, StoredRecord> byId(
+      List<TaskResult> results, Map<String, StoredRecord> records) {
     for (TaskResult result : results) {
       result.getRecords().getRecordsList().forEach(r -> records.put(r.getId(), r));
     }

@@ -10,11 +10,11 @@ final class SourceNames {
 
   private final Set<String> taken = new HashSet<>();
 
-  /** Reserves the name that the request gives a node, if any. This precedes all {@link #of}. */
+  /** Reserves the name that the request gives a node. This precedes all {@link #of}. */
   void reserve(QueryNode node, Place place) {
     String name = node.getName();
     place.at("name").atMost(name.length(), LENGTH_MAX, "the length of the name");
-    if (!name.isEmpty() && !taken.add(name)) {
+    if (!taken.add(name)) {
       throw place
           .at("name")
           .invalid("two nodes are named %s; each needs another name in scores".formatted(name));

@@ -18,7 +18,6 @@ import io.vecraft.proto.query.QueryPage;
 import io.vecraft.proto.query.QueryTree;
 import io.vecraft.storage.read.ShardReader;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -138,11 +137,14 @@ final class TreeReads {
   private QueryAnswer answer(
       Found found, List<NamedField> fields, ReadPlan plan, ReadOptions options, long started) {
     int answered = found.applied().length;
+    long indexVersion = 0;
+    for (long operations : found.applied()) {
+      indexVersion += operations;
+    }
     List<Warning> warnings = found.result().warnings();
     return new QueryAnswer(
         RoleFilter.of(plan, options).shown(found.result().pages()),
-        ConsistencyInfo.of(
-            plan, options, Arrays.stream(found.applied()).sum(), answered, found.cached()),
+        ConsistencyInfo.of(plan, options, indexVersion, answered, found.cached()),
         TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - started),
         plan.warningsAnd(
             answered == plan.shardsTotal()

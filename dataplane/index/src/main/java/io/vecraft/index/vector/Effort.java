@@ -169,7 +169,7 @@ final class Effort {
     for (int level = 0; level <= LEVEL_MAX; level++) {
       int lacking = nearest.length;
       for (float distance :
-          search.search(VectorIndex.EF_AUTO, level, WalkLimit.NONE, true).distances()) {
+          search.search(K, VectorIndex.EF_AUTO, level, WalkLimit.NONE, true).distances()) {
         lacking -= distance <= nearest[nearest.length - 1] ? 1 : 0;
       }
       if (lacking <= 0) {

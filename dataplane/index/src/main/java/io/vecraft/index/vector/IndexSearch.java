@@ -28,8 +28,8 @@ final class IndexSearch {
   }
 
   /** Walks the graph; {@code wasQuantized} says whether it was ever walked with codes. */
-  SearchResult search(int ef, int effort, WalkLimit limit, boolean wasQuantized) {
-    if (!walk(ef, effort, limit)) {
+  SearchResult search(int needed, int ef, int effort, WalkLimit limit, boolean wasQuantized) {
+    if (!walk(needed, ef, effort, limit)) {
       return result(new long[0], scratch.visited);
     }
     // Vectors that share a node because of their codes have scores of their own.
@@ -41,7 +41,7 @@ final class IndexSearch {
   /** Walks the graph without reading exact values. */
   Estimate estimate(int ef, int effort, WalkLimit limit) {
     long[] hits =
-        walk(ef, effort, limit)
+        walk(k, ef, effort, limit)
             ? GraphHits.of(scratch, query, k, /* rescoredMax= */ 0, copies, filter)
             : new long[0];
     float error = 0;
@@ -63,9 +63,10 @@ final class IndexSearch {
   /**
    * Collects the nearest nodes in the scratch's pool; false if it gave up.
    *
+   * @param needed the results that decide how far a search without {@code ef} goes
    * @param effort its level, for a search without {@code ef}
    */
-  private boolean walk(int ef, int effort, WalkLimit limit) {
+  private boolean walk(int needed, int ef, int effort, WalkLimit limit) {
     int candidates = Math.max(k, ef);
     boolean refusing = filter != OrdinalFilter.ALL && copies.any();
     OrdinalFilter ofNodes = refusing ? node -> copies.accepts(filter, node) : filter;
@@ -77,7 +78,7 @@ final class IndexSearch {
             ? WalkLimit.NONE
             : visited -> visited > visitMax || limit.isReached(visited);
     return ef == VectorIndex.EF_AUTO
-        ? scratch.access.nearest(scratch, query, size, k, ofNodes, limit, effort)
+        ? scratch.access.nearest(scratch, query, size, needed, ofNodes, limit, effort)
         : scratch.access.nearest(scratch, query, size, k, candidates, ofNodes, both);
   }
 

@@ -452,13 +452,22 @@ public final class VectorIndex implements Releasable, AutoCloseable {
 
   /** The same, for a caller that has a cheaper way than a long filtered walk. */
   public SearchResult search(float[] query, int k, int ef, OrdinalFilter filter, WalkLimit limit) {
+    return search(query, k, k, ef, filter, limit);
+  }
+
+  /**
+   * The same, but a walk without {@code ef} goes only as far as the first {@code needed} results
+   * require. The others are the next that it has met.
+   */
+  public SearchResult search(
+      float[] query, int k, int needed, int ef, OrdinalFilter filter, WalkLimit limit) {
     check(query);
     checkK(k);
     Scratch scratch = borrow();
     try {
       searches.increment();
       return new IndexSearch(scratch, exact, copies, size, query, k, filter)
-          .search(ef, upkeep.effort(), limit, changes.wasQuantized());
+          .search(needed, ef, upkeep.effort(), limit, changes.wasQuantized());
     } finally {
       giveBack(scratch);
     }

@@ -24,10 +24,11 @@ public final class Floats {
 
   /** Whether the bytes are so many finite numbers. */
   public static boolean fit(ByteString bytes, int dimension) {
-    if (bytes.size() != dimension * Float.BYTES) {
-      return false;
-    }
-    for (float number : of(bytes)) {
+    return bytes.size() == dimension * Float.BYTES && areFinite(of(bytes));
+  }
+
+  public static boolean areFinite(float[] vector) {
+    for (float number : vector) {
       if (!Float.isFinite(number)) {
         return false;
       }

@@ -345,7 +345,7 @@ public final class ShardReads {
     return hasher.hash().asLong();
   }
 
-  RecordView view(int row, Include include) {
+  public RecordView view(int row, Include include) {
     PayloadLog.Version version = payloads.version(rows.payload(row));
     boolean vector = include.vector() && rows.ordinal(row) != NONE;
     return new RecordView(

@@ -48,10 +48,8 @@ public final class ShardSearch {
   private final Deadline deadline;
   private int checks;
 
-  /** The hits that are wanted of a scan, and of a walk. */
+  /** The hits that are wanted. */
   private int k;
-
-  private int walkK;
 
   /** Whether walks of the graph leave exact values unread, and by how much they were wrong. */
   private final boolean estimating;
@@ -110,10 +108,12 @@ public final class ShardSearch {
         .isPresent();
   }
 
-  /** Finds so many vectors; of estimates only as many as the limit of the task. */
+  /**
+   * Finds so many vectors, and the next one if that needs no longer walk. It shows whether others
+   * are as near as the last. Estimates come without it.
+   */
   public Found find(Optional<Filter> filter, int count) {
     k = count;
-    walkK = estimating ? task.getLimit() : count;
     Optional<VectorIndex> index = vectors.index();
     if (index.isEmpty()) {
       return new Found(new SearchResult(new int[0], new float[0], 0, 0), true, SCAN, 0);
@@ -129,7 +129,7 @@ public final class ShardSearch {
       return scan(index, IntIterator.range(0, size), visible, 0);
     }
     SearchResult result = throughGraph(index, visible, WalkLimit.NONE);
-    if (result.size() < Math.min(walkK, vectors.visibleAtMost(stamp))) {
+    if (result.size() < Math.min(k, vectors.visibleAtMost(stamp))) {
       return scan(index, IntIterator.range(0, size), visible, result.visited());
     }
     return new Found(result, false, "graph", result.visited());
@@ -173,7 +173,7 @@ public final class ShardSearch {
         task.getEf() == 0
             && SearchPlanner.isAmongRefused(share, matches.share())
             && scansAmongRefused(index, possible, matches.share());
-    if (scanAfterAll || result.size() < walkK) {
+    if (scanAfterAll || result.size() < k) {
       return scanMatching(index, narrowing, end, visited);
     }
     return new Found(result, false, "graph_filtered", visited);
@@ -200,8 +200,8 @@ public final class ShardSearch {
   private Found scan(VectorIndex index, IntIterator ordinals, OrdinalFilter filter, long visited) {
     SearchResult result =
         task.getExact()
-            ? index.scan(query, k, ordinals, filter)
-            : index.scanCodes(query, k, ordinals, filter);
+            ? index.scan(query, k + 1, ordinals, filter)
+            : index.scanCodes(query, k + 1, ordinals, filter);
     return new Found(
         result, task.getExact() || !hasCoarseCodes(), SCAN, visited + result.visited());
   }
@@ -212,22 +212,22 @@ public final class ShardSearch {
     int[] unlinked = index.unlinked();
     SearchResult graph;
     if (estimating) {
-      Estimate estimate = index.estimate(query, walkK, ef, filter, limit);
+      Estimate estimate = index.estimate(query, k, ef, filter, limit);
       graph = estimate.result();
       error = estimate.error();
     } else {
-      graph = index.search(query, walkK, ef, filter, limit);
+      graph = index.search(query, k + 1, k, ef, filter, limit);
     }
     // A walk that gave up has no hits; those of the tail alone must not pass for its result.
     if (unlinked.length == 0 || graph.size() == 0 && unlinked.length < index.size()) {
       return graph;
     }
-    SearchResult tail = index.scanCodes(query, walkK, IntIterator.of(unlinked), filter);
+    SearchResult tail = index.scanCodes(query, k + 1, IntIterator.of(unlinked), filter);
     return merge(graph, tail);
   }
 
   private SearchResult merge(SearchResult graph, SearchResult tail) {
-    int[] ordinals = new int[Math.min(walkK, graph.size() + tail.size())];
+    int[] ordinals = new int[Math.min(estimating ? k : k + 1, graph.size() + tail.size())];
     float[] distances = new float[ordinals.length];
     int size = 0;
     int g = 0;

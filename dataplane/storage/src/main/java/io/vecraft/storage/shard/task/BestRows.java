@@ -23,9 +23,13 @@ final class BestRows {
 
   private final ShardState state;
   private final int limit;
+
+  /** The first records, as they came. Most searches offer no others, and in their order. */
+  private final List<Entry> first = new ArrayList<>();
+
   private final PriorityQueue<Entry> worstFirst = new PriorityQueue<>(BEST_FIRST.reversed());
 
-  private record Entry(byte[] id, float score, float distance) {}
+  private record Entry(int row, byte[] id, float score, float distance) {}
 
   /** Keeps at most {@code limit} records, one or more. */
   BestRows(ShardState state, int limit) {
@@ -39,7 +43,7 @@ final class BestRows {
 
   /** Whether a record with that score may be kept. */
   boolean admits(float score) {
-    return worstFirst.size() < limit || score >= worstFirst.element().score;
+    return worstFirst.isEmpty() || score >= worstFirst.element().score;
   }
 
   /**
@@ -48,19 +52,34 @@ final class BestRows {
    * @param distance NaN for all rows or for none
    */
   void add(int row, float score, float distance) {
-    if (admits(score)) {
-      worstFirst.add(new Entry(state.payloads().id(state.rows().payload(row)), score, distance));
-      if (worstFirst.size() > limit) {
-        worstFirst.remove();
-      }
+    if (!admits(score)) {
+      return;
     }
+    var entry = new Entry(row, state.payloads().id(state.rows().payload(row)), score, distance);
+    if (worstFirst.isEmpty() && first.size() < limit) {
+      first.add(entry);
+      return;
+    }
+    worstFirst.addAll(first);
+    first.clear();
+    worstFirst.add(entry);
+    worstFirst.remove();
   }
 
+  /** The rows of {@link #ranked}, in its order. */
+  int[] rows() {
+    int[] rows = new int[first.size()];
+    Arrays.setAll(rows, i -> first.get(i).row);
+    return rows;
+  }
+
+  /** No record may be offered afterwards. */
   RankedIds.Builder ranked(boolean exact, long visited) {
-    List<Entry> entries = new ArrayList<>(worstFirst);
-    entries.sort(BEST_FIRST);
+    first.addAll(worstFirst);
+    worstFirst.clear();
+    first.sort(BEST_FIRST);
     var ranked = RankedIds.newBuilder().setExact(exact).setVisited(visited);
-    for (Entry entry : entries) {
+    for (Entry entry : first) {
       ranked.addIds(new String(entry.id, StandardCharsets.UTF_8)).addScores(entry.score);
       if (!Float.isNaN(entry.distance)) {
         ranked.addDistances(entry.distance);

@@ -1,12 +1,12 @@
 package io.vecraft.storage.shard.task;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.UnsafeByteOperations;
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.metadata.Projection;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.storage.FetchTask;
 import io.vecraft.proto.storage.FetchedRecords;
-import io.vecraft.proto.storage.RankedIds;
 import io.vecraft.proto.storage.StoredRecord;
 import io.vecraft.storage.read.AnswerSize;
 import io.vecraft.storage.read.Include;
@@ -14,6 +14,9 @@ import io.vecraft.storage.read.LargeRecords;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.shard.format.Floats;
 import io.vecraft.storage.shard.read.ShardReads;
+import io.vecraft.storage.shard.state.VersionTable;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 
 /** Reads the records that one round of a query asks for, up to the {@link AnswerSize}. */
@@ -29,26 +32,35 @@ final class FetchTasks {
     this.asOf = asOf;
   }
 
-  FetchedRecords fetch(FetchTask task, RankedIds preceding) {
+  /** The row of each record; {@link VersionTable#NONE} for one that does not exist. */
+  int[] rows(List<String> ids) {
+    int[] rows = new int[ids.size()];
+    Arrays.setAll(rows, i -> reads.visibleRow(ids.get(i).getBytes(StandardCharsets.UTF_8), asOf));
+    return rows;
+  }
+
+  FetchedRecords fetch(FetchTask task, int[] rows) {
     var include = new Include(task.getMetadata(), task.getVectors());
     Projection fields =
         Projection.of(
-            task.getFieldsList().stream().map(path -> new FieldPath(path.getKeysList())).toList());
+            Lists.transform(task.getFieldsList(), path -> new FieldPath(path.getKeysList())));
     var found = FetchedRecords.newBuilder();
     var large = new LargeRecords();
     // One record at a time, because the whole list might not fit into the heap.
-    for (String id : task.getIdsCount() > 0 ? task.getIdsList() : preceding.getIdsList()) {
-      for (RecordView view : reads.get(List.of(id), asOf, include)) {
-        limit.spend((view.metadata().length + view.vectorBytes()) / WorkLimit.RECORD_BYTES);
-        StoredRecord record = record(view, task, fields);
-        if (task.getOnlyLargeCount()) {
-          large.admit(view, "k");
-        } else {
-          bytes += record.getSerializedSize();
-          AnswerSize.check(bytes);
-        }
-        found.addRecords(record);
+    for (int row : rows) {
+      if (row == VersionTable.NONE) {
+        continue;
       }
+      RecordView view = reads.view(row, include);
+      limit.spend((view.metadata().length + view.vectorBytes()) / WorkLimit.RECORD_BYTES);
+      StoredRecord record = record(view, task, fields);
+      if (task.getOnlyLargeCount()) {
+        large.admit(view, "k");
+      } else {
+        bytes += record.getSerializedSize();
+        AnswerSize.check(bytes);
+      }
+      found.addRecords(record);
     }
     return found.build();
   }

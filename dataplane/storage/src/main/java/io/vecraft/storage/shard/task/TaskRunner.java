@@ -6,6 +6,9 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.proto.storage.DeleteStamps;
 import io.vecraft.proto.storage.DeletesTask;
+import io.vecraft.proto.storage.FetchTask;
+import io.vecraft.proto.storage.FetchedRecords;
+import io.vecraft.proto.storage.RankedIds;
 import io.vecraft.proto.storage.ShardTask;
 import io.vecraft.proto.storage.ShardTasks;
 import io.vecraft.proto.storage.TaskResult;
@@ -77,6 +80,15 @@ public final class TaskRunner {
     return results.build();
   }
 
+  private FetchedRecords fetch(FetchTask task, RankedIds preceding) {
+    if (task.getIdsCount() > 0) {
+      return records.fetch(task, records.rows(task.getIdsList()));
+    }
+    return records.fetch(
+        task,
+        vectors.get().rowsOf(preceding).orElseGet(() -> records.rows(preceding.getIdsList())));
+  }
+
   private TaskResult.Builder run(ShardTask task, TaskResult preceding) {
     var result = TaskResult.newBuilder();
     return switch (task.getKindCase()) {
@@ -91,7 +103,7 @@ public final class TaskRunner {
       case COUNT -> result.setCount(fields.get().count(task.getCount()));
       case ORDER -> result.setSorted(fields.get().order(task.getOrder()));
       case VALUES -> result.setValues(fields.get().values(task.getValues()));
-      case FETCH -> result.setRecords(records.fetch(task.getFetch(), preceding.getRanked()));
+      case FETCH -> result.setRecords(fetch(task.getFetch(), preceding.getRanked()));
       case TENANTS -> result.setTenants(tenants.apply(task.getTenants()));
       case DELETES -> result.setDeletes(deletes.apply(task.getDeletes()));
       case KIND_NOT_SET ->

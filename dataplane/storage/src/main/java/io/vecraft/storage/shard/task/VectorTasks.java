@@ -1,5 +1,6 @@
 package io.vecraft.storage.shard.task;
 
+import com.google.protobuf.ByteString;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
@@ -71,6 +72,11 @@ final class VectorTasks {
   private final Deadline deadline;
   private final int end;
   private final WorkLimit work;
+
+  /** The last result of a search of dense vectors, and the rows of its records. */
+  private RankedIds nearest = NOTHING;
+
+  private int[] nearestRows = {};
 
   VectorTasks(ShardState state, long asOf, Deadline deadline) {
     this(state, Optional.empty(), asOf, deadline, WorkLimit.NONE);
@@ -255,7 +261,7 @@ final class VectorTasks {
     int limit = task.getLimit();
     var search = new ShardSearch(state, tenant, vectors, task, query, asOf, deadline);
     long visited = 0;
-    for (long k = limit + 1L; k <= VectorIndex.K_MAX; k *= TIE_FACTOR) {
+    for (long k = limit; k < VectorIndex.K_MAX; k *= TIE_FACTOR) {
       ShardSearch.Found found = search.find(filter, (int) k);
       visited += found.visited();
       Optional<Estimates> estimates = search.estimates(found);
@@ -267,10 +273,12 @@ final class VectorTasks {
             .build();
       }
       int counting = upToTies(vectors, found.result(), limit);
-      if (counting < k) {
+      if (counting <= k) {
         var best = new BestRows(state, limit);
         addHits(vectors, found.result(), counting, best);
-        return best.ranked(found.exact(), visited).setStrategy(found.strategy()).build();
+        nearest = best.ranked(found.exact(), visited).setStrategy(found.strategy()).build();
+        nearestRows = best.rows();
+        return nearest;
       }
       work.requireNone();
     }
@@ -280,6 +288,12 @@ final class VectorTasks {
             .map(ordinal -> vectors.visibleRow(ordinal, asOf))
             .filter(row -> row != NONE && matches.test(row));
     return compareAll(vectors, task.getQuery(), rows, limit);
+  }
+
+  /** The rows of a result, if they are still known. That spares looking its ids up. */
+  @SuppressWarnings("ReferenceEquality")
+  Optional<int[]> rowsOf(RankedIds result) {
+    return result == nearest ? Optional.of(nearestRows) : Optional.empty();
   }
 
   /** How many hits are within the limit, or as near as the last of these. */
@@ -422,10 +436,12 @@ final class VectorTasks {
   }
 
   private static float[] dense(ShardVectors vectors, VectorQuery task) {
-    if (!Floats.fit(task.getVector().getDense(), vectors.config().dimension())) {
+    ByteString bytes = task.getVector().getDense();
+    float[] query = Floats.of(bytes);
+    if (bytes.size() != vectors.config().dimension() * Float.BYTES || !Floats.areFinite(query)) {
       throw unfit(task);
     }
-    return Floats.of(task.getVector().getDense());
+    return query;
   }
 
   private static SparseEntries sparse(VectorQuery task) {
