@@ -24,7 +24,11 @@ public final class PlainSearches {
 
   public static QueryTree tree(SearchSpec search) {
     NearestTask task = search.task();
-    var tree = QueryTree.newBuilder().setK(task.getLimit()).setInclude(search.include().message());
+    var tree =
+        QueryTree.newBuilder()
+            .setK(task.getLimit())
+            .setInclude(search.include().message())
+            .setShortFirstPage(true);
     tree.getQueryBuilder()
         .getNearestBuilder()
         .setVector(task.getQuery().getVector())

@@ -156,7 +156,9 @@ final class TreeRun {
     } else if (root.orElseThrow() instanceof Source source
         && !source.options().bounded()
         && !isSorted()) {
-      if (isFirstPage(request) && !facets.countsMatches()) {
+      // Only a walk of a graph finds better records by looking for more.
+      boolean needsNoMore = request.getShortFirstPage() || !source.hasDistances();
+      if (needsNoMore && isFirstPage(request) && !facets.countsMatches()) {
         hits.beginsSource(alone && source.hasDistances());
         source.read(end, Optional.empty(), list -> cutPage(list, end, Optional.empty()));
       } else {
@@ -175,7 +177,8 @@ final class TreeRun {
         list -> {
           countCandidates(list.first(source.options().candidates()));
           int k = request.getK();
-          if (tree.isExact() || groups.isPresent() || k == 0 || k == depth) {
+          boolean mayDiffer = request.getShortFirstPage() && !tree.isExact() && k > 0 && k < depth;
+          if (!mayDiffer || groups.isPresent()) {
             cutPage(list, depth, Optional.of(source));
             return;
           }

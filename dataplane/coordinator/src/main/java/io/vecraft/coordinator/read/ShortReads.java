@@ -42,12 +42,10 @@ final class ShortReads {
     }
     QueryTree tree = query.trees().getFirst();
     QueryTree.Builder others = tree.toBuilder().clearQuery().clearK().clearOffset();
-    others.clearInclude().clearFields().clearDistanceTo();
-    boolean firstNearest = tree.getQuery().hasNearest() && tree.getOffset() == 0;
-    long depth =
-        Math.max(
-            (long) tree.getK() + tree.getOffset(),
-            firstNearest ? 0 : QueryLimits.CANDIDATES_DEFAULT);
+    others.clearInclude().clearFields().clearDistanceTo().clearShortFirstPage();
+    int least =
+        tree.getShortFirstPage() && tree.getOffset() == 0 ? 0 : QueryLimits.CANDIDATES_DEFAULT;
+    long depth = Math.max((long) tree.getK() + tree.getOffset(), least);
     return others.build().getSerializedSize() == 0
         && new ShortReads(plan).allows(tree.getQuery(), depth);
   }

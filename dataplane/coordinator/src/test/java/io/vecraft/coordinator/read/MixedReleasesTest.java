@@ -33,6 +33,7 @@ import io.vecraft.index.filter.FilterParser;
 import io.vecraft.journal.api.WireErrors;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.proto.query.CollectionCount;
+import io.vecraft.proto.query.CollectionQuery;
 import io.vecraft.proto.query.CollectionSearch;
 import io.vecraft.proto.query.CollectionSearchMany;
 import io.vecraft.proto.query.CountResult;
@@ -484,6 +485,9 @@ class MixedReleasesTest {
               old.getStatesBuilderList().forEach(ReplicaState.Builder::clearRunsSearches);
               yield old.build();
             }
+            case CollectionQuery m
+                when release == Release.LAST && m.getTrees(0).getShortFirstPage() ->
+                m.toBuilder().setUnknownFields(LATER_FIELD).build();
             case RunRequest m when release == Release.LAST && hasHints(m) ->
                 m.toBuilder().setUnknownFields(LATER_FIELD).build();
             case ReadRequest m when release == Release.LATER && m.hasQuery() -> {

@@ -291,7 +291,7 @@ class QueryRoundsTest {
     StorageNodeView counted =
         QueryWiring.observed(
             cluster.nodes.getFirst(), (reader, _) -> rounds.merge(reader.shard(), 1, Integer::sum));
-    QueryTree tree = tree(nearest(MODEL.vector())).build();
+    QueryTree tree = tree(nearest(MODEL.vector())).setShortFirstPage(true).build();
 
     QueryAnswer answer =
         query(wiring.over(List.of(wiring.remote(counted))), "five", strong(), tree);

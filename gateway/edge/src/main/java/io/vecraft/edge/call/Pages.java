@@ -7,6 +7,7 @@ import io.vecraft.coordinator.read.SearchInfo;
 import io.vecraft.proto.query.QueryHit;
 import io.vecraft.proto.query.QueryPage;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The answer to searches or query trees.
@@ -35,12 +36,12 @@ public record Pages(
   /**
    * The answer in the terms of the request.
    *
-   * @param strategy is reported in place of that of the shards, except for a plain search
+   * @param strategy is reported in place of that of the shards
    */
-  static Pages of(QueryAnswer answer, Shape shape, String strategy) {
+  static Pages of(QueryAnswer answer, Shape shape, Optional<String> strategy) {
     SearchInfo info = answer.info();
-    if (shape != Shape.PLAIN_SEARCH) {
-      info = new SearchInfo(info.exact(), strategy, info.visited(), info.tookMicros());
+    if (strategy.isPresent()) {
+      info = new SearchInfo(info.exact(), strategy.get(), info.visited(), info.tookMicros());
     }
     return new Pages(answer.pages(), answer.consistency(), info, answer.warnings(), shape);
   }

@@ -71,7 +71,7 @@ public final class Queries {
   }
 
   private static Pages pages(QueryAnswer answer) {
-    return Pages.of(answer, Pages.Shape.QUERY, STRATEGY);
+    return Pages.of(answer, Pages.Shape.QUERY, Optional.of(STRATEGY));
   }
 
   private void admit(Call call, String collection, QueryParams params) {

@@ -24,6 +24,10 @@ public final class SearchParams {
   Optional<Float> scoreThreshold = Optional.empty();
   Optional<Float> textWeight = Optional.empty();
   boolean matchAll;
+
+  /** Whether the client has named an option of the page, with any value. */
+  boolean paged;
+
   int candidates;
   private Include include = Include.METADATA;
   private final NearestSource.Builder nearest = NearestSource.newBuilder();
@@ -51,18 +55,18 @@ public final class SearchParams {
 
   /** The options of the page, likewise. */
   public QueryTree.Builder page() {
+    paged = true;
     return page;
   }
 
-  /**
-   * Whether it asks for nothing but the records that are nearest by the default vector, if it ranks
-   * by a vector alone. An option with the value that it has anyway asks for nothing.
-   */
-  boolean isPlain() {
-    return sparseOrMulti.isEmpty()
-        && nearest.getUsing().isEmpty()
-        && candidates == 0
-        && page.build().getSerializedSize() == 0;
+  /** What the client has set in {@link #page}. */
+  QueryTree pageOptions() {
+    return page.build();
+  }
+
+  /** Whether the vector that it has, or gets from its text, is for the default one. */
+  boolean usesDefaultVector() {
+    return sparseOrMulti.isEmpty() && nearest.getUsing().isEmpty();
   }
 
   boolean hasBlankText() {

@@ -52,9 +52,15 @@ final class TreeSearches {
     this.search = search;
     this.sources = sources;
     this.origin = origin;
-    this.plain = sources == SearchSources.VECTOR && search.isPlain();
+    QueryTree options = search.pageOptions();
+    boolean byDefaultVector =
+        sources == SearchSources.VECTOR && search.usesDefaultVector() && search.candidates == 0;
+    // An option with the value that it has anyway asks for nothing.
+    this.plain = byDefaultVector && options.getSerializedSize() == 0;
     QueryTree.Builder shared =
-        search.page().clone().setK(search.k).setInclude(search.include().message());
+        options.toBuilder().setK(search.k).setInclude(search.include().message());
+    // The first page is that of the plain search, whatever else is asked about it.
+    shared.setShortFirstPage(byDefaultVector);
     search.filter.ifPresent(filter -> shared.setFilter(WireFilters.toWire(filter)));
     this.page = shared.build();
   }
@@ -157,7 +163,9 @@ final class TreeSearches {
   }
 
   private Pages pages(QueryAnswer answer) {
-    return Pages.of(answer, plain ? Pages.Shape.PLAIN_SEARCH : Pages.Shape.SEARCH, sources.mode());
+    // Programs that name an option of the page rely on the scores of the sources.
+    Pages.Shape shape = plain && !search.paged ? Pages.Shape.PLAIN_SEARCH : Pages.Shape.SEARCH;
+    return Pages.of(answer, shape, plain ? Optional.empty() : Optional.of(sources.mode()));
   }
 
   private int perCall() {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -58,12 +60,18 @@ class OneEngineTest {
         "'exact':false",
         "'match':'any'"
       })
-  void anOptionThatAsksForNothingChangesNothing(String option) throws IOException {
+  void anOptionThatAsksForNothingChangesNeitherHitsNorStrategy(String option) throws IOException {
     for (String route : List.of("search", "search/batch")) {
       String search = route.equals("search") ? "'k':5,'vector':[0,0]" : "'k':5,'vectors':[[0,0]]";
       JsonNode plain = post("ties/" + route, "{" + search + "}");
       JsonNode same = post("ties/" + route, "{" + search + "," + option + "}");
 
+      // Released programs that name an option of the page get the scores of the sources.
+      String scores = route.equals("search") ? "scores" : "source_scores";
+      boolean ofPage = Stream.of("offset", "total", "highlight").anyMatch(option::contains);
+      for (JsonNode result : same.get("results")) {
+        assertThat(((ObjectNode) result).remove(scores) != null).isEqualTo(ofPage);
+      }
       assertThat(same.get("results")).isEqualTo(plain.get("results"));
       for (String field : List.of("/search_info/strategy", "/search_info/visited")) {
         assertThat(same.at(field)).isEqualTo(plain.at(field));
@@ -99,7 +107,8 @@ class OneEngineTest {
 
     int missed = 0;
     for (int query = 0; query < 20; query++) {
-      String search = "{'vector':" + vector() + ",'ef':5,";
+      String nearest = "{'vector':" + vector() + ",'ef':5";
+      String search = nearest + ",";
       List<String> first = ids(post("graph/search", search + "'k':5}"));
       var pages = new ArrayList<>(first);
       for (int offset = 5; offset < 20; offset += 5) {
@@ -108,6 +117,10 @@ class OneEngineTest {
       List<String> longer = ids(post("graph/search", search + "'k':100}")).subList(0, 15);
 
       assertThat(pages).hasSize(20).doesNotHaveDuplicates().containsAll(longer);
+      assertThat(ids(post("graph/search", search + "'k':5,'total':true}"))).isEqualTo(first);
+      assertThat(ids(post("graph/query", "{'query':{'nearest':" + nearest + "}},'k':5}")))
+          .as("a query looks for its 100 candidates")
+          .isEqualTo(longer.subList(0, 5));
       missed += longer.subList(0, 5).equals(first) ? 0 : 1;
     }
     assertThat(missed).as("first pages that differ from those of a longer walk").isPositive();

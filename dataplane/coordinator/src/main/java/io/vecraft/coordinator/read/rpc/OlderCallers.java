@@ -151,7 +151,10 @@ final class OlderCallers {
   static QueryTree.Builder tree(SearchParameters search) {
     SearchOptions options = OlderSearches.options(search, WireQueries.PROCESS);
     QueryTree.Builder tree =
-        QueryTree.newBuilder().setK(options.getK()).setInclude(options.getInclude());
+        QueryTree.newBuilder()
+            .setK(options.getK())
+            .setInclude(options.getInclude())
+            .setShortFirstPage(true);
     NearestSource.Builder nearest = tree.getQueryBuilder().getNearestBuilder();
     nearest.setEf(options.getEf()).setExact(options.getExact());
     nearest.getVectorBuilder().setDense(search.getVector());

@@ -18,6 +18,7 @@ import io.vecraft.journal.api.Tenants;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.CatalogSource;
 import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.query.CollectionQuery;
 import io.vecraft.proto.query.CollectionSearch;
 import io.vecraft.proto.query.NearestSource;
 import io.vecraft.proto.query.QueryForm;
@@ -58,7 +59,9 @@ record OlderProcessor(QueryPeers.Peer peer, CatalogSource catalogs, Deadline dea
     return ReadResult.newBuilder()
         .setField(
             ReadResult.getDescriptor().findFieldByName(kind.getName()),
-            call(method, (Message) request.getField(kind)))
+            call(
+                method,
+                request.hasQuery() ? known(request.getQuery()) : (Message) request.getField(kind)))
         .build();
   }
 
@@ -74,6 +77,13 @@ record OlderProcessor(QueryPeers.Peer peer, CatalogSource catalogs, Deadline dea
         Tenants.requireFit(options.tenant(), collection, found.getDefinition());
       }
     }
+  }
+
+  /** Without this hint the process only looks for more records. */
+  private static CollectionQuery known(CollectionQuery query) {
+    CollectionQuery.Builder known = query.toBuilder();
+    known.getTreesBuilderList().forEach(QueryTree.Builder::clearShortFirstPage);
+    return known.build();
   }
 
   /** The first search is read as the request says, and the others as of its stamp. */
