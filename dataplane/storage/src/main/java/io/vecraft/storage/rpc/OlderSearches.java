@@ -2,6 +2,9 @@ package io.vecraft.storage.rpc;
 
 import com.google.protobuf.ByteString;
 import io.vecraft.common.Deadline;
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.proto.storage.FetchTask;
 import io.vecraft.proto.storage.FetchedRecords;
 import io.vecraft.proto.storage.Hit;
@@ -28,8 +31,13 @@ public final class OlderSearches {
   private OlderSearches() {}
 
   /** Serves an older caller by a round. */
-  static SearchResponse answer(SearchRequest request, Function<RunRequest, RunResponse> run) {
+  static SearchResponse answer(
+      SearchRequest request, Catalog catalog, Function<RunRequest, RunResponse> run) {
     RunResponse answer = run.apply(round(request));
+    // A shard without vectors has not looked at the query.
+    catalog
+        .collection(request.getShard().getCollectionId())
+        .ifPresent(state -> requireDimension(request, state.getDefinition().getDimension()));
     RankedIds ranked = answer.getResults().getResults(0).getRanked();
     FetchedRecords records = answer.getResults().getResults(1).getRecords();
     var response =
@@ -47,6 +55,16 @@ public final class OlderSearches {
     }
     return (ranked.hasEstimates() ? response.setEstimates(ranked.getEstimates()) : response)
         .build();
+  }
+
+  private static void requireDimension(SearchRequest request, int dimension) {
+    int given = WireBytes.floats(request.getSearch().getVector()).length;
+    if (given != dimension) {
+      throw new VecraftException(
+          ErrorCode.DIMENSION_MISMATCH,
+          "vector has %d dimensions, the collection has %d".formatted(given, dimension),
+          "vector");
+    }
   }
 
   /** Runs a round on an older node: as a search if that loses nothing of it. */

@@ -173,7 +173,8 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
   @Override
   public void search(SearchRequest request, StreamObserver<SearchResponse> observer) {
     calls.answer(
-        observer, deadline -> OlderSearches.answer(request, round -> run(round, deadline)));
+        observer,
+        deadline -> OlderSearches.answer(request, node.catalog(), round -> run(round, deadline)));
   }
 
   @Override
