@@ -185,6 +185,7 @@ final class BreakableCluster implements AutoCloseable {
   @Override
   public void close() throws IOException {
     try {
+      ClusterSetup.kill(cluster);
       cluster.down();
     } finally {
       for (SmallDisk disk : disks.values()) {

@@ -1,15 +1,14 @@
 package io.vecraft.e2e.cluster;
 
+import static io.vecraft.e2e.cluster.ClusterStates.awaitPlaced;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.e2e.history.AgreeingReplicas;
 import io.vecraft.e2e.http.Rest;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.program.local.LocalCluster;
 import io.vecraft.program.local.LocalCluster.Signal;
-import io.vecraft.program.local.Placements;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -17,10 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
-import java.util.TreeMap;
-import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,13 +71,13 @@ class ClusterPlacementTest {
               "{\"dimension\":4,\"metric\":\"l2\",\"shards\":%d,%s}"
                   .formatted(shards, SearchAnswers.DEFINITION))
           .ok();
-      awaitPlaced(cluster, shards, List.of("storage-1", "storage-2"));
+      awaitPlaced(cluster, shards, REPLICAS, List.of("storage-1", "storage-2"));
       var searches = new SearchAnswers(rest, COLLECTION);
       searches.check(REPLICAS);
       load.start();
       String added = add(cluster, NodePool.SHARED);
       Map<String, Integer> shared =
-          awaitPlaced(cluster, shards, List.of("storage-1", "storage-2", added));
+          awaitPlaced(cluster, shards, REPLICAS, List.of("storage-1", "storage-2", added));
       System.out.println("Shared: " + shared + ", requests: " + load.requests());
       assertThat(load.failures()).isEmpty();
       searches.check(REPLICAS);
@@ -93,17 +89,17 @@ class ClusterPlacementTest {
           .isEqualTo(409);
       var own = List.of(add(cluster, "own"), add(cluster, "own"));
       rest.send("PATCH", "/v1/collections/" + COLLECTION, "", "{\"pool\":\"own\"}").ok();
-      System.out.println("In a pool: " + awaitPlaced(cluster, shards, own));
+      System.out.println("In a pool: " + awaitPlaced(cluster, shards, REPLICAS, own));
       searches.check(REPLICAS);
       rest.send("PATCH", "/v1/collections/" + COLLECTION, "", "{\"pool\":\"shared\"}").ok();
-      awaitPlaced(cluster, shards, List.of("storage-1", "storage-2", added));
+      awaitPlaced(cluster, shards, REPLICAS, List.of("storage-1", "storage-2", added));
       assertThat(load.failures()).isEmpty();
 
       String victim = random.nextBoolean() ? "storage-1" : added;
       cluster.signal(victim, Signal.KILL);
       List<String> left = new ArrayList<>(List.of("storage-1", "storage-2", added));
       left.remove(victim);
-      Map<String, Integer> after = awaitPlaced(cluster, shards, left);
+      Map<String, Integer> after = awaitPlaced(cluster, shards, REPLICAS, left);
       System.out.printf(
           "%s is gone: %s, requests: %d, of them failed: %s%n",
           victim, after, load.requests(), load.failures());
@@ -131,45 +127,5 @@ class ClusterPlacementTest {
     cluster.start(added);
     cluster.awaitReady(added, PATIENCE);
     return added;
-  }
-
-  /** Waits until every shard has its replicas on these nodes, evenly, and nothing is under way. */
-  private static Map<String, Integer> awaitPlaced(
-      LocalCluster cluster, int shards, List<String> nodes) {
-    Predicate<Map<String, Integer>> even =
-        counts ->
-            nodes.containsAll(counts.keySet())
-                && counts.values().stream().mapToInt(n -> n).sum() == REPLICAS * shards
-                && nodes.stream().allMatch(n -> counts.containsKey(n))
-                && spread(counts) <= 1;
-    return Awaitility.await()
-        .atMost(PATIENCE)
-        .pollInterval(Duration.ofMillis(300))
-        .until(() -> counts(cluster, shards), counts -> counts.filter(even).isPresent())
-        .orElseThrow();
-  }
-
-  private static int spread(Map<String, Integer> counts) {
-    int max = counts.values().stream().mapToInt(n -> n).max().orElse(0);
-    int min = counts.values().stream().mapToInt(n -> n).min().orElse(0);
-    return max - min;
-  }
-
-  /** Replicas that serve on each node; empty while it is not known or something moves. */
-  private static Optional<Map<String, Integer>> counts(LocalCluster cluster, int shards) {
-    Optional<JsonNode> told = Placements.ask(cluster);
-    if (told.isEmpty() || told.get().path("shards").size() != shards) {
-      return Optional.empty();
-    }
-    Map<String, Integer> counts = new TreeMap<>();
-    for (JsonNode shard : told.get().path("shards")) {
-      for (Map.Entry<String, JsonNode> replica : shard.path("replicas").properties()) {
-        if (!replica.getValue().asText().equals("serving")) {
-          return Optional.empty();
-        }
-        counts.merge(replica.getKey(), 1, Integer::sum);
-      }
-    }
-    return Optional.of(counts);
   }
 }

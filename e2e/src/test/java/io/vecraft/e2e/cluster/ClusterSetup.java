@@ -165,6 +165,13 @@ public final class ClusterSetup {
     }
   }
 
+  /** Ends a cluster whose data is not needed. Stopped in order, each process waits for calls. */
+  static void kill(LocalCluster cluster) {
+    for (LocalProcess process : cluster.processes()) {
+      process.handle().filter(ProcessHandle::destroyForcibly).ifPresent(p -> p.onExit().join());
+    }
+  }
+
   static void awaitReady(LocalCluster cluster) throws IOException {
     for (LocalProcess process : cluster.processes()) {
       cluster.awaitReady(process.name(), TIMEOUT);

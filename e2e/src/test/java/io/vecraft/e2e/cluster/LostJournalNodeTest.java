@@ -104,7 +104,7 @@ class LostJournalNodeTest {
     }
     cluster.start("etcd");
     cluster.start(victims.get(0));
-    replaced(cluster, rest, victims.get(0), 2);
+    ClusterStates.awaitReplaced(cluster, rest, victims.get(0), 2);
 
     try (var http = HttpClient.newHttpClient();
         Stream<String> tail = tail(http, servers.getLast(), "")) {
@@ -128,14 +128,14 @@ class LostJournalNodeTest {
     cluster.signal(victims.get(1), Signal.KILL);
     tear(data(victims.get(1)));
     cluster.start(victims.get(1));
-    replaced(cluster, rest, victims.get(1), 3);
+    ClusterStates.awaitReplaced(cluster, rest, victims.get(1), 3);
     assertThat(data(victims.get(1)).resolve("damaged").resolve("identity")).exists();
     write(rest, 1);
 
     cluster.signal(victims.get(2), Signal.KILL);
     String spare = cluster.addJournal(NodePool.SHARED);
     cluster.start(spare);
-    replaced(cluster, rest, spare, 4);
+    ClusterStates.awaitReplaced(cluster, rest, spare, 4);
     write(rest, 2);
   }
 
@@ -257,33 +257,6 @@ class LostJournalNodeTest {
         rest.send("POST", "/v1/collections/" + collection + "/vectors", "", body).ok();
     assertThat(written.path("results").valueStream())
         .allMatch(result -> result.path("outcome").asText().equals("written"));
-  }
-
-  /** Waits until the node is ready, which it is with a replica of each partition, and counts. */
-  private static void replaced(LocalCluster cluster, Rest rest, String node, long epoch)
-      throws IOException {
-    cluster.awaitReady(node, PATIENCE);
-    Awaitility.await()
-        .atMost(PATIENCE)
-        .pollInterval(Duration.ofMillis(300))
-        .ignoreExceptionsMatching(AssertionError.class::isInstance)
-        .until(() -> counts(rest.get("/v1/cluster").ok(), node, epoch));
-    System.out.printf("%s counts in epoch %d%n", node, epoch);
-  }
-
-  private static boolean counts(JsonNode cluster, String node, long epoch) {
-    boolean counts = cluster.path("clock").path("epoch").asLong() == epoch;
-    counts &=
-        cluster
-            .path("clock")
-            .path("members")
-            .valueStream()
-            .anyMatch(m -> m.path("member").asText().startsWith(node));
-    for (JsonNode partition : cluster.path("partitions")) {
-      counts &= partition.path("replicas").size() == 3;
-      counts &= partition.path("replicas").valueStream().anyMatch(r -> r.asText().equals(node));
-    }
-    return counts;
   }
 
   private Path data(String node) {
