@@ -69,9 +69,18 @@ public final class ByteLog implements Releasable, AutoCloseable {
 
   /** Length of the entry at {@code position}. */
   public int length(long position) {
-    byte[] length = new byte[LENGTH_BYTES];
-    copyOut(position, length);
-    int value = MemorySegment.ofArray(length).get(RowStore.INT, 0);
+    Objects.checkFromIndexSize(position, LENGTH_BYTES, size);
+    MemorySegment chunk = bytes.segment(position);
+    long offset = bytes.offset(position);
+    int value;
+    if (offset + LENGTH_BYTES <= chunk.byteSize()) {
+      bytes.verifyRange(position, LENGTH_BYTES);
+      value = chunk.get(RowStore.INT, offset);
+    } else {
+      byte[] length = new byte[LENGTH_BYTES];
+      copyOut(position, length);
+      value = MemorySegment.ofArray(length).get(RowStore.INT, 0);
+    }
     Objects.checkFromIndexSize(position + LENGTH_BYTES, (long) value, size);
     return value;
   }

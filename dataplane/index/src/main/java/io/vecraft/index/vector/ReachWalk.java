@@ -56,6 +56,11 @@ final class ReachWalk {
   /** A step with codes takes as long as so many comparisons of vectors. */
   private static final int COMPARISONS_PER_STEP = 4;
 
+  /** While the reach is still infinite, neighbours beyond so many margins are postponed. */
+  private static final float MARGINS_NEAR = 1.3f;
+
+  private static final int POSTPONED_MAX = 2 * NODES_MIN;
+
   private final Graph graph;
   private final LevelWalk levels;
   private final Scratch scratch;
@@ -73,6 +78,18 @@ final class ReachWalk {
   private float margin;
   private int covered;
   private float reach;
+
+  /**
+   * Expanded nodes with their scores, whose neighbours from {@link #postponedFrom} on are not in
+   * the frontier. Most walks end before those, and adding them takes long.
+   */
+  private final long[] postponed = new long[POSTPONED_MAX];
+
+  private int postponedCount;
+  private float postponedFrom;
+
+  /** Infinite while nothing is to be postponed. */
+  private float near;
 
   /** The result that {@link #gap} is of. */
   private long last;
@@ -123,7 +140,7 @@ final class ReachWalk {
       }
     }
     int expected = -1;
-    for (; !frontier.isEmpty() && Scores.score(frontier.first()) <= reach; steps++) {
+    for (; hasNodeInReach(query); steps++) {
       if (limit.isReached(scratch.visited + (query == null ? 0 : COMPARISONS_PER_STEP * steps))) {
         return false;
       }
@@ -143,6 +160,22 @@ final class ReachWalk {
     return true;
   }
 
+  /** Postponed neighbours are added before their turn, so the order of the walk is the same. */
+  private boolean hasNodeInReach(@Nullable EdgeQuery query) {
+    if (query != null
+        && postponedCount > 0
+        && postponedFrom <= reach
+        && (frontier.isEmpty() || postponedFrom <= Scores.score(frontier.first()))) {
+      for (int i = 0; i < postponedCount; i++) {
+        long row = query.codes.row(Scores.ordinal(postponed[i]));
+        offerNeighbours(query, row, row, Scores.score(postponed[i]), Float.POSITIVE_INFINITY);
+      }
+      postponedCount = 0;
+      postponedFrom = Float.NEGATIVE_INFINITY;
+    }
+    return !frontier.isEmpty() && Scores.score(frontier.first()) <= reach;
+  }
+
   private void begin(int size, int k) {
     rank = Math.max(k, RANK_MIN);
     steps = 0;
@@ -150,6 +183,9 @@ final class ReachWalk {
     accepted = 0;
     covered = Math.max(rank, NODES_MIN);
     reach = Float.POSITIVE_INFINITY;
+    near = Float.POSITIVE_INFINITY;
+    postponedCount = 0;
+    postponedFrom = Float.POSITIVE_INFINITY;
     last = 0;
     int kept = GraphHits.nodesMax(rank, effort);
     scratch.pool.reset(kept, kept, 0);
@@ -197,16 +233,34 @@ final class ReachWalk {
       }
       return -1;
     }
-    long nextRow = codes.row(next);
+    scorer.prefetch(next, query.kernel);
+    offerNeighbours(query, row, codes.row(next), score, postpones(node, score) ? near : reach);
+    return next;
+  }
+
+  /** Not after postponed neighbours were needed: this walk goes far. */
+  private boolean postpones(int node, float score) {
+    boolean postpones =
+        reach == Float.POSITIVE_INFINITY
+            && near < reach
+            && postponedFrom != Float.NEGATIVE_INFINITY
+            && postponedCount < POSTPONED_MAX;
+    if (postpones) {
+      postponed[postponedCount++] = Scores.pack(score, node, 0);
+      postponedFrom = Math.min(postponedFrom, near);
+    }
+    return postpones;
+  }
+
+  private void offerNeighbours(EdgeQuery query, long row, long nextRow, float score, float below) {
+    EdgeCodes codes = query.codes;
     for (int block = 0; block < codes.blocks(); block++) {
-      int slots = query.estimate(row, nextRow, block, score, reach);
+      int slots = query.estimate(row, nextRow, block, score, below);
       for (; slots != 0; slots &= slots - 1) {
         int slot = Integer.numberOfTrailingZeros(slots);
         offer(EdgeCodes.neighbourIn(codes.block(row, block), slot), query.estimates[slot]);
       }
     }
-    scorer.prefetch(next, query.kernel);
-    return next;
   }
 
   private void offer(int node, float estimate) {
@@ -243,6 +297,10 @@ final class ReachWalk {
   private void setReach() {
     CandidatePool pool = scratch.pool;
     if (pool.size() < covered) {
+      // With a dot product the gap takes two more reads of vectors.
+      if (pool.size() >= rank && metric != Metric.DOT) {
+        near = Scores.score(pool.get(rank - 1)) * (1 + MARGINS_NEAR * margin);
+      }
       return;
     }
     if (pool.get(rank - 1) != last) {

@@ -1,5 +1,6 @@
 package io.vecraft.edge.rest;
 
+import com.fasterxml.jackson.core.io.SerializedString;
 import io.vecraft.edge.call.Pages;
 import io.vecraft.edge.json.JsonOut;
 import io.vecraft.index.filter.Filter;
@@ -31,6 +32,13 @@ final class PageJson {
   /** A number with more digits than these keeps its exponent. */
   private static final int PLAIN_DIGITS = 40;
 
+  // The names that every hit has are encoded once.
+  private static final SerializedString ID = new SerializedString("id");
+  private static final SerializedString SCORE = new SerializedString("score");
+  private static final SerializedString DISTANCE = new SerializedString("distance");
+  private static final SerializedString VERSION = new SerializedString("version");
+  private static final SerializedString METADATA = new SerializedString("metadata");
+
   private PageJson() {}
 
   /** A buffer of about the size that the pages need: one that grows holds them three times. */
@@ -51,17 +59,17 @@ final class PageJson {
     out.array("results");
     for (QueryHit hit : page.getHitsList()) {
       StoredRecord record = hit.getRecord();
-      out.object().text("id", record.getId());
+      out.object().name(ID).text(record.getId());
       if (hit.hasScore()) {
-        out.number("score", hit.getScore());
+        out.name(SCORE).number(hit.getScore());
       }
       if (shape != Pages.Shape.QUERY) {
-        distance(out.name("distance"), hit);
+        distance(out.name(DISTANCE), hit);
       }
       if (shape != Pages.Shape.PLAIN_SEARCH) {
         scores(out.name("scores"), hit);
       }
-      out.stamp("version", record.getVersion());
+      out.name(VERSION).stamp(record.getVersion());
       if (hit.hasGroup()) {
         value(out.name("group"), hit.getGroup());
       }
@@ -69,7 +77,7 @@ final class PageJson {
         value(out.name("order_value"), hit.getOrderValue());
       }
       if (include.metadata()) {
-        out.raw("metadata", record.getMetadata().toByteArray());
+        out.name(METADATA).raw(record.getMetadata().toByteArray());
       }
       if (hit.getHighlightsCount() > 0) {
         highlights(out.name("highlights"), hit);
