@@ -177,7 +177,9 @@ final class TreeRun {
         list -> {
           countCandidates(list.first(source.options().candidates()));
           int k = request.getK();
-          boolean mayDiffer = request.getShortFirstPage() && !tree.isExact() && k > 0 && k < depth;
+          // A shard that is scanned for many records may be walked for few.
+          boolean mayWalk = !request.getQuery().getNearest().getExact();
+          boolean mayDiffer = request.getShortFirstPage() && mayWalk && k > 0 && k < depth;
           if (!mayDiffer || groups.isPresent()) {
             cutPage(list, depth, Optional.of(source));
             return;

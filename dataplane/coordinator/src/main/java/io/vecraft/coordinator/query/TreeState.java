@@ -73,11 +73,6 @@ final class TreeState {
     afterRanking = ask;
   }
 
-  /** Whether no source has been searched approximately so far. */
-  boolean isExact() {
-    return exact;
-  }
-
   /** Counts a search of vectors. */
   void searched(RankedIds result) {
     exact &= result.getExact();

@@ -1,5 +1,6 @@
 package io.vecraft.coordinator.read;
 
+import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
@@ -38,6 +39,9 @@ final class ShardRounds implements Shards {
     }
   }
 
+  /** A merge gets one of so many parts of the time. */
+  private static final int PARTS_OF_A_MERGE = 5;
+
   private record Reply(int shard, TaskResults results) {}
 
   private final ShardFanOut fanOut;
@@ -46,6 +50,11 @@ final class ShardRounds implements Shards {
   private final SortedMap<Integer, Long> applied = new TreeMap<>();
   private ReadPlan plan;
   private List<Integer> readable;
+
+  /** What the shards were asked and have answered in the round that lost another one. */
+  private Map<Integer, ShardTasks> lastTasks = Map.of();
+
+  private Map<Integer, TaskResults> lastResults = Map.of();
 
   /** Of the records and values that earlier rounds have brought. */
   private long bytesBefore;
@@ -96,6 +105,9 @@ final class ShardRounds implements Shards {
 
   @Override
   public Map<Integer, TaskResults> run(Map<Integer, ShardTasks> tasks) {
+    if (isWholeSearch(tasks.values()) && tasks.equals(lastTasks)) {
+      return lastResults;
+    }
     var round = new Round(tasks);
     var results = new HashMap<Integer, TaskResults>();
     try {
@@ -120,10 +132,19 @@ final class ShardRounds implements Shards {
       readable = numbers(plan);
       applied.keySet().retainAll(readable);
       bytesBefore = 0;
+      lastTasks = Maps.filterKeys(tasks, results::containsKey);
+      lastResults = results;
       throw new ShardLost();
     }
     bytesBefore = round.bytes();
     return results;
+  }
+
+  /** Whether a round finds records and reads them, so that no other one has to follow. */
+  private static boolean isWholeSearch(Collection<ShardTasks> round) {
+    return round.stream()
+        .allMatch(one ->
+            one.getTasksCount() == 2 && one.getTasks(0).hasNearest() && one.getTasks(1).hasFetch());
   }
 
   /** Hedging compares a round with others that take about as long. */
@@ -143,7 +164,7 @@ final class ShardRounds implements Shards {
   /** The calls of one round, which other threads may make. */
   private final class Round {
     final Map<Integer, ShardTasks> tasks;
-    final ReadOptions options = roundOptions();
+    final ReadOptions options;
     final long asOf = plan.asOf();
     final long earlierBytes = bytesBefore;
     final Map<Integer, Long> bytesByShard = new ConcurrentHashMap<>();
@@ -153,6 +174,7 @@ final class ShardRounds implements Shards {
 
     Round(Map<Integer, ShardTasks> tasks) {
       this.tasks = tasks;
+      this.options = roundOptions(tasks.values());
     }
 
     Reply ask(ReadPlan.Target target, RecordReader reader) {
@@ -194,12 +216,13 @@ final class ShardRounds implements Shards {
     return bytes;
   }
 
-  /** An unresponsive node may use half of the time, so that the others can still answer. */
-  private ReadOptions roundOptions() {
-    boolean mayLoseOne = options.allowPartial() && readable.size() > 1 && plan.isRemote();
+  /** An unresponsive node must leave time to ask the others again, or to merge their answers. */
+  private ReadOptions roundOptions(Collection<ShardTasks> round) {
+    if (!options.allowPartial() || readable.size() == 1 || !plan.isRemote()) {
+      return options;
+    }
     Deadline due = options.deadline();
-    return mayLoseOne
-        ? options.until(new Deadline(due.nanos() - due.remainingNanos() / 2))
-        : options;
+    long left = due.remainingNanos() / (isWholeSearch(round) ? PARTS_OF_A_MERGE : 2);
+    return options.until(new Deadline(due.nanos() - left));
   }
 }

@@ -253,6 +253,33 @@ class FailingReplicasTest {
   }
 
   @Test
+  void aPartialSearchKeepsWhatTheOtherShardsHaveAnswered() {
+    var gate = new CountDownLatch(1);
+    a.shard(0).gate = gate;
+    b.shard(0).gate = gate;
+    var partial =
+        new ReadOptions(
+            ConsistencyLevel.STRONG,
+            0,
+            0,
+            0,
+            OptionalLong.empty(),
+            true,
+            Deadline.afterMillis(8_000));
+    try {
+      QueryAnswer answer = search(partial);
+
+      assertThat(answer.consistency().shardsAnswered()).isEqualTo(2);
+      assertThat(answer.pages().getFirst().getHitsList()).isNotEmpty();
+      // A hedge may ask the other replica, and nothing asks a replica twice.
+      assertThat(List.of(a.shard(1), a.shard(2), b.shard(1), b.shard(2)))
+          .allSatisfy(replica -> assertThat(replica.searches).hasValueLessThan(2));
+    } finally {
+      gate.countDown();
+    }
+  }
+
+  @Test
   void withoutAnyReplicaThereIsAClearErrorInsideTheDeadlineAndAnAnswerAfterwards()
       throws Exception {
     wired.servers.get("a").freeze();

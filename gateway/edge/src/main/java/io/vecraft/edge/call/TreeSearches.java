@@ -106,6 +106,9 @@ final class TreeSearches {
     var fields = new RequestFields().made("query", origin.text() + index);
     fields.made(node + ".min_score", "score_threshold").made(LIST, origin.vector());
     fields.made(node + ".nearest", origin.vector() + index).made("vector", origin.vector() + index);
+    if (!plain) {
+      fields.made(node + ".nearest.using", "using");
+    }
     // An option of the vector has the same name in the request.
     for (FieldDescriptor option : search.nearest().build().getAllFields().keySet()) {
       fields.made(node + ".nearest." + option.getName(), option.getName());

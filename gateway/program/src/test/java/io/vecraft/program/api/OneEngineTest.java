@@ -95,10 +95,13 @@ class OneEngineTest {
         .isEqualTo(first);
   }
 
-  @Test
-  void pagesJoinAlthoughTheWalkOfTheFirstMissesRecords() throws IOException {
+  /** The smaller shard is scanned for the later pages. */
+  @ParameterizedTest
+  @ValueSource(ints = {2_000, 3_000})
+  void pagesJoinAlthoughTheWalkOfTheFirstMissesRecords(int records) throws IOException {
+    send("DELETE", "graph", "");
     create("graph", "{'dimension':%d,'shards':1,'index':{'m':4}}".formatted(DIMENSION));
-    upsert("graph", 3_000, i -> "{'id':'r%d','vector':%s}".formatted(i, vector()));
+    upsert("graph", records, i -> "{'id':'r%d','vector':%s}".formatted(i, vector()));
     await()
         .atMost(Duration.ofMinutes(2))
         .until(() ->
@@ -153,6 +156,7 @@ class OneEngineTest {
           ties/search | {'vector':[1,0],'using':'x'} | using | no vector named
           ties/search | {'vector':[1,0],'text':'a','using':'x'} | using | no vector named
           named/search | {'vector':[1,0]} | vector | no default vector
+          named/search | {'vector':[1,0],'offset':1} | using | no default vector
           named/search/batch | {'vectors':[[1,0],[0,1]]} | vectors[0] | no default vector
           ties/search/batch | {'vectors':[[1,0],[1]],'offset':1} | vectors[1] | 1 dimensions
           ties/search | {'vector':[1,0],'offset':9999} | offset | offset + k

@@ -261,8 +261,8 @@ final class VectorTasks {
     int limit = task.getLimit();
     var search = new ShardSearch(state, tenant, vectors, task, query, asOf, deadline);
     long visited = 0;
-    for (long k = limit; k < VectorIndex.K_MAX; k *= TIE_FACTOR) {
-      ShardSearch.Found found = search.find(filter, (int) k);
+    for (int k = limit; k < VectorIndex.K_MAX; k = wider(k, limit)) {
+      ShardSearch.Found found = search.find(filter, k);
       visited += found.visited();
       Optional<Estimates> estimates = search.estimates(found);
       if (estimates.isPresent()) {
@@ -281,6 +281,10 @@ final class VectorTasks {
         return nearest;
       }
       work.requireNone();
+      if (found.exact() && k > limit) {
+        // Each further scan would cost as much as the one that ends all ties.
+        break;
+      }
     }
     IntPredicate matches = matching(filter);
     IntStream rows =
@@ -288,6 +292,12 @@ final class VectorTasks {
             .map(ordinal -> vectors.visibleRow(ordinal, asOf))
             .filter(row -> row != NONE && matches.test(row));
     return compareAll(vectors, task.getQuery(), rows, limit);
+  }
+
+  /** A large limit gets one wider search too. */
+  private static int wider(int k, int limit) {
+    int most = VectorIndex.K_MAX - 1;
+    return k == limit && k < most ? Math.min(k * TIE_FACTOR, most) : k * TIE_FACTOR;
   }
 
   /** The rows of a result, if they are still known. That spares looking its ids up. */
