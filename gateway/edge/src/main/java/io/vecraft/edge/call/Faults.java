@@ -1,5 +1,6 @@
 package io.vecraft.edge.call;
 
+import com.linecorp.armeria.common.ShuttingDownException;
 import io.vecraft.common.Waits;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
@@ -23,7 +24,10 @@ public final class Faults {
     if (cause instanceof VecraftException e) {
       return known(e);
     }
-    LOG.atError().addKeyValue("request_id", requestId).setCause(cause).log("unexpected failure");
+    // A server that stops ends the requests that outlast its drain.
+    if (!(cause instanceof ShuttingDownException)) {
+      LOG.atError().addKeyValue("request_id", requestId).setCause(cause).log("unexpected failure");
+    }
     return mayHaveWritten
         ? new VecraftException(
             ErrorCode.OUTCOME_UNKNOWN,
