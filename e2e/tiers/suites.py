@@ -73,7 +73,7 @@ WAITING = (
 )
 
 # Begun late, one of these would run alone at the end.
-LONGEST = ("compat", "launcher", "kubernetes", "ClusterFaultsTest")
+LONGEST = ("compat", "launcher", "kubernetes", "ClusterEverythingTest", "ClusterFaultsTest")
 
 
 def suites(tier: Tier) -> list[Suite]:

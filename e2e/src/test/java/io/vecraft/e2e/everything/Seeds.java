@@ -64,13 +64,19 @@ final class Seeds {
     if (seed - first > 1) {
       wanted.add(Run.RESTORE);
     }
-    if (MINUTES == null || MINUTES > 0) {
+    // One seed cannot promise an effect of everything, and whoever asks for one has time for no
+    // more.
+    if (MINUTES == null ? count > 1 : MINUTES > 0) {
       for (int extra = 0; extra < EXTRA_SEEDS_MAX && !evidence.containsAll(wanted); extra++) {
         run(seed++);
       }
       assertThat(evidence.elementSet()).as("what has happened").containsAll(wanted);
     }
     System.out.printf("Checked in %d seeds: %s%n", seed - first, TreeMultiset.create(evidence));
+    wanted.removeAll(evidence);
+    if (!wanted.isEmpty()) {
+      System.out.println("Without an effect: " + wanted);
+    }
   }
 
   private void run(long seed) throws IOException {
