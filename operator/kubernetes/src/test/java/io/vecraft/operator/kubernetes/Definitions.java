@@ -13,15 +13,15 @@ final class Definitions {
   private Definitions() {}
 
   /** Applies them, and waits until the API server knows them. */
-  static void apply(KubernetesClient client) throws IOException {
-    for (Path definition : files()) {
+  static void apply(KubernetesClient client, Path charts) throws IOException {
+    for (Path definition : files(charts)) {
       List<HasMetadata> made = client.load(Files.newInputStream(definition)).serverSideApply();
       made.forEach(m -> awaitEstablished(client, m.getMetadata().getName()));
     }
   }
 
-  private static List<Path> files() throws IOException {
-    try (Stream<Path> files = Files.list(OneNode.CHARTS.resolve("vecraft-operator/crds"))) {
+  private static List<Path> files(Path charts) throws IOException {
+    try (Stream<Path> files = Files.list(charts.resolve("vecraft-operator/crds"))) {
       return files.sorted().toList();
     }
   }

@@ -20,11 +20,15 @@ final class Images {
   private Images() {}
 
   /** Gives the images to nodes that are not started yet. */
-  static void giveTo(List<GenericContainer<?>> nodes) throws IOException {
+  static void giveTo(List<GenericContainer<?>> nodes, Path... more) throws IOException {
     Path etcd = saved(ETCD);
     for (GenericContainer<?> node : nodes) {
       node.withCopyFileToContainer(MountableFile.forHostPath(vecraft()), DIRECTORY + "vecraft.tar");
       node.withCopyFileToContainer(MountableFile.forHostPath(etcd), DIRECTORY + "etcd.tar");
+      for (Path image : more) {
+        node.withCopyFileToContainer(
+            MountableFile.forHostPath(image), DIRECTORY + image.getFileName());
+      }
     }
   }
 

@@ -57,6 +57,11 @@ final class LiveCluster {
   /** Applies the cluster {@code main} of a file in a new namespace; an operator is installed. */
   static LiveCluster apply(KubernetesClient client, String namespace, String file)
       throws IOException {
+    return applyYaml(client, namespace, Files.readString(Path.of("src/test/resources", file)));
+  }
+
+  /** The same with the text of such a file. */
+  static LiveCluster applyYaml(KubernetesClient client, String namespace, String yaml) {
     client
         .resource(
             new NamespaceBuilder()
@@ -66,10 +71,7 @@ final class LiveCluster {
                 .endMetadata()
                 .build())
         .create();
-    client
-        .load(Files.newInputStream(Path.of("src/test/resources").resolve(file)))
-        .inNamespace(namespace)
-        .serverSideApply();
+    client.resourceList(yaml).inNamespace(namespace).serverSideApply();
     return new LiveCluster(client, namespace, "main");
   }
 
@@ -161,7 +163,7 @@ final class LiveCluster {
   }
 
   /** Pods of the cluster. */
-  private List<Pod> running() {
+  List<Pod> running() {
     return client
         .pods()
         .inNamespace(namespace)

@@ -42,16 +42,17 @@ final class OneNode implements ExtensionContext.Store.CloseableResource {
   private final K3sContainer container;
   private final KubernetesClient client;
 
-  private OneNode() throws IOException {
+  /** Starts a node with the definitions of these charts, and with further image archives. */
+  OneNode(Path charts, Path... images) throws IOException {
     container = new K3sContainer(K3S);
     container.addExposedPort(ThreeNodes.NODE_PORT);
-    Images.giveTo(List.of(container));
+    Images.giveTo(List.of(container), images);
     container.start();
     client =
         new KubernetesClientBuilder()
             .withConfig(Config.fromKubeconfig(container.getKubeConfigYaml()))
             .build();
-    Definitions.apply(client);
+    Definitions.apply(client, charts);
   }
 
   /**
@@ -121,7 +122,7 @@ final class OneNode implements ExtensionContext.Store.CloseableResource {
               OneNode.class,
               key -> {
                 try {
-                  return new OneNode();
+                  return new OneNode(CHARTS);
                 } catch (IOException e) {
                   throw new IllegalStateException("no Kubernetes", e);
                 }

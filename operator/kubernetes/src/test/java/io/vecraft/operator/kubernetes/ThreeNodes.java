@@ -61,7 +61,7 @@ final class ThreeNodes implements AutoCloseable {
             .build();
     OneNode.await("three nodes", () -> ready("n1") && ready("n2") && ready("n3"));
     OneNode.await("names are resolved at the first node", this::keepDnsAtTheFirst);
-    Definitions.apply(client);
+    Definitions.apply(client, OneNode.CHARTS);
   }
 
   private GenericContainer<?> agent(String name) {

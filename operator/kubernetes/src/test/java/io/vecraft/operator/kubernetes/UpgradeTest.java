@@ -1,0 +1,174 @@
+package io.vecraft.operator.kubernetes;
+
+import static io.vecraft.operator.kubernetes.OneNode.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.dsl.Resource;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.vecraft.crd.collection.Collection;
+import io.vecraft.e2e.http.Rest;
+import io.vecraft.e2e.upgrade.KeptAnswers;
+import io.vecraft.e2e.upgrade.LastRelease;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/**
+ * The definitions, the operator and a cluster of the last release are upgraded by the steps of
+ * docs/kubernetes.md, while clients write and read. Definitions belong to a whole Kubernetes, so
+ * this test starts its own.
+ */
+@Tag("kubernetes")
+@Tag("last_tier")
+@ExtendWith(TellWhy.class)
+class UpgradeTest implements TellWhy.Teller {
+  private static final String NAMESPACE = "upgrade";
+  private static final String VERSION = "dev";
+  private static final String IMAGE = "vecraft:" + VERSION;
+  private static final int SHARD_REPLICAS = 2;
+
+  private final LastRelease release = new LastRelease();
+  private final OneNode node = new OneNode(release.charts(), release.imageArchive());
+
+  UpgradeTest() throws IOException {}
+
+  @Test
+  void theOperatorAndThenTheImageAreUpgraded() throws Exception {
+    node.client()
+        .resourceList(ofRelease(release.charts().resolve("install.yaml")))
+        .serverSideApply();
+    String resources = ofRelease(Path.of("src/test/resources/upgrade/cluster.yaml"));
+    var cluster = LiveCluster.applyYaml(node.client(), NAMESPACE, resources);
+    await("a port for clients", cluster::openNodePort);
+    cluster.awaitSettled("the cluster of the release");
+    await("its collection", this::notesAreReady);
+    assertThat(operatorImages()).containsExactly(release.image());
+    var answers = new KeptAnswers(node.endpoint(), Optional.of(cluster.key()), SHARD_REPLICAS);
+    var load = ClusterLoad.start(List.of(node.endpoint()), cluster.key());
+    Map<String, String> ofRelease = starts(cluster);
+
+    load.during("the operator is upgraded", () -> upgradeOperator(cluster));
+    assertThat(changeNotes(load, "{\"schema\":{\"year\":\"integer\"}}").at("/schema/year").asText())
+        .isEqualTo("integer");
+    answers.check("with the new operator", List.of(node.endpoint()));
+    assertThat(starts(cluster)).as("the Pods under the new operator").isEqualTo(ofRelease);
+
+    load.during("the image is upgraded", () -> upgradeImage(cluster, answers));
+    assertThat(starts(cluster))
+        .containsEntry("main-etcd-0", ofRelease.get("main-etcd-0"))
+        .allSatisfy((pod, start) -> assertThat(start).as(pod).endsWith(", 0 restarts"));
+
+    // Only the new definitions, operator and image know this value, and it needs the next level.
+    assertThat(changeNotes(load, "{\"textRevision\":2}").path("text_revision").asInt())
+        .isEqualTo(2);
+    answers.check("after the upgrade", List.of(node.endpoint()));
+    load.end(SHARD_REPLICAS);
+  }
+
+  /** The release gives its image the same name as today's build does. */
+  private String ofRelease(Path yaml) throws IOException {
+    return Files.readString(yaml).replace(IMAGE, release.image());
+  }
+
+  private void upgradeOperator(LiveCluster cluster) throws IOException {
+    Definitions.apply(node.client(), OneNode.CHARTS);
+    node.installOperator();
+    await("the new operator alone", () -> operatorImages().equals(List.of(IMAGE)));
+    // A change that concerns no Pod shows when the new operator has made a whole pass.
+    cluster.change(spec -> ((ObjectNode) spec).put("deletionPolicy", "Retain"));
+    cluster.awaitSettled("the cluster under the new operator");
+  }
+
+  private void upgradeImage(LiveCluster cluster, KeptAnswers answers) throws IOException {
+    cluster.change(spec -> ((ObjectNode) spec).put("image", IMAGE));
+    while (!showsNewVersion(cluster)) {
+      List<String> old = oldPods(cluster);
+      answers.check("while the release runs in " + old, List.of(node.endpoint()));
+      System.out.println("The answers are kept while the release runs in " + old);
+      await("the next Pod", () -> showsNewVersion(cluster) || !oldPods(cluster).equals(old));
+    }
+    assertThat(oldPods(cluster)).as("when the resource shows the new version").isEmpty();
+    cluster.awaitSettled("the upgraded cluster");
+  }
+
+  private static boolean showsNewVersion(LiveCluster cluster) {
+    return VERSION.equals(cluster.resource().getStatus().version());
+  }
+
+  private List<String> oldPods(LiveCluster cluster) {
+    return cluster.running().stream()
+        .filter(pod -> image(pod).equals(release.image()))
+        .map(pod -> pod.getMetadata().getName())
+        .sorted()
+        .toList();
+  }
+
+  private List<String> operatorImages() {
+    return node.client().pods().inNamespace("vecraft-system").list().getItems().stream()
+        .map(UpgradeTest::image)
+        .toList();
+  }
+
+  private static String image(Pod pod) {
+    return pod.getSpec().getContainers().getFirst().getImage();
+  }
+
+  /** For each Pod, a text that changes when it is replaced or its process restarts. */
+  private static Map<String, String> starts(LiveCluster cluster) {
+    var starts = new TreeMap<String, String>();
+    for (Pod pod : cluster.running()) {
+      int restarts = pod.getStatus().getContainerStatuses().getFirst().getRestartCount();
+      starts.put(
+          pod.getMetadata().getName(),
+          "%s, %d restarts".formatted(pod.getMetadata().getUid(), restarts));
+    }
+    return starts;
+  }
+
+  /** Changes the resource of a collection, and returns the description of the collection. */
+  private JsonNode changeNotes(ClusterLoad load, String spec) throws IOException {
+    notes().patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\":%s}".formatted(spec));
+    await("the collection has " + spec, this::notesAreReady);
+    try (Rest rest = load.rest()) {
+      return rest.get("/v1/collections/notes").ok();
+    }
+  }
+
+  private boolean notesAreReady() {
+    Collection notes = notes().get();
+    return notes
+        .getStatus()
+        .condition("Ready")
+        .filter(c -> c.holds() && c.observedGeneration() == notes.getMetadata().getGeneration())
+        .isPresent();
+  }
+
+  private Resource<Collection> notes() {
+    return node.client().resources(Collection.class).inNamespace(NAMESPACE).withName("notes");
+  }
+
+  @Override
+  public String tell() throws Exception {
+    return node.exec("kubectl", "-n", NAMESPACE, "get", "all,pvc,events", "-o", "wide")
+        + node.exec("kubectl", "-n", NAMESPACE, "get", "vc,collections", "-o", "yaml")
+        + node.exec(
+            "kubectl", "-n", "vecraft-system", "logs", "deploy/vecraft-operator", "--tail=200");
+  }
+
+  @AfterEach
+  void stop() {
+    node.close();
+  }
+}
