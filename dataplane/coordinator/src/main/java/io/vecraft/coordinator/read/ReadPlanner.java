@@ -137,8 +137,8 @@ final class ReadPlanner {
   }
 
   /**
-   * The frontier of a damaged replica stands still. A read that may leave its shard out must not
-   * read the others at that frontier.
+   * The frontier of a damaged replica does not advance. A read that may leave its shard out must
+   * not read the others at that frontier.
    */
   private static boolean wouldHoldBack(List<Target> targets, ReadOptions options) {
     return options.allowPartial()

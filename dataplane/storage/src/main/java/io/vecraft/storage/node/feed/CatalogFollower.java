@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The catalog of the newest SYSTEM record that can be seen, ahead of the partitions' frontiers.
- * Pulls on the thread of whoever waits, and when the tail announces something; a pull that fails is
- * repeated. Thread-safe.
+ * Pulls on the thread of a waiting caller, and when the tail announces something; a pull that fails
+ * is repeated. Thread-safe.
  */
 public final class CatalogFollower implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogFollower.class);

@@ -286,7 +286,7 @@ public final class CheckpointFiles {
         : Optional.empty();
   }
 
-  /** For the supervisor: sets the files aside; the next checkpoint begins anew. */
+  /** For the supervisor: quarantines the files; the next checkpoint is a full one. */
   public synchronized void setAside() throws IOException {
     // A repair that is repeated must not replace them by what its first attempt has left.
     if (!isAside) {

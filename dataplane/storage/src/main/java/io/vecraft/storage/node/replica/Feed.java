@@ -104,7 +104,7 @@ public final class Feed {
   }
 
   public long frontier() {
-    // In this order, so that nobody has seen a frontier above the one at which it stops.
+    // In this order, so that no reader sees a frontier above the one at which it stops.
     long reached = replay.frontier();
     return stopped ? stop() : Math.max(base, reached);
   }

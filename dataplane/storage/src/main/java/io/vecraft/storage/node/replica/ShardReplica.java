@@ -127,7 +127,7 @@ public final class ShardReplica extends ReplicaReads {
     }
   }
 
-  /** Tells the supervisor. It does not wait for any replay or job. */
+  /** Reports an event. It does not wait for any replay or job. */
   public void report(ReplicaEvent event) {
     supervisor.accept(event);
   }

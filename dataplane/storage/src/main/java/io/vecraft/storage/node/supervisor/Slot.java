@@ -169,7 +169,7 @@ final class Slot {
 
   private void show(ShardReplica shown) {
     if (life.state() instanceof ReplicaState.Leaving) {
-      // First, so that whoever is refused finds that the node no longer lists it.
+      // First, so that a refused reader finds that the node no longer lists it.
       node.registry().remove(shown);
       shown.refuse(life.refusal());
     } else {

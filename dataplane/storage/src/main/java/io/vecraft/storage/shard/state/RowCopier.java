@@ -4,8 +4,8 @@ import io.vecraft.storage.shard.format.Compacted;
 import io.vecraft.storage.shard.format.RowKind;
 
 /**
- * Appends rows of one state to another that nobody reads yet. Besides the replay, this is the only
- * way to add rows to a state. One thread uses it, and gives it the rows in their order.
+ * Appends rows of one state to another that has no readers yet. Besides the replay, this is the
+ * only way to add rows to a state. One thread uses it, and gives it the rows in their order.
  */
 public final class RowCopier {
   private static final int NONE = VersionTable.NONE;
