@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** A further interface of the gateway, which translates its requests into the call services. */
 public interface Face {
@@ -25,8 +26,9 @@ public interface Face {
    *
    * @param ports 0 picks a free one
    * @param flag sets other ports, for the message about one that is in use
+   * @param grpc called for each port at its first gRPC call
    */
-  record Separate(List<Integer> ports, String flag, RestService rest, GrpcService grpc) {}
+  record Separate(List<Integer> ports, String flag, RestService rest, Supplier<GrpcService> grpc) {}
 
   /** Adds its routes to the gateway's port. The limits and guards of the server apply to them. */
   void addTo(ServerBuilder server, Context context);

@@ -1,7 +1,6 @@
 package io.vecraft.edge;
 
 import com.linecorp.armeria.server.Server;
-import com.linecorp.armeria.server.grpc.GrpcService;
 import io.opentelemetry.context.Context;
 import io.vecraft.common.Threads;
 import io.vecraft.coordinator.read.QueryProcessor;
@@ -96,7 +95,6 @@ public final class GatewayServer implements AutoCloseable {
     return CompletableFuture.runAsync(
         () -> {
           var unusedServer = Server.builder();
-          var unusedService = GrpcService.builder();
         },
         task -> Threads.startOnPlatform("preload", task));
   }
@@ -133,7 +131,7 @@ public final class GatewayServer implements AutoCloseable {
             List.of(config.port()),
             "--port",
             rest,
-            GrpcInterface.build(services, blocking, closing::get));
+            () -> GrpcInterface.build(services, blocking, closing::get));
     var listeners =
         new Listeners(new Face.Context(config, services, blocking, closing::get), newKeys);
     try {

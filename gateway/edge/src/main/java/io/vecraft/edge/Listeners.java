@@ -153,8 +153,7 @@ final class Listeners implements AutoCloseable {
         })
         // What a request without Host is for.
         .defaultHostname("localhost")
-        .service(api.grpc(), errors::grpcOnly)
-        .serviceUnder("/", api.rest());
+        .serviceUnder("/", new PortService(api, errors));
     faces.forEach(face -> face.addTo(builder, shared));
     if (!config.requireKeys()) {
       builder.decorator(guard);

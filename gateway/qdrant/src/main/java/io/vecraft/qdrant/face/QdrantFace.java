@@ -34,6 +34,6 @@ public final class QdrantFace implements Face {
             ports,
             "--qdrant-port",
             QdrantRest.build(qdrant, context),
-            QdrantServices.of(qdrant, context).build()));
+            () -> QdrantServices.of(qdrant, context).build()));
   }
 }
