@@ -25,7 +25,7 @@ SIMD static inline uint32_t slots_of(const char *block, const int32_t *ordinals,
   return slots;
 }
 
-/* As EdgeCodes.Edge.between. */
+/* As JavaEdgeWriter.Edge.between. */
 SIMD static inline struct edge between(const float *from, const float *to, int length, int l2) {
   f8 sum = f8_all(0), squared = sum, signed_sum = sum, product = sum;
   for (int j = 0; j < length; j += 8) {
@@ -47,7 +47,7 @@ SIMD static inline struct edge between(const float *from, const float *to, int l
              : (struct edge){-__builtin_inff(), 0};
 }
 
-/* As EdgeCodes.write: searches read the block meanwhile. */
+/* As JavaEdgeWriter.write: searches read the block meanwhile. */
 SIMD static inline void write_slot(char *block, int slot, int32_t neighbour, struct edge edge,
                                    const float *from, const float *to, int length) {
   float *add = (float *)(block + ADDS) + slot;
@@ -73,7 +73,7 @@ struct place {
   float distance;
 };
 
-/* As EdgeCodes.farthestOther. */
+/* As JavaEdgeWriter.farthestOther. */
 SIMD static inline struct place farthest_other(char *block, int blocks, long block_bytes,
                                                const int32_t *links, int count) {
   struct place farthest = {0, 0, -1};

@@ -59,10 +59,11 @@ INLINE void groups(enum row_kind kind, int lanes, const float *query, int length
 /* Each kind and number of lanes gets a loop in which both are constants. */
 #define BY_LANES(function, kind, ...) \
   (lanes == 8 ? function(kind, 8, __VA_ARGS__) : function(kind, 16, __VA_ARGS__))
-#define BY_KIND(function, ...)                                                 \
-  (kind == CODE_PRODUCT ? BY_LANES(function, CODE_PRODUCT, __VA_ARGS__)        \
-   : kind == PRODUCT    ? BY_LANES(function, PRODUCT, __VA_ARGS__)             \
-                        : BY_LANES(function, SQUARED_DISTANCE, __VA_ARGS__))
+#define BY_KIND(function, ...)                                                   \
+  (kind == CODE_PRODUCT       ? BY_LANES(function, CODE_PRODUCT, __VA_ARGS__)     \
+   : kind == PRODUCT          ? BY_LANES(function, PRODUCT, __VA_ARGS__)          \
+   : kind == SQUARED_DISTANCE ? BY_LANES(function, SQUARED_DISTANCE, __VA_ARGS__) \
+                              : BY_LANES(function, ABSOLUTE_DISTANCE, __VA_ARGS__))
 
 /* Compares rows[from] to rows[to - 1]; length is a multiple of 16. */
 SIMD void vecraft_rows(int kind, int lanes, const float *query, int length,

@@ -134,7 +134,7 @@ static void distances(int length) {
     rows[i] = (const char *)(b + 3 * i);
   }
   for (int lanes = 8; lanes <= 16; lanes += 8) {
-    for (int kind = PRODUCT; kind <= CODE_PRODUCT; kind++) {
+    for (int kind = PRODUCT; kind <= ABSOLUTE_DISTANCE; kind++) {
       int count = 1 + below(ROWS);
       vecraft_rows(kind, lanes, a, length, rows, 0, count, results);
       results[count] = vecraft_row(kind, lanes, a, length, rows[0]);

@@ -61,7 +61,7 @@ static void one_round(int missing) {
 
 static void rows_and_tables(void) {
   enum { COUNT_MAX = 11 };
-  int kind = rand() % 3, lanes = 8 << rand() % 2, length = 16 * (1 + rand() % 12);
+  int kind = rand() % 4, lanes = 8 << rand() % 2, length = 16 * (1 + rand() % 12);
   int count = 1 + rand() % COUNT_MAX;
   float *query = random_bytes(4 * length), *into = random_bytes(4 * count);
   char *entries = random_bytes(4 * length), **rows = random_bytes(count * (int)sizeof *rows);

@@ -396,17 +396,17 @@ public final class RowStore implements AutoCloseable {
   }
 
   private void verify(long row) {
-    int chunk = (int) (row >>> shift);
-    if (chunk < mapped.length) {
-      mapped[chunk].verify(offset(row), rowBytes);
-    }
+    verifyRange(row, 1);
   }
 
   /** Verifies {@code count} rows of one chunk, from {@code row}. */
   void verifyRange(long row, long count) {
     int chunk = (int) (row >>> shift);
-    if (unverified && chunk < mapped.length) {
+    if (unverified && chunk < mapped.length && !mapped[chunk].allVerified()) {
       mapped[chunk].verify(offset(row), count * rowBytes);
+      if (mapped[chunk].allVerified() && Arrays.stream(mapped).allMatch(RowFile::allVerified)) {
+        unverified = false;
+      }
     }
   }
 

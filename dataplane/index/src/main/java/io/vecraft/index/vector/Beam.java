@@ -3,9 +3,6 @@ package io.vecraft.index.vector;
 import io.vecraft.index.memory.AllMemory;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.nio.ByteOrder;
-import jdk.incubator.vector.IntVector;
-import jdk.incubator.vector.VectorSpecies;
 
 /**
  * The nodes with the nearest estimates of a search. Scratch space of one search at a time.
@@ -18,9 +15,6 @@ import jdk.incubator.vector.VectorSpecies;
 final class Beam {
   /** An offer takes time in proportion to the width; beyond this a walk without codes is faster. */
   static final int WIDTH_MAX = 512;
-
-  private static final VectorSpecies<Integer> INTS = IntVector.SPECIES_PREFERRED;
-  private static final int VECTOR_BYTES = INTS.vectorByteSize();
 
   /** Places after the last that a vector may cover. */
   private static final int PADDING = 16;
@@ -80,17 +74,12 @@ final class Beam {
 
   /** The place of a node, else the last. */
   private int placeOf(int node) {
-    for (int from = 0; from < places(); from += INTS.length()) {
-      MemorySegment all = AllMemory.checked(nodes(), 4L * from, VECTOR_BYTES);
-      int lane =
-          IntVector.fromMemorySegment(INTS, all, nodes() + 4L * from, ByteOrder.LITTLE_ENDIAN)
-              .eq(node)
-              .firstTrue();
-      if (lane < INTS.length()) {
-        return from + lane;
-      }
+    int last = places() - 1;
+    int place = 0;
+    while (place < last && node(place) != node) {
+      place++;
     }
-    return places() - 1;
+    return place;
   }
 
   private int places() {

@@ -13,10 +13,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import jdk.incubator.vector.FloatVector;
-import jdk.incubator.vector.VectorMask;
-import jdk.incubator.vector.VectorOperators;
-import jdk.incubator.vector.VectorSpecies;
 
 /**
  * Beside each node of the graph codes of its neighbours, with one bit for each dimension: the signs
@@ -52,8 +48,6 @@ final class EdgeCodes implements AutoCloseable {
 
   private static final int COMPLETE = Float.BYTES;
   private static final int ROW_BYTES_MAX = 1 << 20;
-  private static final VectorSpecies<Float> FLOATS = FloatVector.SPECIES_PREFERRED;
-  private static final int LANES = FLOATS.length();
   private static final ValueLayout.OfFloat FLOAT = FloatEncoding.FLOAT;
   private static final ValueLayout.OfInt INT =
       ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
@@ -245,140 +239,15 @@ final class EdgeCodes implements AutoCloseable {
     boolean written =
         isNative
             ? NativeEdgeWriter.put(this, row, neighbour, from, to, links, count)
-            : putInJava(row, neighbour, from, to, links, count);
+            : JavaEdgeWriter.put(this, row, neighbour, from, to, links, count);
     if (written) {
       rows.changed(node);
     }
   }
 
-  private boolean putInJava(
-      long row, int neighbour, float[] from, float[] to, int[] links, int count) {
-    int slots = slots();
-    int free = 0;
-    while (free < slots) {
-      int present = neighbour(row, free);
-      if (present == neighbour) {
-        return false;
-      }
-      if (present < 0) {
-        break;
-      }
-      free++;
-    }
-    Edge edge = Edge.between(metric, from, to);
-    int slot = free;
-    if (free == slots) {
-      slot = farthestOther(row, links, count);
-      if (slot < 0
-          || !contains(links, count, neighbour)
-              && Math.abs(edge.scale) >= Math.abs(scale(row, slot))) {
-        return false;
-      }
-    }
-    write(row, slot, neighbour, edge, from, to);
-    return true;
-  }
-
-  /** The slot of the farthest neighbour that is not linked, or -1. */
-  private int farthestOther(long row, int[] links, int count) {
-    int farthest = -1;
-    float distance = -1;
-    for (int slot = 0; slot < slots(); slot++) {
-      // It grows with the distance between the two.
-      float scale = Math.abs(scale(row, slot));
-      if (scale > distance && !contains(links, count, neighbour(row, slot))) {
-        farthest = slot;
-        distance = scale;
-      }
-    }
-    return farthest;
-  }
-
-  private static boolean contains(int[] links, int count, int ordinal) {
-    for (int i = 0; i < count; i++) {
-      if (links[i] == ordinal) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  private float scale(long row, int slot) {
-    return AllMemory.getFloat(row, offset(slot) + SCALES);
-  }
-
   /** Where in a row the neighbour of a slot is; its numbers are at their offsets from there. */
-  private long offset(int slot) {
+  long offset(int slot) {
     return block(0, slot / SLOTS) + (long) (slot % SLOTS) * Integer.BYTES;
-  }
-
-  private void write(long row, int slot, int neighbour, Edge edge, float[] from, float[] to) {
-    long at = offset(slot);
-    // Infinitely far while the parts do not belong together.
-    AllMemory.setFloat(row, at + ADDS, Float.POSITIVE_INFINITY);
-    VarHandle.releaseFence();
-    writeBits(block(row, slot / SLOTS) + CODES, slot % SLOTS, from, to);
-    AllMemory.setFloat(row, at + SCALES, edge.scale);
-    AllMemory.setInt(row, at, neighbour + 1);
-    VarHandle.releaseFence();
-    AllMemory.setFloat(row, at + ADDS, edge.add);
-  }
-
-  private static void writeBits(long codes, int slot, float[] from, float[] to) {
-    int shift = slot >> 4 << 2;
-    int kept = 0xf0 >> shift;
-    // Even bytes are the first eight of sixteen neighbours: so they are read, two bytes at a time.
-    long at = 2 * (slot & 7) + ((slot >> 3) & 1);
-    for (int j = 0; j < from.length; j += LANES) {
-      long bits = signs(from, to, j).toLong();
-      for (int i = 0; i < LANES; i += 4) {
-        int four = (int) (bits >> i) & 15;
-        AllMemory.setByte(codes, at, (byte) (AllMemory.getByte(codes, at) & kept | four << shift));
-        at += SLOTS / 2;
-      }
-    }
-  }
-
-  private static VectorMask<Float> signs(float[] from, float[] to, int j) {
-    return FloatVector.fromArray(FLOATS, to, j)
-        .compare(VectorOperators.GT, FloatVector.fromArray(FLOATS, from, j));
-  }
-
-  /**
-   * The two numbers of a slot: with {@code x} the sum of the query's rotated numbers where the
-   * neighbour's bits are set, less half the sum of all, the score of the neighbour is that of the
-   * node plus {@code add + scale * x}.
-   */
-  private record Edge(float add, float scale) {
-    static Edge between(Metric metric, float[] from, float[] to) {
-      FloatVector sum = FloatVector.zero(FLOATS);
-      FloatVector squared = sum;
-      FloatVector signed = sum;
-      FloatVector product = sum;
-      for (int j = 0; j < from.length; j += LANES) {
-        FloatVector c = FloatVector.fromArray(FLOATS, from, j);
-        FloatVector r = FloatVector.fromArray(FLOATS, to, j).sub(c);
-        sum = sum.add(r.abs());
-        squared = r.fma(r, squared);
-        product = r.fma(c, product);
-        signed = signed.add(c.neg().blend(c, signs(from, to, j)));
-      }
-      double distance = squared.reduceLanes(VectorOperators.ADD);
-      double size = sum.reduceLanes(VectorOperators.ADD);
-      if (size == 0) {
-        return new Edge(0, 0);
-      }
-      double factor = distance / size;
-      double along = factor * signed.reduceLanes(VectorOperators.ADD);
-      boolean l2 = metric == Metric.L2;
-      float add =
-          (float) (l2 ? distance + 2 * along : along - product.reduceLanes(VectorOperators.ADD));
-      float scale = (float) (l2 ? -4 * factor : -2 * factor);
-      // Of numbers that overflow nothing is known: such a neighbour is looked at.
-      return Float.isFinite(add) && Float.isFinite(scale)
-          ? new Edge(add, scale)
-          : new Edge(Float.NEGATIVE_INFINITY, 0);
-    }
   }
 
   /** Stores the codes among the first {@code nodes}, while others are being written. */

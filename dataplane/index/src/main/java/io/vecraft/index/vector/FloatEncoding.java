@@ -266,8 +266,9 @@ final class FloatEncoding implements VectorEncoding {
           }
         }
         case L1 -> {
+          Kernels.absoluteDistance(query, addresses, from, to, into);
           for (int i = from; i < to; i++) {
-            into[i] = Scores.ordered(Kernels.absoluteDistanceOne(query, addresses[i]));
+            into[i] = Scores.ordered(into[i]);
           }
         }
         case DOT -> {

@@ -26,7 +26,7 @@ import jdk.incubator.vector.VectorSpecies;
  */
 final class JavaKernels {
   private static final VectorSpecies<Float> FLOATS = FloatVector.SPECIES_PREFERRED;
-  private static final int LANES = FLOATS.length();
+  static final int LANES = FLOATS.length();
 
   /** Bytes that widen to one vector of floats, or to two where vectors are short. */
   private static final VectorSpecies<Byte> BYTES =

@@ -2,7 +2,6 @@ package io.vecraft.index.vector;
 
 import io.vecraft.index.memory.AllMemory;
 import io.vecraft.index.vector.NativeKernels.Kind;
-import jdk.incubator.vector.FloatVector;
 
 /**
  * Distances of a query to rows outside the heap, by {@link NativeKernels} where there are some and
@@ -15,11 +14,17 @@ import jdk.incubator.vector.FloatVector;
 final class Kernels {
   private static final boolean NATIVE = NativeLibrary.AVAILABLE;
 
+  static {
+    if (!NATIVE) {
+      VectorModule.load();
+    }
+  }
+
   /**
-   * Sums are kept in so many lanes, which decides the last bit of a result. With NEON the native
-   * kernel has eight, as with AVX2, and the JVM has four.
+   * Sums are kept in so many lanes, which decides the last bit of a result. The native kernel has
+   * as many as the JVM's vectors on x86-64. With NEON it has eight, and the JVM has four.
    */
-  static final int LANES = Math.max(FloatVector.SPECIES_PREFERRED.length(), NATIVE ? 8 : 1);
+  static final int LANES = NATIVE ? (NativeLibrary.WIDE ? 16 : 8) : JavaKernels.LANES;
 
   /** Rows are padded to this many numbers: no vector unit that is supported has more lanes. */
   private static final int PADDING = 16;
@@ -67,6 +72,18 @@ final class Kernels {
     }
   }
 
+  /** The sums of the absolute differences of {@code query} and float rows at the addresses. */
+  static void absoluteDistance(float[] query, long[] rows, int from, int to, float[] into) {
+    AllMemory.checkRows(rows, from, to, query.length * Float.BYTES);
+    if (NATIVE) {
+      NativeKernels.rows(Kind.ABSOLUTE_DISTANCE, LANES, query, rows, from, to, into);
+    } else {
+      for (int i = from; i < to; i++) {
+        into[i] = JavaKernels.absoluteDistanceOne(query, rows[i]);
+      }
+    }
+  }
+
   /** The dot products of {@code query} with rows of signed bytes at the addresses. */
   static void dotCodes(float[] query, long[] rows, int from, int to, float[] into) {
     AllMemory.checkRows(rows, from, to, query.length);
@@ -93,10 +110,11 @@ final class Kernels {
         : JavaKernels.squaredDistanceOne(query, row);
   }
 
-  /** The sum of the absolute differences; it has no native kernel. */
   static float absoluteDistanceOne(float[] query, long row) {
     AllMemory.check(row, 0, query.length * Float.BYTES);
-    return JavaKernels.absoluteDistanceOne(query, row);
+    return NATIVE
+        ? NativeKernels.row(Kind.ABSOLUTE_DISTANCE, LANES, query, row)
+        : JavaKernels.absoluteDistanceOne(query, row);
   }
 
   static float dotCodesOne(float[] query, long row) {

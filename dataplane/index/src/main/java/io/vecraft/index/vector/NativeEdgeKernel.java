@@ -42,6 +42,10 @@ final class NativeEdgeKernel implements EdgeKernel {
             FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_INT, JAVA_FLOAT, JAVA_FLOAT)
                 .appendArgumentLayouts(JAVA_LONG, JAVA_LONG, JAVA_FLOAT, JAVA_FLOAT, JAVA_FLOAT)
                 .appendArgumentLayouts(ADDRESS));
+  }
+
+  /** Linked apart from the others, because a search without {@code ef} has no beam. */
+  private static final class Offers {
     static final MethodHandle OFFER = offer("vecraft_offer");
     static final MethodHandle OFFER_512 = NativeLibrary.WIDE ? offer("vecraft_offer_512") : OFFER;
 
@@ -94,10 +98,10 @@ final class NativeEdgeKernel implements EdgeKernel {
       beam.resumeAt(
           wide
               ? (int)
-                  Functions.OFFER_512.invokeExact(
+                  Offers.OFFER_512.invokeExact(
                       keys, nodes, width, block, slots, estimates, marked, marks.room(), mark)
               : (int)
-                  Functions.OFFER.invokeExact(
+                  Offers.OFFER.invokeExact(
                       keys, nodes, width, block, slots, estimates, marked, marks.room(), mark));
     } catch (Throwable e) {
       throw new IllegalStateException("the native kernel failed", e);

@@ -19,7 +19,8 @@ final class NativeKernels {
   enum Kind {
     PRODUCT(0),
     SQUARED_DISTANCE(1),
-    CODE_PRODUCT(2);
+    CODE_PRODUCT(2),
+    ABSOLUTE_DISTANCE(3);
 
     /** As in {@code rows.h}. */
     private final int code;
@@ -29,25 +30,41 @@ final class NativeKernels {
     }
   }
 
-  private static final MethodHandle ROWS =
-      NativeLibrary.link(
-          "vecraft_rows",
-          FunctionDescriptor.ofVoid(
-              JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT, ADDRESS));
-  private static final MethodHandle ROW =
-      NativeLibrary.link(
-          "vecraft_row",
-          FunctionDescriptor.of(JAVA_FLOAT, JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT, JAVA_LONG));
-  private static final MethodHandle DOT =
-      NativeLibrary.link(
-          "vecraft_dot", FunctionDescriptor.of(JAVA_FLOAT, JAVA_INT, ADDRESS, ADDRESS, JAVA_INT));
-  private static final MethodHandle SUM =
-      NativeLibrary.link(
-          "vecraft_sum", FunctionDescriptor.of(JAVA_FLOAT, JAVA_INT, ADDRESS, JAVA_INT));
-  private static final MethodHandle COPY =
-      NativeLibrary.link(
-          "vecraft_copy",
-          FunctionDescriptor.ofVoid(JAVA_INT, JAVA_LONG, JAVA_FLOAT, ADDRESS, JAVA_INT));
+  // Linking takes milliseconds, so each function has a class that links it at its first call.
+
+  private static final class Rows {
+    static final MethodHandle CALL =
+        NativeLibrary.link(
+            "vecraft_rows",
+            FunctionDescriptor.ofVoid(
+                JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT, ADDRESS));
+  }
+
+  private static final class Row {
+    static final MethodHandle CALL =
+        NativeLibrary.link(
+            "vecraft_row",
+            FunctionDescriptor.of(JAVA_FLOAT, JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT, JAVA_LONG));
+  }
+
+  private static final class Dot {
+    static final MethodHandle CALL =
+        NativeLibrary.link(
+            "vecraft_dot", FunctionDescriptor.of(JAVA_FLOAT, JAVA_INT, ADDRESS, ADDRESS, JAVA_INT));
+  }
+
+  private static final class Sum {
+    static final MethodHandle CALL =
+        NativeLibrary.link(
+            "vecraft_sum", FunctionDescriptor.of(JAVA_FLOAT, JAVA_INT, ADDRESS, JAVA_INT));
+  }
+
+  private static final class Copy {
+    static final MethodHandle CALL =
+        NativeLibrary.link(
+            "vecraft_copy",
+            FunctionDescriptor.ofVoid(JAVA_INT, JAVA_LONG, JAVA_FLOAT, ADDRESS, JAVA_INT));
+  }
 
   private NativeKernels() {}
 
@@ -56,7 +73,7 @@ final class NativeKernels {
     Objects.checkFromToIndex(from, to, Math.min(rows.length, into.length));
     int length = paddedLength(query);
     try {
-      ROWS.invokeExact(
+      Rows.CALL.invokeExact(
           kind.code, lanes, ofArray(query), length, ofArray(rows), from, to, ofArray(into));
     } catch (Throwable e) {
       throw failed(e);
@@ -66,7 +83,7 @@ final class NativeKernels {
   static float row(Kind kind, int lanes, float[] query, long row) {
     int length = paddedLength(query);
     try {
-      return (float) ROW.invokeExact(kind.code, lanes, ofArray(query), length, row);
+      return (float) Row.CALL.invokeExact(kind.code, lanes, ofArray(query), length, row);
     } catch (Throwable e) {
       throw failed(e);
     }
@@ -76,7 +93,7 @@ final class NativeKernels {
   static float dot(int lanes, float[] a, float[] b, int length) {
     Objects.checkFromToIndex(0, length, Math.min(a.length, b.length) & -lanes);
     try {
-      return (float) DOT.invokeExact(lanes, ofArray(a), ofArray(b), length);
+      return (float) Dot.CALL.invokeExact(lanes, ofArray(a), ofArray(b), length);
     } catch (Throwable e) {
       throw failed(e);
     }
@@ -85,7 +102,7 @@ final class NativeKernels {
   static float sum(int lanes, float[] numbers) {
     int length = paddedLength(numbers);
     try {
-      return (float) SUM.invokeExact(lanes, ofArray(numbers), length);
+      return (float) Sum.CALL.invokeExact(lanes, ofArray(numbers), length);
     } catch (Throwable e) {
       throw failed(e);
     }
@@ -94,7 +111,7 @@ final class NativeKernels {
   static void copy(Kind kind, long row, float factor, float[] into) {
     int length = paddedLength(into);
     try {
-      COPY.invokeExact(kind.code, row, factor, ofArray(into), length);
+      Copy.CALL.invokeExact(kind.code, row, factor, ofArray(into), length);
     } catch (Throwable e) {
       throw failed(e);
     }

@@ -38,9 +38,13 @@ final class NativeLibrary {
     return System.getProperty("vecraft.native", "true").equalsIgnoreCase("false");
   }
 
-  /** Whether a new kernel is to be a native one. */
+  /** Whether a new kernel is to be a native one. If not, the Vector API is loaded for it. */
   static boolean isUsed() {
-    return AVAILABLE && !isTurnedOff();
+    if (AVAILABLE && !isTurnedOff()) {
+      return true;
+    }
+    VectorModule.load();
+    return false;
   }
 
   /**

@@ -79,6 +79,11 @@ class NativeKernelsTest {
       case PRODUCT -> JavaKernels.dot(query, rows, 0, ROWS, found);
       case SQUARED_DISTANCE -> JavaKernels.squaredDistance(query, rows, 0, ROWS, found);
       case CODE_PRODUCT -> JavaKernels.dotCodes(query, rows, 0, ROWS, found);
+      case ABSOLUTE_DISTANCE -> {
+        for (int row = 0; row < ROWS; row++) {
+          found[row] = JavaKernels.absoluteDistanceOne(query, rows[row]);
+        }
+      }
     }
     assertThat(found[0])
         .isEqualTo(
@@ -86,6 +91,7 @@ class NativeKernelsTest {
               case PRODUCT -> JavaKernels.dotOne(query, rows[0]);
               case SQUARED_DISTANCE -> JavaKernels.squaredDistanceOne(query, rows[0]);
               case CODE_PRODUCT -> JavaKernels.dotCodesOne(query, rows[0]);
+              case ABSOLUTE_DISTANCE -> JavaKernels.absoluteDistanceOne(query, rows[0]);
             });
     return found;
   }
@@ -104,6 +110,9 @@ class NativeKernelsTest {
                     kind == Kind.CODE_PRODUCT
                         ? AllMemory.getByte(at, i)
                         : AllMemory.getFloat(at, 4L * i);
+                if (kind == Kind.ABSOLUTE_DISTANCE) {
+                  return sum + Math.abs(x - query[i]);
+                }
                 return kind == Kind.SQUARED_DISTANCE
                     ? Math.fma(x - query[i], x - query[i], sum)
                     : Math.fma(x, query[i], sum);
