@@ -23,7 +23,10 @@ def test_every_database_is_measured_and_the_best_peer_is_named(tmp_path: Path) -
     assert list(rows) == ["vecraft", *PEERS]
     for row in rows.values():
         assert min(row["recall"], row["one call recall"], row["reopened recall"]) > 0.8, row
-    assert len(report["notebook_ratios"]) == 6
+        assert row["next recall"] > 0.8, row
+    # Only a server that lingered is waited for.
+    assert [name for name, row in rows.items() if row["pause s"]] == ["vecraft"]
+    assert len(report["notebook_ratios"]) == 8
     for ratio in report["notebook_ratios"]:
         figure = ratio["figure"]
         best = (max if figure.endswith("/s") else min)(rows[peer][figure] for peer in PEERS)

@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param askedSentences to embed, queries included; 0 for none
  * @param embeddings a file of NumPy with a row for each vector, instead of the sentences
  * @param quick whether only to see that everything works: the figures are worth nothing
- * @param rounds turns of each engine in a comparison
+ * @param onlyDefault whether the comparison of libraries and the server leave out other indexes
  */
 public record BenchPlan(
     List<Integer> askedDimensions,
@@ -24,7 +24,8 @@ public record BenchPlan(
     Optional<Path> embeddings,
     long seed,
     boolean quick,
-    int rounds) {
+    boolean onlyDefault,
+    Lineup lineup) {
 
   public List<Integer> dimensions() {
     List<Integer> usual = quick ? List.of(32) : List.of(128, 384, 784, 1536);

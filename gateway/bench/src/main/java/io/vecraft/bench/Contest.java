@@ -27,12 +27,15 @@ public final class Contest<R> {
   private final Map<String, List<R>> results = new LinkedHashMap<>();
 
   /** Runs the rounds. A peer that fails is left out; a failure of Vecraft ends the run. */
-  public Contest(Harness harness, String subject, int rounds, List<String> engines, Turn<R> turn)
+  public Contest(Harness harness, String subject, Lineup lineup, List<String> engines, Turn<R> turn)
       throws IOException {
     engines.forEach(engine -> results.put(engine, new ArrayList<>()));
-    for (int round = 1; round <= rounds; round++) {
+    for (int round = 1; round <= lineup.rounds(); round++) {
       for (String engine : engines()) {
-        harness.progress("%s, round %d of %d: %s", subject, round, rounds, engine);
+        if (round > lineup.turns(engine)) {
+          continue;
+        }
+        harness.progress("%s, round %d of %d: %s", subject, round, lineup.rounds(), engine);
         Harness.PeerStep step = () -> of(engine).add(turn.of(engine));
         if (engine.startsWith(OURS)) {
           step.run();

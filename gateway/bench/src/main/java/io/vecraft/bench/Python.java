@@ -14,8 +14,9 @@ import java.util.stream.Stream;
 
 /** An environment of Python, which is created when it is first needed and kept for later runs. */
 public final class Python {
-  /** The scripts import these. */
-  private static final List<String> MODULES = List.of("harness.py", "databases.py");
+  /** The scripts import or run these. */
+  private static final List<String> MODULES =
+      List.of("harness.py", "databases.py", "short_script.py");
 
   private final Harness harness;
   private final Path directory;

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import importlib
-import importlib.metadata
 import os
 import time
 from collections.abc import Iterator
@@ -292,7 +291,9 @@ DATABASES: dict[str, type[Database]] = {
 
 
 def version(name: str) -> str:
-    return importlib.metadata.version(name.partition(":")[0])
+    from importlib import metadata  # Slow to import, and short_script.py is timed.
+
+    return metadata.version(name.partition(":")[0])
 
 
 def created(

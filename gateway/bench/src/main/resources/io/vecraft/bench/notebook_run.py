@@ -2,17 +2,21 @@
 
 from __future__ import annotations
 
+import json
+import os
 import statistics
+import subprocess
 import sys
+import time
 from pathlib import Path
 from typing import Any
 
 import numpy as np
 
-from databases import Database, created, opened, version
+from databases import Database, created, version
 from harness import Figures, K, main, timed, unit
 
-# Queries of each phase, in tenths of the wanted number. No query belongs to two phases.
+# Queries of each phase, in tenths of the wanted number. No process gets a query twice.
 PHASES = {"first": 1, "between": 19, "later": 10, "one call": 10, "reopened": 1}
 
 
@@ -43,7 +47,8 @@ class Searches:
     """Times the queries of each phase. Answers are checked afterwards, when no clock runs."""
 
     def __init__(self, directory: str) -> None:
-        self.arrays = dict(np.load(Path(directory) / "notebook.npz"))
+        self.directory = Path(directory)
+        self.arrays = dict(np.load(self.directory / "notebook.npz"))
         self.found: dict[str, list[list[int]]] = {}
 
     def one_by_one(self, database: Database, phase: str) -> list[float]:
@@ -56,6 +61,27 @@ class Searches:
         """Returns the queries a second."""
         self.found[phase], seconds = timed(database.search_many, self.arrays[phase])
         return len(self.arrays[phase]) / seconds
+
+    def in_script(
+        self, name: str, folder: str, ending: str, *phases: str
+    ) -> tuple[float, dict[str, list[float]]]:
+        """The seconds from Python's start to the first answer, and each query's milliseconds."""
+        queries = self.directory / "script.npy"
+        np.save(queries, np.concatenate([self.arrays[phase] for phase in phases]))
+        script = Path(__file__).with_name("short_script.py")
+        command = [sys.executable, str(script), "search", name, folder, str(queries), ending]
+        # No server lingers where CI is set.
+        environment = {variable: os.environ[variable] for variable in os.environ.keys() - {"CI"}}
+        started = time.monotonic()
+        done = subprocess.run(command, env=environment, stdout=subprocess.PIPE)
+        if done.returncode:
+            sys.exit(done.returncode)
+        result, times, begin = json.loads(done.stdout), {}, 0
+        for phase in phases:
+            end = begin + len(self.arrays[phase])
+            self.found[phase], times[phase] = result["found"][begin:end], result["ms"][begin:end]
+            begin = end
+        return result["answered"] - started, times
 
     def recall(self, *phases: str) -> float:
         """A result that is as near as the tenth nearest counts as correct."""
@@ -90,16 +116,24 @@ def fill(directory: str, name: str, folder: str) -> Figures:
     }
 
 
-def reopen(directory: str, name: str, folder: str) -> Figures:
-    """Searches that database in a new process."""
+def reopen(directory: str, name: str, folder: str, pause_seconds: str) -> Figures:
+    """Searches that database in a script that merely exits, and then in the next script."""
     searches = Searches(directory)
-    database, seconds = timed(opened, name, folder)
-    times = searches.one_by_one(database, "reopened")
-    database.close()
+    cold_seconds, cold = searches.in_script(name, folder, "exit", "reopened")
+    # Time changes nothing for a database that leaves no process behind.
+    pause = int(pause_seconds) if Path(folder, "linger.json").exists() else 0
+    time.sleep(pause)
+    next_seconds, times = searches.in_script(name, folder, "close", "first", "between", "later")
+    first, later = statistics.median(times["first"]), statistics.median(times["later"])
     return {
-        "first answer s": seconds + times[0] / 1_000,
+        "first answer s": cold_seconds,
         "reopened recall": searches.recall("reopened"),
-        "reopened P50 ms": statistics.median(times),
+        "reopened P50 ms": statistics.median(cold["reopened"]),
+        "pause s": pause,
+        "next answer s": next_seconds,
+        "next recall": searches.recall("first", "between", "later"),
+        "next P50 ms": first,
+        "next first : later": first / later,
     }
 
 

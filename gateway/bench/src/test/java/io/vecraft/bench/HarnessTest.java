@@ -50,13 +50,29 @@ final class HarnessTest {
           return figures.get(engine).get((turns.size() - 1) / engines.size());
         };
 
-    var contest = new Contest<>(harness, "test", 3, engines, turn);
+    var contest = new Contest<>(harness, "test", rounds(3), engines, turn);
 
     assertThat(turns).hasSize(12).startsWith(engines.toArray(String[]::new));
     assertThat(contest.median("lucky", x -> x)).isEqualTo(5);
     assertThat(contest.spread("lucky", x -> x)).isEqualTo(4);
     assertThat(contest.bestPeer(x -> x, false)).contains("steady");
     assertThat(contest.bestPeer(x -> x, true)).contains("lucky");
+  }
+
+  @Test
+  void aPeerCanBeLeftOutOrGetOnlyOneTurn() throws IOException {
+    var lineup = new Lineup(3, List.of("quick"), List.of("slow"));
+    var turns = new ArrayList<String>();
+
+    List<String> engines = lineup.among(List.of("slow", "unwanted", "quick"));
+    var contest = new Contest<>(harness, "test", lineup, engines, turns::add);
+
+    assertThat(turns).containsExactly("slow", "quick", "quick", "quick");
+    assertThat(contest.of("slow")).hasSize(1);
+  }
+
+  private static Lineup rounds(int rounds) {
+    return new Lineup(rounds, List.of(), List.of());
   }
 
   @Test
@@ -69,13 +85,14 @@ final class HarnessTest {
           return 1.0;
         };
 
-    var contest = new Contest<>(harness, "test", 2, List.of("broken", "vecraft"), turn);
+    var contest = new Contest<>(harness, "test", rounds(2), List.of("broken", "vecraft"), turn);
 
     assertThat(contest.engines()).containsExactly("vecraft");
     assertThat(shown).containsOnlyOnce("Not compared: broken, all queries: no wheel");
     assertThat(harness.finish().path("not_compared").findValuesAsText("package"))
         .containsExactly("broken");
-    assertThatThrownBy(() -> new Contest<>(harness, "test", 1, List.of("vecraft broken"), turn))
+    assertThatThrownBy(
+            () -> new Contest<>(harness, "test", rounds(1), List.of("vecraft broken"), turn))
         .hasMessage("no wheel");
   }
 

@@ -3,6 +3,7 @@ package io.vecraft.bench.python;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.bench.Contest;
 import io.vecraft.bench.Harness;
+import io.vecraft.bench.Lineup;
 import io.vecraft.bench.Python;
 import io.vecraft.bench.Table;
 import java.io.IOException;
@@ -38,7 +39,7 @@ final class Databases {
     /** Shows a row for each database, with all its figures. */
     void show(Table table) {
       for (String name : contest.engines()) {
-        Table.Row row = table.row("package", name);
+        Table.Row row = table.row("package", name).put("rounds", contest.of(name).size());
         JsonNode first = contest.of(name).getFirst();
         first.forEachEntry((column, x) -> row.put(column, x.isNumber() ? median(name, column) : x));
       }
@@ -64,16 +65,17 @@ final class Databases {
 
   final Python python;
   private final Harness harness;
+  private final Lineup lineup;
   private final List<String> names = new ArrayList<>(List.of(Contest.OURS));
 
-  /**
-   * Installs the peers. What follows a colon in a name on PyPI is another way to use that package.
-   */
-  Databases(Harness harness, String measurement, List<String> peers) throws IOException {
+  /** Installs those of the peers that take part. */
+  Databases(Harness harness, String measurement, List<String> peers, Lineup lineup)
+      throws IOException {
     if (!available()) {
       throw new IOException(measurement + " " + MISSING);
     }
     this.harness = harness;
+    this.lineup = lineup;
     // The peers need other versions of some packages than the libraries of the index do.
     python = new Python(harness, "notebook");
     python.install("numpy");
@@ -82,8 +84,8 @@ final class Databases {
     } else {
       python.useAlso(HOME.resolve("../.."));
     }
-    for (String peer : peers) {
-      if (harness.withPeer(peer, () -> python.installWheel(peer.replaceFirst(":.*", "")))) {
+    for (String peer : lineup.among(peers)) {
+      if (harness.withPeer(peer, () -> python.installWheel(Lineup.packageOf(peer)))) {
         names.add(peer);
       }
     }
@@ -93,7 +95,7 @@ final class Databases {
     return Files.isDirectory(SOURCES) || Files.exists(HOME.resolveSibling("__init__.py"));
   }
 
-  Results compare(String subject, int rounds, Turn turn) throws IOException {
+  Results compare(String subject, Turn turn) throws IOException {
     Path folder = harness.scratch("database");
     Contest.Turn<JsonNode> inFolder =
         name -> {
@@ -103,6 +105,6 @@ final class Databases {
             Harness.delete(folder);
           }
         };
-    return new Results(new Contest<>(harness, subject, rounds, names, inFolder));
+    return new Results(new Contest<>(harness, subject, lineup, names, inFolder));
   }
 }

@@ -2,6 +2,7 @@ package io.vecraft.bench.python;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.bench.Harness;
+import io.vecraft.bench.Lineup;
 import io.vecraft.bench.Table;
 import io.vecraft.bench.data.GeneratedTexts;
 import io.vecraft.bench.data.Mixture;
@@ -22,6 +23,9 @@ import java.util.stream.Stream;
  */
 public record HybridBench(
     int documents, int dimension, int queries, List<String> peers, long seed) {
+  public static final List<String> PEERS =
+      List.of("lancedb", "zvec", "qdrant-edge-py", "qdrant-edge-py:sparse");
+
   private static final int QUERY_WORDS = 3;
 
   /** Queries that warm up, for each one that is timed. */
@@ -30,9 +34,9 @@ public record HybridBench(
   private static final List<String> COMPARED =
       List.of("searchable s", "text P50 ms", "text P99 ms", "hybrid P50 ms", "hybrid P99 ms");
 
-  public void run(Harness harness) throws IOException {
+  public void run(Harness harness, Lineup lineup) throws IOException {
     harness.put("plan", this).put("not_compared", List.of());
-    var databases = new Databases(harness, "bench hybrid", peers);
+    var databases = new Databases(harness, "bench hybrid", peers, lineup);
     generate(harness);
     Path set = harness.scratch("");
     Databases.Turn turn =
@@ -43,7 +47,7 @@ public record HybridBench(
               .forEachEntry((kind, why) -> harness.leaveOut(name, kind, why.asText()));
           return all.required("figures");
         };
-    Databases.Results results = databases.compare("Hybrid", 1, turn);
+    Databases.Results results = databases.compare("Hybrid", turn);
     String title =
         "From Python with default settings: %,d generated documents, generated vectors of %,d"
             + " dimensions; %,d queries of %d words after %,d others; 10 hits with their text";

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.bench.BenchPlan;
 import io.vecraft.bench.Contest;
 import io.vecraft.bench.Harness;
+import io.vecraft.bench.Lineup;
 import io.vecraft.bench.Programs;
 import io.vecraft.bench.Python;
 import io.vecraft.bench.Table;
@@ -16,22 +17,27 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /** The index compared with other libraries: each has one thread and a separate process. */
 public final class ComparisonPart {
+  private static final String HNSWLIB_PEER = "hnswlib";
+
   static final String HNSWLIB = "hnswlib float32";
 
-  /** A package of PyPI, and the names that {@code library_run.py} has for its engines. */
-  private record Library(String name, List<String> engines) {}
+  public static final List<String> PEERS =
+      List.of(HNSWLIB_PEER, "rabitqlib", "rabitqlib:8-bit", "pyglass-portable");
 
-  private static final List<Library> LIBRARIES =
-      List.of(
-          new Library("hnswlib", List.of(HNSWLIB)),
-          new Library("rabitqlib", List.of("SymphonyQG float32", "SymphonyQG 8-bit")),
-          new Library("pyglass-portable", List.of("Glass 4-bit")));
+  /** The names of the peers in the report and in {@code library_run.py}. */
+  private static final Map<String, String> TITLES =
+      Map.ofEntries(
+          Map.entry(HNSWLIB_PEER, HNSWLIB),
+          Map.entry("rabitqlib", "SymphonyQG float32"),
+          Map.entry("rabitqlib:8-bit", "SymphonyQG 8-bit"),
+          Map.entry("pyglass-portable", "Glass 4-bit"));
 
   /** Of the embeddings of sentences; {@code embeddings.py} says how it gets them. */
   private static final List<Integer> DIMENSIONS = List.of(128, 384, 768, 1536);
@@ -82,27 +88,34 @@ public final class ComparisonPart {
 
   private void install() throws IOException {
     python.install("numpy");
-    for (Library library : LIBRARIES) {
+    for (String peer : plan.lineup().among(PEERS)) {
       // Only hnswlib is also built from its sources, where a compiler exists.
       Harness.PeerStep install =
-          library.engines.contains(HNSWLIB)
-              ? () -> python.install(library.name)
-              : () -> python.installWheel(library.name);
-      if (harness.withPeer(library.name, install)) {
-        engines.addAll(library.engines);
+          peer.equals(HNSWLIB_PEER)
+              ? () -> python.install(peer)
+              : () -> python.installWheel(Lineup.packageOf(peer));
+      if (harness.withPeer(peer, install)) {
+        engines.add(peer);
       }
     }
-    Stream.of(IndexVariant.values()).forEach(variant -> engines.add(variant.title()));
+    Stream.of(IndexVariant.values())
+        .filter(variant -> variant == IndexVariant.DEFAULT || !plan.onlyDefault())
+        .forEach(variant -> engines.add(variant.title()));
+  }
+
+  private static String title(String engine) {
+    return TITLES.getOrDefault(engine, engine);
   }
 
   private void compare(Path set) throws IOException {
     int vectors = DataSet.load(set).base().length;
     String name = set.getFileName().toString();
-    var contest = new Contest<>(harness, name, plan.rounds(), engines, engine -> turn(engine, set));
+    var contest = new Contest<>(harness, name, plan.lineup(), engines, engine -> turn(engine, set));
     for (String engine : contest.engines()) {
-      Table.Row row = table.row("set", name).put("engine", engine);
+      Table.Row row = table.row("set", name).put("engine", title(engine));
       figures(row, contest, engine);
-      row.put("vectors", vectors)
+      row.put("rounds", contest.of(engine).size())
+          .put("vectors", vectors)
           .put("bytes/vector", Math.round(contest.least(engine, IndexRun::bytes) / vectors));
     }
     Harness.delete(set);
@@ -116,7 +129,7 @@ public final class ComparisonPart {
     JsonNode result =
         ours.isPresent()
             ? python.run(Programs.java(), IndexRun.class.getName(), set, ours.get(), plan.passes())
-            : python.script("library_run.py", "run", engine, set, graph, sweep);
+            : python.script("library_run.py", "run", title(engine), set, graph, sweep);
     return Harness.JSON.treeToValue(result, IndexRun.class);
   }
 
@@ -124,14 +137,14 @@ public final class ComparisonPart {
     double build = contest.least(engine, IndexRun::buildCpuSeconds);
     double thread = contest.least(engine, IndexRun::buildThreadSeconds);
     row.put("build cpu s", build)
-        .put("x", contest.least(HNSWLIB, IndexRun::buildCpuSeconds) / build)
+        .put("x", contest.least(HNSWLIB_PEER, IndexRun::buildCpuSeconds) / build)
         .put("build thread s", thread)
-        .put("x thread", contest.least(HNSWLIB, IndexRun::buildThreadSeconds) / thread)
+        .put("x thread", contest.least(HNSWLIB_PEER, IndexRun::buildThreadSeconds) / thread)
         .put("build spread", contest.spread(engine, IndexRun::buildCpuSeconds));
     for (double recall : SearchWidths.RECALLS) {
       ToDoubleFunction<IndexRun> rate = run -> SearchWidths.perSecondAt(run.points(), recall);
       row.put("qps@" + recall, contest.most(engine, rate))
-          .put("x@" + recall, contest.most(engine, rate) / contest.most(HNSWLIB, rate))
+          .put("x@" + recall, contest.most(engine, rate) / contest.most(HNSWLIB_PEER, rate))
           .put("spread@" + recall, contest.spread(engine, rate));
     }
     contest.of(engine).stream()

@@ -50,7 +50,7 @@ public final class ServerPart {
 
   private void measure(DataSet set) throws IOException {
     measure(set, "default", "");
-    if (searches && !plan.quick()) {
+    if (searches && !plan.quick() && !plan.onlyDefault()) {
       for (IndexVariant variant : IndexVariant.of(plan.layout())) {
         measure(set, variant.codes(), variant.settings());
       }

@@ -233,6 +233,8 @@ class BenchCommandTest {
             List.of("--dimensions", "1"),
             List.of("--vectors", "10"),
             List.of("--rounds", "0"),
+            List.of("--peers", "nobody"),
+            List.of("--once", "nobody"),
             List.of("--sentences", "10"),
             List.of("--embeddings", "missing.npy"),
             List.of("--only", "nothing"))) {

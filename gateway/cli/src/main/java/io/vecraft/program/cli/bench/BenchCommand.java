@@ -2,6 +2,7 @@ package io.vecraft.program.cli.bench;
 
 import io.vecraft.bench.BenchPlan;
 import io.vecraft.bench.Harness;
+import io.vecraft.bench.Lineup;
 import io.vecraft.bench.consistency.ConsistencyPart;
 import io.vecraft.bench.journal.ClockPart;
 import io.vecraft.bench.journal.JournalPart;
@@ -23,6 +24,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -100,6 +102,22 @@ public final class BenchCommand implements Callable<Integer> {
   int rounds = 3;
 
   @Option(
+      names = "--peers",
+      split = ",",
+      paramLabel = "NAME",
+      description =
+          "Of hnswlib, rabitqlib, rabitqlib:8-bit and pyglass-portable, and for notebook of"
+              + " qdrant-edge-py, chromadb, lancedb and zvec, separated by commas; all by default.")
+  List<String> peers = List.of();
+
+  @Option(
+      names = "--once",
+      split = ",",
+      paramLabel = "NAME",
+      description = "Peers that take part in the first round only, separated by commas.")
+  List<String> once = List.of();
+
+  @Option(
       names = "--sentences",
       paramLabel = "N",
       description =
@@ -123,13 +141,22 @@ public final class BenchCommand implements Callable<Integer> {
               + " to the default one: compact (default) or fast.")
   Layout layout = Layout.COMPACT;
 
+  @Option(
+      names = "--only-default",
+      description = "In hnswlib and protocol, measure only the index of a default collection.")
+  boolean onlyDefault;
+
   @Mixin ReportOptions report = new ReportOptions();
 
   @Override
   public Integer call() throws IOException {
     check();
+    List<String> known =
+        Stream.concat(ComparisonPart.PEERS.stream(), NotebookPart.PEERS.stream()).toList();
+    Lineup lineup = Harnesses.lineup(rounds, peers, once, known);
     var plan =
-        new BenchPlan(dimensions, vectors, layout, sentences, embeddings, seed, quick, rounds);
+        new BenchPlan(
+            dimensions, vectors, layout, sentences, embeddings, seed, quick, onlyDefault, lineup);
     Set<Part> parts = only.isEmpty() ? EnumSet.allOf(Part.class) : EnumSet.copyOf(only);
     if (parts.contains(Part.PROTOCOL)) {
       // Its first server measures the ingest too.
@@ -160,7 +187,6 @@ public final class BenchCommand implements Callable<Integer> {
   private void check() {
     dimensions.forEach(one -> ReportOptions.requireWithin("--dimensions", one, 2, 65_536));
     vectors.ifPresent(count -> ReportOptions.requireWithin("--vectors", count, 1_000, 50_000_000));
-    ReportOptions.requireWithin("--rounds", rounds, 1, Integer.MAX_VALUE);
     if (sentences.filter(count -> count != 0 && count < 2_000).isPresent()) {
       throw new UsageException("--sentences must be 0 or at least 2,000, not " + sentences.get());
     }

@@ -1,8 +1,8 @@
 package io.vecraft.program.cli.bench;
 
 import io.vecraft.bench.Harness;
+import io.vecraft.bench.Lineup;
 import io.vecraft.bench.python.HybridBench;
-import io.vecraft.program.failure.UsageException;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -19,9 +19,6 @@ import picocli.CommandLine.Option;
         "Time text and hybrid queries from Python beside other embedded databases, on generated"
             + " documents and vectors. Needs python3, and installs the peers with pip.")
 final class BenchHybridCommand implements Callable<Integer> {
-  private static final List<String> PEERS =
-      List.of("lancedb", "zvec", "qdrant-edge-py", "qdrant-edge-py:sparse");
-
   @Option(
       names = "--documents",
       defaultValue = "100000",
@@ -52,7 +49,21 @@ final class BenchHybridCommand implements Callable<Integer> {
       description =
           "Of lancedb, zvec, qdrant-edge-py (BM25 of its text index) and qdrant-edge-py:sparse (BM25"
               + " as sparse vectors), separated by commas; all by default.")
-  List<String> peers = PEERS;
+  List<String> peers = List.of();
+
+  @Option(
+      names = "--rounds",
+      defaultValue = "1",
+      paramLabel = "N",
+      description = "The figures are their medians. Default: ${DEFAULT-VALUE}.")
+  int rounds = 1;
+
+  @Option(
+      names = "--once",
+      split = ",",
+      paramLabel = "NAME",
+      description = "Peers that take part in the first round only, separated by commas.")
+  List<String> once = List.of();
 
   @Option(
       names = "--seed",
@@ -68,15 +79,10 @@ final class BenchHybridCommand implements Callable<Integer> {
     ReportOptions.requireWithin("--documents", documents, 500, 10_000_000);
     ReportOptions.requireWithin("--dimension", dimension, 8, 4_096);
     ReportOptions.requireWithin("--queries", queries, 10, 100_000);
-    for (String peer : peers) {
-      if (!PEERS.contains(peer)) {
-        throw new UsageException(
-            "--peers must be some of " + String.join(", ", PEERS) + ", not " + peer);
-      }
-    }
+    Lineup lineup = Harnesses.lineup(rounds, peers, once, HybridBench.PEERS);
     try (Harness harness = Harnesses.open(report)) {
-      List<String> distinct = peers.stream().distinct().toList();
-      new HybridBench(documents, dimension, queries, distinct, seed).run(harness);
+      List<String> chosen = lineup.among(HybridBench.PEERS);
+      new HybridBench(documents, dimension, queries, chosen, seed).run(harness, lineup);
       return report.save(harness.finish());
     }
   }
