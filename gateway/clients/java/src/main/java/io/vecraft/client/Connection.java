@@ -50,8 +50,11 @@ final class Connection implements AutoCloseable {
   /** Whether attempts ask the server for more time than it takes by itself. */
   private volatile boolean asksForTime = true;
 
-  /** Null when closed: before Java 21, the JDK ends the threads of a client that is garbage. */
-  private volatile @Nullable HttpClient http;
+  /**
+   * Made at its first use, because that loads TLS and most programs need only {@link #direct}. Null
+   * again when closed: before Java 21, the JDK ends the threads of a client that is garbage.
+   */
+  private @Nullable HttpClient http; // guarded by this
 
   /**
    * The settings of a client.
@@ -89,12 +92,29 @@ final class Connection implements AutoCloseable {
             0, Integer.MAX_VALUE, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
     timer = new ScheduledThreadPoolExecutor(1, factory);
     timer.setRemoveOnCancelPolicy(true);
-    HttpClient client = settings.shared().orElseGet(() -> newHttpClient(settings, threads));
-    http = client;
     direct =
         settings.shared().isPresent()
             ? Optional.empty()
-            : Optional.of(new DirectConnections(settings.endpoint(), client.sslContext(), threads));
+            : Optional.of(new DirectConnections(settings.endpoint(), settings.tls(), threads));
+  }
+
+  /**
+   * @throws VecraftException if the client is closed
+   */
+  private synchronized HttpClient http() {
+    if (isClosed.get()) {
+      throw closed();
+    }
+    if (http == null) {
+      http = settings.shared().orElseGet(() -> newHttpClient(settings, threads));
+    }
+    return http;
+  }
+
+  private synchronized @Nullable HttpClient takeHttp() {
+    HttpClient client = http;
+    http = null;
+    return client;
   }
 
   private static HttpClient newHttpClient(Settings settings, Executor threads) {
@@ -160,11 +180,7 @@ final class Connection implements AutoCloseable {
    */
   <B> CompletableFuture<HttpResponse<B>> exchange(
       HttpRequest request, HttpResponse.BodyHandler<B> body) {
-    HttpClient client = http;
-    if (client == null) {
-      throw closed();
-    }
-    return client.sendAsync(request, body);
+    return http().sendAsync(request, body);
   }
 
   /** Runs a task after a while; never when the client is closed before. */
@@ -189,10 +205,7 @@ final class Connection implements AutoCloseable {
 
   /** Opens a response without an end, such as a stream of events. */
   InputStream stream(RestRequest request) {
-    HttpClient client = http;
-    if (client == null) {
-      throw closed();
-    }
+    HttpClient client = http();
     try {
       BearerSource credential = settings.credential();
       Optional<String> known = credential.fresh();
@@ -237,16 +250,15 @@ final class Connection implements AutoCloseable {
 
   @Override
   public void close() {
-    HttpClient client = http;
-    if (!isClosed.compareAndSet(false, true) || client == null) {
+    if (!isClosed.compareAndSet(false, true)) {
       return;
     }
-    http = null;
+    HttpClient client = takeHttp();
     timer.shutdownNow();
     running.forEach(run -> run.fail(closed()));
     direct.ifPresent(DirectConnections::close);
     boolean waits = !(Thread.currentThread() instanceof ClientThread);
-    if (settings.shared().isEmpty()) {
+    if (client != null && settings.shared().isEmpty()) {
       shutDown(client, waits);
     }
     threads.shutdownNow();

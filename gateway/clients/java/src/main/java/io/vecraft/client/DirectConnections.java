@@ -1,5 +1,7 @@
 package io.vecraft.client;
 
+import java.security.NoSuchAlgorithmException;
+import java.io.UncheckedIOException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
@@ -40,16 +42,25 @@ final class DirectConnections implements AutoCloseable {
 
   private volatile boolean isClosed;
 
-  DirectConnections(Endpoint endpoint, SSLContext tls, Executor threads) {
+  DirectConnections(Endpoint endpoint, Optional<SSLContext> tls, Executor threads) {
     this.endpoint = endpoint;
     this.isLocal = endpoint.isLocal();
-    this.tls = endpoint.uri().getScheme().equals("https") ? Optional.of(tls) : Optional.empty();
+    this.tls = endpoint.uri().getScheme().equals("https") ? tls.or(DirectConnections::tlsOfTheJvm) : Optional.empty();
     this.threads = threads;
   }
 
-  /** Whether the request is small and needs no proxy. */
+  private static Optional<SSLContext> tlsOfTheJvm() {
+    try {
+      return Optional.of(SSLContext.getDefault());
+    } catch (NoSuchAlgorithmException e) {
+      // As the JDK's HTTP client reports it.
+      throw new UncheckedIOException(new IOException(e));
+    }
+  }
+
+  /** Whether the request is small, needs no proxy, and its response has the body that it announces. */
   boolean takes(RestRequest request) {
-    return request.body().length <= BODY_BYTES_MAX && (isLocal || endpoint.proxy().isEmpty());
+    return request.body().length <= BODY_BYTES_MAX && !request.method().equalsIgnoreCase("HEAD") && (isLocal || endpoint.proxy().isEmpty());
   }
 
   /**

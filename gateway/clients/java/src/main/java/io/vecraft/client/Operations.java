@@ -581,6 +581,6 @@ public abstract class Operations {
    * @throws VecraftException for a status of 400 and above, as all other methods
    */
   public RestResponse call(RestRequest request) {
-    return await(async.call(request));
+    return await(async.blocking().call(request));
   }
 }

@@ -1,5 +1,6 @@
 package io.vecraft.program.rest;
 
+import java.io.EOFException;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -299,8 +300,7 @@ public final class RestClient implements AutoCloseable {
     String message = "the connection to " + endpoint + " failed: " + e.getMessage();
     boolean https = "https".equalsIgnoreCase(endpoint.getScheme());
     // What a server of HTTPS makes of plain HTTP: it closes the connection.
-    return !https && String.valueOf(e.getMessage()).contains("received no bytes")
-        ? message + "; the server may expect https://"
-        : message;
+    boolean closed = e instanceof EOFException || String.valueOf(e.getMessage()).contains("received no bytes");
+    return !https && closed ? message + "; the server may expect https://" : message;
   }
 }
