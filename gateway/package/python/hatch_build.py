@@ -10,9 +10,11 @@ import re
 import struct
 import subprocess
 import sys
+import tarfile
 import tempfile
 import zipfile
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from subprocess import PIPE
 from typing import Any
@@ -50,7 +52,9 @@ class BuildHook(BuildHookInterface[Any]):
         client = checkout / "gateway/clients/python/src/vecraft_client"
         build_data["force_include"][str(client)] = "vecraft_client"
         self.packed = tempfile.TemporaryDirectory()
-        for file, name in files(Path(program), Path(self.packed.name)):
+        # A wheel that pip builds is installed at once, so its size does not matter.
+        preset = 6 if os.environ.get("VECRAFT_PROGRAM") else 0
+        for file, name in files(Path(program), Path(self.packed.name), preset):
             build_data["force_include"][str(file)] = f"vecraft/program/{name}"
         build_data["pure_python"] = False
         build_data["tag"] = f"py3-none-{tag(Path(program))}"
@@ -81,21 +85,30 @@ def show(line: str) -> None:
             terminal.write(f"\r\x1b[K    {line}")
 
 
-def files(program: Path, packed: Path) -> Iterator[tuple[Path, str]]:
-    """The files of the program, each with its name in the wheel.
+def files(program: Path, packed: Path, preset: int = 6) -> Iterator[tuple[Path, str]]:
+    """The files of the program, each with its name in the wheel. _packs.py explains the packs."""
+    caches, jars = sorted(program.glob("*.aot")), sorted(program.glob("lib/*.jar"))
+    # A cache consists of words of eight bytes; saying so saves another 2%.
+    kinds = {"caches": (caches, {"lc": 1, "lp": 3, "pb": 3}), "jars": (jars, {"pb": 0})}
 
-    Class archives are a fifth of the wheel, and a third smaller with xz. _program.py unpacks them.
-    """
+    def pack(kind: str) -> tuple[Path, str]:
+        members, options = kinds[kind]
+        archive = packed / f"{kind}.tar.xz"
+        filters = [{"id": lzma.FILTER_LZMA2, "preset": preset, **options}]
+        with lzma.open(archive, "w", filters=filters) as xz, tarfile.open(None, "w", xz) as tar:
+            for file in members:
+                member = tarfile.TarInfo(file.relative_to(program).as_posix())
+                member.size = file.stat().st_size
+                with file.open("rb") as content:
+                    tar.addfile(member, content)
+        return archive, archive.name
+
+    with ThreadPoolExecutor() as threads:
+        yield from threads.map(pack, kinds)
     for file in sorted(program.rglob("*")):
         name = file.relative_to(program).as_posix()
-        if file.suffix == ".jsa":
-            copy = packed / name.replace("/", "-")
-            # An archive consists of words of eight bytes; saying so saves another 2%.
-            words = {"id": lzma.FILTER_LZMA2, "lc": 1, "lp": 3, "pb": 3}
-            copy.write_bytes(lzma.compress(file.read_bytes(), filters=[words]))
-            yield copy, f"{name}.xz"
-            # An installer removes only the files that it has installed.
-            empty = copy.with_suffix(".empty")
+        if file in caches or file in jars:
+            empty = packed / file.name
             empty.touch()
             yield empty, name
         elif file.is_file() and not name.startswith(MODELS):

@@ -1,17 +1,16 @@
-"""Finds the program vecraft. Imports nothing of this package: the command starts faster without."""
+"""Finds the program vecraft. Imports little, because every command waits for it."""
 
 from __future__ import annotations
 
-import contextlib
 import os
-import shutil
 import sys
-import sysconfig
 from pathlib import Path
 
 PACKAGE = Path(__file__).resolve().parent
+LAST = "lib/vecraft-program.jar"
+"""It is unpacked last, so its time shows that all is there."""
 JAR_TIME = 946_684_800
-"""2000-01-01, as gateway/package/make has it."""
+"""2000-01-01, as gateway/package/make has it. The caches are valid only for jars of this time."""
 
 
 def command() -> list[str]:
@@ -20,14 +19,15 @@ def command() -> list[str]:
     The program that the wheel contains comes first, then the launcher of the checkout that this
     package belongs to, then ``vecraft`` on the PATH.
     """
-    bundled = PACKAGE / "program/bin/vecraft"
-    if bundled.is_file():
-        prepare_class_archives(PACKAGE / "program")
-        return [str(bundled)]
+    if (PACKAGE / "program/bin/vecraft").is_file():
+        return [str(unpacked(PACKAGE / "program") / "bin/vecraft")]
     if PACKAGE.parts[-5:] == ("gateway", "package", "python", "src", "vecraft"):
         launcher = PACKAGE.parents[4] / "vecraft"
         if launcher.is_file():
             return [str(launcher)]
+    import shutil
+    import sysconfig
+
     # Not the script of this installation, which would call this function again.
     own = sysconfig.get_path("scripts")
     elsewhere = os.pathsep.join(
@@ -42,36 +42,13 @@ def command() -> list[str]:
     )
 
 
-def prepare_class_archives(program: Path) -> None:
-    """Unpacks the archives of loaded classes, with which the program starts faster.
+def unpacked(program: Path) -> Path:
+    """The folder from which the program of the wheel runs; the first start unpacks it."""
+    if (program / LAST).stat().st_mtime == JAR_TIME:
+        return program
+    from vecraft import _packs
 
-    They are valid only for jars of their time, which installers do not keep. Where files cannot be
-    changed, as on a read-only file system, the program starts without them.
-    """
-    last = program / "lib/vecraft-program.jar"
-    if last.stat().st_mtime == JAR_TIME or not os.access(last.parent, os.W_OK):
-        return
-    # Some builds of Python have no lzma.
-    with contextlib.suppress(OSError, ImportError):
-        for packed in program.rglob("*.jsa.xz"):
-            unpack(packed)
-        for jar in sorted(last.parent.glob("*.jar"), key=last.__eq__):
-            os.utime(jar, (JAR_TIME, JAR_TIME))
-
-
-def unpack(packed: Path) -> None:
-    """Another process may start the program meanwhile, and must not find half a file."""
-    import lzma
-
-    part = packed.with_suffix(f".{os.getpid()}")
-    try:
-        with lzma.open(packed) as source, part.open("wb") as target:
-            shutil.copyfileobj(source, target)
-            target.flush()
-            os.fsync(target.fileno())
-        part.replace(packed.with_suffix(""))
-    finally:
-        part.unlink(missing_ok=True)
+    return _packs.unpacked(program)
 
 
 def main() -> None:
