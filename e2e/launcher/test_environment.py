@@ -151,6 +151,14 @@ def test_the_class_cache_holds_no_machine_code(program: Program) -> None:
     assert "-XX:-AOTAdapterCaching" in jvm_flags(program, "status", env={})
 
 
+@pytest.mark.parametrize("command", ["status", "standalone", "storage"])
+@pytest.mark.parametrize("heap", ["", "6g"])
+def test_the_jvm_accepts_the_class_cache(program: Program, command: str, heap: str) -> None:
+    """Otherwise it would start without a word, only slower."""
+    strict = {"VECRAFT_JAVA_OPTS": "-XX:AOTMode=on -Xlog:aot", "VECRAFT_HEAP": heap}
+    assert "Using AOT-linked classes: true" in program.run(command, "--help", env=strict).stdout
+
+
 def test_the_port_of_a_kubernetes_service_is_no_option(program: Program, tmp_path: Path) -> None:
     # The file's value counts only if the variable is ignored.
     (tmp_path / "settings").write_text("port=many\n")

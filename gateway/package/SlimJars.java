@@ -20,26 +20,47 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Copies the jars of the program without what it cannot use on this machine: {@code java SlimJars.java INTO PROGRAM.jar ...}.
+ * Copies the jars of the program without what it cannot use on this machine: {@code java
+ * SlimJars.java INTO PROGRAM.jar ...}.
  *
- * <p>It leaves out native libraries of other platforms, classes for earlier versions of Java, files that only
- * other tools read, {@link UnusedClasses} and {@link LocalNames}.
- * The native libraries of local models go to {@code INTO/models}, because they are an optional part.
- * Everything else stays as it is, licences and notices included.
+ * <p>It leaves out native libraries of other platforms, classes for earlier versions of Java, files
+ * that only other tools read, {@link UnusedClasses} and {@link LocalNames}. The native libraries of
+ * local models go to {@code INTO/models}, because they are an optional part. It also raises {@link
+ * OldClasses}. Everything else stays as it is, licences and notices included.
  */
 final class SlimJars {
   private static final Set<String> SYSTEMS =
-      Set.of("linux", "osx", "mac", "macos", "darwin", "win", "windows", "freebsd", "openbsd", "aix", "sunos");
+      Set.of(
+          "linux", "osx", "mac", "macos", "darwin", "win", "windows", "freebsd", "openbsd", "aix",
+          "sunos");
   private static final Set<String> PROCESSORS =
-      Set.of("amd64", "aarch64", "x86", "i386", "arm", "armv5", "armv6", "armv7", "ppc", "ppc64", "ppc64le", "riscv64",
-          "loongarch64", "mips64", "s390x");
+      Set.of(
+          "amd64",
+          "aarch64",
+          "x86",
+          "i386",
+          "arm",
+          "armv5",
+          "armv6",
+          "armv7",
+          "ppc",
+          "ppc64",
+          "ppc64le",
+          "riscv64",
+          "loongarch64",
+          "mips64",
+          "s390x");
+
   /** A Linux without the GNU C library. */
   private static final Set<String> OTHER_LINUX = Set.of("musl", "android");
 
   private static final Pattern NATIVE = Pattern.compile(".*\\.(so|dll|dylib|jnilib|a)");
   private static final Pattern VERSIONED = Pattern.compile("META-INF/versions/(\\d+)/(.+)");
 
-  /** Pages of a service that the program does not offer, tables of a cipher that it does not know, settings of GraalVM. */
+  /**
+   * Pages of a service that the program does not offer, tables of a cipher that it does not know,
+   * settings of GraalVM.
+   */
   private static final List<String> UNUSED =
       List.of(
           "com/linecorp/armeria/server/docs/",
@@ -47,22 +68,30 @@ final class SlimJars {
           "META-INF/native-image/");
 
   /** Where the jars of ONNX Runtime and of the tokenizer have their native code. */
-  private static final List<String> MODEL_RUNTIME = List.of("ai/onnxruntime/native/", "native/lib/");
+  private static final List<String> MODEL_RUNTIME =
+      List.of("ai/onnxruntime/native/", "native/lib/");
 
   /** All of DJL but the JNI binding of its tokenizer; these classes could not even be loaded. */
   private static final Pattern REST_OF_DJL =
       Pattern.compile(
           "ai/djl/(?!huggingface/tokenizers/jni/(TokenizersLibrary|CharSpan)\\.).*|META-INF/services/ai\\.djl.*|(nlp|cv)/.*");
 
-  /** The messages between the nodes of a Qdrant cluster. Their outer classes stay, because descriptors import them. */
+  /**
+   * The messages between the nodes of a Qdrant cluster. Their outer classes stay, because
+   * descriptors import them.
+   */
   private static final Pattern BETWEEN_QDRANT_NODES =
-      Pattern.compile("io/qdrant/client/grpc/(\\w*Internal\\w*|RaftService|ShardSnapshotsService|StorageReadService)\\$.*");
+      Pattern.compile(
+          "io/qdrant/client/grpc/(\\w*Internal\\w*|RaftService|ShardSnapshotsService|StorageReadService)\\$.*");
 
   /** Annotations for tools that check sources, and an empty jar. */
   private static final List<String> UNUSED_JARS =
-      List.of("animal-sniffer-annotations-", "j2objc-annotations-", "listenablefuture-9999.0-empty-");
+      List.of(
+          "animal-sniffer-annotations-", "j2objc-annotations-", "listenablefuture-9999.0-empty-");
 
-  /** Our classes name a variable that was null in their errors. The next two have copyleft licences. */
+  /**
+   * Our classes name a variable that was null in their errors. The next two have copyleft licences.
+   */
   private static final List<String> WITH_LOCAL_NAMES =
       List.of("io/vecraft/", "ch/qos/", "javax/annotation/", "META-INF/", "module-info");
 
@@ -119,12 +148,17 @@ final class SlimJars {
 
   /** One word for each processor: Java itself calls it amd64 on Linux and x86_64 on macOS. */
   private static String normal(String text) {
-    return text.toLowerCase(Locale.ROOT).replace("x86_64", "amd64").replace("-x64", "-amd64").replace("aarch_64", "aarch64");
+    return text.toLowerCase(Locale.ROOT)
+        .replace("x86_64", "amd64")
+        .replace("-x64", "-amd64")
+        .replace("aarch_64", "aarch64");
   }
 
-  private static void copy(Path jar, Path target, Set<String> foreign, Set<String> unused) throws IOException {
+  private static void copy(Path jar, Path target, Set<String> foreign, Set<String> unused)
+      throws IOException {
     try (JarFile source = new JarFile(jar.toFile());
-        ZipOutputStream out = new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(target)))) {
+        ZipOutputStream out =
+            new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(target)))) {
       Map<String, Integer> newest = newest(source);
       for (ZipEntry entry : Collections.list(source.entries())) {
         String name = entry.getName();
@@ -146,13 +180,17 @@ final class SlimJars {
           }
           continue;
         }
+        if (name.endsWith(".class") && name.startsWith("picocli/")) {
+          content = OldClasses.raise(content, source);
+        }
         if (name.endsWith(".class") && WITH_LOCAL_NAMES.stream().noneMatch(name::startsWith)) {
           content = LocalNames.remove(content);
         }
         CRC32 crc = new CRC32();
         crc.update(content);
         ZipEntry copy = new ZipEntry(name);
-        // Archives and wheels compress whole jars, which makes them smaller than jars of compressed files.
+        // Archives and wheels compress whole jars, which makes them smaller than jars of compressed
+        // files.
         copy.setMethod(ZipEntry.STORED);
         copy.setSize(content.length);
         copy.setCrc(crc.getValue());
@@ -168,10 +206,12 @@ final class SlimJars {
   private static Map<String, Integer> newest(JarFile jar) throws IOException {
     Map<String, Integer> newest = new HashMap<>();
     if (jar.getManifest() != null
-        && Boolean.parseBoolean(jar.getManifest().getMainAttributes().getValue(Attributes.Name.MULTI_RELEASE))) {
+        && Boolean.parseBoolean(
+            jar.getManifest().getMainAttributes().getValue(Attributes.Name.MULTI_RELEASE))) {
       for (ZipEntry entry : Collections.list(jar.entries())) {
         Matcher versioned = VERSIONED.matcher(entry.getName());
-        if (versioned.matches() && Integer.parseInt(versioned.group(1)) <= Runtime.version().feature()
+        if (versioned.matches()
+            && Integer.parseInt(versioned.group(1)) <= Runtime.version().feature()
             && !UnusedClasses.isOmitted(jar.getName(), entry.getName())) {
           newest.merge(versioned.group(2), Integer.parseInt(versioned.group(1)), Math::max);
         }

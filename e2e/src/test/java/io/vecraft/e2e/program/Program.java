@@ -2,12 +2,17 @@ package io.vecraft.e2e.program;
 
 import io.vecraft.program.cli.Vecraft;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
 /** How a process of the program is started. */
 public final class Program {
+  private static final String VECTOR_API = "--add-modules=jdk.incubator.vector";
+  private static final String LATE_VECTOR_API =
+      "--add-exports=java.base/jdk.internal.module=ALL-UNNAMED";
+
   private Program() {}
 
   /**
@@ -21,23 +26,25 @@ public final class Program {
   }
 
   /**
-   * The same with the program that was built into a directory. With its cache of loaded classes it
-   * starts in two thirds of the time.
+   * The same with the program that was built into a directory. It starts faster, with its cache of
+   * classes.
    */
   public static List<String> command(String heap, Path dist) {
-    return java(
-        heap,
-        List.of(
-            "-XX:SharedArchiveFile=" + dist.resolve("server.jsa"),
-            "-Xlog:aot*=off",
-            "-Xlog:cds*=off",
-            "-jar",
-            dist.resolve("lib/vecraft-program.jar").toString()));
+    var program = new ArrayList<String>();
+    if (Files.exists(dist.resolve("server.aot"))) {
+      program.addAll(List.of(LATE_VECTOR_API, "-XX:AOTCache=" + dist.resolve("server.aot")));
+    } else {
+      // As an earlier release is started.
+      program.addAll(List.of(VECTOR_API, "-XX:SharedArchiveFile=" + dist.resolve("server.jsa")));
+    }
+    program.addAll(List.of("-Xlog:aot*=off", "-Xlog:cds*=off"));
+    program.addAll(List.of("-jar", dist.resolve("lib/vecraft-program.jar").toString()));
+    return java(heap, program);
   }
 
   /** The same with a main class of the tests. */
   public static List<String> command(String heap, Class<?> main) {
-    return java(heap, List.of("-cp", classPath(), main.getName()));
+    return java(heap, List.of(LATE_VECTOR_API, "-cp", classPath(), main.getName()));
   }
 
   private static List<String> java(String heap, List<String> program) {
@@ -45,7 +52,7 @@ public final class Program {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     // A short life: what the compiler of hot code would do comes too late anyway.
     command.addAll(List.of("-Xmx" + heap, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-ea"));
-    command.addAll(modules());
+    command.addAll(nativeAccess());
     command.addAll(program);
     return List.copyOf(command);
   }
@@ -56,12 +63,10 @@ public final class Program {
     return Path.of(named == null ? "etcd" : named);
   }
 
-  private static List<String> modules() {
+  private static List<String> nativeAccess() {
     return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(flag ->
-            flag.startsWith("--add-modules")
-                || flag.startsWith("--enable-native-access")
-                || flag.startsWith("--sun-misc-unsafe"))
+            flag.startsWith("--enable-native-access") || flag.startsWith("--sun-misc-unsafe"))
         .toList();
   }
 

@@ -20,7 +20,6 @@ import org.slf4j.LoggerFactory;
  * work. No thread of this class keeps the process alive.
  */
 public final class Threads {
-  private static final Logger LOG = LoggerFactory.getLogger(Threads.class);
   private static final int EXIT_FATAL = 70;
   private static final long IDLE_SECONDS = 60;
 
@@ -32,6 +31,13 @@ public final class Threads {
   static final LongAdder FAILURES = new LongAdder();
 
   private Threads() {}
+
+  /**
+   * Not a constant: setting up the log would delay commands that start a thread and log nothing.
+   */
+  private static Logger log() {
+    return LoggerFactory.getLogger(Threads.class);
+  }
 
   /** Does something once, on a virtual thread. */
   public static Thread start(String name, Runnable work) {
@@ -98,13 +104,13 @@ public final class Threads {
   /** Reports the failure of work for which nobody waits. */
   public static void failed(String what, Throwable failure) {
     FAILURES.increment();
-    LOG.error("{} has failed", what, failure);
+    log().error("{} has failed", what, failure);
   }
 
   /** The same, unless it is a {@link VecraftException}, such as that of a process that is away. */
   public static void reportUnexpected(String what, Throwable failure) {
     if (Waits.cause(failure) instanceof VecraftException expected) {
-      LOG.debug("{} has failed", what, expected);
+      log().debug("{} has failed", what, expected);
     } else {
       failed(what, Waits.cause(failure));
     }
@@ -121,7 +127,7 @@ public final class Threads {
   /** Reports the end of a thread. As the default handler, it covers the threads of libraries. */
   public static void uncaught(Thread thread, Throwable failure) {
     FAILURES.increment();
-    LOG.error("uncaught exception in thread {}", thread, failure);
+    log().error("uncaught exception in thread {}", thread, failure);
   }
 
   /** How many threads, callbacks and runs of a {@link BackgroundLoop} have failed. */
@@ -132,7 +138,7 @@ public final class Threads {
   /** Ends the process with status 70, without running anything that could write more. */
   public static void halt(String what, Throwable cause) {
     try {
-      LOG.error("fatal: {}: {}; the process ends", what, cause.getMessage(), cause);
+      log().error("fatal: {}: {}; the process ends", what, cause.getMessage(), cause);
     } finally {
       Runtime.getRuntime().halt(EXIT_FATAL);
     }

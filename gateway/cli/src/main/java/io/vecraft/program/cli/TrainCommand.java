@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /**
  * Starts a server on throw-away data, uses it for a moment and ends. The launcher runs it once
@@ -33,14 +33,27 @@ import picocli.CommandLine.Option;
 final class TrainCommand implements Callable<Integer> {
   private static final String FULL = RestClient.path("train-restart");
   private static final int RESTART_SEARCHES = 10;
-  private static final Duration WARM_UP = Duration.ofMillis(200);
+  private static final Duration WARM_UP = Duration.ofMillis(300);
 
-  @Option(names = "--client", description = "Be a client of a server that answers nothing.")
-  boolean client;
+  /** Enough of an answer to each command for it to print its table. */
+  private static final String ANSWER =
+      """
+      {"results": [{"id": "a", "score": 0.5, "metadata": {"text": "a"}}],
+       "collections": [{"name": "train", "dimension": 2, "records": 1}]}
+      """;
+
+  /** The launcher has flags and a cache for each. */
+  enum Kind {
+    SERVER,
+    CLIENT
+  }
+
+  @Parameters(arity = "0..1")
+  Kind kind = Kind.SERVER;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (client) {
+    if (kind == Kind.CLIENT) {
       useAsClient();
     } else {
       useAsServer();
@@ -53,7 +66,7 @@ final class TrainCommand implements Callable<Integer> {
     server.createContext(
         "/",
         exchange -> {
-          byte[] body = "{\"results\":[],\"collections\":[]}".getBytes(StandardCharsets.UTF_8);
+          byte[] body = ANSWER.getBytes(StandardCharsets.UTF_8);
           exchange.sendResponseHeaders(200, body.length);
           exchange.getResponseBody().write(body);
           exchange.close();
@@ -62,6 +75,8 @@ final class TrainCommand implements Callable<Integer> {
     try {
       String endpoint = "--endpoint=http://127.0.0.1:" + server.getAddress().getPort();
       Vecraft.run("status", endpoint);
+      Vecraft.run("collection", "list", endpoint);
+      Vecraft.run("search", "train", "text", endpoint);
       Vecraft.run("search", "train", "text", endpoint, "--json");
     } finally {
       server.stop(0);
@@ -75,7 +90,7 @@ final class TrainCommand implements Callable<Integer> {
       try (Standalone server = Standalone.start(config.build());
           RestClient api = api(server)) {
         use(api);
-        Rehearsal.fill(api, FULL, /* texts= */ false, () -> false);
+        Rehearsal.fill(api, FULL, /* texts= */ true, () -> false);
         server.nodes().forEach(StorageNode::checkpoint);
       }
       // What a restart with data takes: mapped checkpoints, a first walk through their graph.
@@ -91,6 +106,9 @@ final class TrainCommand implements Callable<Integer> {
         // Its searches are those of the Python client, with a key.
         server.awaitWarm();
       }
+      // It ends at once, because nobody uses the folder.
+      Vecraft.run(
+          "standalone", "--data=" + directory, "--port=0", "--require-keys", "--exit-when-unused");
     } finally {
       ScratchDirectory.delete(directory);
     }

@@ -1,6 +1,7 @@
 package io.vecraft.program.cli;
 
 import io.vecraft.common.TemporaryDirectory;
+import io.vecraft.common.Threads;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.program.cli.access.AccessCommand;
 import io.vecraft.program.cli.access.ConsoleCommand;
@@ -125,11 +126,19 @@ public final class Vecraft implements Runnable {
   /** Runs the command line and ends the process with its exit code. */
   public static void main(String[] arguments) {
     isProcess = true;
+    Threads.startOnPlatform("jars", Vecraft::openJars);
+    // Picocli would wait for all jars to look for Groovy.
+    System.setProperty("picocli.disable.closures", "true");
     if (arguments.length > 0 && READ_THE_PAST.contains(arguments[0])) {
       System.setProperty(LogSetup.BRIEF, "true");
     }
     TemporaryDirectory.problem().ifPresent(problem -> System.err.println("warning: " + problem));
     System.exit(run(arguments));
+  }
+
+  /** The first look for an optional class opens every jar; a second core can do that meanwhile. */
+  private static void openJars() {
+    var unused = Class.forName(Vecraft.class.getModule(), "io.vecraft.Absent");
   }
 
   /**

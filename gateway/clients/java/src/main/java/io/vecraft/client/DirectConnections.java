@@ -1,12 +1,12 @@
 package io.vecraft.client;
 
-import java.security.NoSuchAlgorithmException;
-import java.io.UncheckedIOException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpRequest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.Optional;
@@ -45,7 +45,10 @@ final class DirectConnections implements AutoCloseable {
   DirectConnections(Endpoint endpoint, Optional<SSLContext> tls, Executor threads) {
     this.endpoint = endpoint;
     this.isLocal = endpoint.isLocal();
-    this.tls = endpoint.uri().getScheme().equals("https") ? tls.or(DirectConnections::tlsOfTheJvm) : Optional.empty();
+    this.tls =
+        endpoint.uri().getScheme().equals("https")
+            ? tls.or(DirectConnections::tlsOfTheJvm)
+            : Optional.empty();
     this.threads = threads;
   }
 
@@ -58,9 +61,13 @@ final class DirectConnections implements AutoCloseable {
     }
   }
 
-  /** Whether the request is small, needs no proxy, and its response has the body that it announces. */
+  /**
+   * Whether the request is small, needs no proxy, and its response has the body that it announces.
+   */
   boolean takes(RestRequest request) {
-    return request.body().length <= BODY_BYTES_MAX && !request.method().equalsIgnoreCase("HEAD") && (isLocal || endpoint.proxy().isEmpty());
+    return request.body().length <= BODY_BYTES_MAX
+        && !request.method().equalsIgnoreCase("HEAD")
+        && (isLocal || endpoint.proxy().isEmpty());
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.vecraft.program.rest;
 
-import java.io.EOFException;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -16,6 +15,7 @@ import io.vecraft.client.RetryPolicy;
 import io.vecraft.client.VecraftClient;
 import io.vecraft.client.VecraftException;
 import io.vecraft.program.failure.UsageException;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -300,7 +300,8 @@ public final class RestClient implements AutoCloseable {
     String message = "the connection to " + endpoint + " failed: " + e.getMessage();
     boolean https = "https".equalsIgnoreCase(endpoint.getScheme());
     // What a server of HTTPS makes of plain HTTP: it closes the connection.
-    boolean closed = e instanceof EOFException || String.valueOf(e.getMessage()).contains("received no bytes");
+    boolean closed =
+        e instanceof EOFException || String.valueOf(e.getMessage()).contains("received no bytes");
     return !https && closed ? message + "; the server may expect https://" : message;
   }
 }

@@ -27,8 +27,11 @@ public final class Rehearsal implements AutoCloseable {
   public static final int DIMENSION = 32;
 
   private static final Logger LOG = LoggerFactory.getLogger(Rehearsal.class);
-  private static final int BATCHES = 6;
-  private static final int BATCH_RECORDS = 500;
+  private static final int BATCHES = 30;
+
+  /** Larger requests would load the JDK's HTTP client, which no server needs. */
+  private static final int BATCH_RECORDS = 100;
+
   private static final int WORDS = 2_000;
   private static final int TEXT_WORDS = 12;
   private static final Duration LOOK = Duration.ofMillis(20);

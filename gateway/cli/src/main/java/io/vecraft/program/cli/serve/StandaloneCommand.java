@@ -195,6 +195,7 @@ public final class StandaloneCommand implements Callable<Integer> {
       server = Standalone.start(config);
       publish(server, config, address, opened, out);
     }
+    opened.close();
     return ExitCodes.OK;
   }
 
