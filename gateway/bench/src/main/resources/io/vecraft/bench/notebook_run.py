@@ -70,8 +70,8 @@ class Searches:
         np.save(queries, np.concatenate([self.arrays[phase] for phase in phases]))
         script = Path(__file__).with_name("short_script.py")
         command = [sys.executable, str(script), "search", name, folder, str(queries), ending]
-        # No server lingers where CI is set.
-        environment = {variable: os.environ[variable] for variable in os.environ.keys() - {"CI"}}
+        # These would change whether a server lingers. The last script ends it.
+        environment = {k: v for k, v in os.environ.items() if k not in ("CI", "VECRAFT_LINGER_S")}
         started = time.monotonic()
         done = subprocess.run(command, env=environment, stdout=subprocess.PIPE)
         if done.returncode:
