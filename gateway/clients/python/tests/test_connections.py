@@ -15,6 +15,7 @@ import ssl
 import subprocess
 import sys
 import threading
+import uuid
 import zlib
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -33,6 +34,7 @@ from vecraft_client import (
     InvalidArgumentError,
     ResponseTimeoutError,
     RetryPolicy,
+    SearchResult,
     VecraftClient,
     VecraftError,
     _async_connections,
@@ -473,10 +475,25 @@ def test_a_search_of_a_local_server_imports_nothing_slow(server: SocketServer) -
     program = """
 import sys, vecraft_client
 vecraft_client.VecraftClient(sys.argv[1]).vector_search([1])
-print({"asyncio", "httpx", "ssl", "urllib.request"} & sys.modules.keys())
+own = {f"vecraft_client.{name}" for name in ("_batches", "_upload", "access", "batch", "caller")}
+print({"asyncio", "httpx", "logging", "ssl", "urllib.request", *own} & sys.modules.keys())
+assert vecraft_client.batch.Matched is vecraft_client.Matched
+assert all(hasattr(vecraft_client, name) for name in vecraft_client.__all__)
 """
     shown = subprocess.check_output([sys.executable, "-c", program, server.endpoint], text=True)
     assert shown == "set()\n"
+
+
+def test_the_usual_hits_equal_those_of_the_constructor(server: SocketServer) -> None:
+    plain = {"id": "a", "score": 0.5, "distance": 0.25, "version": "7", "metadata": {"n": 1}}
+    scored = {"id": "b", "score": 0.5, "distance": None, "scores": {"text": 2.0}, "version": "8"}
+    found = {"results": [plain, scored | {"metadata": {}}, scored]}
+    server.answers = [response(json.dumps(found).encode())]
+    with VecraftClient(server.endpoint) as client:
+        hits = client.vector_search([1]).results
+    by_words = SearchResult("b", 0.5, None, 8, {}, scores={"text": 2.0})
+    assert hits == [SearchResult("a", 0.5, 0.25, 7, {"n": 1}), by_words, by_words]
+    assert uuid.UUID(server.requests[0].header("X-Request-Id")).version == 4
 
 
 @pytest.mark.parametrize("address", ["http://127.0.0.1:8750", "http://localhost:54321"])

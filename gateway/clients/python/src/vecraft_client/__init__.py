@@ -5,15 +5,11 @@
 >>> client.vector_search(vector=[0.1, 0.2], k=10, consistency_level=ConsistencyLevel.STRONG)
 """
 
+from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
 from ._many import SearchManyResponse
 from ._sync import Session, Tenant, VecraftClient
-from ._upload import RejectedRow, UploadResult, upload
-from .access import AccessChange, AccessToken, Identity, Role
-from .audit import AuditEvent
-from .batch import DeleteMatching, IfMatches, Matched, PatchMatching, WriteBatchResult
-from .caller import AccessDecision, Caller, Right
 from .errors import (
     AuthenticationError,
     ConflictError,
@@ -58,15 +54,28 @@ from .retries import RetryPolicy
 
 if TYPE_CHECKING:
     from ._async import AsyncSession, AsyncTenant, AsyncVecraftClient
+    from ._upload import RejectedRow, UploadResult, upload
+    from .access import AccessChange, AccessToken, Identity, Role
+    from .audit import AuditEvent
+    from .batch import DeleteMatching, IfMatches, Matched, PatchMatching, WriteBatchResult
+    from .caller import AccessDecision, Caller, Right
 else:
+    #: The modules that a search does not need, with their names. Each takes milliseconds to import.
+    _LATE = {
+        "_async": ("AsyncSession", "AsyncTenant", "AsyncVecraftClient"),
+        "_upload": ("RejectedRow", "UploadResult", "upload"),
+        "access": ("AccessChange", "AccessToken", "Identity", "Role"),
+        "audit": ("AuditEvent",),
+        "batch": ("DeleteMatching", "IfMatches", "Matched", "PatchMatching", "WriteBatchResult"),
+        "caller": ("AccessDecision", "Caller", "Right"),
+    }
 
     def __getattr__(name: str) -> Any:
-        # Programs without tasks are spared the time of importing asyncio.
-        if name not in ("AsyncSession", "AsyncTenant", "AsyncVecraftClient"):
-            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-        from . import _async
-
-        return getattr(_async, name)
+        for module, names in _LATE.items():
+            if name == module or name in names:
+                found = import_module(f".{module}", __name__)
+                return found if name == module else getattr(found, name)
+        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
 
     def __dir__() -> list[str]:
         return sorted({*globals(), *__all__})

@@ -11,8 +11,8 @@ from typing import Any, Literal, TypeVar
 from . import _access_calls as calls
 from ._access_calls import Expiry, Texts
 from ._call import Call
+from ._lazy import access
 from ._types import Json
-from .access import AccessChange, AccessToken, Identity, Role
 from .models import ApiKey
 
 T = TypeVar("T")
@@ -93,11 +93,13 @@ class AccessOperations:
 
     def login(
         self, name: str, password: str, *, ttl_s: int | timedelta | None = None
-    ) -> AccessToken:
+    ) -> access.AccessToken:
         """Makes a session, by default for 12 hours. Give its ``secret`` to a new client."""
         body = calls.texts(name=name) | calls.passwords(password=password)
         body |= calls.seconds(ttl_s=ttl_s)
-        return self._run(calls.write("POST", "/v1/sessions", AccessToken.from_json, body))
+        return self._run(
+            calls.write("POST", "/v1/sessions", access.AccessToken.from_json, body)
+        )
 
     def create_token(
         self,
@@ -105,14 +107,16 @@ class AccessOperations:
         *,
         ttl_s: int | timedelta | None = None,
         name: str | None = None,
-    ) -> AccessToken:
+    ) -> access.AccessToken:
         """Makes a token with some or all of the caller's grants, by default for an hour."""
         body = calls.lists(grants=grants) | calls.seconds(ttl_s=ttl_s) | calls.texts(name=name)
-        return self._run(calls.write("POST", "/v1/tokens", AccessToken.from_json, body))
+        return self._run(
+            calls.write("POST", "/v1/tokens", access.AccessToken.from_json, body)
+        )
 
-    def list_tokens(self, *, all: bool = False) -> list[AccessToken]:
+    def list_tokens(self, *, all: bool = False) -> list[access.AccessToken]:
         """The caller's valid sessions and tokens; with ``all`` also those of others."""
-        parse = calls.each("tokens", AccessToken.from_json)
+        parse = calls.each("tokens", access.AccessToken.from_json)
         return self._run(calls.read("/v1/tokens", parse, all="true" if all else "false"))
 
     def revoke_token(self, id: str) -> None:
@@ -123,20 +127,20 @@ class AccessOperations:
 
     def put_role(
         self, name: str, permissions: Texts, *, read_filter: Mapping[str, Any] | None = None
-    ) -> Role:
+    ) -> access.Role:
         """Creates or replaces a custom role."""
         body = calls.lists(permissions=permissions)
         if read_filter is not None:
             body["read_filter"] = calls.document(read_filter, "read_filter")
-        return self._run(calls.write("PUT", _role(name), Role.from_json, body))
+        return self._run(calls.write("PUT", _role(name), access.Role.from_json, body))
 
-    def get_role(self, name: str) -> Role:
+    def get_role(self, name: str) -> access.Role:
         """A predefined or custom role."""
-        return self._run(calls.read(_role(name), Role.from_json))
+        return self._run(calls.read(_role(name), access.Role.from_json))
 
-    def list_roles(self) -> list[Role]:
+    def list_roles(self) -> list[access.Role]:
         """The predefined roles, then the custom ones."""
-        return self._run(calls.read("/v1/roles", calls.each("roles", Role.from_json)))
+        return self._run(calls.read("/v1/roles", calls.each("roles", access.Role.from_json)))
 
     def delete_role(self, name: str) -> None:
         """Deletes a custom role that is not granted."""
@@ -154,23 +158,23 @@ class AccessOperations:
         disabled: bool | None = None,
         members: Texts | None = None,
         owners: Texts | None = None,
-    ) -> Identity:
+    ) -> access.Identity:
         """Creates an identity, or changes what is given. A new user or group needs its ``kind``."""
         body = calls.texts(kind=kind) | calls.passwords(password=password)
         body |= calls.lists(grants=grants, members=members, owners=owners)
         if disabled is not None:
             body["disabled"] = disabled
-        return self._run(calls.write("PUT", _identity(name), Identity.from_json, body))
+        return self._run(calls.write("PUT", _identity(name), access.Identity.from_json, body))
 
-    def get_identity(self, name: str) -> Identity:
+    def get_identity(self, name: str) -> access.Identity:
         """A user, subject or group."""
-        return self._run(calls.read(_identity(name), Identity.from_json))
+        return self._run(calls.read(_identity(name), access.Identity.from_json))
 
     def list_identities(
         self, kind: Literal["user", "group", "subject"] | None = None
-    ) -> list[Identity]:
+    ) -> list[access.Identity]:
         """All identities, or those of one kind."""
-        parse = calls.each("identities", Identity.from_json)
+        parse = calls.each("identities", access.Identity.from_json)
         return self._run(calls.read("/v1/identities", parse, **calls.texts(kind=kind)))
 
     def delete_identity(self, name: str) -> None:
@@ -179,19 +183,23 @@ class AccessOperations:
 
     def set_password(
         self, name: str, password: str, *, current_password: str | None = None
-    ) -> Identity:
+    ) -> access.Identity:
         """Sets a password, which ends the user's sessions. One's own needs the current one."""
         body = calls.passwords(password=password, current_password=current_password)
         path = _identity(name) + "/password"
-        return self._run(calls.write("PUT", path, Identity.from_json, body))
+        return self._run(calls.write("PUT", path, access.Identity.from_json, body))
 
-    def add_member(self, group: str, member: str) -> Identity:
+    def add_member(self, group: str, member: str) -> access.Identity:
         """Adds a user or subject to a group, and returns the group."""
-        return self._run(calls.write("PUT", _member(group, member), Identity.from_json))
+        return self._run(
+            calls.write("PUT", _member(group, member), access.Identity.from_json)
+        )
 
-    def remove_member(self, group: str, member: str) -> Identity:
+    def remove_member(self, group: str, member: str) -> access.Identity:
         """Removes a member from a group, and returns the group."""
-        return self._run(calls.write("DELETE", _member(group, member), Identity.from_json))
+        return self._run(
+            calls.write("DELETE", _member(group, member), access.Identity.from_json)
+        )
 
     # --- all in one document ---
 
@@ -201,9 +209,9 @@ class AccessOperations:
 
     def apply_access(
         self, document: Mapping[str, Any], *, dry_run: bool = False
-    ) -> list[AccessChange]:
+    ) -> list[access.AccessChange]:
         """Replaces what ``export_access`` returns: what the document does not list is deleted."""
         body = calls.document(document, "document")
-        parse = calls.each("changes", AccessChange.from_json)
+        parse = calls.each("changes", access.AccessChange.from_json)
         flag = "true" if dry_run else "false"
         return self._run(calls.write("PUT", "/v1/access", parse, body, dry_run=flag))

@@ -11,7 +11,7 @@ from types import TracebackType
 from typing import Any, TypeVar, overload
 from uuid import UUID
 
-from . import _batches, _call, _calls, _trees, _values, _writes, audit, batch, caller, models
+from . import _call, _calls, _trees, _values, _writes, models
 from ._async_access import AsyncAccessOperations
 from ._async_connections import AsyncConnections
 from ._bearer import BearerSource, credential_of
@@ -19,7 +19,7 @@ from ._call import Call
 from ._copies import Origins
 from ._embedding import Embedding
 from ._endpoint import endpoint_of, no_connection
-from ._lazy import httpx
+from ._lazy import audit, batch, batches, caller, httpx
 from ._many import SearchMany, SearchManyResponse
 from ._proxy import proxy_for
 from ._queries import Queries, are_several, may_be_several
@@ -235,7 +235,7 @@ class AsyncOperations(AsyncAccessOperations):
         ``ack="applied"`` answers once eventual reads see it too.
         """
         name = _call.request_id_of(request_id)
-        parts = _batches.RecordParts(collection, records, packed=self._packs_vectors)
+        parts = batches.RecordParts(collection, records, packed=self._packs_vectors)
         results: list[models.BatchResult] = []
         try:
             for part in parts:
@@ -247,7 +247,7 @@ class AsyncOperations(AsyncAccessOperations):
                     except PermissionDeniedError as denied:
                         parts.describe(None, denied)
                     continue
-                part_id = _batches.request_id_of_part(name, len(results))
+                part_id = batches.request_id_of_part(name, len(results))
                 call = _calls.upsert(collection, part, ack=ack, request_id=part_id)
                 try:
                     results.append(await self._run(call))
@@ -257,7 +257,7 @@ class AsyncOperations(AsyncAccessOperations):
         except VecraftError as error:
             parts.locate(error, name)
             raise
-        return _batches.joined_writes(results, name)
+        return batches.joined_writes(results, name)
 
     async def get(
         self,
@@ -290,7 +290,7 @@ class AsyncOperations(AsyncAccessOperations):
     ) -> list[models.Record]:
         """Those of the records that exist, all of one instant."""
         records: list[models.Record] = []
-        for part in _batches.id_parts(ids):
+        for part in batches.id_parts(ids):
             page = await self._run(
                 _calls.get_many(
                     collection,
@@ -381,10 +381,10 @@ class AsyncOperations(AsyncAccessOperations):
         OutcomeUnknownError when a shard has not answered, so that some records may be left.
         """
         name = _call.request_id_of(request_id)
-        parts: Sequence[list[str] | None] = [None] if ids is None else _batches.id_parts(ids)
+        parts: Sequence[list[str] | None] = [None] if ids is None else batches.id_parts(ids)
         results: list[models.DeleteResult] = []
         for part in parts:
-            part_id = _batches.request_id_of_part(name, len(results))
+            part_id = batches.request_id_of_part(name, len(results))
             call = _calls.delete_many(collection, ids=part, filters=filters, request_id=part_id)
             try:
                 result = await self._run(call)
@@ -392,10 +392,10 @@ class AsyncOperations(AsyncAccessOperations):
                     raise result
             except VecraftError as error:
                 if results:
-                    _batches.after(error, name, sum(done.deleted for done in results), "deleted")
+                    batches.after(error, name, sum(done.deleted for done in results), "deleted")
                 raise
             results.append(result)
-        return _batches.joined_deletes(results)
+        return batches.joined_deletes(results)
 
     async def scroll(
         self,
@@ -812,7 +812,8 @@ class AsyncVecraftClient(AsyncOperations):
             if self._sends_numbers and call.body and _writes.is_packed(call.body):
                 call = dataclasses.replace(call, body=_writes.unpacked(call.body))
             headers = call.all_headers(request_id, session or added, default_level)
-            headers |= self._time_limit | hurry
+            if self._time_limit or hurry:
+                headers |= self._time_limit | hurry
             if bearer:
                 headers["Authorization"] = f"Bearer {bearer}"
             response = await self._exchange(call, request_id, headers)
@@ -826,7 +827,7 @@ class AsyncVecraftClient(AsyncOperations):
                 token = received.get("x-session-token")
                 if response.status_code < 400:
                     answer = _call.answer_of(response, request_id)
-                    stamp = stamp_of(answer.body)
+                    stamp = stamp_of(answer.body) if tokens or call.writes else 0
                     if tokens:
                         tokens.update(session, token, stamp)
                     if self._last_write and call.writes:

@@ -11,12 +11,14 @@ from dataclasses import dataclass
 from typing import Any, cast
 from urllib.parse import quote
 
+import msgspec
+
 from . import _values, models
 from ._call import Answer, Call
 from ._embedding import Embedding, settings_of
 from ._types import Filter, Json, Moment, NamedVectors, RecordId, Vector
 from ._vectors import named_vector, sparse_vector
-from ._writes import changes_of, content_of, operation_json, record_json
+from ._writes import changes_of, content_of, operation_json, record_json, with_vector
 from .errors import OutcomeUnknownError
 from .models import ConsistencyLevel
 from .options import CollectionChanges, CollectionOptions, SearchOptions, fields_of
@@ -102,20 +104,22 @@ def vector_search(
     fields = fields_of(SearchOptions, options, "vector_search")
     # The level is a header, which a session fills in.
     level = fields.pop("consistency_level", None)
-    body = _given(
-        k=_values.whole(k, "k"),
-        text=None if text is None else _values.text_of(text, "text"),
-        collection=None if collection is None else _values.collection_name(collection),
-    )
+    body: Json = {"k": _values.whole(k, "k")}
+    if text is not None:
+        body["text"] = _values.text_of(text, "text")
+    if collection is not None:
+        body["collection"] = _values.collection_name(collection)
     if is_multi:
         body["vector"], vector = named_vector(vector, "vector"), None
     elif "using" in fields and (sparse := sparse_vector(vector, "vector")):
         body["vector"], vector = sparse, None
+    # Options may hold numbers, which the two encoders write differently.
+    rest = _values.encode(body | fields) if fields else msgspec.json.encode(body)
     return Call(
         "POST",
         "/v1/vectors/search",
         lambda answer: models.SearchResponse.from_json(answer.body, answer.token),
-        body=record_json(body | fields, cast("Vector | None", vector), write=_values.packed_json),
+        body=with_vector(rest, cast("Vector | None", vector), "", _values.packed_json),
         level=level,
         # A read of the past has its moment; an additional level would contradict it.
         is_read="as_of" not in fields,

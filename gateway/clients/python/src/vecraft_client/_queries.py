@@ -10,7 +10,7 @@ from binascii import b2a_base64
 from collections.abc import Callable, Collection, Iterable, Mapping, Set
 from typing import Any
 
-from . import _fields, _values
+from . import _values
 from ._vectors import named_vector
 
 _NUMBERS = ("f", "i", "u")
@@ -28,6 +28,8 @@ def is_several(query: Any) -> bool:
 
 def may_be_several(query: Any) -> bool:
     """Whether it depends on the kind of the vector how many queries it has."""
+    if query is None or (getattr(query, "ndim", None) == 1 and _kind(query) in _NUMBERS):
+        return False
     return is_several(query) or _is_sparse(_first(query)) or len(getattr(query, "shape", ())) > 2
 
 
@@ -93,6 +95,9 @@ def _items(column: Any) -> list[Any]:
 
 def _of_table(table: Any) -> Any:
     """The vectors of a table, found as an upload finds them; else its texts, or all its columns."""
+    # Other searches are spared the time of this import.
+    from . import _fields
+
     columns = tuple(table.column_names if hasattr(table, "column_names") else table.columns)
     names = _fields._names(columns)
     if names.vectors:

@@ -65,8 +65,7 @@ class LastWrite:
 
     @property
     def token(self) -> str | None:
-        with self._lock:
-            return self._token
+        return self._token
 
     def update(self, at_begin: str | None, received: str | None, stamp: int) -> None:
         """Notes a write that ended; ``at_begin`` is the token from when its call began."""

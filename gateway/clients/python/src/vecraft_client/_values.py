@@ -26,11 +26,12 @@ from .errors import InvalidValueError
 
 ID_BYTES_MAX = 512
 NAME_BYTES_MAX = 255
-_COLLECTION = re.compile(r'[^\x00-\x1f\x7f-\x9f\ud800-\udfff./\\:*?"<>|]+')
+_COLLECTION = re.compile(r'[^\x00-\x1f\x7f-\x9f./\\:*?"<>|]+')
 _REQUEST_ID = re.compile(r"[A-Za-z0-9._:-]{1,128}")
 _LISTS = (list, tuple, Set, KeysView, ValuesView, deque, range)
 _SHOWN_CHARS = 60
 _INTEGER_MAX = 10**300
+_EXPONENT_BYTE = 3 if sys.byteorder == "little" else 0
 _ENCODER = json.JSONEncoder(allow_nan=False, ensure_ascii=False, separators=(",", ":"))
 
 
@@ -250,9 +251,11 @@ def floats_of(vector: Any, field: str = "vector") -> array[float]:
     if hasattr(vector, "toarray"):
         vector = vector.toarray()
     if _is_number_array(vector):
-        floats = array("f", vector.astype("f4").tobytes())
-        if math.isfinite(sum(floats)):
-            return floats
+        packed = vector.astype("f4").tobytes()
+        # Only a number above 1e38, or one that is not finite, has all these bits of its exponent.
+        exponents = packed[_EXPONENT_BYTE::4]
+        if 0x7F not in exponents and 0xFF not in exponents:
+            return array("f", packed)
     values = vector.tolist() if hasattr(vector, "tolist") else vector
     if isinstance(values, (str, bytes, Mapping, Set)) or not isinstance(values, Iterable):
         raise refused(f"{shown(vector)} is not a sequence of numbers", field)
@@ -385,6 +388,8 @@ def collection_name(value: Any, field: str = "collection") -> str:
     if (
         not isinstance(value, str)
         or not _COLLECTION.fullmatch(value)
+        # In the pattern, the range of surrogates would take milliseconds to compile.
+        or not (value.isascii() or all(not "\ud800" <= c <= "\udfff" for c in value))
         or len(value.encode()) > NAME_BYTES_MAX
     ):
         raise refused(

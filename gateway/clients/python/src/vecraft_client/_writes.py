@@ -47,11 +47,17 @@ def record_json(
     write: Callable[[array[float]], bytes] = _values.vector_json,
 ) -> bytes:
     """The body with the vector in it; ``at`` is its place in the request, with a dot."""
-    rest = _values.encode(body)
+    return with_vector(_values.encode(body), vector, at, write)
+
+
+def with_vector(
+    rest: bytes, vector: Vector | None, at: str, write: Callable[[array[float]], bytes]
+) -> bytes:
+    """The same for a body that is JSON already."""
     if vector is None:
         return rest
     numbers = write(_values.floats_of(vector, f"{at}vector"))
-    return VECTOR_PREFIX + numbers + (b"," if body else b"") + rest[1:]
+    return b"".join((VECTOR_PREFIX, numbers, b"" if rest == b"{}" else b",", rest[1:]))
 
 
 def is_packed(record: bytes) -> bool:

@@ -6,7 +6,7 @@ import math
 from collections import Counter
 from dataclasses import dataclass, field
 from enum import Enum
-from typing import Any, cast
+from typing import Any, TypeVar, cast
 
 from . import _show, _values
 from ._types import Filter, Json, Moment, NamedVectors, RecordId, SupportsToList, Vector
@@ -46,6 +46,11 @@ __all__ = [
 
 #: Hits that the text of an answer lists.
 _ROWS = 20
+#: The fields that a hit has by default, in a plain search and in others.
+_OF_PLAIN_HIT = ["id", "score", "distance", "version", "metadata"]
+_OF_SCORED_HIT = ["id", "score", "distance", "scores", "version", "metadata"]
+
+T = TypeVar("T")
 
 
 class ConsistencyLevel(str, Enum):
@@ -84,11 +89,18 @@ class _UnknownLevel(str):
         return str(self)
 
 
+_LEVELS = {level.value: level for level in ConsistencyLevel}
+
+
 def _reported_level(text: str) -> ConsistencyLevel:
-    try:
-        return ConsistencyLevel(text)
-    except ValueError:
-        return cast(ConsistencyLevel, _UnknownLevel(text))
+    return _LEVELS.get(text) or cast(ConsistencyLevel, _UnknownLevel(text))
+
+
+def _made(kind: type[T], fields: Json) -> T:
+    """A frozen dataclass with these fields, in a third of the time that its constructor takes."""
+    made = object.__new__(kind)
+    object.__setattr__(made, "__dict__", fields)
+    return made
 
 
 def _stamp(value: str | int | None) -> int:
@@ -113,17 +125,20 @@ class ConsistencyInfo:
     @classmethod
     def from_json(cls, body: Json) -> ConsistencyInfo:
         allowed = body.get("max_allowed_staleness_ms")
-        return cls(
-            level_requested=_reported_level(body.get("level_requested", "eventual")),
-            level_achieved=_reported_level(body.get("level_achieved", "eventual")),
-            staleness_ms=int(body.get("staleness_ms", 0)),
-            max_allowed_staleness_ms=None if allowed is None else int(allowed),
-            index_version=int(body.get("index_version", 0)),
-            cache_hit=bool(body.get("cache_hit", False)),
-            sync_performed=bool(body.get("sync_performed", False)),
-            as_of=_stamp(body.get("as_of")),
-            shards_answered=int(body.get("shards_answered", 0)),
-            shards_total=int(body.get("shards_total", 0)),
+        return _made(
+            cls,
+            {
+                "level_requested": _reported_level(body.get("level_requested", "eventual")),
+                "level_achieved": _reported_level(body.get("level_achieved", "eventual")),
+                "staleness_ms": int(body.get("staleness_ms", 0)),
+                "max_allowed_staleness_ms": None if allowed is None else int(allowed),
+                "index_version": int(body.get("index_version", 0)),
+                "cache_hit": bool(body.get("cache_hit", False)),
+                "sync_performed": bool(body.get("sync_performed", False)),
+                "as_of": _stamp(body.get("as_of")),
+                "shards_answered": int(body.get("shards_answered", 0)),
+                "shards_total": int(body.get("shards_total", 0)),
+            },
         )
 
 
@@ -138,11 +153,14 @@ class SearchInfo:
 
     @classmethod
     def from_json(cls, body: Json) -> SearchInfo:
-        return cls(
-            exact=bool(body.get("exact", False)),
-            strategy=str(body.get("strategy", "")),
-            visited=int(body.get("visited", 0)),
-            took_us=int(body.get("took_us", 0)),
+        return _made(
+            cls,
+            {
+                "exact": bool(body.get("exact", False)),
+                "strategy": str(body.get("strategy", "")),
+                "visited": int(body.get("visited", 0)),
+                "took_us": int(body.get("took_us", 0)),
+            },
         )
 
 
@@ -161,9 +179,11 @@ class ResponseWarning:
     @classmethod
     def list_of(cls, body: Json) -> list[ResponseWarning]:
         """The warnings of an answer."""
+        if "warnings" not in body:
+            return []
         return [
             cls(str(w.get("code", "")), str(w.get("field", "")), str(w.get("message", "")))
-            for w in body.get("warnings") or []
+            for w in body["warnings"] or []
         ]
 
 
@@ -257,6 +277,23 @@ class SearchResult:
         )
 
 
+def _hits(bodies: list[Json]) -> list[SearchResult]:
+    """As ``SearchResult.from_json``. A copy of its JSON is all that the usual hit needs."""
+    hits = []
+    new, assign = object.__new__, object.__setattr__
+    for body in bodies:
+        names = [*body]
+        if names == _OF_PLAIN_HIT or names == _OF_SCORED_HIT:  # noqa: SIM109
+            hit = new(SearchResult)
+            fields = body.copy()
+            fields["version"] = int(body["version"])
+            assign(hit, "__dict__", fields)
+        else:
+            hit = SearchResult.from_json(body)
+        hits.append(hit)
+    return hits
+
+
 class _Empty:
     """The value of a dictionary that a hit does not store, which spares most hits three of them."""
 
@@ -285,15 +322,18 @@ class SearchResponse:
 
     @classmethod
     def from_json(cls, body: Json, token: str | None) -> SearchResponse:
-        return cls(
-            results=[SearchResult.from_json(hit) for hit in body.get("results", [])],
-            consistency_info=ConsistencyInfo.from_json(body.get("consistency_info", {})),
-            search_info=SearchInfo.from_json(body.get("search_info", {})),
-            session_token=token,
-            warnings=ResponseWarning.list_of(body),
-            facets=facets_of(body),
-            next_id=body.get("next_id"),
-            total=total_of(body),
+        return _made(
+            cls,
+            {
+                "results": _hits(body.get("results", [])),
+                "consistency_info": ConsistencyInfo.from_json(body.get("consistency_info", {})),
+                "search_info": SearchInfo.from_json(body.get("search_info", {})),
+                "session_token": token,
+                "warnings": ResponseWarning.list_of(body),
+                "facets": facets_of(body),
+                "next_id": body.get("next_id"),
+                "total": total_of(body),
+            },
         )
 
     def __repr__(self) -> str:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import random
 import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
@@ -63,6 +62,9 @@ class Pauses:
         """Seconds to wait before the next try, None when there is to be none."""
         if self._tries >= self._policy.attempts:
             return None
+        # Calls that succeed are spared the time of this import.
+        import random
+
         # Half to whole: clients that failed together do not come back together.
         pause = self._pause * random.uniform(0.5, 1.0)
         after = (headers or {}).get("retry-after", "")

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import html
 import json
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from itertools import islice
@@ -10,13 +9,19 @@ from types import MappingProxyType
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from vecraft_client import Facet, Record, SearchManyResponse, SearchResponse, SearchResult
-
-from . import _frames
+from vecraft_client._lazy import Module
 
 if TYPE_CHECKING:
+    import html
+
     import pandas
     import polars
     import pyarrow
+
+    from . import _frames
+else:
+    html = Module("html")
+    _frames = Module("vecraft._frames")
 
 T = TypeVar("T", Record, SearchResult)
 

@@ -13,16 +13,14 @@ from vecraft_client import (
     BatchResult,
     NotFoundError,
     Record,
-    SearchManyResponse,
-    UploadResult,
+    SearchResponse,
     VecraftClient,
     VecraftError,
     VersionEntry,
     WriteResult,
-    batch,
     models,
-    upload,
 )
+from vecraft_client._lazy import batch, uploads
 from vecraft_client._queries import is_texts
 from vecraft_client._sync import Operations
 from vecraft_client._values import filter_of, moment_of, refused
@@ -105,7 +103,7 @@ class Collection:
         start: int = 0,
         checkpoint: str | os.PathLike[str] | None = None,
         progress: bool | None = None,
-    ) -> UploadResult:
+    ) -> uploads.UploadResult:
         """Writes a table, arrays or any number of records.
 
         A table of pandas, Polars, Arrow or Hugging Face, or an iterable of dictionaries, has the
@@ -128,7 +126,7 @@ class Collection:
                 is deleted at the end.
             progress: whether to show it; by default in terminals and notebooks.
         """
-        return upload(
+        return uploads.upload(
             self._client,
             self.name,
             data,
@@ -250,7 +248,7 @@ class Collection:
         found: Any = self._client.vector_search(
             vector, text=text, k=k, collection=self.name, **options
         )
-        return HitLists.of(found) if isinstance(found, SearchManyResponse) else Hits.of(found)
+        return Hits.of(found) if isinstance(found, SearchResponse) else HitLists.of(found)
 
     @lists(SearchOptions)
     def search_many(self, queries: Any, k: int = 10, **options: Unpack[SearchOptions]) -> HitLists:

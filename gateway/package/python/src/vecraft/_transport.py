@@ -2,12 +2,17 @@
 
 from __future__ import annotations
 
+import time
 from pathlib import Path
 
 from vecraft_client._wire import Locator
 
 from ._errors import ServerStartError
 from ._folder import Folder, folder_of
+
+#: For so long a server is not looked up again, which takes a twentieth of a search. A request to
+#: one that has ended meanwhile is repeated after a longer pause.
+_TRUSTED_SECONDS = 0.01
 
 
 class FolderTransport(Locator):
@@ -19,13 +24,20 @@ class FolderTransport(Locator):
         self._start_timeout_seconds = start_timeout_seconds
         self._folder = folder
         self._attached = folder is not None
+        self._port = 0
+        self._trusted_until = 0.0
 
     def __reduce__(self) -> tuple[type[FolderTransport], tuple[Path, float, None]]:
         # Nothing is opened while it is unpickled: an error there makes a pool of processes hang.
         return FolderTransport, (self._path, self._start_timeout_seconds, None)
 
     def port(self) -> int:
-        return int(self._opened().endpoint(self._start_timeout_seconds).rpartition(":")[2])
+        folder = self._opened()
+        now = time.monotonic()
+        if now >= self._trusted_until or folder.is_gone():
+            self._port = int(folder.endpoint(self._start_timeout_seconds).rpartition(":")[2])
+            self._trusted_until = now + _TRUSTED_SECONDS
+        return self._port
 
     def _opened(self) -> Folder:
         if self._folder is None:
