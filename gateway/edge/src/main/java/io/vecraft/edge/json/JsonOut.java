@@ -1,44 +1,47 @@
 package io.vecraft.edge.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonFactoryBuilder;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.SerializableString;
-import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.core.io.NumberOutput;
 import com.linecorp.armeria.common.HttpData;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Writes one JSON body into a buffer that becomes the answer's without a copy. Not safe for
- * concurrent use.
+ * Writes one JSON body into a buffer that becomes the answer's without a copy. The bytes are those
+ * of Jackson's generator, which takes several times as long until it is compiled. The caller keeps
+ * names and values in a valid order. Not safe for concurrent use.
  */
 public final class JsonOut {
-  private static final int LONG_DIGITS = 19;
-  private static final JsonFactory JSON =
-      new JsonFactoryBuilder()
-          .enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
-          .disable(StreamWriteFeature.FLUSH_PASSED_TO_STREAM)
-          .build();
+  /** Of a long with its sign. */
+  private static final int LONG_BYTES = 20;
 
-  private final Buffer buffer;
-  private final JsonGenerator generator;
-  private final byte[] digits = new byte[LONG_DIGITS];
+  /** Of an escaped character. */
+  private static final int CHAR_BYTES_MAX = 6;
+
+  private static final String HEX = "0123456789ABCDEF";
+
+  /** The characters with a short escape, and the letter that stands for each. */
+  private static final String ESCAPED = "\"\\\b\t\n\f\r";
+
+  private static final String ESCAPES = "\"\\btnfr";
+
+  private byte[] bytes;
+  private int size;
+
+  /** Whether a value has just ended, so that a comma precedes the next name or value. */
+  private boolean afterValue;
+
+  /** The closing brackets of the objects and arrays that have not ended, the outermost first. */
+  private byte[] closing = new byte[8];
+
+  private int open;
 
   /**
    * @param sizeHint bytes that are likely needed
    */
   public JsonOut(int sizeHint) {
-    buffer = new Buffer(Math.max(64, sizeHint));
-    try {
-      generator = JSON.createGenerator(buffer);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    bytes = new byte[Math.max(64, sizeHint)];
   }
 
   public JsonOut() {
@@ -46,7 +49,7 @@ public final class JsonOut {
   }
 
   public JsonOut object() {
-    return write(JsonGenerator::writeStartObject);
+    return begin('{', '}');
   }
 
   public JsonOut object(String name) {
@@ -54,11 +57,11 @@ public final class JsonOut {
   }
 
   public JsonOut endObject() {
-    return write(JsonGenerator::writeEndObject);
+    return end();
   }
 
   public JsonOut array() {
-    return write(JsonGenerator::writeStartArray);
+    return begin('[', ']');
   }
 
   public JsonOut array(String name) {
@@ -66,16 +69,27 @@ public final class JsonOut {
   }
 
   public JsonOut endArray() {
-    return write(JsonGenerator::writeEndArray);
+    return end();
   }
 
   public JsonOut name(String name) {
-    return write(g -> g.writeFieldName(name));
+    text(name).room(1);
+    bytes[size++] = ':';
+    afterValue = false;
+    return this;
   }
 
   /** A name that is encoded once for all bodies. */
   public JsonOut name(SerializableString name) {
-    return write(g -> g.writeFieldName(name));
+    byte[] encoded = name.asQuotedUTF8();
+    value(encoded.length + 3);
+    bytes[size++] = '"';
+    System.arraycopy(encoded, 0, bytes, size, encoded.length);
+    size += encoded.length;
+    bytes[size++] = '"';
+    bytes[size++] = ':';
+    afterValue = false;
+    return this;
   }
 
   public JsonOut text(String name, String value) {
@@ -83,7 +97,20 @@ public final class JsonOut {
   }
 
   public JsonOut text(String value) {
-    return write(g -> g.writeString(value));
+    int length = value.length();
+    value(length + 2);
+    bytes[size++] = '"';
+    for (int i = 0; i < length; i++) {
+      char c = value.charAt(i);
+      if (c >= ' ' && c < 0x80 && c != '"' && c != '\\') {
+        bytes[size++] = (byte) c;
+      } else {
+        room(CHAR_BYTES_MAX + length - i);
+        encode(c);
+      }
+    }
+    bytes[size++] = '"';
+    return this;
   }
 
   /** The field, if there is a value. */
@@ -101,7 +128,11 @@ public final class JsonOut {
     if (stamp < 0) {
       return text(Long.toUnsignedString(stamp));
     }
-    return write(g -> g.writeRawUTF8String(digits, 0, NumberOutput.outputLong(stamp, digits, 0)));
+    value(LONG_BYTES + 2);
+    bytes[size++] = '"';
+    size = NumberOutput.outputLong(stamp, bytes, size);
+    bytes[size++] = '"';
+    return this;
   }
 
   public JsonOut number(String name, long value) {
@@ -109,42 +140,41 @@ public final class JsonOut {
   }
 
   public JsonOut number(long value) {
-    return write(g -> g.writeNumber(value));
+    value(LONG_BYTES);
+    size = NumberOutput.outputLong(value, bytes, size);
+    return this;
   }
 
   public JsonOut number(String name, float value) {
-    return write(g -> {
-      g.writeFieldName(name);
-      g.writeNumber(value);
-    });
+    return name(name).number(value);
   }
 
+  /** JSON has no number that is not finite, so such a one is written as text. */
   public JsonOut number(float value) {
-    return write(g -> g.writeNumber(value));
+    String digits = NumberOutput.toString(value, /* useFastWriter= */ true);
+    return Float.isFinite(value) ? digits(digits) : text(digits);
   }
 
   public JsonOut number(double value) {
-    return write(g -> g.writeNumber(value));
+    String digits = NumberOutput.toString(value, /* useFastWriter= */ true);
+    return Double.isFinite(value) ? digits(digits) : text(digits);
   }
 
   /** A number as its digits, which the caller has checked. */
   public JsonOut digits(String number) {
-    return write(g -> g.writeNumber(number));
+    return raw(number.getBytes(StandardCharsets.ISO_8859_1));
   }
 
   public JsonOut nothing() {
-    return write(JsonGenerator::writeNull);
+    return digits("null");
   }
 
   public JsonOut bool(boolean value) {
-    return write(g -> g.writeBoolean(value));
+    return digits(value ? "true" : "false");
   }
 
   public JsonOut bool(String name, boolean value) {
-    return write(g -> {
-      g.writeFieldName(name);
-      g.writeBoolean(value);
-    });
+    return name(name).bool(value);
   }
 
   public JsonOut floats(String name, float[] values) {
@@ -152,13 +182,11 @@ public final class JsonOut {
   }
 
   public JsonOut floats(float[] values) {
-    return write(g -> {
-      g.writeStartArray();
-      for (float value : values) {
-        g.writeNumber(value);
-      }
-      g.writeEndArray();
-    });
+    array();
+    for (float value : values) {
+      number(value);
+    }
+    return endArray();
   }
 
   public JsonOut raw(String name, byte[] json) {
@@ -167,26 +195,25 @@ public final class JsonOut {
 
   /** A JSON value in UTF-8 as it is; an empty one is written as an empty object. */
   public JsonOut raw(byte[] json) {
-    return write(g -> {
-      if (json.length == 0) {
-        g.writeStartObject();
-        g.writeEndObject();
-      } else {
-        g.writeRawValue(new RawUtf8(json));
-      }
-    });
+    if (json.length == 0) {
+      return object().endObject();
+    }
+    value(json.length);
+    System.arraycopy(json, 0, bytes, size, json.length);
+    size += json.length;
+    return this;
   }
 
-  /** The body. Nothing may be written any more. */
+  /** The body; open objects and arrays are ended. Nothing may be written any more. */
   public HttpData data() {
-    write(JsonGenerator::close);
-    return HttpData.wrap(buffer.bytes, 0, buffer.size);
+    endAll();
+    return HttpData.wrap(bytes, 0, size);
   }
 
   /** The body as bytes of its own. */
   public byte[] bytes() {
-    write(JsonGenerator::close);
-    return Arrays.copyOf(buffer.bytes, buffer.size);
+    endAll();
+    return Arrays.copyOf(bytes, size);
   }
 
   /** The body as text; for events and tests. */
@@ -194,46 +221,65 @@ public final class JsonOut {
     return data().toStringUtf8();
   }
 
-  private JsonOut write(Write step) {
-    try {
-      step.on(generator);
-      return this;
-    } catch (IOException e) {
-      throw new UncheckedIOException("writing to memory failed", e);
+  private JsonOut begin(char first, char last) {
+    value(1);
+    bytes[size++] = (byte) first;
+    afterValue = false;
+    if (open == closing.length) {
+      closing = Arrays.copyOf(closing, 2 * open);
+    }
+    closing[open++] = (byte) last;
+    return this;
+  }
+
+  private JsonOut end() {
+    room(1);
+    bytes[size++] = closing[--open];
+    afterValue = true;
+    return this;
+  }
+
+  private void endAll() {
+    while (open > 0) {
+      end();
     }
   }
 
-  @FunctionalInterface
-  private interface Write {
-    void on(JsonGenerator generator) throws IOException;
+  /** Begins a value, and makes room for so many of its bytes. */
+  private void value(int length) {
+    room(length + 1);
+    if (afterValue) {
+      bytes[size++] = ',';
+    }
+    afterValue = true;
   }
 
-  /** A stream into memory whose array can be handed on. */
-  private static final class Buffer extends OutputStream {
-    private byte[] bytes;
-    private int size;
-
-    Buffer(int size) {
-      bytes = new byte[size];
-    }
-
-    @Override
-    public void write(int b) {
-      room(1);
-      bytes[size++] = (byte) b;
-    }
-
-    @Override
-    public void write(byte[] from, int offset, int length) {
-      room(length);
-      System.arraycopy(from, offset, bytes, size, length);
-      size += length;
-    }
-
-    private void room(int more) {
-      if (bytes.length - size < more) {
-        bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, Math.addExact(size, more)));
+  /** A character that is not written as one byte. Surrogates are escaped, as they may be single. */
+  private void encode(char c) {
+    int escape = ESCAPED.indexOf(c);
+    if (escape >= 0) {
+      bytes[size++] = '\\';
+      bytes[size++] = (byte) ESCAPES.charAt(escape);
+    } else if (c < ' ' || Character.isSurrogate(c)) {
+      bytes[size++] = '\\';
+      bytes[size++] = 'u';
+      for (int shift = 12; shift >= 0; shift -= 4) {
+        bytes[size++] = (byte) HEX.charAt((c >> shift) & 0xF);
       }
+    } else {
+      if (c < 0x800) {
+        bytes[size++] = (byte) (0xC0 | (c >> 6));
+      } else {
+        bytes[size++] = (byte) (0xE0 | (c >> 12));
+        bytes[size++] = (byte) (0x80 | ((c >> 6) & 0x3F));
+      }
+      bytes[size++] = (byte) (0x80 | (c & 0x3F));
+    }
+  }
+
+  private void room(int more) {
+    if (bytes.length - size < more) {
+      bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, Math.addExact(size, more)));
     }
   }
 }
