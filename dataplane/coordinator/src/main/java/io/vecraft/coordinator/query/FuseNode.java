@@ -40,14 +40,15 @@ record FuseNode(Options options, List<Node> nodes, Fusion fusion) implements Nod
 
   private Ranking fused(List<Ranking> lists) {
     var inputs = new ArrayList<Fusion.Input>();
+    boolean cut = false;
     for (Ranking list : lists) {
+      cut |= list.cut();
       Fusion.Extent extent = list.cut() ? Fusion.Extent.BEST : nodes.get(inputs.size()).extent();
       inputs.add(new Fusion.Input(list.hits(), extent));
     }
-    List<Candidate> hits = fusion.fuse(inputs).stream().filter(options::admits).toList();
-    return new Ranking(hits, lists.stream().anyMatch(Ranking::cut))
-        .first(options.candidates())
-        .reportedAs(options.name());
+    List<Candidate> hits = fusion.fuse(inputs);
+    hits.removeIf(hit -> !options.admits(hit));
+    return new Ranking(hits, cut).first(options.candidates()).reportedAs(options.name());
   }
 
   @Override

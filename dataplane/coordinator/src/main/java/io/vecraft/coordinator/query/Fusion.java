@@ -3,9 +3,9 @@ package io.vecraft.coordinator.query;
 import io.vecraft.proto.query.Fuse;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.DoubleSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
@@ -57,10 +57,15 @@ record Fusion(Fuse.Method method, List<Float> weights, long rrfK) {
   List<Candidate> fuse(List<Input> lists) {
     boolean isMean = method == Fuse.Method.SCORE || method == Fuse.Method.DBSF;
     double total = isMean ? weights.stream().mapToDouble(Float::doubleValue).sum() : 1;
-    var sums = new LinkedHashMap<String, Sum>();
+    int most = 0;
+    for (Input list : lists) {
+      most += list.hits().size();
+    }
+    Map<String, Sum> sums = LinkedHashMap.newLinkedHashMap(most);
     for (int list = 0; list < lists.size(); list++) {
       List<Candidate> hits = lists.get(list).hits();
-      double[] parts = parts(lists.get(list), weights.get(list));
+      float weight = weights.get(list);
+      double[] parts = parts(lists.get(list), weight);
       for (int rank = 0; rank < parts.length; rank++) {
         Candidate hit = hits.get(rank);
         Sum sum = sums.get(hit.id());
@@ -70,7 +75,7 @@ record Fusion(Fuse.Method method, List<Float> weights, long rrfK) {
         } else {
           sum.hit = sum.hit.and(hit.scores());
         }
-        sum.score += weights.get(list) * parts[rank];
+        sum.score += weight * parts[rank];
       }
     }
     var fused = new ArrayList<Candidate>(sums.size());
@@ -99,16 +104,23 @@ record Fusion(Fuse.Method method, List<Float> weights, long rrfK) {
 
   /** The scores of a list, from 1 for the best down to 0 at most; all 1 if they are equal. */
   static double[] scaled(List<Candidate> hits, Extent extent) {
-    DoubleSummaryStatistics all = hits.stream().mapToDouble(Candidate::score).summaryStatistics();
-    double min = extent == Extent.BEST ? all.getMin() : Math.min(0, all.getMin());
-    double range = all.getMax() - min;
+    double[] scores = new double[hits.size()];
+    double min = extent == Extent.BEST ? Double.POSITIVE_INFINITY : 0;
+    double max = Double.NEGATIVE_INFINITY;
+    for (int i = 0; i < scores.length; i++) {
+      scores[i] = hits.get(i).score();
+      min = Math.min(min, scores[i]);
+      max = Math.max(max, scores[i]);
+    }
+    double range = max - min;
     double least =
         extent == Extent.ALL_EXACT
             ? Math.max(0, 1 - (double) hits.size() / QueryLimits.CANDIDATES_DEFAULT)
             : 0;
-    return hits.stream()
-        .mapToDouble(hit -> range > 0 ? least + (1 - least) * (hit.score() - min) / range : 1)
-        .toArray();
+    for (int i = 0; i < scores.length; i++) {
+      scores[i] = range > 0 ? least + (1 - least) * (scores[i] - min) / range : 1;
+    }
+    return scores;
   }
 
   private static double[] standardised(List<Candidate> hits) {

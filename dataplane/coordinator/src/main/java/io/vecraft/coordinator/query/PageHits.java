@@ -20,6 +20,7 @@ import io.vecraft.storage.read.AnswerSize;
 import io.vecraft.storage.read.VectorKind;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -117,7 +118,11 @@ final class PageHits {
     if (readsAhead) {
       return;
     }
-    List<String> ids = rows.stream().map(row -> row.hit().id()).distinct().toList();
+    var distinct = new LinkedHashSet<String>();
+    for (Row row : rows) {
+      distinct.add(row.hit().id());
+    }
+    List<String> ids = List.copyOf(distinct);
     rounds.fetch(ids, fetchTask(), records::putAll);
     // Words that are ordered by a field have not been scored yet.
     if (!ids.isEmpty() && !sources.isEmpty() && Float.isNaN(rows.getFirst().hit().score())) {
@@ -150,7 +155,8 @@ final class PageHits {
         rows.forEach(row -> takeDistance(row.hit(), source.options().name()));
       }
     }
-    List<String> others = ids.stream().filter(id -> !distances.containsKey(id)).toList();
+    List<String> others = new ArrayList<>(ids);
+    others.removeAll(distances.keySet());
     vector.score(others, "", false, scored -> scored.forEach(hit -> takeDistance(hit, "")));
   }
 

@@ -73,7 +73,9 @@ final class Source implements Node, Listing {
           hasFound |= !hits.isEmpty();
           hits.removeIf(hit -> !options.admits(hit));
           boolean cut = hits.size() >= limit;
-          hits.removeIf(hit -> tree.examples().contains(hit.id()));
+          if (!tree.examples().isEmpty()) {
+            hits.removeIf(hit -> tree.examples().contains(hit.id()));
+          }
           then.accept(new Ranking(hits, cut).first(depth));
         });
   }

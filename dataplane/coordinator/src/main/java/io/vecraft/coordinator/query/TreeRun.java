@@ -205,7 +205,7 @@ final class TreeRun {
 
   private void arrange(Ranking candidates) {
     countCandidates(candidates);
-    int depth = leaves.stream().mapToInt(s -> s.options().candidates()).max().orElseThrow();
+    int depth = deepestLeaf();
     if (groups.isEmpty()) {
       warnOfEnd(candidates, depth);
     }
@@ -219,6 +219,14 @@ final class TreeRun {
         candidates,
         depth,
         open.isEmpty() ? Optional.empty() : Optional.of(new FusedListing(candidates, open)));
+  }
+
+  private int deepestLeaf() {
+    int depth = 0;
+    for (Node leaf : leaves) {
+      depth = Math.max(depth, leaf.options().candidates());
+    }
+    return depth;
   }
 
   private void warnOfEnd(Ranking candidates, int depth) {

@@ -100,6 +100,26 @@ public final class ByteLog implements Releasable, AutoCloseable {
     return into;
   }
 
+  /**
+   * The first bytes of several entries, at most {@code bytesMax} of each. It is faster than reading
+   * them one by one, because the processor waits for the memory of several at a time.
+   */
+  public byte[][] beginnings(long[] positions, int bytesMax) {
+    for (long position : positions) {
+      readAhead(position);
+    }
+    int[] lengths = new int[positions.length];
+    for (int i = 0; i < positions.length; i++) {
+      lengths[i] = length(positions[i]);
+    }
+    byte[][] found = new byte[positions.length][];
+    for (int i = 0; i < positions.length; i++) {
+      found[i] = new byte[Math.min(lengths[i], bytesMax)];
+      copyOut(positions[i] + LENGTH_BYTES, found[i]);
+    }
+    return found;
+  }
+
   private void copyIn(long position, byte[] from) {
     int done = 0;
     while (done < from.length) {

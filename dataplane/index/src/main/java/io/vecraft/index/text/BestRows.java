@@ -2,7 +2,6 @@ package io.vecraft.index.text;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import org.apache.lucene.util.ArrayUtil;
@@ -17,13 +16,11 @@ final class BestRows {
   /** More ties than this, beyond the limit, are thinned out by id, so that memory is bounded. */
   private static final int TIES_MAX = 8_192;
 
-  private static final Comparator<Named> BEST_FIRST =
+  private static final Comparator<TextSearch.Hit> BEST_FIRST =
       (a, b) -> {
-        int byScore = Float.compare(b.hit().score(), a.hit().score());
-        return byScore != 0 ? byScore : Arrays.compareUnsigned(a.hit().id(), b.hit().id());
+        int byScore = Float.compare(b.score(), a.score());
+        return byScore != 0 ? byScore : Arrays.compareUnsigned(a.id(), b.id());
       };
-
-  private record Named(int row, TextSearch.Hit hit) {}
 
   private final int limit;
   private final TextSearch.Records records;
@@ -95,8 +92,7 @@ final class BestRows {
 
   private void addTie(int row) {
     if (tieCount - TIES_MAX == limit) {
-      List<Named> named = namedTies();
-      named.sort(BEST_FIRST);
+      List<TextSearch.Hit> named = named(0);
       tieCount = limit;
       for (int i = 0; i < tieCount; i++) {
         ties[i] = named.get(i).row();
@@ -106,31 +102,29 @@ final class BestRows {
     ties[tieCount++] = row;
   }
 
-  private List<Named> namedTies() {
-    List<Named> named = new ArrayList<>(tieCount + best.size());
-    for (int i = 0; i < tieCount; i++) {
-      named.add(named(ties[i], cut));
+  /** The ties and so many rows that are taken from the heap, best first. */
+  private List<TextSearch.Hit> named(int fromHeap) {
+    int[] rows = new int[fromHeap + tieCount];
+    float[] scores = new float[rows.length];
+    // They are in order then but for equal scores, which makes sorting cheap.
+    for (int i = fromHeap - 1; i >= 0; i--) {
+      long entry = best.pop();
+      rows[i] = (int) entry;
+      scores[i] = score(entry);
     }
-    return named;
-  }
-
-  private Named named(int row, float score) {
-    return new Named(row, new TextSearch.Hit(records.id(row), score));
+    System.arraycopy(ties, 0, rows, fromHeap, tieCount);
+    Arrays.fill(scores, fromHeap, rows.length, cut);
+    byte[][] ids = records.ids(rows);
+    List<TextSearch.Hit> hits = new ArrayList<>(rows.length);
+    for (int i = 0; i < rows.length; i++) {
+      hits.add(new TextSearch.Hit(rows[i], ids[i], scores[i]));
+    }
+    hits.sort(BEST_FIRST);
+    return hits;
   }
 
   TextSearch.Hits hits() {
-    List<Named> all = namedTies();
-    while (best.size() > 0) {
-      long entry = best.pop();
-      all.add(named((int) entry, score(entry)));
-    }
-    // They are in order then but for equal scores, which makes sorting cheap.
-    Collections.reverse(all);
-    all.sort(BEST_FIRST);
-    List<TextSearch.Hit> hits = new ArrayList<>(Math.min(limit, all.size()));
-    for (int i = 0; i < limit && i < all.size(); i++) {
-      hits.add(all.get(i).hit());
-    }
-    return new TextSearch.Hits(hits, visited);
+    List<TextSearch.Hit> all = named(best.size());
+    return new TextSearch.Hits(all.size() > limit ? all.subList(0, limit) : all, visited);
   }
 }

@@ -1,5 +1,8 @@
 package io.vecraft.index.text;
 
+import java.util.List;
+import java.util.stream.IntStream;
+
 /**
  * The fields that a text field has in Lucene. The names are stored in checkpoints.
  *
@@ -10,7 +13,15 @@ package io.vecraft.index.text;
  * @param tokens running sum: the tokens of those versions
  */
 record FieldNames(String terms, String ended, String length, String documents, String tokens) {
+  /** Each query needs the names, and looks them up by their hashes. */
+  private static final List<FieldNames> FIRST =
+      IntStream.range(0, 8).mapToObj(FieldNames::made).toList();
+
   static FieldNames of(int slot) {
+    return slot < FIRST.size() ? FIRST.get(slot) : made(slot);
+  }
+
+  private static FieldNames made(int slot) {
     return new FieldNames("t" + slot, "e" + slot, "l" + slot, "d" + slot, "s" + slot);
   }
 }

@@ -26,7 +26,11 @@ public record RankingTerms(List<String> terms, int leftOut) {
    */
   static RankingTerms of(List<Piece> pieces, int limit) {
     if (pieces.size() <= limit) {
-      return new RankingTerms(pieces.stream().map(Piece::term).toList(), 0);
+      List<String> all = new ArrayList<>(pieces.size());
+      for (Piece piece : pieces) {
+        all.add(piece.term());
+      }
+      return new RankingTerms(all, 0);
     }
     int[] ranks = pieces.stream().mapToInt(RankingTerms::rank).toArray();
     List<String> different =

@@ -44,11 +44,16 @@ public final class TextSearch {
 
     /** The id of the row's record in UTF-8. */
     byte[] id(int row);
+
+    /** The ids of several rows, which may be faster than one by one. */
+    default byte[][] ids(int[] rows) {
+      return Arrays.stream(rows).mapToObj(this::id).toArray(byte[][]::new);
+    }
   }
 
   /** A record and its score. */
   @SuppressWarnings("ArrayRecordComponent")
-  public record Hit(byte[] id, float score) {}
+  public record Hit(int row, byte[] id, float score) {}
 
   /**
    * @param hits best first; equal scores by the bytes of their ids

@@ -16,6 +16,7 @@ import io.vecraft.storage.shard.state.ShardVectors;
 import io.vecraft.storage.shard.state.VersionTable;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.function.IntUnaryOperator;
 import org.roaringbitmap.PeekableIntIterator;
 
 /**
@@ -42,6 +43,7 @@ public final class ShardSearch {
 
   private final VersionTable rows;
   private final ShardVectors vectors;
+  private final IntUnaryOperator visibleRows;
   private final NearestTask task;
   private final float[] query;
   private final long stamp;
@@ -73,6 +75,7 @@ public final class ShardSearch {
     this.state = state;
     this.rows = state.rows();
     this.vectors = vectors;
+    this.visibleRows = vectors.visibleRows(stamp);
     this.task = task;
     this.query = query;
     this.stamp = stamp;
@@ -123,7 +126,7 @@ public final class ShardSearch {
   }
 
   private Found unfiltered(VectorIndex index) {
-    OrdinalFilter visible = ordinal -> look() && vectors.visibleRow(ordinal, stamp) != NONE;
+    OrdinalFilter visible = ordinal -> look() && visibleRows.applyAsInt(ordinal) != NONE;
     int size = index.size();
     if (task.getExact() || SearchPlanner.scanAll(size, effort())) {
       return scan(index, IntIterator.range(0, size), visible, 0);
@@ -285,7 +288,7 @@ public final class ShardSearch {
     @Override
     public boolean accepts(int ordinal) {
       look();
-      int row = vectors.visibleRow(ordinal, stamp);
+      int row = visibleRows.applyAsInt(ordinal);
       if (row == NONE) {
         return false;
       }

@@ -30,6 +30,9 @@ public final class PayloadLog implements AutoCloseable {
       ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
   private static final int SHORT_MASK = 0xFFFF;
 
+  /** Those of a UUID. */
+  private static final int ID_BYTES_USUAL = 36;
+
   /** Of entries that are left to files, the first chunk and the last stay. */
   static final long KEPT_BYTES = 2L * RowFormat.CHUNK_BYTES;
 
@@ -102,6 +105,16 @@ public final class PayloadLog implements AutoCloseable {
     return log.read(position, HEADER, idLength(header));
   }
 
+  /** The ids of several versions, faster than one by one. */
+  public byte[][] ids(long[] positions) {
+    byte[][] ids = log.beginnings(positions, HEADER + ID_BYTES_USUAL);
+    for (int i = 0; i < ids.length; i++) {
+      int end = HEADER + idLength(ids[i]);
+      ids[i] = end <= ids[i].length ? Arrays.copyOfRange(ids[i], HEADER, end) : id(positions[i]);
+    }
+    return ids;
+  }
+
   boolean isOf(long position, byte[] id) {
     byte[] header = log.read(position, 0, HEADER);
     return idLength(header) == id.length
@@ -126,7 +139,7 @@ public final class PayloadLog implements AutoCloseable {
   }
 
   private static int idLength(byte[] entry) {
-    return MemorySegment.ofArray(entry).get(SHORT, Long.BYTES) & SHORT_MASK;
+    return Byte.toUnsignedInt(entry[Long.BYTES]) | Byte.toUnsignedInt(entry[Long.BYTES + 1]) << 8;
   }
 
   List<StoredFile> write(Path directory, long generation, long size) throws IOException {
@@ -137,11 +150,6 @@ public final class PayloadLog implements AutoCloseable {
   Releasable leftToFiles(boolean left) {
     log.releaseWhenStored(left);
     return log;
-  }
-
-  /** Starts to read a version that may be on the disk. */
-  public void readAhead(long position) {
-    log.readAhead(position);
   }
 
   long offHeapBytes() {

@@ -410,6 +410,15 @@ public final class ShardState implements AutoCloseable {
     return payloads;
   }
 
+  /** The ids of the records of several rows, in UTF-8. */
+  public byte[][] idsOf(int[] ofRows) {
+    long[] positions = new long[ofRows.length];
+    for (int i = 0; i < ofRows.length; i++) {
+      positions[i] = rows.payload(ofRows[i]);
+    }
+    return payloads.ids(positions);
+  }
+
   public IdTable ids() {
     return ids;
   }

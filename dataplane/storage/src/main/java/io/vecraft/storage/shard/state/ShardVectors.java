@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntUnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -265,6 +266,22 @@ public final class ShardVectors implements AutoCloseable {
       }
     }
     return row != NONE && rows.end(row) > stamp ? row : NONE;
+  }
+
+  /**
+   * {@link #visibleRow} for many vectors at a stamp that has been applied. It seldom reads when a
+   * row begins or ends, each of which misses the processor's cache.
+   */
+  public IntUnaryOperator visibleRows(long stamp) {
+    int end = rows.firstAbove(stamp);
+    boolean noneEnded = rows.noneEnded(end);
+    return ordinal -> {
+      int row = newest.getInt(ordinal, 0) - 1;
+      if (row == NONE || row >= end) {
+        return visibleRow(ordinal, stamp);
+      }
+      return noneEnded || rows.end(row) > stamp ? row : NONE;
+    };
   }
 
   /** The vector of a row, or none. */

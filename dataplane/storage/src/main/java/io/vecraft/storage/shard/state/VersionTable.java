@@ -164,6 +164,11 @@ public final class VersionTable implements RowOrdinals, AutoCloseable {
     return rows.getInt(row, LIVE);
   }
 
+  /** Whether each row below {@code end} has created a record, so that none has ended another. */
+  public boolean noneEnded(int end) {
+    return end == 0 || live(end - 1) == end;
+  }
+
   /** Whether the row is a version of its record that is visible at {@code stamp}. */
   public boolean visible(int row, long stamp) {
     if (begin(row) > stamp || end(row) <= stamp) {

@@ -52,10 +52,14 @@ final class BestRows {
    * @param distance NaN for all rows or for none
    */
   void add(int row, float score, float distance) {
-    if (!admits(score)) {
-      return;
+    if (admits(score)) {
+      add(row, state.payloads().id(state.rows().payload(row)), score, distance);
     }
-    var entry = new Entry(row, state.payloads().id(state.rows().payload(row)), score, distance);
+  }
+
+  /** The same for a record whose id has been read. */
+  void add(int row, byte[] id, float score, float distance) {
+    var entry = new Entry(row, id, score, distance);
     if (worstFirst.isEmpty() && first.size() < limit) {
       first.add(entry);
       return;
@@ -69,7 +73,9 @@ final class BestRows {
   /** The rows of {@link #ranked}, in its order. */
   int[] rows() {
     int[] rows = new int[first.size()];
-    Arrays.setAll(rows, i -> first.get(i).row);
+    for (int i = 0; i < rows.length; i++) {
+      rows[i] = first.get(i).row;
+    }
     return rows;
   }
 

@@ -32,6 +32,9 @@ public final class TaskRunner {
   private final Function<TenantsTask, TenantCounts> tenants;
   private final Function<DeletesTask, DeleteStamps> deletes;
 
+  /** Whether the preceding task has searched words. */
+  private boolean byWords;
+
   /** A runner of tasks at a stamp, which must not be above what has been applied. */
   public TaskRunner(ShardState state, ShardReads reads, long asOf, Deadline deadline) {
     this(state, reads, Optional.empty(), asOf, deadline, WorkLimit.NONE);
@@ -75,6 +78,7 @@ public final class TaskRunner {
     for (ShardTask task : tasks.getTasksList()) {
       deadline.check("running a query on a shard");
       last = run(task, last).build();
+      byWords = task.hasText();
       results.addResults(last);
     }
     return results.build();
@@ -84,9 +88,9 @@ public final class TaskRunner {
     if (task.getIdsCount() > 0) {
       return records.fetch(task, records.rows(task.getIdsList()));
     }
-    return records.fetch(
-        task,
-        vectors.get().rowsOf(preceding).orElseGet(() -> records.rows(preceding.getIdsList())));
+    Optional<int[]> known =
+        byWords ? text.get().rowsOf(preceding) : vectors.get().rowsOf(preceding);
+    return records.fetch(task, known.orElseGet(() -> records.rows(preceding.getIdsList())));
   }
 
   private TaskResult.Builder run(ShardTask task, TaskResult preceding) {

@@ -1,6 +1,5 @@
 package io.vecraft.storage.shard.task;
 
-import com.google.protobuf.UnsafeByteOperations;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
@@ -20,6 +19,7 @@ import io.vecraft.storage.shard.read.TenantRows;
 import io.vecraft.storage.shard.state.ShardState;
 import io.vecraft.storage.shard.state.ShardText;
 import io.vecraft.storage.shard.state.VersionTable;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +39,11 @@ final class TextTasks {
   private final int end;
   private final Deadline deadline;
   private final WorkLimit limit;
+
+  /** The last result of a search, and the rows of its records. */
+  private RankedIds last = RankedIds.getDefaultInstance();
+
+  private int[] lastRows = {};
 
   TextTasks(ShardState state, long asOf, Deadline deadline) {
     this(state, Optional.empty(), asOf, deadline, WorkLimit.NONE);
@@ -88,10 +93,21 @@ final class TextTasks {
     // Postings are scored in blocks, whose sizes would show how often other tenants use a word.
     long visited = tenant.isPresent() ? visible.asked : found.visited();
     var ranked = RankedIds.newBuilder().setExact(true).setVisited(visited);
-    for (TextSearch.Hit hit : found.hits()) {
-      ranked.addIdsBytes(UnsafeByteOperations.unsafeWrap(hit.id())).addScores(hit.score());
+    int[] hitRows = new int[found.hits().size()];
+    for (int i = 0; i < hitRows.length; i++) {
+      TextSearch.Hit hit = found.hits().get(i);
+      ranked.addIds(new String(hit.id(), StandardCharsets.UTF_8)).addScores(hit.score());
+      hitRows[i] = hit.row();
     }
-    return ranked.build();
+    last = ranked.build();
+    lastRows = hitRows;
+    return last;
+  }
+
+  /** The rows of a result, if they are still known. That spares looking its ids up. */
+  @SuppressWarnings("ReferenceEquality")
+  Optional<int[]> rowsOf(RankedIds result) {
+    return result == last ? Optional.of(lastRows) : Optional.empty();
   }
 
   /** The words of one tenant do not weigh on the scores of another. */
@@ -110,7 +126,10 @@ final class TextTasks {
   }
 
   private <T> T search(TextQuery query, Function<TextSearch, T> work) {
-    List<RankingQuery.Terms> fields = query.getFieldsList().stream().map(TextTasks::terms).toList();
+    List<RankingQuery.Terms> fields = new ArrayList<>(query.getFieldsCount());
+    for (TextQuery.Field field : query.getFieldsList()) {
+      fields.add(terms(field));
+    }
     var ranking =
         new RankingQuery(
             fields, query.hasAllOf() ? Optional.of(query.getAllOf()) : Optional.empty());
@@ -170,7 +189,7 @@ final class TextTasks {
 
   private final class Visible implements TextSearch.Records {
     private final Optional<Narrowing> filter;
-    private final boolean noneEnded = end == 0 || rows.live(end - 1) == end;
+    private final boolean noneEnded = rows.noneEnded(end);
     private long asked;
 
     Visible(Optional<Narrowing> filter) {
@@ -186,9 +205,14 @@ final class TextTasks {
 
     @Override
     public byte[] id(int row) {
+      return ids(new int[] {row})[0];
+    }
+
+    @Override
+    public byte[][] ids(int[] ofRows) {
       // Any number of rows may tie at the cut.
-      limit.spend(WorkLimit.ID);
-      return state.payloads().id(rows.payload(row));
+      limit.spend((long) WorkLimit.ID * ofRows.length);
+      return state.idsOf(ofRows);
     }
   }
 }

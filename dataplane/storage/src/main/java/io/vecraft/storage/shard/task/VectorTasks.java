@@ -41,9 +41,11 @@ import io.vecraft.storage.shard.state.VersionTable;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.function.IntToDoubleFunction;
+import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleBiFunction;
 import java.util.stream.IntStream;
@@ -159,13 +161,16 @@ final class VectorTasks {
             task.hasFilter()
                 ? Optional.of(WireFilters.fromWire(task.getFilter()))
                 : Optional.empty());
-    int[] rows =
-        task.getIdsList().stream()
-            .mapToInt(id -> reads.visibleRow(id.getBytes(StandardCharsets.UTF_8), asOf))
-            .filter(row -> row != NONE)
-            .distinct()
-            .filter(state.hasVector(name).and(matches))
-            .toArray();
+    IntPredicate hasVector = state.hasVector(name);
+    int[] found = new int[task.getIdsCount()];
+    int count = 0;
+    for (String id : new LinkedHashSet<>(task.getIdsList())) {
+      int row = reads.visibleRow(id.getBytes(StandardCharsets.UTF_8), asOf);
+      if (row != NONE && hasVector.test(row) && matches.test(row)) {
+        found[count++] = row;
+      }
+    }
+    int[] rows = Arrays.copyOf(found, count);
     if (rows.length == 0) {
       return NOTHING;
     }
@@ -173,12 +178,11 @@ final class VectorTasks {
       return scored(rows, examples(query), rows.length);
     }
     if (name.equals(NamedVectors.DEFAULT)) {
-      return compareAll(state.vectors(), query, Arrays.stream(rows), rows.length);
+      return compareAll(state.vectors(), query, rows, rows.length);
     }
     VectorColumn column = state.named().find(name).orElseThrow();
     return switch (column.values()) {
-      case DenseValues dense ->
-          compareAll(dense.vectors(), query, Arrays.stream(rows), rows.length);
+      case DenseValues dense -> compareAll(dense.vectors(), query, rows, rows.length);
       case SparseValues sparse -> {
         int[] indices = sparse(query).indices();
         IntPredicate overlaps = row -> sparse.entries(column.slots().slot(row)).overlaps(indices);
@@ -291,7 +295,7 @@ final class VectorTasks {
         IntStream.range(0, vectors.size())
             .map(ordinal -> vectors.visibleRow(ordinal, asOf))
             .filter(row -> row != NONE && matches.test(row));
-    return compareAll(vectors, task.getQuery(), rows, limit);
+    return compareAll(vectors, task.getQuery(), rows.toArray(), limit);
   }
 
   /** A large limit gets one wider search too. */
@@ -317,10 +321,11 @@ final class VectorTasks {
   }
 
   /** Compares the query with visible rows that have the vector. */
-  private RankedIds compareAll(ShardVectors vectors, VectorQuery task, IntStream rows, int limit) {
+  private RankedIds compareAll(ShardVectors vectors, VectorQuery task, int[] rows, int limit) {
     float[] query = dense(vectors, task);
     VectorIndex index = vectors.index().orElseThrow();
-    int[] ordinals = rows.map(vectors::ordinal).toArray();
+    int[] ordinals = new int[rows.length];
+    Arrays.setAll(ordinals, i -> vectors.ordinal(rows[i]));
     var best = new BestRows(state, limit);
     for (int from = 0; from < ordinals.length; from += BATCH) {
       checkTime();
@@ -333,15 +338,20 @@ final class VectorTasks {
 
   private void addHits(ShardVectors vectors, SearchResult hits, int count, BestRows best) {
     int[] rows = new int[count];
+    IntUnaryOperator visibleRows = vectors.visibleRows(asOf);
     for (int i = 0; i < count; i++) {
-      rows[i] = vectors.visibleRow(hits.ordinals()[i], asOf);
-      if (count <= best.limit()) {
-        state.payloads().readAhead(state.rows().payload(rows[i]));
-      }
+      rows[i] = visibleRows.applyAsInt(hits.ordinals()[i]);
     }
+    // Of more hits than are kept, the worse ones need no id.
+    byte[][] ids = count <= best.limit() ? state.idsOf(rows) : null;
+    Metric metric = vectors.config().metric();
     for (int i = 0; i < count; i++) {
       float distance = distance(vectors, hits, i);
-      best.add(rows[i], score(vectors.config().metric(), distance), distance);
+      if (ids == null) {
+        best.add(rows[i], score(metric, distance), distance);
+      } else {
+        best.add(rows[i], ids[i], score(metric, distance), distance);
+      }
     }
   }
 

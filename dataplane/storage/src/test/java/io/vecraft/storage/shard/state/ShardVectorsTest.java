@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vecraft.index.vector.Metric;
 import io.vecraft.index.vector.Quantization;
 import io.vecraft.index.vector.VectorIndexConfig;
+import io.vecraft.storage.shard.format.RowKind;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ShardVectorsTest {
@@ -21,6 +23,30 @@ class ShardVectorsTest {
       assertThat(vectors.unlinked()).isOne();
       assertThat(vectors.linkSome(slow)).isTrue();
       assertThat(vectors.linkSome(slow)).isFalse();
+    }
+  }
+
+  @Test
+  void manyVectorsHaveTheRowsThatEachHasAloneAtEveryStamp() {
+    var config = new VectorIndexConfig(1, Metric.L2, 4, 16, Quantization.NONE, 10);
+    int none = VersionTable.NONE;
+    try (VersionTable rows = VersionTable.create();
+        ShardVectors vectors = ShardVectors.create(config, rows, rows)) {
+      // The last vector belongs to a write whose condition has failed.
+      IntStream.range(0, 4).forEach(i -> vectors.store(new float[] {i}));
+      vectors.point(0, rows.append(1, 0, none, 0, 0, RowKind.CREATED));
+      vectors.point(1, rows.append(2, 0, none, 1, 0, RowKind.CREATED));
+      vectors.point(0, rows.append(3, 0, 0, 0, 0, RowKind.REPLACED));
+      rows.setEnd(0, 3);
+      rows.append(4, 0, 1, none, 0, RowKind.DELETED);
+      rows.setEnd(1, 4);
+      vectors.point(2, rows.append(5, 0, none, 2, 0, RowKind.CREATED));
+      for (long stamp = 0; stamp <= 5; stamp++) {
+        for (int ordinal = 0; ordinal < 4; ordinal++) {
+          assertThat(vectors.visibleRows(stamp).applyAsInt(ordinal))
+              .isEqualTo(vectors.visibleRow(ordinal, stamp));
+        }
+      }
     }
   }
 
