@@ -1,8 +1,8 @@
 package io.vecraft.edge;
 
 import com.linecorp.armeria.server.ServerBuilder;
-import com.linecorp.armeria.server.grpc.GrpcService;
 import io.vecraft.edge.call.Services;
+import io.vecraft.edge.grpc.GrpcApi;
 import io.vecraft.edge.rest.RestService;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +28,7 @@ public interface Face {
    * @param flag sets other ports, for the message about one that is in use
    * @param grpc called for each port at its first gRPC call
    */
-  record Separate(List<Integer> ports, String flag, RestService rest, Supplier<GrpcService> grpc) {}
+  record Separate(List<Integer> ports, String flag, RestService rest, Supplier<GrpcApi> grpc) {}
 
   /** Adds its routes to the gateway's port. The limits and guards of the server apply to them. */
   void addTo(ServerBuilder server, Context context);

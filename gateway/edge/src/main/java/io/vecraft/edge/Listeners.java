@@ -153,7 +153,7 @@ final class Listeners implements AutoCloseable {
         })
         // What a request without Host is for.
         .defaultHostname("localhost")
-        .serviceUnder("/", new PortService(api, errors));
+        .serviceUnder("/", new PortService(api, errors, direct));
     faces.forEach(face -> face.addTo(builder, shared));
     if (!config.requireKeys()) {
       builder.decorator(guard);

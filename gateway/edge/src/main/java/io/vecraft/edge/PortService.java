@@ -8,8 +8,9 @@ import com.linecorp.armeria.server.Route;
 import com.linecorp.armeria.server.RoutingContext;
 import com.linecorp.armeria.server.ServiceConfig;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import com.linecorp.armeria.server.grpc.GrpcService;
 import io.vecraft.common.Threads;
+import io.vecraft.edge.grpc.GrpcApi;
+import io.vecraft.edge.rest.DirectPath;
 import io.vecraft.edge.rest.RestErrors;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -28,15 +29,17 @@ final class PortService implements HttpService {
 
   private final Face.Separate api;
   private final RestErrors errors;
+  private final DirectPath direct;
   private final AtomicBoolean wanted = new AtomicBoolean();
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private volatile @Nullable Grpc grpc;
 
   private record Grpc(Set<String> paths, HttpService service) {}
 
-  PortService(Face.Separate api, RestErrors errors) {
+  PortService(Face.Separate api, RestErrors errors, DirectPath direct) {
     this.api = api;
     this.errors = errors;
+    this.direct = direct;
   }
 
   @Override
@@ -95,11 +98,13 @@ final class PortService implements HttpService {
   private void build(ServiceConfig config) {
     try {
       synchronized (BUILDING) {
-        GrpcService service = api.grpc().get();
+        GrpcApi methods = api.grpc().get();
         Set<String> paths =
-            service.routes().stream().map(Route::patternString).collect(Collectors.toSet());
-        grpc = new Grpc(paths, errors.grpcOnly(service));
-        service.serviceAdded(config);
+            methods.service().routes().stream()
+                .map(Route::patternString)
+                .collect(Collectors.toSet());
+        grpc = new Grpc(paths, errors.grpcOnly(methods.with(direct)));
+        methods.service().serviceAdded(config);
       }
       ready.complete(null);
     } catch (Throwable e) {

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -99,6 +100,19 @@ public final class Threads {
         failed("a callback", e);
       }
     });
+  }
+
+  /** Does something later on a library's executor, and reports what it throws. */
+  public static void after(long ms, ScheduledExecutorService executor, Runnable work) {
+    Runnable reported =
+        () -> {
+          try {
+            work.run();
+          } catch (Throwable e) {
+            failed("a timer", e);
+          }
+        };
+    var unused = executor.schedule(reported, ms, TimeUnit.MILLISECONDS);
   }
 
   /** Reports the failure of work for which nobody waits. */

@@ -3,7 +3,6 @@ package io.vecraft.edge.grpc;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import com.linecorp.armeria.common.RequestHeaders;
-import com.linecorp.armeria.common.util.TimeoutMode;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -17,8 +16,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.opentelemetry.context.Scope;
 import io.vecraft.common.Deadline;
-import io.vecraft.common.Threads;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.write.RequestIds;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.auth.Permit;
 import io.vecraft.edge.call.Call;
@@ -61,24 +60,29 @@ final class CallInterceptor implements ServerInterceptor {
       return next.startCall(server, metadata);
     }
     CallFactory calls = services.calls();
-    ServiceRequestContext context = ServiceRequestContext.current();
-    RequestHeaders headers = context.request().headers();
+    Transport transport =
+        server instanceof Transport direct
+            ? direct
+            : new Transport.General(ServiceRequestContext.current());
+    RequestHeaders headers = transport.headers();
     String requestId = "";
     Optional<Gate.Place> place = Optional.empty();
     io.opentelemetry.context.Context trace = services.traffic().began(headers);
     try (Scope _ = trace.makeCurrent()) {
-      requestId = calls.requestId(headers).orElseGet(calls::newRequestId);
+      boolean writes = declared.isEmpty() || declared.get().permission().writes();
+      requestId =
+          calls.requestId(headers).orElseGet(writes ? calls::newRequestId : RequestIds::ofRead);
       Endpoint endpoint =
           declared.orElseThrow(() -> Permit.defect(method + " declares no permission"));
       boolean streaming = !server.getMethodDescriptor().getType().serverSendsOneMessage();
-      long timeoutMs = timeout(context, headers, streaming);
+      long timeoutMs = timeout(transport, headers, streaming);
       Deadline deadline = Deadline.afterMillis(timeoutMs);
-      Call call = calls.call(endpoint, headers, requestId, deadline, context.clientAddress());
+      Call call = calls.call(endpoint, headers, requestId, deadline, transport.client());
       // A caller without a credential must not take the place of one that has it.
       if (endpoint != Endpoint.LOGIN) {
         place = Optional.of(services.traffic().inFlight().requests().enter(call.share(), 1));
       }
-      GrpcCall grpc = new GrpcCall(call, context, method, trace);
+      GrpcCall grpc = new GrpcCall(call, transport, method, trace);
       return new Noted<>(
           Contexts.interceptCall(
               Context.current().withValue(GrpcCall.KEY, grpc),
@@ -124,19 +128,19 @@ final class CallInterceptor implements ServerInterceptor {
   }
 
   /** Milliseconds until the answer is due: what the client asks for, within our limit. */
-  private long timeout(ServiceRequestContext context, RequestHeaders headers, boolean streaming) {
+  private long timeout(Transport transport, RequestHeaders headers, boolean streaming) {
     long ms = services.calls().timeoutMs(headers);
-    if (headers.contains("grpc-timeout") && context.requestTimeoutMillis() > 0) {
+    if (headers.contains("grpc-timeout") && transport.timeoutMs() > 0) {
       // Asked for in both ways, the sooner counts.
       long most =
           headers.contains(HeaderNames.TIMEOUT_MS)
               ? ms
               : services.checks().limits().get(Limit.TIMEOUT_MS);
-      ms = Math.min(context.requestTimeoutMillis(), most);
+      ms = Math.min(transport.timeoutMs(), most);
     } else if (streaming) {
-      context.clearRequestTimeout();
+      transport.timeoutMs(0);
     } else {
-      context.setRequestTimeoutMillis(TimeoutMode.SET_FROM_NOW, ms + GRACE_MS);
+      transport.timeoutMs(ms + GRACE_MS);
     }
     return ms;
   }
@@ -155,7 +159,7 @@ final class CallInterceptor implements ServerInterceptor {
       super(server);
       this.place = place;
       this.grpc = grpc;
-      Threads.whenDone(ServiceRequestContext.current().log().whenComplete(), (_, _) -> end(0));
+      grpc.transport().whenOver(() -> end(0));
     }
 
     @Override
@@ -212,6 +216,11 @@ final class CallInterceptor implements ServerInterceptor {
         return;
       }
       place.ifPresent(Gate.Place::close);
+      if (grpc.isWithdrawn()) {
+        // Its span is never ended, so it is not exported.
+        services.calls().withdraw(grpc.call());
+        return;
+      }
       grpc.call().audit().ended(grpc.call());
       services
           .traffic()

@@ -269,6 +269,9 @@ final class Convert {
   }
 
   static List<Warning> warnings(List<io.vecraft.coordinator.Warning> warnings, String sql) {
+    if (warnings.isEmpty()) {
+      return List.of();
+    }
     return warnings.stream()
         .map(w ->
             Warning.newBuilder()

@@ -1,8 +1,6 @@
 package io.vecraft.edge.grpc;
 
 import com.linecorp.armeria.common.RequestHeaders;
-import com.linecorp.armeria.common.util.TimeoutMode;
-import com.linecorp.armeria.server.ServiceRequestContext;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.vecraft.coordinator.Warning;
@@ -19,7 +17,7 @@ public final class GrpcCall {
   private static final Metadata.Key<String> WARNING = key("x-warning");
 
   private final Call call;
-  private final ServiceRequestContext request;
+  private final Transport transport;
   private final String method;
   private final io.opentelemetry.context.Context trace;
   private final long start = System.nanoTime();
@@ -27,15 +25,12 @@ public final class GrpcCall {
   private volatile List<Warning> warnings = List.of();
   private volatile long failedAt;
   private volatile boolean mayHaveWritten;
+  private volatile boolean withdrawn;
 
-  GrpcCall(
-      Call call,
-      ServiceRequestContext request,
-      String method,
-      io.opentelemetry.context.Context trace) {
+  GrpcCall(Call call, Transport transport, String method, io.opentelemetry.context.Context trace) {
     this.trace = trace;
     this.call = call;
-    this.request = request;
+    this.transport = transport;
     this.method = method;
   }
 
@@ -48,15 +43,28 @@ public final class GrpcCall {
   }
 
   public RequestHeaders headers() {
-    return request.request().headers();
+    return transport.headers();
   }
 
   /** Keeps the stream open for a message that asks for more time than its headers do. */
   public void allow(long ms) {
     long wanted = ms + CallInterceptor.GRACE_MS;
-    if (!headers().contains("grpc-timeout") && wanted > request.requestTimeoutMillis()) {
-      request.setRequestTimeoutMillis(TimeoutMode.SET_FROM_NOW, wanted);
+    if (!headers().contains("grpc-timeout") && wanted > transport.timeoutMs()) {
+      transport.timeoutMs(wanted);
     }
+  }
+
+  Transport transport() {
+    return transport;
+  }
+
+  /** The call would have to wait, so it ends without an answer and is made again. */
+  void withdraw() {
+    withdrawn = true;
+  }
+
+  boolean isWithdrawn() {
+    return withdrawn;
   }
 
   String method() {

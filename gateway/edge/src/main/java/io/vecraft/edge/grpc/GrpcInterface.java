@@ -21,6 +21,7 @@ import io.vecraft.edge.call.Callers;
 import io.vecraft.edge.call.Health;
 import io.vecraft.edge.call.Services;
 import io.vecraft.edge.limits.Limit;
+import io.vecraft.proto.api.VectorSearchServiceGrpc;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -40,7 +41,7 @@ public final class GrpcInterface {
    * @param blocking a thread for each call that may block
    * @param closing whether the server wants to stop, so that streams end
    */
-  public static GrpcService build(Services services, Executor blocking, BooleanSupplier closing) {
+  public static GrpcApi build(Services services, Executor blocking, BooleanSupplier closing) {
     var limits = services.checks().limits();
     var runner = new GrpcRunner(blocking, services.traffic(), closing, limits);
     var convert = new Convert(services.checks(), services.tokens());
@@ -60,7 +61,8 @@ public final class GrpcInterface {
             new ArchiveGrpc(runner, services.archives()),
             new IdentityGrpc(runner, convert, services),
             new MetaGrpc(runner, convert, services));
-    return serve(services, api);
+    String search = VectorSearchServiceGrpc.getSearchMethod().getFullMethodName();
+    return new GrpcApi(serve(services, api), Set.of(search));
   }
 
   static GrpcService serve(Services services, List<BindableService> api) {

@@ -64,8 +64,10 @@ public final class GrpcRunner {
     }
     if (atOnce) {
       call.trace().wrap(() -> answer(call, out, c -> staged.run())).run();
-    } else {
+    } else if (call.transport().mayWait()) {
       onOwnThread(call, () -> answer(call, out, c -> staged.run()));
+    } else {
+      call.withdraw();
     }
   }
 

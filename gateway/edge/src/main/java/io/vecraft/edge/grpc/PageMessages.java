@@ -1,5 +1,6 @@
 package io.vecraft.edge.grpc;
 
+import com.google.protobuf.UnknownFieldSet;
 import io.vecraft.edge.call.Pages;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.api.FacetResult;
@@ -46,7 +47,13 @@ final class PageMessages {
     if (include.metadata() && metadataAsJson) {
       scored.setMetadataJsonBytes(Convert.json(record.metadata()));
     } else if (include.metadata()) {
-      scored.setMetadata(Structs.struct(record.metadata()));
+      // The client reads these bytes as the field; a getter in this process would not.
+      var struct =
+          UnknownFieldSet.Field.newBuilder().addLengthDelimited(StructBytes.of(record.metadata()));
+      scored.setUnknownFields(
+          UnknownFieldSet.newBuilder()
+              .addField(ScoredVector.METADATA_FIELD_NUMBER, struct.build())
+              .build());
     }
     if (include.vector()) {
       for (float value : record.vector()) {

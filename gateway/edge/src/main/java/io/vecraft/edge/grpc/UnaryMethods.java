@@ -8,11 +8,13 @@ import io.grpc.stub.ServerCalls;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.call.Services;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -26,6 +28,7 @@ public final class UnaryMethods {
   private final GrpcRunner runner;
   private final Map<String, ServerServiceDefinition.Builder> definitions = new LinkedHashMap<>();
   private final Map<String, Endpoint> endpoints = new LinkedHashMap<>();
+  private final Set<String> staged = new HashSet<>();
 
   /**
    * No methods yet.
@@ -52,6 +55,7 @@ public final class UnaryMethods {
       MethodDescriptor<Q, A> method,
       Endpoint endpoint,
       BiFunction<GrpcCall, Q, GrpcRunner.Staged<A>> prepare) {
+    staged.add(method.getFullMethodName());
     add(method, endpoint, (request, out) -> runner.staged(out, c -> prepare.apply(c, request)));
   }
 
@@ -81,15 +85,18 @@ public final class UnaryMethods {
   }
 
   /** The service of these methods, with gRPC's own health check. */
-  public GrpcService build() {
+  public GrpcApi build() {
     List<BindableService> api =
-        definitions.values().stream().<BindableService>map(service -> service::build).toList();
+        definitions.values().stream().<BindableService>map(one -> one::build).toList();
     Map<String, Endpoint> declared = Map.copyOf(endpoints);
-    return GrpcInterface.builder(
-            services,
-            api,
-            method ->
-                Optional.ofNullable(declared.get(method)).or(() -> Endpoint.ofGrpcMethod(method)))
-        .build();
+    GrpcService service =
+        GrpcInterface.builder(
+                services,
+                api,
+                method ->
+                    Optional.ofNullable(declared.get(method))
+                        .or(() -> Endpoint.ofGrpcMethod(method)))
+            .build();
+    return new GrpcApi(service, Set.copyOf(staged));
   }
 }

@@ -87,7 +87,7 @@ public final class DirectPath {
   }
 
   /** For how long after a request on the general path those of its connection may avoid it. */
-  long unseenNanos() {
+  public long unseenNanos() {
     return TimeUnit.MILLISECONDS.toNanos(idleMs / IDLE_PARTS);
   }
 
@@ -113,8 +113,18 @@ public final class DirectPath {
   }
 
   /** Whether a body of that length may be read here. */
-  boolean takes(long bodyBytes) {
+  public boolean takes(long bodyBytes) {
     return bodyBytes > 0 && bodyBytes <= bodyBytesMax;
+  }
+
+  /** Whether the decorators of the server would pass the request on as it is. */
+  public boolean isUndecorated(RequestHeaders headers) {
+    return undecorated.test(headers);
+  }
+
+  /** Counts an answer of gRPC's direct path. */
+  public void count() {
+    answered.run();
   }
 
   /** The answer to a request of a {@link #route}; empty if it has to take the general path. */
@@ -133,7 +143,7 @@ public final class DirectPath {
   }
 
   /** The value of the header {@code Date}. */
-  String date() {
+  public String date() {
     long number = System.currentTimeMillis() / 1_000;
     Second known = second;
     if (known.number != number) {

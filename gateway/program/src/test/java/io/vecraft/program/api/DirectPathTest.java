@@ -44,7 +44,7 @@ class DirectPathTest {
   private static final String QUERY = "{\"vector\":[1,0]}";
   private static final String FILTERED = "{\"vector\":[1,0],\"filters\":{\"n\":1}}";
   private static final String WORDS = "{\"text\":\"red shoes\"}";
-  private static final String DIRECT = "vecraft_gateway_direct_searches_total";
+  static final String DIRECT = "vecraft_gateway_direct_searches_total";
 
   /** A name with an underscore is not ordinary, and means nothing to the server. */
   private static final String GENERAL = "Take_General_Path: yes";
@@ -260,7 +260,7 @@ class DirectPathTest {
     return headers + response.text().replaceAll("(took_us|as_of|staleness_ms)\":\"?\\d+", "$1");
   }
 
-  private static Map<String, Double> counts(Response metrics) {
+  static Map<String, Double> counts(Response metrics) {
     var counts = new TreeMap<String, Double>();
     for (String line : metrics.text().split("\n")) {
       if (line.matches("vecraft_gateway_(\\w+_(count|total)|in_flight_\\w+)\\b.*")
@@ -274,7 +274,7 @@ class DirectPathTest {
     return counts;
   }
 
-  private static Map<String, Double> growth(Map<String, Double> from, Map<String, Double> to) {
+  static Map<String, Double> growth(Map<String, Double> from, Map<String, Double> to) {
     var growth = new TreeMap<>(to);
     growth.replaceAll((name, value) -> value - from.getOrDefault(name, 0.0));
     growth.values().removeIf(value -> value == 0);
@@ -387,10 +387,7 @@ class DirectPathTest {
   @Test
   void aConnectionWithTlsTakesTheDirectPathAndIsNotIdleMeanwhile() throws Exception {
     TlsKeyPair pair = TlsKeyPair.ofSelfSigned("localhost");
-    var tls =
-        new StandaloneConfig.Tls(
-            pem("CERTIFICATE", pair.certificateChain().getFirst().getEncoded()),
-            pem("PRIVATE KEY", pair.privateKey().getEncoded()));
+    StandaloneConfig.Tls tls = files(pair, directory);
     Duration idle = Duration.ofSeconds(1);
     Limits limits = Limits.defaults().with(Limit.IDLE_CONNECTION_MS, idle.toMillis());
     try (Standalone secure =
@@ -416,14 +413,20 @@ class DirectPathTest {
     }
   }
 
-  private static Path pem(String label, byte[] der) throws IOException {
+  static StandaloneConfig.Tls files(TlsKeyPair pair, Path folder) throws Exception {
+    return new StandaloneConfig.Tls(
+        pem(folder, "CERTIFICATE", pair.certificateChain().getFirst().getEncoded()),
+        pem(folder, "PRIVATE KEY", pair.privateKey().getEncoded()));
+  }
+
+  private static Path pem(Path folder, String label, byte[] der) throws IOException {
     return Files.writeString(
-        directory.resolve(label),
+        folder.resolve(label),
         "-----BEGIN %s-----\n%s\n-----END %1$s-----\n"
             .formatted(label, Base64.getMimeEncoder().encodeToString(der)));
   }
 
-  private static SSLContext trusting(TlsKeyPair pair) throws Exception {
+  static SSLContext trusting(TlsKeyPair pair) throws Exception {
     KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
     store.load(null, null);
     store.setCertificateEntry("server", pair.certificateChain().getFirst());

@@ -101,6 +101,7 @@ class GrpcAccessTest {
   void everyMethodServesExactlyTheKeysThatItDeclares() throws IOException {
     var methods = new TreeMap<String, MethodDescriptor<?, ?>>();
     GrpcInterface.build(AccessMatrix.withoutEngine(), Runnable::run, () -> false)
+        .service()
         .methods()
         .forEach((name, method) -> methods.put(name, method.getMethodDescriptor()));
     assertThat(Stream.of(Endpoint.values()).flatMap(row -> row.grpcMethods().stream()))
