@@ -26,14 +26,12 @@ SIMD static inline __m256 add_halves(__m256 total, __m256i sums) {
   return _mm256_add_ps(total, _mm256_cvtepi32_ps(_mm256_cvtepu16_epi32(both)));
 }
 
-/* Adds the table's entries for each slot to totals, and prefetches as many bytes of next. */
-SIMD static inline void add_entries(const char *table, const char *codes, const char *next,
-                                    int bytes, __m256 totals[4]) {
+/* Adds the table's entries for each slot to totals. */
+SIMD static inline void add_entries(const char *table, const char *codes, int bytes,
+                                    __m256 totals[4]) {
   const __m256i nibble = _mm256_set1_epi8(15);
   __m256i s0 = _mm256_setzero_si256(), s1 = s0, s2 = s0, s3 = s0;
   for (int turn = 0; turn < bytes; turn += TURN) {
-    _mm_prefetch(next + turn, _MM_HINT_T0);
-    _mm_prefetch(next + turn + LINE, _MM_HINT_T0);
     __m256i low = _mm256_setzero_si256(), high = low;
     for (int i = 0; i < TURN; i += 32) {
       __m256i entries = _mm256_loadu_si256((const __m256i *)(table + turn + i));

@@ -31,17 +31,13 @@ void vecraft_prefetch(const char *memory, int bytes) {
 
 /* See EdgeKernel.estimate; bytes is the size of the table, a multiple of TURN. */
 SIMD uint32_t vecraft_estimate(const char *table, int bytes, float unit, float offset,
-                               const char *block, const char *next, float share, float score,
-                               float below, float *estimates) {
+                               const char *block, float share, float score, float below,
+                               float *estimates) {
   const f8 zero = f8_all(0);
   f8 totals[4] = {zero, zero, zero, zero};
-  /* With the head of the row. */
-  for (int i = -LINE; i < CODES; i += LINE) {
-    __builtin_prefetch(next + i);
-  }
   for (int at = 0; at < bytes; at += PIECE) {
     int piece = bytes - at < PIECE ? bytes - at : PIECE;
-    add_entries(table + at, block + CODES + at, next + CODES + at, piece, totals);
+    add_entries(table + at, block + CODES + at, piece, totals);
   }
   uint32_t found = 0;
   for (int part = 0; part < 4; part++) {

@@ -9,13 +9,11 @@ INLINE f8 add_sums(f8 total, uint16x8_t sums) {
                             vcvtq_f32_u32(vmovl_high_u16(sums))});
 }
 
-INLINE void add_entries(const char *table, const char *codes, const char *next, int bytes,
-                        f8 totals[4]) {
+INLINE void add_entries(const char *table, const char *codes, int bytes, f8 totals[4]) {
   const uint8x16_t nibble = vdupq_n_u8(15);
   uint16x8_t s0 = vdupq_n_u16(0), s1 = s0, s2 = s0, s3 = s0;
   /* Four entries fit into a byte, so a turn has two halves. */
   for (int half = 0; half < bytes; half += TURN / 2) {
-    __builtin_prefetch(next + half);
     uint8x16_t low = vdupq_n_u8(0), high = low;
     for (int i = 0; i < TURN / 2; i += 16) {
       uint8x16_t entries = vld1q_u8((const uint8_t *)table + half + i);

@@ -59,6 +59,18 @@ INLINE i8 i8_all(int32_t x) { return _mm256_set1_epi32(x); }
 INLINE i8 i8_load(const int32_t *at) { return _mm256_loadu_si256((const void *)at); }
 INLINE i8 i8_sub(i8 a, i8 b) { return _mm256_sub_epi32(a, b); }
 INLINE i8 i8_or(i8 a, i8 b) { return _mm256_or_si256(a, b); }
+INLINE i8 i8_min(i8 a, i8 b) { return _mm256_min_epi32(a, b); }
+INLINE void i8_store(int32_t *at, i8 x) { _mm256_storeu_si256((void *)at, x); }
+
+/* a in the lanes where the mask is -1, and b where it is 0. */
+INLINE i8 i8_choose(i8 mask, i8 a, i8 b) { return _mm256_blendv_epi8(b, a, mask); }
+
+/* The smallest lane. */
+INLINE int32_t i8_least(i8 x) {
+  __m128i four = _mm_min_epi32(_mm256_castsi256_si128(x), _mm256_extracti128_si256(x, 1));
+  __m128i two = _mm_min_epi32(four, _mm_shuffle_epi32(four, 0x4e));
+  return _mm_cvtsi128_si32(_mm_min_epi32(two, _mm_shuffle_epi32(two, 0xb1)));
+}
 
 /* -1 in the lanes that are equal, and 0 elsewhere. */
 INLINE i8 i8_equal(i8 a, i8 b) { return _mm256_cmpeq_epi32(a, b); }
@@ -139,6 +151,18 @@ INLINE i8 i8_sub(i8 a, i8 b) { return EACH_HALF(i8, vsubq_s32, a, b); }
 INLINE i8 i8_or(i8 a, i8 b) { return EACH_HALF(i8, vorrq_s32, a, b); }
 INLINE i8 i8_equal(i8 a, i8 b) { return EACH_HALF(i8, equal, a, b); }
 INLINE uint32_t i8_negative(i8 x) { return bits_of(vcltzq_s32(x.low), vcltzq_s32(x.high)); }
+INLINE i8 i8_min(i8 a, i8 b) { return EACH_HALF(i8, vminq_s32, a, b); }
+INLINE int32_t i8_least(i8 x) { return vminvq_s32(vminq_s32(x.low, x.high)); }
+
+INLINE void i8_store(int32_t *at, i8 x) {
+  vst1q_s32(at, x.low);
+  vst1q_s32(at + 4, x.high);
+}
+
+INLINE i8 i8_choose(i8 mask, i8 a, i8 b) {
+  return (i8){vbslq_s32(vreinterpretq_u32_s32(mask.low), a.low, b.low),
+              vbslq_s32(vreinterpretq_u32_s32(mask.high), a.high, b.high)};
+}
 
 #else
 #error "The native kernel is for x86-64 and ARM64."

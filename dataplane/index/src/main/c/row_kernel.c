@@ -18,9 +18,7 @@ INLINE void group(enum row_kind kind, int lanes, const float *query, int length,
   }
   for (int j = 0; j < length; j += 16) {
     for (int r = 0; r < GROUP; r++) {
-      if (kind != CODE_PRODUCT || j % 64 == 0) {
-        __builtin_prefetch(rows[GROUP + r] + (kind == CODE_PRODUCT ? j : 4 * j));
-      }
+      __builtin_prefetch(rows[GROUP + r] + 4 * j);
       sums[r][0] = row_add(kind, sums[r][0], query, rows[r], j);
       sums[r][lanes / 16] = row_add(kind, sums[r][lanes / 16], query, rows[r], j + 8);
     }
@@ -32,13 +30,6 @@ INLINE void group(enum row_kind kind, int lanes, const float *query, int length,
 
 INLINE void groups(enum row_kind kind, int lanes, const float *query, int length,
                    const char *const *rows, int count, float *into) {
-  if (kind == CODE_PRODUCT) {
-    /* Such rows are short, and the numbers that decode them follow. */
-    for (int i = 0; i < count; i++) {
-      __builtin_prefetch(rows[i]);
-      __builtin_prefetch(rows[i] + length);
-    }
-  }
   for (int i = 0; i < count; i += GROUP) {
     if (i == count - 1) {
       into[i] = row_one(kind, lanes, query, length, rows[i]);
@@ -60,8 +51,7 @@ INLINE void groups(enum row_kind kind, int lanes, const float *query, int length
 #define BY_LANES(function, kind, ...) \
   (lanes == 8 ? function(kind, 8, __VA_ARGS__) : function(kind, 16, __VA_ARGS__))
 #define BY_KIND(function, ...)                                                   \
-  (kind == CODE_PRODUCT       ? BY_LANES(function, CODE_PRODUCT, __VA_ARGS__)     \
-   : kind == PRODUCT          ? BY_LANES(function, PRODUCT, __VA_ARGS__)          \
+  (kind == PRODUCT            ? BY_LANES(function, PRODUCT, __VA_ARGS__)          \
    : kind == SQUARED_DISTANCE ? BY_LANES(function, SQUARED_DISTANCE, __VA_ARGS__) \
                               : BY_LANES(function, ABSOLUTE_DISTANCE, __VA_ARGS__))
 
@@ -80,9 +70,10 @@ SIMD float vecraft_dot(int lanes, const float *a, const float *b, int length) {
 }
 
 /* Copies the numbers or codes of a row, each times factor. */
-SIMD void vecraft_copy(int kind, const char *row, float factor, float *into, int length) {
+SIMD void vecraft_copy(int of_codes, const char *row, float factor, float *into, int length) {
   for (int j = 0; j < length; j += 8) {
-    f8_store(into + j, f8_mul(row_load(kind, row, j), f8_all(factor)));
+    f8 x = of_codes ? f8_of_signed_bytes(row + j) : f8_load((const float *)row + j);
+    f8_store(into + j, f8_mul(x, f8_all(factor)));
   }
 }
 

@@ -4,15 +4,11 @@
 
 #include "lanes.h"
 
-/* As in NativeKernels. Rows hold floats, but signed bytes for CODE_PRODUCT. */
-enum row_kind { PRODUCT, SQUARED_DISTANCE, CODE_PRODUCT, ABSOLUTE_DISTANCE };
-
-INLINE f8 row_load(enum row_kind kind, const char *row, int j) {
-  return kind == CODE_PRODUCT ? f8_of_signed_bytes(row + j) : f8_load((const float *)row + j);
-}
+/* As in NativeKernels. */
+enum row_kind { PRODUCT, SQUARED_DISTANCE, ABSOLUTE_DISTANCE };
 
 INLINE f8 row_add(enum row_kind kind, f8 sum, const float *query, const char *row, int j) {
-  f8 x = row_load(kind, row, j), q = f8_load(query + j);
+  f8 x = f8_load((const float *)row + j), q = f8_load(query + j);
   if (kind == ABSOLUTE_DISTANCE) {
     return f8_add(sum, f8_abs(f8_sub(x, q)));
   }

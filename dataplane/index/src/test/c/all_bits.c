@@ -6,8 +6,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "../../main/c/code_kernel.c"
 #include "../../main/c/edge_kernel.c"
 #include "../../main/c/edge_writer.c"
+#include "../../main/c/frontier.c"
 #include "../../main/c/nibble_kernel.c"
 #include "../../main/c/query_table.c"
 #include "../../main/c/rotation.c"
@@ -50,7 +52,7 @@ static void estimates(int length) {
   fill((float *)(block + ADDS), 2 * SLOTS);
   float offset = -0.08f * (float)length;
   uint32_t found =
-      vecraft_estimate(table, 4 * length, 0.01f, offset, block, block, 0.7f, 0.3f, 0.2f, results);
+      vecraft_estimate(table, 4 * length, 0.01f, offset, block, 0.7f, 0.3f, 0.2f, results);
   add(&found, sizeof found);
   add(results, 4 * SLOTS);
 }
@@ -111,6 +113,34 @@ static void nibbles(int length) {
   add(products, sizeof products);
 }
 
+static void codes(int length) {
+  static int16_t query[LENGTH_MAX];
+  const int8_t *rows[ROWS];
+  length -= 16 * below(4);
+  fill(a, length);
+  fill_bytes(block, ROWS * length, 256);
+  for (int i = 0; i < ROWS; i++) {
+    rows[i] = (const int8_t *)block + i * (length - 1);
+  }
+  results[ROWS] = vecraft_round(a, length, query);
+  results[ROWS + 1] = vecraft_code_product(query, length, rows[1]);
+  vecraft_code_products(query, length, rows, 0, ROWS, results);
+  add(query, 2 * (size_t)length);
+  add(results, 4 * (ROWS + 2));
+}
+
+static void frontier(int length) {
+  int32_t list[2 * FRONTIER_PLACES];
+  int size = below(length) % (FRONTIER_PLACES + 1);
+  for (int i = 0; i < FRONTIER_PLACES; i++) {
+    list[i] = i < size ? below(40) - 20 : INT32_MAX;
+    list[FRONTIER_PLACES + i] = below(40) - 20;
+  }
+  int64_t nearest = vecraft_remove(list, size, below(20));
+  add(&nearest, sizeof nearest);
+  add(list, sizeof list);
+}
+
 static void tables(int length) {
   fill(a, length);
   /* Ones are rounded from the middle. */
@@ -141,7 +171,7 @@ static void distances(int length) {
       results[count + 1] = vecraft_dot(lanes, a, b, length);
       results[count + 2] = vecraft_sum(lanes, a, length);
       add(results, 4 * (size_t)(count + 3));
-      vecraft_copy(kind, rows[1], 0.3f, results, length);
+      vecraft_copy(kind % 2, rows[1], 0.3f, results, length);
       add(results, 4 * (size_t)length);
     }
   }
@@ -164,6 +194,8 @@ int main(int count, char **arguments) {
   print("beam", beam);
   print("edges", edges);
   print("nibbles", nibbles);
+  print("codes", codes);
+  print("frontier", frontier);
   print("tables", tables);
   print("rotations", rotations);
   print("distances", distances);

@@ -6,7 +6,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "../../main/c/code_kernel.c"
 #include "../../main/c/edge_kernel.c"
+#include "../../main/c/frontier.c"
 #include "../../main/c/nibble_kernel.c"
 #include "../../main/c/query_table.c"
 #include "../../main/c/row_kernel.c"
@@ -29,7 +31,7 @@ static void one_round(int missing) {
   char *table = random_bytes(bytes), *block = random_bytes(CODES + bytes - missing);
   float *estimates = random_bytes(4 * SLOTS);
   vecraft_prefetch(block, CODES + bytes);
-  vecraft_estimate(table, bytes, 0.5f, -3, block, block, 1, 0, 1, estimates);
+  vecraft_estimate(table, bytes, 0.5f, -3, block, 1, 0, 1, estimates);
 
   int width = 1 + rand() % WIDTH_MAX, places = (width + 15) & -16, marked = 1 + rand() % 1000;
   float *keys = random_bytes(4 * places);
@@ -61,17 +63,17 @@ static void one_round(int missing) {
 
 static void rows_and_tables(void) {
   enum { COUNT_MAX = 11 };
-  int kind = rand() % 4, lanes = 8 << rand() % 2, length = 16 * (1 + rand() % 12);
+  int kind = rand() % 3, lanes = 8 << rand() % 2, length = 16 * (1 + rand() % 12);
   int count = 1 + rand() % COUNT_MAX;
   float *query = random_bytes(4 * length), *into = random_bytes(4 * count);
   char *entries = random_bytes(4 * length), **rows = random_bytes(count * (int)sizeof *rows);
   for (int i = 0; i < count; i++) {
-    rows[i] = random_bytes(kind == CODE_PRODUCT ? length : 4 * length);
+    rows[i] = random_bytes(4 * length);
   }
   vecraft_rows(kind, lanes, query, length, (const char *const *)rows, rand() % count, count, into);
   into[0] = vecraft_row(kind, lanes, query, length, rows[0]);
   into[0] += vecraft_dot(lanes, query, query, length) + vecraft_sum(lanes, query, length);
-  vecraft_copy(kind, rows[0], 2, query, length);
+  vecraft_copy(0, rows[0], 2, query, length);
   vecraft_entries(query, length, (float)vecraft_widest(query, length), entries);
   for (int i = 0; i < count; i++) {
     free(rows[i]);
@@ -100,6 +102,31 @@ static void nibbles(void) {
   free(query);
 }
 
+static void codes_and_frontier(void) {
+  enum { COUNT_MAX = 11 };
+  int length = 16 * (1 + rand() % 40), count = 1 + rand() % COUNT_MAX;
+  float *numbers = random_bytes(4 * length), *into = random_bytes(4 * count);
+  int16_t *query = random_bytes(2 * length);
+  int32_t *list = random_bytes(8 * FRONTIER_PLACES);
+  int8_t **rows = random_bytes(count * (int)sizeof *rows);
+  for (int i = 0; i < count; i++) {
+    rows[i] = random_bytes(length);
+  }
+  vecraft_round(numbers, length, query);
+  vecraft_copy(1, (const char *)rows[0], 2, numbers, length);
+  vecraft_round(numbers, length, query);
+  vecraft_code_products(query, length, (const int8_t *const *)rows, rand() % count, count, into);
+  into[0] = vecraft_code_product(query, length, rows[0]);
+  vecraft_remove(list, rand() % (FRONTIER_PLACES + 1), list[FRONTIER_PLACES]);
+  for (int i = 0; i < count; i++) {
+    free(rows[i]);
+  }
+  void *all[] = {numbers, into, query, list, rows};
+  for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
+    free(all[i]);
+  }
+}
+
 int main(int count, char **arguments) {
   if (count != 3) {
     return 2;
@@ -109,6 +136,7 @@ int main(int count, char **arguments) {
     one_round(atoi(arguments[2]));
     rows_and_tables();
     nibbles();
+    codes_and_frontier();
   }
   printf("%d rounds\n", ROUNDS);
 }

@@ -21,10 +21,9 @@ sealed interface EdgeKernel permits JavaEdgeKernel, NativeEdgeKernel {
    * where {@code x} is the table's sum for the slot's code.
    *
    * @param block address
-   * @param next address of the block that is likely to follow
    * @return a bit for each slot whose estimate is less than {@code below}
    */
-  int estimate(long block, long next, float share, float score, float below);
+  int estimate(long block, float share, float score, float below);
 
   /**
    * Offers neighbours of the block that was estimated last to a beam, in the order of their slots.

@@ -25,11 +25,15 @@ final class EdgeQuery {
   /** Of the last {@link #estimate}, by slot. */
   final float[] estimates = new float[EdgeCodes.SLOTS];
 
+  /** Bytes of the first half of a row, in whole cache lines. */
+  private final int half;
+
   /** The squared length of the query. */
   private float square;
 
   EdgeQuery(EdgeCodes codes) {
     this.codes = codes;
+    this.half = (codes.rowBytes() / 2 + 63) & -64;
     this.rotated = new float[codes.length()];
     this.table = new QueryTable(codes.length());
     this.kernel = EdgeKernel.of(table, estimates);
@@ -91,17 +95,31 @@ final class EdgeQuery {
   }
 
   /**
+   * Starts to load half of the row of a node, unless that is -1. A core can wait for some twenty
+   * cache lines at a time, and stalls at more, so other work belongs between the two halves.
+   */
+  void prefetchFirstHalf(int node) {
+    if (node >= 0) {
+      kernel.prefetch(codes.row(node), half);
+    }
+  }
+
+  void prefetchSecondHalf(int node) {
+    if (node >= 0) {
+      kernel.prefetch(codes.row(node) + half, codes.rowBytes() - half);
+    }
+  }
+
+  /**
    * Estimates the scores of the neighbours in one block of a node.
    *
    * @param row of the node
-   * @param next the row that is likely to follow
    * @param score of the node
    * @param below estimates that are wanted
    * @return a bit for each slot whose estimate is below; free slots may be among them
    */
-  int estimate(long row, long next, int block, float score, float below) {
-    return kernel.estimate(
-        codes.block(row, block), codes.block(next, block), share(row, score), score, below);
+  int estimate(long row, int block, float score, float below) {
+    return kernel.estimate(codes.block(row, block), share(row, score), score, below);
   }
 
   /**

@@ -7,8 +7,9 @@ import java.util.Arrays;
  *
  * <ol>
  *   <li>Nodes wait in a {@link Beam} in the order of their estimates.
- *   <li>A step compares one vector, that of the nearest, adds it to the results if the filter
- *       accepts it, and offers its neighbours to the beam.
+ *   <li>A step compares one vector, that of the nearest, and adds it to the results if the filter
+ *       accepts it. Unless it is far beyond the results, its edge codes are fetched, and its
+ *       neighbours are offered to the beam during the next step.
  *   <li>The walk ends early when the nearest estimate is beyond the k-th result by a margin that
  *       grows with {@code ef}.
  *   <li>If the beam runs out and the filter has refused too much of it, it is widened, and the
@@ -38,6 +39,9 @@ final class EdgeWalk {
 
   private static final double MARGIN_OF_ERRORS = 2;
 
+  /** A node whose score is beyond the margin by this further share is not expanded. */
+  private static final float MARGIN_OF_EXPANSION = 0.05f;
+
   private final Graph graph;
   private final EdgeCodes codes;
   private final Scratch scratch;
@@ -52,6 +56,9 @@ final class EdgeWalk {
 
   private int steps;
   private int accepted;
+
+  /** The node whose vector has been prefetched, because it is likely to be compared next. */
+  private int expected;
 
   /** Estimates beyond it are of no use to the search; infinite until that has its results. */
   private float reach;
@@ -187,30 +194,51 @@ final class EdgeWalk {
 
   /** Visits nodes until the beam has none left, or none within reach of the k-th result. */
   private void spread(OrdinalFilter filter, int k, int stepsMin, float margin) {
-    CandidatePool pool = scratch.pool;
-    Scorer scorer = scratch.scorer;
-    int expected = -1;
-    for (int node = beam.peek(); node >= 0; node = beam.peek()) {
-      if (steps >= stepsMin && beam.peekEstimate() > reach) {
-        return;
+    expected = -1;
+    // The node whose edge codes are being fetched. Its neighbours are offered one step later.
+    int loading = -1;
+    float loadingScore = 0;
+    while (loading >= 0 || hasNext(stepsMin)) {
+      int node = hasNext(stepsMin) ? beam.peek() : -1;
+      float score = node < 0 ? 0 : visit(node, filter);
+      if (node >= 0 && scratch.pool.size() >= k && margin < Float.POSITIVE_INFINITY) {
+        long last = scratch.pool.get(k - 1);
+        reach = reach(last, margin);
+        if (steps > stepsMin && score > reach(last, margin + MARGIN_OF_EXPANSION)) {
+          continue;
+        }
       }
-      long row = codes.row(node);
-      if (node != expected) {
-        scorer.prefetch(node, query.kernel);
-        query.kernel.prefetch(row, codes.rowBytes());
+      query.prefetchFirstHalf(node);
+      if (loading >= 0) {
+        offerNeighbours(loading, loadingScore);
       }
-      beam.expand();
-      scratch.see(node);
-      expected = beam.peek() < 0 ? node : beam.peek();
-      // While the node's memory arrives.
-      boolean accepts = filter.accepts(node);
-      float score = scorer.score(node);
-      record(node, score, accepts);
-      if (pool.size() >= k && margin < Float.POSITIVE_INFINITY) {
-        reach = reach(pool.get(k - 1), margin);
-      }
-      offerNeighbours(node, row, score, expected);
+      query.prefetchSecondHalf(node);
+      loading = node;
+      loadingScore = score;
     }
+  }
+
+  private boolean hasNext(int stepsMin) {
+    return beam.peek() >= 0 && !(steps >= stepsMin && beam.peekEstimate() > reach);
+  }
+
+  /** Takes the nearest node from the beam, compares it, and returns its score. */
+  private float visit(int node, OrdinalFilter filter) {
+    Scorer scorer = scratch.scorer;
+    if (node != expected) {
+      scorer.prefetch(node, query.kernel);
+    }
+    beam.expand();
+    scratch.see(node);
+    expected = beam.peek();
+    if (expected >= 0) {
+      scorer.prefetch(expected, query.kernel);
+    }
+    // While the node's memory arrives.
+    boolean accepts = filter.accepts(node);
+    float score = scorer.score(node);
+    record(node, score, accepts);
+    return score;
   }
 
   private float reach(long result, float margin) {
@@ -234,21 +262,18 @@ final class EdgeWalk {
     beam.widen(width);
     // The last ones are near the query: the beam is soon too good for most others.
     for (int i = steps - 1; i >= 0; i--) {
-      int node = Scores.ordinal(visited[i]);
-      offerNeighbours(node, codes.row(node), Scores.score(visited[i]), node);
+      offerNeighbours(Scores.ordinal(visited[i]), Scores.score(visited[i]));
     }
   }
 
-  /** Also prefetches the node that is expected next. */
-  private void offerNeighbours(int node, long row, float score, int expected) {
+  private void offerNeighbours(int node, float score) {
+    long row = codes.row(node);
     if (!EdgeCodes.isComplete(row)) {
       offerLinks(node);
       return;
     }
-    long next = codes.row(expected);
     for (int block = 0; block < codes.blocks(); block++) {
-      int slots = query.estimate(row, next, block, score, Math.min(reach, beam.bound()));
-      scratch.scorer.prefetch(expected, query.kernel);
+      int slots = query.estimate(row, block, score, Math.min(reach, beam.bound()));
       query.kernel.offer(codes.block(row, block), slots, scratch.marks(), beam);
     }
   }

@@ -56,9 +56,8 @@ final class JavaEdgeKernel implements EdgeKernel {
   }
 
   @Override
-  public int estimate(long block, long next, float share, float score, float below) {
+  public int estimate(long block, float share, float score, float below) {
     int bytes = table.bytes();
-    prefetch(next, EdgeCodes.CODES + bytes);
     Arrays.fill(estimates, 0);
     for (int at = 0; at < bytes; at += PIECE) {
       addEntries(

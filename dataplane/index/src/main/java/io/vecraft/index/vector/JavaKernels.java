@@ -47,6 +47,8 @@ final class JavaKernels {
 
   private static final VectorSpecies<Integer> INTS = VectorSpecies.of(int.class, OF_NIBBLES);
   private static final VectorSpecies<Short> SHORTS = VectorSpecies.of(short.class, OF_NIBBLES);
+  private static final VectorSpecies<Byte> BYTES_OF_SHORTS =
+      VectorSpecies.of(byte.class, VectorShape.forBitSize(SHORTS.length() * Byte.SIZE));
 
   private JavaKernels() {}
 
@@ -159,41 +161,6 @@ final class JavaKernels {
     }
   }
 
-  static void dotCodes(float[] query, long[] rows, int from, int to, float[] into) {
-    if (to - from == 1) {
-      into[from] = dotCodesOne(query, rows[from]);
-      return;
-    }
-    for (int i = from; i < to; i += 4) {
-      int left = to - i;
-      long p0 = rows[i];
-      long p1 = left > 1 ? rows[i + 1] : p0;
-      long p2 = left > 2 ? rows[i + 2] : p0;
-      long p3 = left > 3 ? rows[i + 3] : p0;
-      FloatVector a0 = FloatVector.zero(FLOATS);
-      FloatVector a1 = a0;
-      FloatVector a2 = a0;
-      FloatVector a3 = a0;
-      for (int j = 0; j < query.length; j += LANES) {
-        FloatVector q = FloatVector.fromArray(FLOATS, query, j);
-        a0 = codes(p0, j).fma(q, a0);
-        a1 = codes(p1, j).fma(q, a1);
-        a2 = codes(p2, j).fma(q, a2);
-        a3 = codes(p3, j).fma(q, a3);
-      }
-      into[i] = total(a0);
-      if (left > 1) {
-        into[i + 1] = total(a1);
-      }
-      if (left > 2) {
-        into[i + 2] = total(a2);
-      }
-      if (left > 3) {
-        into[i + 3] = total(a3);
-      }
-    }
-  }
-
   static float dotOne(float[] query, long row) {
     FloatVector sum = FloatVector.zero(FLOATS);
     for (int j = 0; j < query.length; j += LANES) {
@@ -219,12 +186,31 @@ final class JavaKernels {
     return total(sum);
   }
 
-  static float dotCodesOne(float[] query, long row) {
-    FloatVector sum = FloatVector.zero(FLOATS);
-    for (int j = 0; j < query.length; j += LANES) {
-      sum = codes(row, j).fma(FloatVector.fromArray(FLOATS, query, j), sum);
+  /** The product of a {@link CodeKernel}. Each lane has two codes, and two numbers of the query. */
+  static float dotCodes(short[] query, long row) {
+    float total = 0;
+    for (int at = 0; at < query.length; at += CodeKernel.PIECE) {
+      IntVector sum = IntVector.zero(INTS);
+      int end = Math.min(query.length, at + CodeKernel.PIECE);
+      for (int j = at; j < end; j += SHORTS.length()) {
+        IntVector codes =
+            ByteVector.fromMemorySegment(BYTES_OF_SHORTS, AllMemory.UNCHECKED, row + j, LE)
+                .castShape(SHORTS, 0)
+                .reinterpretAsInts();
+        IntVector pairs = ShortVector.fromArray(SHORTS, query, j).reinterpretAsInts();
+        sum = sum.add(lower(codes).mul(lower(pairs)).add(upper(codes).mul(upper(pairs))));
+      }
+      total += (float) sum.reduceLanes(VectorOperators.ADD);
     }
-    return total(sum);
+    return total;
+  }
+
+  private static IntVector lower(IntVector pairs) {
+    return pairs.lanewise(LSHL, Short.SIZE).lanewise(ASHR, Short.SIZE);
+  }
+
+  private static IntVector upper(IntVector pairs) {
+    return pairs.lanewise(ASHR, Short.SIZE);
   }
 
   private static FloatVector numbers(long row, int j) {

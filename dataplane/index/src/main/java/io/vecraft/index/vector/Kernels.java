@@ -84,16 +84,6 @@ final class Kernels {
     }
   }
 
-  /** The dot products of {@code query} with rows of signed bytes at the addresses. */
-  static void dotCodes(float[] query, long[] rows, int from, int to, float[] into) {
-    AllMemory.checkRows(rows, from, to, query.length);
-    if (NATIVE) {
-      NativeKernels.rows(Kind.CODE_PRODUCT, LANES, query, rows, from, to, into);
-    } else {
-      JavaKernels.dotCodes(query, rows, from, to, into);
-    }
-  }
-
   // One row alone, added in the same order: few instructions, beside which others can run.
 
   static float dotOne(float[] query, long row) {
@@ -117,18 +107,11 @@ final class Kernels {
         : JavaKernels.absoluteDistanceOne(query, row);
   }
 
-  static float dotCodesOne(float[] query, long row) {
-    AllMemory.check(row, 0, query.length);
-    return NATIVE
-        ? NativeKernels.row(Kind.CODE_PRODUCT, LANES, query, row)
-        : JavaKernels.dotCodesOne(query, row);
-  }
-
   /** The numbers of one float row, each times {@code factor}. */
   static void scaleRow(long row, float factor, float[] into) {
     AllMemory.check(row, 0, into.length * Float.BYTES);
     if (NATIVE) {
-      NativeKernels.copy(Kind.PRODUCT, row, factor, into);
+      NativeKernels.copy(/* ofCodes= */ false, row, factor, into);
     } else {
       JavaKernels.scaleRow(row, factor, into);
     }
@@ -138,7 +121,7 @@ final class Kernels {
   static void widenRow(long row, float[] into) {
     AllMemory.check(row, 0, into.length);
     if (NATIVE) {
-      NativeKernels.copy(Kind.CODE_PRODUCT, row, 1, into);
+      NativeKernels.copy(/* ofCodes= */ true, row, 1, into);
     } else {
       JavaKernels.widenRow(row, into);
     }

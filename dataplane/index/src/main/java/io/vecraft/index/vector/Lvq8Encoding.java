@@ -23,6 +23,9 @@ final class Lvq8Encoding extends CodeEncoding {
   /** The standard deviation of rounding to a whole number. */
   private static final float CODE_ERROR = (float) Math.sqrt(1.0 / 12);
 
+  /** Units by which a rounded number of a query is off: a half, and the error of its factor. */
+  private static final float QUERY_ERROR_MAX = 0.51f;
+
   /** The range of a vector whose scale is too small for a normal float. */
   private static final float UNDERFLOW = 256 * Float.MIN_NORMAL;
 
@@ -143,6 +146,11 @@ final class Lvq8Encoding extends CodeEncoding {
     /** The query, centred for L2; zero in the padding. */
     private final float[] query = new float[paddedDimension];
 
+    private final CodeKernel kernel = new CodeKernel(paddedDimension);
+
+    /** Of the kernel's products. */
+    private float unit;
+
     private long[] addresses = new long[64];
     private boolean trained;
 
@@ -218,6 +226,7 @@ final class Lvq8Encoding extends CodeEncoding {
 
     private void prepare(float[] centre) {
       bounded = false;
+      unit = kernel.query(query);
       sum = Kernels.sum(query);
       length = config.metric() == Metric.DOT ? (float) Math.sqrt(Kernels.dot(query, query)) : 0;
       constant =
@@ -240,7 +249,7 @@ final class Lvq8Encoding extends CodeEncoding {
       }
       long[] rows = addresses;
       codes.addresses(ordinals, from, to, rows);
-      Kernels.dotCodes(query, rows, from, to, into);
+      kernel.products(rows, from, to, into);
       for (int i = from; i < to; i++) {
         into[i] = decode(rows[i], into[i]);
       }
@@ -252,7 +261,7 @@ final class Lvq8Encoding extends CodeEncoding {
         return before.score(ordinal);
       }
       long row = codes.address(ordinal);
-      return decode(row, Kernels.dotCodesOne(query, row));
+      return decode(row, kernel.product(row));
     }
 
     /** The score of a row, from the product of its codes with the query. */
@@ -260,7 +269,7 @@ final class Lvq8Encoding extends CodeEncoding {
       long at = trailer;
       float scale = AllMemory.getFloat(row, at);
       float offset = AllMemory.getFloat(row, at + 4);
-      float dot = scale * product + offset * sum;
+      float dot = scale * (unit * product) + offset * sum;
       return Scores.ordered(
           config.metric() == Metric.L2
               ? AllMemory.getFloat(row, at + 8) + constant - 2 * dot
@@ -283,8 +292,9 @@ final class Lvq8Encoding extends CodeEncoding {
     }
 
     /**
-     * Each number of a code is off by half a step at most. Rounding adds a share of the largest
-     * terms, in this score and in the exact one, and underflow a few of the smallest floats.
+     * Each number of a code, and of the rounded query, is off by half a step at most. Rounding adds
+     * a share of the largest terms, in this score and in the exact one, and underflow a few of the
+     * smallest floats.
      */
     @Override
     public float errorMax(int ordinal, float score) {
@@ -298,12 +308,13 @@ final class Lvq8Encoding extends CodeEncoding {
       float scale = AllMemory.getFloat(row, trailer);
       float largest = Math.abs(AllMemory.getFloat(row, trailer + 4)) - CODE_MIN * scale;
       float ofNumber = scale / 2 + rounding * largest + UNDERFLOW;
+      float ofQuery = scale * (unit * QUERY_ERROR_MAX * -CODE_MIN * config.dimension());
       if (config.metric() != Metric.L2) {
         float ofOne = config.metric() == Metric.COSINE ? rounding : UNDERFLOW * query.length;
-        return absoluteSum * (ofNumber + rounding * meanMax) + ofOne;
+        return absoluteSum * (ofNumber + rounding * meanMax) + ofQuery + ofOne;
       }
       float terms = AllMemory.getFloat(row, trailer + 8) + constant + 2 * absoluteSum * largest;
-      float ofSums = 2 * rounding * terms + UNDERFLOW * query.length;
+      float ofSums = 2 * (rounding * terms + ofQuery) + UNDERFLOW * query.length;
       float ofVector = rootOfDimension * ofNumber;
       return ofVector * (2 * (float) Math.sqrt(Math.abs(score) + ofSums) + ofVector) + ofSums;
     }

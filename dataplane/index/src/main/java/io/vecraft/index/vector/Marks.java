@@ -78,6 +78,15 @@ final class Marks {
     return ordinal < room && get(ordinal) == epoch;
   }
 
+  /** 1 for a vector that was not seen in this walk; 0 if it was, or if the ordinal is -1. */
+  int unseen(int ordinal) {
+    if (ordinal < 0 || ordinal >= room) {
+      return ordinal < 0 ? 0 : 1;
+    }
+    int difference = get(ordinal) ^ epoch;
+    return (difference | -difference) >>> (Integer.SIZE - 1);
+  }
+
   private byte get(int ordinal) {
     return ordinal < array.length ? array[ordinal] : all.get(JAVA_BYTE, ordinal);
   }

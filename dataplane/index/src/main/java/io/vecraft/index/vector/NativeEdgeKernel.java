@@ -40,7 +40,7 @@ final class NativeEdgeKernel implements EdgeKernel {
         NativeLibrary.link(
             "vecraft_estimate",
             FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_INT, JAVA_FLOAT, JAVA_FLOAT)
-                .appendArgumentLayouts(JAVA_LONG, JAVA_LONG, JAVA_FLOAT, JAVA_FLOAT, JAVA_FLOAT)
+                .appendArgumentLayouts(JAVA_LONG, JAVA_FLOAT, JAVA_FLOAT, JAVA_FLOAT)
                 .appendArgumentLayouts(ADDRESS));
   }
 
@@ -58,11 +58,10 @@ final class NativeEdgeKernel implements EdgeKernel {
   }
 
   @Override
-  public int estimate(long block, long next, float share, float score, float below) {
+  public int estimate(long block, float share, float score, float below) {
     int bytes = table.bytes();
     AllMemory.check(table.address(), 0, bytes);
     AllMemory.check(block, 0, EdgeCodes.CODES + bytes);
-    AllMemory.check(next, 0, EdgeCodes.CODES + bytes);
     try {
       return (int)
           Functions.ESTIMATE.invokeExact(
@@ -71,7 +70,6 @@ final class NativeEdgeKernel implements EdgeKernel {
               table.unit(),
               table.offset(),
               block,
-              next,
               share,
               score,
               below,

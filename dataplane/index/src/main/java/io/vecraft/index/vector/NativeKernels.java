@@ -15,12 +15,11 @@ import java.util.Objects;
  * checks the rows. The library checks nothing, so the bounds of arrays are checked here.
  */
 final class NativeKernels {
-  /** What is computed, and of which rows. */
+  /** What is computed. */
   enum Kind {
     PRODUCT(0),
     SQUARED_DISTANCE(1),
-    CODE_PRODUCT(2),
-    ABSOLUTE_DISTANCE(3);
+    ABSOLUTE_DISTANCE(2);
 
     /** As in {@code rows.h}. */
     private final int code;
@@ -108,10 +107,10 @@ final class NativeKernels {
     }
   }
 
-  static void copy(Kind kind, long row, float factor, float[] into) {
+  static void copy(boolean ofCodes, long row, float factor, float[] into) {
     int length = paddedLength(into);
     try {
-      Copy.CALL.invokeExact(kind.code, row, factor, ofArray(into), length);
+      Copy.CALL.invokeExact(ofCodes ? 1 : 0, row, factor, ofArray(into), length);
     } catch (Throwable e) {
       throw failed(e);
     }

@@ -56,11 +56,6 @@ final class ReachWalk {
   /** A step with codes takes as long as so many comparisons of vectors. */
   private static final int COMPARISONS_PER_STEP = 4;
 
-  /** While the reach is still infinite, neighbours beyond so many margins are postponed. */
-  private static final float MARGINS_NEAR = 1.3f;
-
-  private static final int POSTPONED_MAX = 2 * NODES_MIN;
-
   private final Graph graph;
   private final LevelWalk levels;
   private final Scratch scratch;
@@ -79,17 +74,13 @@ final class ReachWalk {
   private int covered;
   private float reach;
 
-  /**
-   * Expanded nodes with their scores, whose neighbours from {@link #postponedFrom} on are not in
-   * the frontier. Most walks end before those, and adding them takes long.
-   */
-  private final long[] postponed = new long[POSTPONED_MAX];
+  /** The node whose vector has been prefetched, because it is likely to be compared next. */
+  private int expected;
 
-  private int postponedCount;
-  private float postponedFrom;
+  /** The node whose edge codes are being fetched, or -1. It is expanded one step later. */
+  private int loading;
 
-  /** Infinite while nothing is to be postponed. */
-  private float near;
+  private float loadingScore;
 
   /** The result that {@link #gap} is of. */
   private long last;
@@ -139,7 +130,6 @@ final class ReachWalk {
         meet(node, LevelWalk.score(scratch, node), filter);
       }
     }
-    int expected = -1;
     for (; hasNodeInReach(query); steps++) {
       if (limit.isReached(scratch.visited + (query == null ? 0 : COMPARISONS_PER_STEP * steps))) {
         return false;
@@ -154,26 +144,18 @@ final class ReachWalk {
       if (query == null) {
         compareLinks(node, filter);
       } else {
-        expected = estimateNeighbours(query, node, expected, filter);
+        visit(query, node, filter);
       }
     }
     return true;
   }
 
-  /** Postponed neighbours are added before their turn, so the order of the walk is the same. */
   private boolean hasNodeInReach(@Nullable EdgeQuery query) {
-    if (query != null
-        && postponedCount > 0
-        && postponedFrom <= reach
-        && (frontier.isEmpty() || postponedFrom <= Scores.score(frontier.first()))) {
-      for (int i = 0; i < postponedCount; i++) {
-        long row = query.codes.row(Scores.ordinal(postponed[i]));
-        offerNeighbours(query, row, row, Scores.score(postponed[i]), Float.POSITIVE_INFINITY);
-      }
-      postponedCount = 0;
-      postponedFrom = Float.NEGATIVE_INFINITY;
+    if (query != null && loading >= 0 && !frontier.hasWithin(reach)) {
+      expandLoading(query);
+      loading = -1;
     }
-    return !frontier.isEmpty() && Scores.score(frontier.first()) <= reach;
+    return frontier.hasWithin(reach);
   }
 
   private void begin(int size, int k) {
@@ -183,10 +165,9 @@ final class ReachWalk {
     accepted = 0;
     covered = Math.max(rank, NODES_MIN);
     reach = Float.POSITIVE_INFINITY;
-    near = Float.POSITIVE_INFINITY;
-    postponedCount = 0;
-    postponedFrom = Float.POSITIVE_INFINITY;
     last = 0;
+    expected = -1;
+    loading = -1;
     int kept = GraphHits.nodesMax(rank, effort);
     scratch.pool.reset(kept, kept, 0);
     scratch.newWalk(size);
@@ -208,63 +189,58 @@ final class ReachWalk {
     record(node, score, filter.accepts(node));
   }
 
-  /** Returns the node that is likely to follow, whose memory it has prefetched. */
-  private int estimateNeighbours(EdgeQuery query, int node, int expected, OrdinalFilter filter) {
-    EdgeCodes codes = query.codes;
+  /**
+   * Compares the nearest node of the frontier. Its edge codes are several times as large as its
+   * vector's codes, so they are read only if its score is in reach as its estimate was.
+   */
+  private void visit(EdgeQuery query, int node, OrdinalFilter filter) {
     Scorer scorer = scratch.scorer;
-    long row = codes.row(node);
     if (node != expected) {
       scorer.prefetch(node, query.kernel);
-      query.kernel.prefetch(row, codes.rowBytes());
     }
     // All this while the node's memory arrives.
-    scratch.see(node);
+    boolean isNew = scratch.see(node) == 1;
     do {
       frontier.removeFirst();
     } while (!frontier.isEmpty() && scratch.seen(Scores.ordinal(frontier.first())));
-    int next = frontier.isEmpty() ? node : Scores.ordinal(frontier.first());
+    expected = frontier.isEmpty() ? node : Scores.ordinal(frontier.first());
+    scorer.prefetch(expected, query.kernel);
+    if (!isNew) {
+      // A second entry of the node was behind one that the frontier has dropped.
+      return;
+    }
     boolean accepts = filter.accepts(node);
     float score = LevelWalk.score(scratch, node);
     record(node, score, accepts);
-    if (!EdgeCodes.isComplete(row)) {
-      int count = graph.links(0, node, scratch.links);
-      for (int i = 0; i < count; i++) {
-        offer(scratch.links[i], LevelWalk.score(scratch, scratch.links[i]));
-      }
-      return -1;
+    if (score > reach) {
+      return;
     }
-    scorer.prefetch(next, query.kernel);
-    offerNeighbours(query, row, codes.row(next), score, postpones(node, score) ? near : reach);
-    return next;
+    query.prefetchFirstHalf(node);
+    if (loading >= 0) {
+      expandLoading(query);
+    }
+    query.prefetchSecondHalf(node);
+    loading = node;
+    loadingScore = score;
   }
 
-  /** Not after postponed neighbours were needed: this walk goes far. */
-  private boolean postpones(int node, float score) {
-    boolean postpones =
-        reach == Float.POSITIVE_INFINITY
-            && near < reach
-            && postponedFrom != Float.NEGATIVE_INFINITY
-            && postponedCount < POSTPONED_MAX;
-    if (postpones) {
-      postponed[postponedCount++] = Scores.pack(score, node, 0);
-      postponedFrom = Math.min(postponedFrom, near);
-    }
-    return postpones;
-  }
-
-  private void offerNeighbours(EdgeQuery query, long row, long nextRow, float score, float below) {
-    EdgeCodes codes = query.codes;
-    for (int block = 0; block < codes.blocks(); block++) {
-      int slots = query.estimate(row, nextRow, block, score, below);
-      for (; slots != 0; slots &= slots - 1) {
-        int slot = Integer.numberOfTrailingZeros(slots);
-        offer(EdgeCodes.neighbourIn(codes.block(row, block), slot), query.estimates[slot]);
+  private void expandLoading(EdgeQuery query) {
+    long row = query.codes.row(loading);
+    if (EdgeCodes.isComplete(row)) {
+      for (int block = 0; block < query.codes.blocks(); block++) {
+        int slots = query.estimate(row, block, loadingScore, reach);
+        frontier.addUnseen(query.codes.block(row, block), slots, query.estimates, scratch.marks());
       }
+      return;
+    }
+    int count = graph.links(0, loading, scratch.links);
+    for (int i = 0; i < count; i++) {
+      offer(scratch.links[i], LevelWalk.score(scratch, scratch.links[i]));
     }
   }
 
   private void offer(int node, float estimate) {
-    if (node >= 0 && !scratch.seen(node)) {
+    if (!scratch.seen(node)) {
       frontier.add(estimate, node);
     }
   }
@@ -297,10 +273,6 @@ final class ReachWalk {
   private void setReach() {
     CandidatePool pool = scratch.pool;
     if (pool.size() < covered) {
-      // With a dot product the gap takes two more reads of vectors.
-      if (pool.size() >= rank && metric != Metric.DOT) {
-        near = Scores.score(pool.get(rank - 1)) * (1 + MARGINS_NEAR * margin);
-      }
       return;
     }
     if (pool.get(rank - 1) != last) {
@@ -312,5 +284,6 @@ final class ReachWalk {
     }
     float beyond = Scores.ordered(Scores.score(last) + margin * gap);
     reach = Math.max(beyond, Scores.score(pool.get(covered - 1)));
+    frontier.limit(reach);
   }
 }

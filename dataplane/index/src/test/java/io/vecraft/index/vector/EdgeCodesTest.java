@@ -56,7 +56,7 @@ class EdgeCodesTest {
     }
 
     int estimate(int node, float score, float below) {
-      return query.estimate(codes.row(node), codes.row(node), 0, score, below);
+      return query.estimate(codes.row(node), 0, score, below);
     }
 
     float[] scores(float[] vector) {

@@ -54,8 +54,7 @@ class EdgeKernelTest {
           block.set(JAVA_FLOAT, at, oddOr((float) random.nextGaussian()));
         }
         long at = block.address();
-        assertThat(kernel.estimate(at, at, 0.7f, 0.3f, 1))
-            .isEqualTo(java.estimate(at, at, 0.7f, 0.3f, 1));
+        assertThat(kernel.estimate(at, 0.7f, 0.3f, 1)).isEqualTo(java.estimate(at, 0.7f, 0.3f, 1));
         assertThat(estimates).isEqualTo(expected);
       }
     }
@@ -80,12 +79,12 @@ class EdgeKernelTest {
       long block;
       try (Arena arena = Arena.ofConfined()) {
         block = AllMemory.allocate(arena, 2, bytes).address();
-        assertRefused("out of bounds", () -> kernel.estimate(block + 1, block, 1, 0, 1));
+        assertRefused("out of bounds", () -> kernel.estimate(block + 1, 1, 0, 1));
         assertRefused("out of bounds", () -> kernel.prefetch(block, bytes + 1));
         long end = block + bytes - 1;
         assertRefused("out of bounds", () -> kernel.offer(end, -1, new Marks(), beam));
       }
-      assertRefused("is freed", () -> kernel.estimate(block, block, 1, 0, 1));
+      assertRefused("is freed", () -> kernel.estimate(block, 1, 0, 1));
     }
   }
 

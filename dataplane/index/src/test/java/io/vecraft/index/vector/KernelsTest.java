@@ -44,7 +44,7 @@ class KernelsTest {
       }
       repeats(Kernels::dot, query, floats);
       repeats(Kernels::squaredDistance, query, floats);
-      repeats(Kernels::dotCodes, query, codes);
+      repeats(KernelsTest::dotCodes, query, codes);
     }
   }
 
@@ -54,10 +54,10 @@ class KernelsTest {
         List.of(
             Kernels::dot,
             Kernels::squaredDistance,
-            Kernels::dotCodes,
+            KernelsTest::dotCodes,
             (query, rows, _, _, _) -> Kernels.dotOne(query, rows[0]),
             (query, rows, _, _, _) -> Kernels.squaredDistanceOne(query, rows[0]),
-            (query, rows, _, _, _) -> Kernels.dotCodesOne(query, rows[0]),
+            (query, rows, _, _, _) -> new CodeKernel(query.length).product(rows[0]),
             (query, rows, _, _, _) -> Kernels.scaleRow(rows[0], 1, query),
             (query, rows, _, _, _) -> Kernels.widenRow(rows[0], query));
     try (RowStore store = RowStore.ofRows(new RowFormat("short", 64, true), ROWS)) {
@@ -68,6 +68,12 @@ class KernelsTest {
             .hasMessageContaining("out of bounds");
       }
     }
+  }
+
+  private static void dotCodes(float[] query, long[] rows, int from, int to, float[] into) {
+    var kernel = new CodeKernel(query.length);
+    kernel.query(query);
+    kernel.products(rows, from, to, into);
   }
 
   private static void repeats(Kernel kernel, float[] query, RowStore rows) {

@@ -78,7 +78,6 @@ class NativeKernelsTest {
     switch (kind) {
       case PRODUCT -> JavaKernels.dot(query, rows, 0, ROWS, found);
       case SQUARED_DISTANCE -> JavaKernels.squaredDistance(query, rows, 0, ROWS, found);
-      case CODE_PRODUCT -> JavaKernels.dotCodes(query, rows, 0, ROWS, found);
       case ABSOLUTE_DISTANCE -> {
         for (int row = 0; row < ROWS; row++) {
           found[row] = JavaKernels.absoluteDistanceOne(query, rows[row]);
@@ -90,7 +89,6 @@ class NativeKernelsTest {
             switch (kind) {
               case PRODUCT -> JavaKernels.dotOne(query, rows[0]);
               case SQUARED_DISTANCE -> JavaKernels.squaredDistanceOne(query, rows[0]);
-              case CODE_PRODUCT -> JavaKernels.dotCodesOne(query, rows[0]);
               case ABSOLUTE_DISTANCE -> JavaKernels.absoluteDistanceOne(query, rows[0]);
             });
     return found;
@@ -106,10 +104,7 @@ class NativeKernelsTest {
               lanes,
               query.length,
               (i, sum) -> {
-                float x =
-                    kind == Kind.CODE_PRODUCT
-                        ? AllMemory.getByte(at, i)
-                        : AllMemory.getFloat(at, 4L * i);
+                float x = AllMemory.getFloat(at, 4L * i);
                 if (kind == Kind.ABSOLUTE_DISTANCE) {
                   return sum + Math.abs(x - query[i]);
                 }
