@@ -74,8 +74,8 @@ def _copy(program: Path, packs: list[Path], folder: Path) -> Path:
     linked -= {*own, Path("bin"), Path("lib")}
     # A cleaner of temporary files may have deleted some.
     if not all(os.path.lexists(copy / name) for name in [*own, *linked]):
-        for name in ("bin", "lib"):
-            (copy / name).mkdir(parents=True, exist_ok=True)
+        for inner in ("bin", "lib"):
+            (copy / inner).mkdir(parents=True, exist_ok=True)
         with tempfile.TemporaryDirectory(dir=copy) as part:
             for name in linked:
                 os.symlink(program / name, f"{part}/link")
