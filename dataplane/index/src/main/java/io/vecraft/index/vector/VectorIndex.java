@@ -675,23 +675,23 @@ public final class VectorIndex implements Releasable, AutoCloseable {
   }
 
   /**
-   * Verifies every stored block that was not touched yet.
+   * Verifies every stored block that was not touched yet, first those that searches read most.
    *
    * @throws DamagedBlockException at the first damaged block
    */
   public void verifyAll() {
-    exact.verifyAll();
-    graph.verifyAll();
-    copies.verifyAll();
     Scratch scratch = borrow();
     try {
+      scratch.access.verifyAll();
       if (scratch.access.encoding() != exact) {
         scratch.access.encoding().verifyAll();
       }
-      scratch.access.verifyAll();
     } finally {
       giveBack(scratch);
     }
+    graph.verifyAll();
+    copies.verifyAll();
+    exact.verifyAll();
   }
 
   @Override

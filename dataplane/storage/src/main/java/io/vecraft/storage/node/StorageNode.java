@@ -1,5 +1,6 @@
 package io.vecraft.storage.node;
 
+import io.vecraft.common.error.VecraftException;
 import io.vecraft.common.BackgroundLoop;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.HeldDirectory;
@@ -56,6 +57,9 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
   private static final Duration FIRST_ANSWERS = Duration.ofSeconds(1);
   private static final Duration MEASURE_INTERVAL = Duration.ofSeconds(1);
   private static final long EARLY_REPLAY_MS = 50;
+
+  /** Little enough to stay in the page cache, and for a node that closes to wait for it. */
+  private static final long VERIFIED_AHEAD_BYTES = 512 << 20;
 
   private final StorageConfig config;
   private final HeldDirectory directory;
@@ -156,6 +160,21 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
     }
     beginning.wake();
     beginning.startOnPlatform();
+  }
+
+  /**
+   * Verifies the blocks of small vector indexes. Otherwise the first searches do that, each for the
+   * blocks that it reads, which takes several times as long as the search.
+   */
+  public void verifyIndexes() {
+    long left = VERIFIED_AHEAD_BYTES;
+    for (ShardReplica replica : registry.serving()) {
+      try {
+        left = replica.verifyIndexes(left);
+      } catch (VecraftException e) {
+        // It has left, or its damage is reported and it is being rebuilt.
+      }
+    }
   }
 
   /** The first step applies a short log at once, and the second begins. */

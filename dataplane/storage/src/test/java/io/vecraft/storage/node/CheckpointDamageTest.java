@@ -414,5 +414,16 @@ class CheckpointDamageTest {
       }
     }
     assertThat(cases).as("mapped chunks at stamp %d", now).isGreaterThanOrEqualTo(4);
+
+    String vectors = whole.keySet().stream().filter(name -> name.matches("vectors.*\\.000000\\..*")).findFirst().orElseThrow(() -> new AssertionError(whole.keySet()));
+    whole.get(vectors)[random.nextInt(16 << 20)] ^= 1;
+    put(shard("node"), whole);
+    remove(shard("node").resolveSibling("shard-0.damaged"));
+    try (StorageNode node = open("node", List.of())) {
+      node.verifyIndexes();
+      Awaitility.await("damage that no read has touched")
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> Files.exists(shard("node").resolveSibling("shard-0.damaged")));
+    }
   }
 }

@@ -112,6 +112,7 @@ final class Warming implements AutoCloseable {
 
   private void run() {
     try {
+      node.verifyIndexes();
       for (List<Kind> due = awaitDue(); !due.isEmpty(); due = awaitDue()) {
         round(due);
         firstRound.countDown();

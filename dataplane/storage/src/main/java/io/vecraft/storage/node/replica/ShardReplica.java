@@ -1,5 +1,6 @@
 package io.vecraft.storage.node.replica;
 
+import io.vecraft.index.vector.VectorIndex;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
@@ -151,6 +152,26 @@ public final class ShardReplica extends ReplicaReads {
             return figure.apply(lease.state());
           }
         });
+  }
+
+  /**
+   * Verifies the blocks of those vector indexes that fit into so many bytes.
+   *
+   * @return the bytes that are left
+   * @throws VecraftException if the replica answers no reads, or is found damaged
+   */
+  public long verifyIndexes(long bytes) {
+    return use(lease -> {
+      long left = bytes;
+      for (ShardVectors vectors : lease.state().graphs()) {
+        VectorIndex index = vectors.index().orElse(null);
+        if (index != null && index.offHeapBytes() <= left) {
+          left -= index.offHeapBytes();
+          index.verifyAll();
+        }
+      }
+      return left;
+    });
   }
 
   @Override
