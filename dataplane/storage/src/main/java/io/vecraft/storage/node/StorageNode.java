@@ -1,9 +1,9 @@
 package io.vecraft.storage.node;
 
-import io.vecraft.common.error.VecraftException;
 import io.vecraft.common.BackgroundLoop;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.HeldDirectory;
+import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.ReplicaMap;

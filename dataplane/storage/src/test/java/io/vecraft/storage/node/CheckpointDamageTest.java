@@ -415,7 +415,11 @@ class CheckpointDamageTest {
     }
     assertThat(cases).as("mapped chunks at stamp %d", now).isGreaterThanOrEqualTo(4);
 
-    String vectors = whole.keySet().stream().filter(name -> name.matches("vectors.*\\.000000\\..*")).findFirst().orElseThrow(() -> new AssertionError(whole.keySet()));
+    String vectors =
+        whole.keySet().stream()
+            .filter(name -> name.matches("vectors.*\\.000000\\..*"))
+            .findFirst()
+            .orElseThrow(() -> new AssertionError(whole.keySet()));
     whole.get(vectors)[random.nextInt(16 << 20)] ^= 1;
     put(shard("node"), whole);
     remove(shard("node").resolveSibling("shard-0.damaged"));

@@ -32,6 +32,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "train", hidden = true)
 final class TrainCommand implements Callable<Integer> {
   private static final String FULL = RestClient.path("train-restart");
+  private static final Rehearsal.Shape SHAPE = new Rehearsal.Shape(32, /* texts= */ true);
   private static final int RESTART_SEARCHES = 10;
   private static final Duration WARM_UP = Duration.ofMillis(300);
 
@@ -90,17 +91,17 @@ final class TrainCommand implements Callable<Integer> {
       try (Standalone server = Standalone.start(config.build());
           RestClient api = api(server)) {
         use(api);
-        Rehearsal.fill(api, FULL, /* texts= */ true, () -> false);
+        Rehearsal.fill(api, FULL, SHAPE, () -> false);
         server.nodes().forEach(StorageNode::checkpoint);
       }
       // What a restart with data takes: mapped checkpoints, a first walk through their graph.
       try (Standalone server = Standalone.start(config.warmUp(WARM_UP).build());
           RestClient api = api(server)) {
         for (int i = 0; i < RESTART_SEARCHES; i++) {
-          api.post(FULL + "/search", search(Rehearsal.DIMENSION).put("k", 10));
+          api.post(FULL + "/search", search(SHAPE.dimension()).put("k", 10));
         }
         ObjectNode batch = RestClient.object();
-        JsonNode query = search(Rehearsal.DIMENSION).required("vector");
+        JsonNode query = search(SHAPE.dimension()).required("vector");
         batch.putArray("vectors").addAll(Collections.nCopies(RESTART_SEARCHES, query));
         api.post(FULL + "/search/batch", batch);
         // Its searches are those of the Python client, with a key.

@@ -23,6 +23,8 @@ import io.vecraft.program.assembly.GatewayAssembly;
 import io.vecraft.program.assembly.GatewaySettings;
 import io.vecraft.program.assembly.ProcessMetrics;
 import io.vecraft.program.assembly.Telemetry;
+import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.StatusResponse;
 import io.vecraft.storage.node.ReplicaComparison;
 import io.vecraft.storage.node.StorageNode;
@@ -252,6 +254,11 @@ public final class Standalone implements AutoCloseable {
     if (warming.isPresent()) {
       warming.get().awaitFirstRound();
     }
+    return warmingSearches();
+  }
+
+  /** How many searches of warming were answered so far. */
+  public int warmingSearches() {
     return warming.map(Warming::searches).orElse(0);
   }
 
@@ -260,10 +267,11 @@ public final class Standalone implements AutoCloseable {
     return warming.filter(found -> !found.hadFirstRound()).isPresent();
   }
 
-  /** Whether a collection has text fields. */
-  public boolean hasTexts() {
+  /** The definitions of its collections. */
+  public List<CollectionDefinition> collections() {
     return assembly.cluster().catalogs().current().collections().stream()
-        .anyMatch(collection -> collection.getDefinition().getTextFieldsCount() > 0);
+        .map(CollectionState::getDefinition)
+        .toList();
   }
 
   /** What its gateway is built from, for tests. */

@@ -1,10 +1,10 @@
 package io.vecraft.storage.node.replica;
 
-import io.vecraft.index.vector.VectorIndex;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.memory.DamagedBlockException;
+import io.vecraft.index.vector.VectorIndex;
 import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.CollectionDefinition;

@@ -7,13 +7,19 @@ import io.vecraft.program.recovery.ScratchDirectory;
 import io.vecraft.program.rest.RestClient;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
+import io.vecraft.proto.journal.CollectionDefinition;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -24,17 +30,41 @@ import org.slf4j.LoggerFactory;
  * temporary directory runs the round of warming. Safe for concurrent use.
  */
 public final class Rehearsal implements AutoCloseable {
-  public static final int DIMENSION = 32;
-
   private static final Logger LOG = LoggerFactory.getLogger(Rehearsal.class);
-  private static final int BATCHES = 30;
+  private static final String PATH = RestClient.path("rehearsal");
+  private static final int RECORDS = 3_000;
+  private static final int DISTINCT = 2_700;
 
   /** Larger requests would load the JDK's HTTP client, which no server needs. */
-  private static final int BATCH_RECORDS = 100;
+  private static final int BATCH_BYTES = 40_000;
+
+  /** Embeddings vary in few directions, and a search of them ends sooner than one of noise. */
+  private static final int DIRECTIONS = 12;
+
+  /**
+   * A new server and a new connection take branches that the JVM has left out of its compiled code,
+   * which it then discards. After a few starts it has seen them all.
+   */
+  private static final int STARTS = 8;
+
+  private static final int SEARCHES_OF_START = 3_000;
 
   private static final int WORDS = 2_000;
   private static final int TEXT_WORDS = 12;
   private static final Duration LOOK = Duration.ofMillis(20);
+
+  /** What the random records have in common with those of the folder. */
+  public record Shape(int dimension, boolean texts) {
+    private static final int DIMENSION_MIN = 32;
+    private static final int DIMENSION_MAX = 1_536;
+
+    static Shape of(List<CollectionDefinition> collections) {
+      int dimension = collections.stream().mapToInt(c -> c.getDimension()).max().orElse(0);
+      return new Shape(
+          Math.clamp(dimension, DIMENSION_MIN, DIMENSION_MAX),
+          collections.stream().anyMatch(c -> c.getTextFieldsCount() > 0));
+    }
+  }
 
   private final Thread thread;
   private volatile boolean cancelled;
@@ -44,17 +74,16 @@ public final class Rehearsal implements AutoCloseable {
    * Starts it.
    *
    * @param budget as {@code --warm-up-s}
-   * @param texts whether to search words too
    */
-  Rehearsal(Duration budget, boolean texts) {
-    this.thread = Threads.startOnPlatform("rehearsal", () -> run(budget, texts));
+  Rehearsal(Duration budget, Shape shape) {
+    this.thread = Threads.startOnPlatform("rehearsal", () -> run(budget, shape));
   }
 
-  private void run(Duration budget, boolean texts) {
+  private void run(Duration budget, Shape shape) {
     try {
       Path directory = Files.createTempDirectory("vecraft-warming");
       try {
-        rehearse(directory, budget, texts);
+        rehearse(directory, budget, shape);
       } finally {
         ScratchDirectory.delete(directory);
       }
@@ -67,48 +96,58 @@ public final class Rehearsal implements AutoCloseable {
     }
   }
 
-  private void rehearse(Path directory, Duration budget, boolean texts)
+  private void rehearse(Path directory, Duration budget, Shape shape)
       throws IOException, InterruptedException {
     var config = StandaloneConfig.builder(directory).port(0).requireKeys(true);
     try (Standalone server = Standalone.start(config.build(), /* traced= */ false);
-        var api =
-            new RestClient(
-                URI.create("http://127.0.0.1:" + server.port()),
-                Optional.of(Files.readString(directory.resolve("admin.key")).strip()),
-                Duration.ofSeconds(30),
-                Duration.ZERO)) {
-      fill(api, RestClient.path("rehearsal"), texts, () -> cancelled);
+        RestClient api = client(server, directory)) {
+      fill(api, PATH, shape, () -> cancelled);
     }
     // A script meets mapped checkpoints, which are read by other code than new records.
-    if (!cancelled) {
-      try (Standalone server =
-          Standalone.start(config.warmUp(budget).build(), /* traced= */ false)) {
-        while (server.isCold() && !cancelled) {
+    config.warmUp(budget.dividedBy(STARTS));
+    int searches = SEARCHES_OF_START * (shape.texts() ? 2 : 1);
+    for (int start = 0; start < STARTS && !cancelled; start++) {
+      try (Standalone server = Standalone.start(config.build(), /* traced= */ false)) {
+        try (RestClient api = client(server, directory)) {
+          api.get(PATH);
+        }
+        while (server.isCold() && server.warmingSearches() < searches && !cancelled) {
           Thread.sleep(LOOK);
         }
-        complete = !cancelled;
       }
     }
+    complete = !cancelled;
+  }
+
+  private static RestClient client(Standalone server, Path directory) throws IOException {
+    return new RestClient(
+        URI.create("http://127.0.0.1:" + server.port()),
+        Optional.of(Files.readString(directory.resolve("admin.key")).strip()),
+        Duration.ofSeconds(30),
+        Duration.ZERO);
   }
 
   /** Creates a collection that is searched through its graph. */
-  public static void fill(RestClient api, String path, boolean texts, BooleanSupplier cancelled) {
-    ObjectNode definition = RestClient.object().put("dimension", DIMENSION);
+  public static void fill(RestClient api, String path, Shape shape, BooleanSupplier cancelled) {
+    ObjectNode definition = RestClient.object().put("dimension", shape.dimension());
     // What the default becomes for embeddings, which would take longer to index.
     definition.putObject("index").put("layout", "fast").put("quantization", "lvq8");
-    if (texts) {
+    if (shape.texts()) {
       definition.putObject("text_fields").putObject("text");
     }
     api.send(RestClient.Call.of("PUT", path).body(definition));
     Random random = new Random(1);
-    for (int batch = 0; batch < BATCHES && !cancelled.getAsBoolean(); batch++) {
+    double[][] directions = new double[DIRECTIONS][];
+    Arrays.setAll(directions, i -> random.doubles(shape.dimension(), -1, 1).toArray());
+    int batch = BATCH_BYTES / (shape.dimension() * Float.BYTES + TEXT_WORDS * 10);
+    for (int first = 0; first < RECORDS && !cancelled.getAsBoolean(); first += batch) {
       ObjectNode body = RestClient.object();
       ArrayNode records = body.putArray("vectors");
-      for (int i = 0; i < BATCH_RECORDS; i++) {
-        ObjectNode record = records.addObject().put("id", batch + "-" + i);
-        ArrayNode vector = record.putArray("vector");
-        random.doubles(DIMENSION, -1, 1).forEach(number -> vector.add((float) number));
-        if (texts) {
+      for (int id = first; id < first + batch; id++) {
+        ObjectNode record = records.addObject().put("id", Integer.toString(id));
+        // Some vectors are equal, as in most data. Their ties take other code.
+        record.put("vector", mixture(directions, new SplittableRandom(id % DISTINCT)));
+        if (shape.texts()) {
           var words = random.ints(TEXT_WORDS, 0, WORDS).mapToObj(word -> "word" + word);
           record.putObject("metadata").put("text", words.collect(Collectors.joining(" ")));
         }
@@ -116,6 +155,21 @@ public final class Rehearsal implements AutoCloseable {
       api.post(path + "/vectors", body);
     }
     api.post(path + "/vectors/count", RestClient.object().put("consistency_level", "strong"));
+  }
+
+  /** The floats of a vector, which JSON has in Base64. */
+  private static byte[] mixture(double[][] directions, SplittableRandom random) {
+    double[] weights = random.doubles(directions.length, -1, 1).toArray();
+    var floats =
+        ByteBuffer.allocate(directions[0].length * Float.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    for (int i = 0; i < directions[0].length; i++) {
+      double sum = 0;
+      for (int d = 0; d < directions.length; d++) {
+        sum += weights[d] * directions[d][i];
+      }
+      floats.putFloat((float) sum);
+    }
+    return floats.array();
   }
 
   /** Returns at once, with whether the round was complete. */

@@ -175,7 +175,7 @@ public final class StandaloneCommand implements Callable<Integer> {
     boolean isCold = true;
     while (address.awaitUnused() && lingerSeconds > 0 && Lingering.hasRoom()) {
       isCold &= server.isCold();
-      boolean hasTexts = server.hasTexts();
+      Rehearsal.Shape shape = Rehearsal.Shape.of(server.collections());
       if (!closesCleanly(opened)) {
         break;
       }
@@ -184,7 +184,7 @@ public final class StandaloneCommand implements Callable<Integer> {
       lingering.begin();
       Optional<Rehearsal> rehearsal =
           isCold
-              ? Optional.of(opened.add(new Rehearsal(config.warmUp(), hasTexts)))
+              ? Optional.of(opened.add(new Rehearsal(config.warmUp(), shape)))
               : Optional.empty();
       if (!lingering.awaitScript(Duration.ofSeconds(lingerSeconds))) {
         break;
