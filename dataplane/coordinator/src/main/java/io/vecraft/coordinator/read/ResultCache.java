@@ -69,7 +69,15 @@ final class ResultCache {
       Optional<String> tenant,
       Bytes tree,
       ByteString roleFilter,
-      List<Long> contents) {}
+      List<Long> contents) {
+    // That of a record goes through method handles, which are slow until they are fully compiled.
+    @Override
+    public int hashCode() {
+      int hash = 31 * tree.hashCode() + contents.hashCode();
+      hash = 31 * (31 * hash + tenant.hashCode()) + roleFilter.hashCode();
+      return 31 * (31 * hash + Long.hashCode(collectionId)) + Long.hashCode(definedAt);
+    }
+  }
 
   /** Most of a tree is its vector, and an array is hashed many times faster than a ByteString. */
   static final class Bytes {

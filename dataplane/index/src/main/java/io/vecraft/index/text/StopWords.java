@@ -32,8 +32,11 @@ final class StopWords {
 
   /** As in the first revision; besides, a letter that names something is no stop word. */
   static List<Piece> of(String words, List<Piece> all) {
-    boolean mixedCase =
-        words.codePoints().anyMatch(c -> Character.isLetter(c) && !Character.isUpperCase(c));
+    boolean mixedCase = false;
+    for (int i = 0; i < words.length() && !mixedCase; i = words.offsetByCodePoints(i, 1)) {
+      int c = words.codePointAt(i);
+      mixedCase = Character.isLetter(c) && !Character.isUpperCase(c);
+    }
     List<Piece> pieces = new ArrayList<>();
     Piece before = null;
     int stopWordEnd = 0;

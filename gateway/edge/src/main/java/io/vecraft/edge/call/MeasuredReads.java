@@ -13,8 +13,11 @@ import io.vecraft.coordinator.read.ReadOptions;
 import io.vecraft.coordinator.read.TenantsSpec;
 import io.vecraft.edge.metrics.Metrics;
 import io.vecraft.proto.query.QueryForm;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
@@ -31,6 +34,8 @@ public final class MeasuredReads implements QueryProcessor {
 
   private final QueryProcessor query;
   private final Metrics.Timer seconds;
+  private final Map<ConsistencyLevel, Metrics.Observer> byLevel =
+      new EnumMap<>(ConsistencyLevel.class);
   private final Metrics.Counter syncs;
   private final Metrics.Counter stale;
   private final Metrics.Counter backwards;
@@ -67,7 +72,7 @@ public final class MeasuredReads implements QueryProcessor {
     stale.labels();
     backwards.labels();
     for (ConsistencyLevel level : ConsistencyLevel.values()) {
-      seconds.labels(text(level));
+      byLevel.put(level, seconds.labels(text(level)));
     }
   }
 
@@ -75,8 +80,10 @@ public final class MeasuredReads implements QueryProcessor {
     return level.name().toLowerCase(Locale.ROOT);
   }
 
-  private static String level(ReadOptions options) {
-    return options.asOf().isPresent() ? AS_OF : text(options.level());
+  private Metrics.Observer seconds(ReadOptions options) {
+    return options.asOf().isPresent()
+        ? seconds.labels(AS_OF)
+        : Objects.requireNonNull(byLevel.get(options.level()));
   }
 
   @Override
@@ -103,7 +110,7 @@ public final class MeasuredReads implements QueryProcessor {
       }
       throw e;
     } finally {
-      seconds.labels(level(options)).observe((System.nanoTime() - began) / queries);
+      seconds(options).observe((System.nanoTime() - began) / queries);
     }
   }
 
@@ -114,7 +121,7 @@ public final class MeasuredReads implements QueryProcessor {
     Optional<QueryAnswer> answer = query.atOnce(request);
     if (answer.isPresent()) {
       answered(request.options(), answer.get().consistency());
-      seconds.labels(level(request.options())).observe(System.nanoTime() - began);
+      seconds(request.options()).observe(System.nanoTime() - began);
     }
     return answer;
   }

@@ -28,7 +28,21 @@ public final class Traffic {
   private final RequestSpans spans;
   private final boolean logged;
 
-  private record Key(String protocol, String route, int status) {}
+  private record Key(String protocol, String route, int status) {
+    // Those of a record go through method handles, which are slow until they are fully compiled.
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Key key
+          && status == key.status
+          && route.equals(key.route)
+          && protocol.equals(key.protocol);
+    }
+
+    @Override
+    public int hashCode() {
+      return 31 * (31 * protocol.hashCode() + route.hashCode()) + status;
+    }
+  }
 
   public Traffic(Metrics metrics, InFlight inFlight, RequestSpans spans) {
     this(metrics, inFlight, spans, true);

@@ -7,6 +7,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import java.net.InetAddress;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds the requests a second of each principal, with a burst of one second's worth, and the wrong
@@ -15,12 +16,18 @@ import java.time.Duration;
 public final class RateLimiter {
   private static final int PRINCIPALS = 100_000;
   private static final Duration IDLE = Duration.ofMinutes(1);
+  private static final long RECENT_NANOS = Duration.ofSeconds(1).toNanos();
 
   private final long perSecond;
   private final Cache<String, Bucket> buckets = buckets();
 
   private final long wrongKeysPerMinute;
   private final Cache<InetAddress, Bucket> wrongKeys = buckets();
+
+  /** Spares the usual caller the bookkeeping of the cache, but never until its entry expires. */
+  private volatile @Nullable Recent recent;
+
+  private record Recent(String principal, Bucket bucket, long sinceNanos) {}
 
   public RateLimiter(Limits limits) {
     perSecond = limits.get(Limit.REQUESTS_PER_SECOND);
@@ -34,13 +41,26 @@ public final class RateLimiter {
 
   /** Takes that many requests, or none and fails with {@code rate_limited}. */
   public void take(String principal, int requests) {
-    Bucket bucket = buckets.get(principal, p -> bucket(perSecond, Duration.ofSeconds(1)));
-    if (!bucket.tryConsume(requests)) {
+    if (!bucketOf(principal).tryConsume(requests)) {
       throw new VecraftException(
           ErrorCode.RATE_LIMITED,
           "the key %s is over %d requests a second (%s)"
               .formatted(principal, perSecond, Limit.REQUESTS_PER_SECOND.flag()));
     }
+  }
+
+  private Bucket bucketOf(String principal) {
+    long now = System.nanoTime();
+    Recent known = recent;
+    boolean valid = known != null && now - known.sinceNanos < RECENT_NANOS;
+    if (known != null && valid && known.principal.equals(principal)) {
+      return known.bucket;
+    }
+    Bucket bucket = buckets.get(principal, p -> bucket(perSecond, Duration.ofSeconds(1)));
+    if (!valid) {
+      recent = new Recent(principal, bucket, now);
+    }
+    return bucket;
   }
 
   /** Undoes the taking of one request. */
