@@ -7,6 +7,7 @@ import lzma
 import os
 import platform
 import re
+import shutil
 import struct
 import subprocess
 import sys
@@ -105,12 +106,14 @@ def files(program: Path, packed: Path, preset: int = 6) -> Iterator[tuple[Path, 
 
     with ThreadPoolExecutor() as threads:
         yield from threads.map(pack, kinds)
+    empty = packed / "empty"
+    empty.touch()
+    yield empty, "unpacking.lock"
     for file in sorted(program.rglob("*")):
         name = file.relative_to(program).as_posix()
         if file in caches or file in jars:
-            empty = packed / file.name
-            empty.touch()
-            yield empty, name
+            # The builder takes each file only once.
+            yield Path(shutil.copy(empty, packed / file.name)), name
         elif file.is_file() and not name.startswith(MODELS):
             yield file, name
 

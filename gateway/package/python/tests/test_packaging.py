@@ -122,6 +122,9 @@ def test_the_first_start_unpacks_over_installed_files(
     if not has_lzma:
         monkeypatch.setitem(sys.modules, "lzma", None)
     files = set(installed.rglob("*"))
+    # What a process leaves that is killed meanwhile.
+    (installed / "unpacking/lib").mkdir(parents=True)
+    (installed / "unpacking/lib/other.jar").write_bytes(b"oth")
     with ThreadPoolExecutor() as starts:
         assert set(starts.map(_program.unpacked, [installed] * 4)) == {installed}
     assert_whole(installed)

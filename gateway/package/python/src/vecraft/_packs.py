@@ -6,12 +6,13 @@ place, because an installer removes only the files that it has installed.
 
 from __future__ import annotations
 
+import contextlib
+import fcntl
 import hashlib
 import os
 import shutil
 import subprocess
 import tarfile
-import tempfile
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -33,7 +34,7 @@ def unpacked(program: Path) -> Path:
     problems = []
     for folder in [program, *_folders_for_copies()]:
         try:
-            return _unpack(packs, program) if folder == program else _copy(program, packs, folder)
+            return _in_place(program, packs) if folder == program else _copy(program, packs, folder)
         except _Damaged:
             raise
         except OSError as error:
@@ -71,31 +72,50 @@ def _copy(program: Path, packs: list[Path], folder: Path) -> Path:
     linked = {Path("lib/models")} | {
         file.relative_to(program) for file in [*program.iterdir(), *program.glob("lib/*")]
     }
-    linked -= {*own, Path("bin"), Path("lib")}
-    # A cleaner of temporary files may have deleted some.
-    if not all(os.path.lexists(copy / name) for name in [*own, *linked]):
-        for inner in ("bin", "lib"):
-            (copy / inner).mkdir(parents=True, exist_ok=True)
-        with tempfile.TemporaryDirectory(dir=copy) as part:
+    linked -= {*own, *map(Path, ("bin", "lib", "unpacking", "unpacking.lock"))}
+    for inner in ("bin", "lib"):
+        (copy / inner).mkdir(parents=True, exist_ok=True)
+    with _turn(copy):
+        # A cleaner of temporary files may have deleted some.
+        if not all(os.path.lexists(copy / name) for name in [*own, *linked]):
             for name in linked:
-                os.symlink(program / name, f"{part}/link")
-                os.replace(f"{part}/link", copy / name)
+                with contextlib.suppress(FileExistsError):
+                    (copy / name).symlink_to(program / name)
             # The launcher looks for the program beside its real path, so it is no link.
-            _install(Path(shutil.copy(program / "bin/vecraft", part)), copy / "bin/vecraft")
-        _unpack(packs, copy)
+            launcher = shutil.copy(program / "bin/vecraft", copy / "bin/part")
+            _install(Path(launcher), copy / "bin/vecraft")
+            _unpack(packs, copy)
     return copy
 
 
-def _unpack(packs: list[Path], program: Path) -> Path:
+def _unpack(packs: list[Path], program: Path) -> None:
     """Another process may start the program meanwhile, and must not find half a file."""
-    with tempfile.TemporaryDirectory(prefix="unpacking-", dir=program) as name:
-        part = Path(name)
-        (part / "lib").mkdir()
+    part = program / "unpacking"
+    # A process that was killed has left it.
+    shutil.rmtree(part, ignore_errors=True)
+    try:
+        (part / "lib").mkdir(parents=True)
         with ThreadPoolExecutor() as threads:
             list(threads.map(lambda pack: _extract(pack, part), packs))
             others = [f for f in part.rglob("*") if f.is_file() and f != part / LAST]
             list(threads.map(lambda f: _install(f, program / f.relative_to(part)), others))
         _install(part / LAST, program / LAST)
+    finally:
+        shutil.rmtree(part, ignore_errors=True)
+
+
+@contextlib.contextmanager
+def _turn(program: Path) -> Iterator[None]:
+    """Of processes that start together, one unpacks and the others wait."""
+    with (program / "unpacking.lock").open("a") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        yield
+
+
+def _in_place(program: Path, packs: list[Path]) -> Path:
+    with _turn(program):
+        if (program / LAST).stat().st_mtime != JAR_TIME:
+            _unpack(packs, program)
     return program
 
 
