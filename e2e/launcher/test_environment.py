@@ -159,6 +159,13 @@ def test_the_jvm_accepts_the_class_cache(program: Program, command: str, heap: s
     assert "Using AOT-linked classes: true" in program.run(command, "--help", env=strict).stdout
 
 
+def test_recording_the_class_cache_ignores_the_options_of_the_user(
+    program: Program, tmp_path: Path
+) -> None:
+    program.run("train", env={"VECRAFT_ARCHIVE": str(tmp_path / "archive")})
+    assert not (tmp_path / "archive").exists()
+
+
 def test_the_port_of_a_kubernetes_service_is_no_option(program: Program, tmp_path: Path) -> None:
     # The file's value counts only if the variable is ignored.
     (tmp_path / "settings").write_text("port=many\n")

@@ -1,5 +1,6 @@
 package io.vecraft.program.cli;
 
+import java.util.Map;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -75,10 +76,10 @@ final class TrainCommand implements Callable<Integer> {
     server.start();
     try {
       String endpoint = "--endpoint=http://127.0.0.1:" + server.getAddress().getPort();
-      Vecraft.run("status", endpoint);
-      Vecraft.run("collection", "list", endpoint);
-      Vecraft.run("search", "train", "text", endpoint);
-      Vecraft.run("search", "train", "text", endpoint, "--json");
+      run("status", endpoint);
+      run("collection", "list", endpoint);
+      run("search", "train", "text", endpoint);
+      run("search", "train", "text", endpoint, "--json");
     } finally {
       server.stop(0);
     }
@@ -108,11 +109,16 @@ final class TrainCommand implements Callable<Integer> {
         server.awaitWarm();
       }
       // It ends at once, because nobody uses the folder.
-      Vecraft.run(
+      run(
           "standalone", "--data=" + directory, "--port=0", "--require-keys", "--exit-when-unused");
     } finally {
       ScratchDirectory.delete(directory);
     }
+  }
+
+  /** The user's variables may name an archive, which must not get the records of a training. */
+  private static void run(String... arguments) {
+    Vecraft.run(Map.of(), arguments);
   }
 
   private static RestClient api(Standalone server) {

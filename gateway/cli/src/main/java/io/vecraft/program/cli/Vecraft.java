@@ -1,5 +1,6 @@
 package io.vecraft.program.cli;
 
+import java.util.Map;
 import io.vecraft.common.TemporaryDirectory;
 import io.vecraft.common.Threads;
 import io.vecraft.edge.limits.Limit;
@@ -155,13 +156,18 @@ public final class Vecraft implements Runnable {
 
   /** Runs the command line in this process; returns the exit code. */
   static int run(String... arguments) {
+    return run(System.getenv(), arguments);
+  }
+
+  /** The same, with the defaults of options from these variables. */
+  static int run(Map<String, String> environment, String... arguments) {
     // Whatever the locale says: the files and the terminal of this century are in UTF-8.
     PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
     PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     CommandLine line = commandLineFor(arguments).setOut(out).setErr(err);
     try {
       TypedText.requireIntact(arguments);
-      Defaults defaults = Defaults.of(arguments, System.getenv());
+      Defaults defaults = Defaults.of(arguments, environment);
       defaults.requireKnown(List.of(() -> line, () -> commandLine(COMMANDS), Vecraft::commandLine));
       line.setDefaultValueProvider(defaults);
     } catch (UsageException e) {
