@@ -287,6 +287,7 @@ def _hits(bodies: list[Json]) -> list[SearchResult]:
             hit = new(SearchResult)
             fields = body.copy()
             fields["version"] = int(body["version"])
+            fields["vector"] = None
             assign(hit, "__dict__", fields)
         else:
             hit = SearchResult.from_json(body)
