@@ -56,6 +56,14 @@ final class DirectConnection implements AutoCloseable {
       return pos == count;
     }
 
+    /** Fails with the words of the JDK's HTTP client if the server closes without a response. */
+    void awaitResponse() throws IOException {
+      if (read() < 0) {
+        throw new EOFException("the server closed the connection, and the client received no bytes");
+      }
+      pos--;
+    }
+
     /** A line without its end. */
     String line() throws IOException {
       StringBuilder line = new StringBuilder(64);
@@ -113,6 +121,7 @@ final class DirectConnection implements AutoCloseable {
   /** Sends a request, whose builder has checked the headers, and reads its whole response. */
   RestResponse exchange(HttpRequest request, byte[] body) throws IOException {
     out.write(bytesOf(request, body));
+    in.awaitResponse();
     String first;
     HttpHeaders headers;
     do {

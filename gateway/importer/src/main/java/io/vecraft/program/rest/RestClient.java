@@ -300,8 +300,6 @@ public final class RestClient implements AutoCloseable {
     String message = "the connection to " + endpoint + " failed: " + e.getMessage();
     boolean https = "https".equalsIgnoreCase(endpoint.getScheme());
     // What a server of HTTPS makes of plain HTTP: it closes the connection.
-    boolean closed =
-        e instanceof EOFException || String.valueOf(e.getMessage()).contains("received no bytes");
-    return !https && closed ? message + "; the server may expect https://" : message;
+    return !https && String.valueOf(e.getMessage()).contains("received no bytes") ? message + "; the server may expect https://" : message;
   }
 }
