@@ -526,12 +526,15 @@ public final class RowStore implements AutoCloseable {
 
   /**
    * Verifies every block that has not been yet, and again those of files that do not change in
-   * memory. For a scrubber; takes as long as reading the files.
+   * memory. It takes as long as reading the files, and ends early if the thread is interrupted.
    *
    * @throws DamagedBlockException at the first damaged block
    */
   public void verifyAll() {
     for (RowFile file : mapped) {
+      if (Thread.currentThread().isInterrupted()) {
+        return;
+      }
       if (format.appendOnly() && file.allVerified()) {
         file.verifyAgain();
       } else {

@@ -58,7 +58,7 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
   private static final Duration MEASURE_INTERVAL = Duration.ofSeconds(1);
   private static final long EARLY_REPLAY_MS = 50;
 
-  /** Little enough to stay in the page cache, and for a node that closes to wait for it. */
+  /** Little enough to stay in the page cache. */
   private static final long VERIFIED_AHEAD_BYTES = 512 << 20;
 
   private final StorageConfig config;
@@ -164,7 +164,7 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
 
   /**
    * Verifies the blocks of small vector indexes. Otherwise the first searches do that, each for the
-   * blocks that it reads, which takes several times as long as the search.
+   * blocks that it reads, which takes several times as long as the search. An interrupt ends it.
    */
   public void verifyIndexes() {
     long left = VERIFIED_AHEAD_BYTES;

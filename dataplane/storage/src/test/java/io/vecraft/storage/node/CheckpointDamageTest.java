@@ -424,6 +424,10 @@ class CheckpointDamageTest {
     put(shard("node"), whole);
     remove(shard("node").resolveSibling("shard-0.damaged"));
     try (StorageNode node = open("node", List.of())) {
+      Thread.currentThread().interrupt();
+      node.verifyIndexes();
+      assertThat(Thread.interrupted()).isTrue();
+      assertThat(reader(node).stats().damage()).as("after an interrupted verification").isEmpty();
       node.verifyIndexes();
       Awaitility.await("damage that no read has touched")
           .atMost(Duration.ofMinutes(1))

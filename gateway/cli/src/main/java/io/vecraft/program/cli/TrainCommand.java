@@ -1,6 +1,5 @@
 package io.vecraft.program.cli;
 
-import java.util.Map;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -21,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -109,8 +109,7 @@ final class TrainCommand implements Callable<Integer> {
         server.awaitWarm();
       }
       // It ends at once, because nobody uses the folder.
-      run(
-          "standalone", "--data=" + directory, "--port=0", "--require-keys", "--exit-when-unused");
+      run("standalone", "--data=" + directory, "--port=0", "--require-keys", "--exit-when-unused");
     } finally {
       ScratchDirectory.delete(directory);
     }

@@ -1,6 +1,5 @@
 package io.vecraft.program.cli;
 
-import java.util.Map;
 import io.vecraft.common.TemporaryDirectory;
 import io.vecraft.common.Threads;
 import io.vecraft.edge.limits.Limit;
@@ -47,6 +46,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine;

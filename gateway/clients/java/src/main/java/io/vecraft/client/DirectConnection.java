@@ -59,7 +59,8 @@ final class DirectConnection implements AutoCloseable {
     /** Fails with the words of the JDK's HTTP client if the server closes without a response. */
     void awaitResponse() throws IOException {
       if (read() < 0) {
-        throw new EOFException("the server closed the connection, and the client received no bytes");
+        throw new EOFException(
+            "the server closed the connection, and the client received no bytes");
       }
       pos--;
     }

@@ -15,7 +15,6 @@ import io.vecraft.client.RetryPolicy;
 import io.vecraft.client.VecraftClient;
 import io.vecraft.client.VecraftException;
 import io.vecraft.program.failure.UsageException;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -300,6 +299,8 @@ public final class RestClient implements AutoCloseable {
     String message = "the connection to " + endpoint + " failed: " + e.getMessage();
     boolean https = "https".equalsIgnoreCase(endpoint.getScheme());
     // What a server of HTTPS makes of plain HTTP: it closes the connection.
-    return !https && String.valueOf(e.getMessage()).contains("received no bytes") ? message + "; the server may expect https://" : message;
+    return !https && String.valueOf(e.getMessage()).contains("received no bytes")
+        ? message + "; the server may expect https://"
+        : message;
   }
 }

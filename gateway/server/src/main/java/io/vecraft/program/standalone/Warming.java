@@ -72,6 +72,7 @@ final class Warming implements AutoCloseable {
   private final List<Kind> kinds =
       List.of(new Kind(/* words= */ false), new Kind(/* words= */ true));
   private volatile Optional<Thread> thread = Optional.empty();
+  private volatile Optional<Thread> verifier = Optional.empty();
   private volatile int searches;
 
   /**
@@ -93,6 +94,7 @@ final class Warming implements AutoCloseable {
   }
 
   void start() {
+    verifier = Optional.of(Threads.startOnPlatform("verifying", node::verifyIndexes));
     thread = Optional.of(Threads.startOnPlatform("warming", this::run));
   }
 
@@ -112,7 +114,6 @@ final class Warming implements AutoCloseable {
 
   private void run() {
     try {
-      node.verifyIndexes();
       for (List<Kind> due = awaitDue(); !due.isEmpty(); due = awaitDue()) {
         round(due);
         firstRound.countDown();
@@ -301,6 +302,11 @@ final class Warming implements AutoCloseable {
   @Override
   public void close() throws InterruptedException {
     closing.countDown();
+    if (verifier.isPresent()) {
+      // It reads only mapped memory, perhaps from a slow disk.
+      verifier.get().interrupt();
+      verifier.get().join();
+    }
     if (thread.isPresent()) {
       thread.get().join();
     }
