@@ -1,6 +1,7 @@
 package io.vecraft.edge.call;
 
-import com.google.common.collect.Streams;
+import com.fasterxml.jackson.core.io.SerializedString;
+import com.google.common.collect.Lists;
 import com.google.common.hash.Hashing;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.read.ChecksumRequestSpec;
@@ -35,7 +36,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 
 /**
  * The reads of one call, each recorded at the level of its collection before it is returned. A call
@@ -44,6 +44,8 @@ import java.util.stream.Stream;
 final class AuditedReads implements QueryProcessor {
   private static final int REQUEST_CHARS_MAX = 128 << 10;
   private static final int DIGEST_CHARS = 32;
+  private static final SerializedString ID = new SerializedString("id");
+  private static final SerializedString VERSION = new SerializedString("version");
 
   private final QueryProcessor query;
   private final ReadPath path;
@@ -55,9 +57,11 @@ final class AuditedReads implements QueryProcessor {
 
   private record Result(String id, long version) {}
 
-  /** What one search or other read has returned. */
+  /**
+   * What one search or other read has returned; the results are a view, made when they are read.
+   */
   private record Row(
-      OptionalInt k, Optional<FilterNode> filter, long count, Stream<Result> results) {}
+      OptionalInt k, Optional<FilterNode> filter, long count, List<Result> results) {}
 
   AuditedReads(QueryProcessor query, ReadPath path, AuditRecorder recorder, Call call) {
     this.query = query;
@@ -123,21 +127,24 @@ final class AuditedReads implements QueryProcessor {
   private static List<Row> rows(Read.OfRecords<?> request, Read.Answer answer) {
     Optional<Filter> none = Optional.empty();
     return switch (request) {
-      case QuerySpec spec ->
-          Streams.zip(
-                  spec.trees().stream(), ((QueryAnswer) answer).pages().stream(), AuditedReads::row)
-              .toList();
+      case QuerySpec spec -> {
+        List<QueryPage> pages = ((QueryAnswer) answer).pages();
+        var rows = new ArrayList<Row>(pages.size());
+        for (int i = 0; i < pages.size(); i++) {
+          rows.add(row(spec.trees().get(i), pages.get(i)));
+        }
+        yield rows;
+      }
       case GetRequestSpec _ -> row(none, ((GetAnswer) answer).records());
       case ScrollRequestSpec scroll -> row(scroll.filter(), ((ScrollAnswer) answer).records());
-      case CountRequestSpec count ->
-          row(count.filter(), ((CountAnswer) answer).count(), Stream.empty());
-      case TenantsSpec _ -> row(none, ((TenantsAnswer) answer).tenants().size(), Stream.empty());
+      case CountRequestSpec count -> row(count.filter(), ((CountAnswer) answer).count(), List.of());
+      case TenantsSpec _ -> row(none, ((TenantsAnswer) answer).tenants().size(), List.of());
       case HistoryRequestSpec history -> {
         List<VersionView> versions = ((HistoryAnswer) answer).versions();
         yield row(
             none,
             versions.size(),
-            versions.stream().map(v -> new Result(history.id(), v.version())));
+            Lists.transform(versions, v -> new Result(history.id(), v.version())));
       }
       case ChecksumRequestSpec _ -> throw new IllegalArgumentException("checksums show no record");
     };
@@ -148,15 +155,17 @@ final class AuditedReads implements QueryProcessor {
         OptionalInt.of(tree.getK()),
         tree.hasFilter() ? Optional.of(tree.getFilter()) : Optional.empty(),
         page.getHitsCount(),
-        page.getHitsList().stream()
-            .map(hit -> new Result(hit.getRecord().getId(), hit.getRecord().getVersion())));
+        Lists.transform(
+            page.getHitsList(),
+            hit -> new Result(hit.getRecord().getId(), hit.getRecord().getVersion())));
   }
 
   private static List<Row> row(Optional<Filter> filter, List<RecordView> records) {
-    return row(filter, records.size(), records.stream().map(r -> new Result(r.id(), r.version())));
+    return row(
+        filter, records.size(), Lists.transform(records, r -> new Result(r.id(), r.version())));
   }
 
-  private static List<Row> row(Optional<Filter> filter, long count, Stream<Result> results) {
+  private static List<Row> row(Optional<Filter> filter, long count, List<Result> results) {
     return List.of(new Row(OptionalInt.empty(), filter.map(WireFilters::toWire), count, results));
   }
 
@@ -192,9 +201,10 @@ final class AuditedReads implements QueryProcessor {
       }
       if (audited.level() == AuditLevel.RESULTS) {
         event.array("results");
-        row.results()
-            .forEach(
-                r -> event.object().text("id", r.id()).stamp("version", r.version()).endObject());
+        for (Result result : row.results()) {
+          event.object().name(ID).text(result.id());
+          event.name(VERSION).stamp(result.version()).endObject();
+        }
         event.endArray();
       }
       added.add(recorder.read(call, rows++ == 0 ? withRequest(event) : event));
