@@ -16,8 +16,8 @@ import io.vecraft.common.Threads;
 import io.vecraft.edge.rest.DirectPath;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +42,8 @@ final class DirectStreams extends Http2FrameListenerDecorator {
   private long passedNanos = System.nanoTime();
   private boolean waiting;
 
-  private record Held(ServerMethodDefinition<?, ?> method, Http2Headers headers, ByteBuf body) {}
+  private record Held(
+      ServerMethodDefinition<?, ?> method, Http2Headers headers, ByteBuf body, long nanos) {}
 
   private DirectStreams(
       Http2ConnectionHandler codec,
@@ -102,7 +103,7 @@ final class DirectStreams extends Http2FrameListenerDecorator {
     CharSequence target = headers.path();
     ServerMethodDefinition<?, ?> method = target == null ? null : methods.get(target.toString());
     if (method != null && !last && System.nanoTime() - passedNanos < path.unseenNanos()) {
-      held.put(stream, new Held(method, headers, Unpooled.buffer(0)));
+      held.put(stream, new Held(method, headers, Unpooled.buffer(0), System.nanoTime()));
     } else {
       passedNanos = System.nanoTime();
       super.onHeadersRead(context, stream, headers, dependency, weight, exclusive, padding, last);
@@ -155,19 +156,23 @@ final class DirectStreams extends Http2FrameListenerDecorator {
   private void endOfRead(ChannelHandlerContext context) {
     if (!held.isEmpty() && !waiting) {
       waiting = true;
-      Threads.after(HELD_MS, context.executor(), () -> passAll(context));
+      Threads.after(HELD_MS, context.executor(), () -> passSlow(context));
     }
   }
 
-  private void passAll(ChannelHandlerContext context) {
+  private void passSlow(ChannelHandlerContext context) {
     waiting = false;
-    for (int stream : List.copyOf(held.keySet())) {
+    long now = System.nanoTime();
+    for (var entry : new LinkedHashMap<>(held).entrySet()) {
       try {
-        pass(context, stream, held.remove(stream), false);
+        if (TimeUnit.NANOSECONDS.toMillis(now - entry.getValue().nanos) >= HELD_MS) {
+          pass(context, entry.getKey(), held.remove(entry.getKey()), false);
+        }
       } catch (Http2Exception e) {
         codec.onError(context, false, e);
       }
     }
+    // This also starts the timer again for the streams that are still held.
     context.fireChannelReadComplete();
     context.channel().flush();
   }

@@ -48,11 +48,10 @@ final class PageMessages {
       scored.setMetadataJsonBytes(Convert.json(record.metadata()));
     } else if (include.metadata()) {
       // The client reads these bytes as the field; a getter in this process would not.
-      var struct =
-          UnknownFieldSet.Field.newBuilder().addLengthDelimited(StructBytes.of(record.metadata()));
       scored.setUnknownFields(
           UnknownFieldSet.newBuilder()
-              .addField(ScoredVector.METADATA_FIELD_NUMBER, struct.build())
+              .mergeLengthDelimitedField(
+                  ScoredVector.METADATA_FIELD_NUMBER, StructBytes.of(record.metadata()))
               .build());
     }
     if (include.vector()) {

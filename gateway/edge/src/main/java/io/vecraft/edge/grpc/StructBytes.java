@@ -20,7 +20,7 @@ import java.util.Arrays;
 
 /**
  * Translates a JSON object into the serialised form of its {@code Struct}, because to build and
- * serialise the maps and values of one costs several times as much.
+ * serialise the maps and values of one costs nearly twice as much.
  */
 final class StructBytes {
   private static final JsonFactory JSON = new JsonFactory();
