@@ -108,7 +108,9 @@ class DirectGrpcTest {
     return response;
   }
 
-  private static Map<String, Double> counts() {
+  /** A call may be counted after its answer, but before its connection serves the next request. */
+  private static Map<String, Double> counts(RawHttp2 connection) throws Exception {
+    call(connection, new byte[0], ":method=PUT");
     return DirectPathTest.counts(rest("GET", "/metrics", ""));
   }
 
@@ -225,13 +227,13 @@ class DirectGrpcTest {
   @MethodSource("cases")
   void bothPathsAnswerAndCountAlike(Case c) throws Exception {
     try (RawHttp2 connection = connect()) {
-      Map<String, Double> before = counts();
+      Map<String, Double> before = counts(connection);
       Response first = call(connection, c.body(), c.headers().toArray(String[]::new));
-      Map<String, Double> between = counts();
+      Map<String, Double> between = counts(connection);
       String[] general =
           Stream.concat(c.headers().stream(), Stream.of(GENERAL)).toArray(String[]::new);
       Response second = call(connection, c.body(), general);
-      Map<String, Double> after = counts();
+      Map<String, Double> after = counts(connection);
 
       assertThat(first.status()).as(first.headers.toString()).isEqualTo(c.status());
       assertThat(lasting(first)).isEqualTo(lasting(second));
@@ -347,11 +349,11 @@ class DirectGrpcTest {
     var request = Points.SearchPoints.newBuilder().setCollectionName("docs").setLimit(1);
     byte[] body = framed(request.addVector(1).addVector(1).build().toByteArray());
     try (var connection = new RawHttp2(server.qdrantPorts().getFirst())) {
-      Map<String, Double> before = counts();
+      Map<String, Double> before = counts(connection);
       for (int i = 0; i < 3; i++) {
         assertThat(call(connection, body, ":path=/qdrant.Points/Search").status()).isEqualTo(OK);
       }
-      assertThat(growth(before, counts())).containsEntry(DIRECT, 2.0);
+      assertThat(growth(before, counts(connection))).containsEntry(DIRECT, 2.0);
     }
   }
 
