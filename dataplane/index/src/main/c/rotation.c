@@ -43,7 +43,24 @@ SIMD static inline void transform(float *numbers, const float *signs, int count)
   for (int i = 0; i < count; i += IN_REGISTERS) {
     transform_registers(numbers + i, signs + i);
   }
-  for (int half = IN_REGISTERS; half < count; half *= 2) {
+  int half = IN_REGISTERS;
+  /* Two steps with one pass over the memory. */
+  for (; 2 * half < count; half *= 4) {
+    for (int four = 0; four < count / 4; four += 8) {
+      float *at = numbers + four + 3 * (four & -half);
+      f8 a = f8_load(at), b = f8_load(at + half);
+      f8 c = f8_load(at + 2 * half), d = f8_load(at + 3 * half);
+      butterfly(&a, &b);
+      butterfly(&c, &d);
+      butterfly(&a, &c);
+      butterfly(&b, &d);
+      f8_store(at, a);
+      f8_store(at + half, b);
+      f8_store(at + 2 * half, c);
+      f8_store(at + 3 * half, d);
+    }
+  }
+  if (half < count) {
     for (int pair = 0; pair < count / 2; pair += 8) {
       float *at = numbers + pair + (pair & -half);
       f8 a = f8_load(at), b = f8_load(at + half);

@@ -220,9 +220,19 @@ final class EdgeCodes implements AutoCloseable {
 
   /** A stored vector as the metric compares it, rotated. */
   void rotated(int ordinal, float[] into) {
+    read(ordinal, into);
+    rotation.rotate(into);
+  }
+
+  /** The same before its rotation. */
+  void read(int ordinal, float[] into) {
     vectors.readCompared(ordinal, into);
     Arrays.fill(into, dimension, into.length, 0);
-    rotation.rotate(into);
+  }
+
+  /** Starts to load what {@link #read} needs. */
+  void prefetchVector(int ordinal, EdgeKernel kernel) {
+    vectors.prefetch(ordinal, kernel);
   }
 
   /**

@@ -134,6 +134,10 @@ final class EdgeWalk {
     return isReliable(links);
   }
 
+  EdgeKernel kernel() {
+    return query.kernel;
+  }
+
   /** The nearest node that the last successful walk compared, accepted or not. */
   int nearestVisited() {
     long nearest = visited[0];

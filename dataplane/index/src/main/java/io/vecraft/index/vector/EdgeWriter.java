@@ -4,11 +4,13 @@ package io.vecraft.index.vector;
 final class EdgeWriter {
   private final Graph graph;
   private final EdgeCodes codes;
+  private final EdgeKernel kernel;
   private final float[] own;
   private final float[] other;
   private final int[] links;
 
-  EdgeWriter(Graph graph, EdgeCodes codes) {
+  EdgeWriter(Graph graph, EdgeCodes codes, EdgeKernel kernel) {
+    this.kernel = kernel;
     this.graph = graph;
     this.codes = codes;
     this.own = new float[codes.length()];
@@ -28,8 +30,16 @@ final class EdgeWriter {
    */
   void join(int ordinal, int[] near) {
     codes.rotated(ordinal, own);
-    for (int neighbour : near) {
-      codes.rotated(neighbour, other);
+    for (int i = 0; i < near.length; i++) {
+      int neighbour = near[i];
+      codes.read(neighbour, other);
+      // These arrive during the rotation, and the next vector while the codes are written.
+      graph.prefetchLinks(neighbour, kernel);
+      kernel.prefetch(codes.row(neighbour), EdgeCodes.HEAD_BYTES + EdgeCodes.CODES);
+      codes.rotation().rotate(other);
+      if (i + 1 < near.length) {
+        codes.prefetchVector(near[i + 1], kernel);
+      }
       put(ordinal, neighbour, own, other);
       put(neighbour, ordinal, other, own);
     }

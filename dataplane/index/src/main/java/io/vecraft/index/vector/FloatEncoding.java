@@ -130,6 +130,14 @@ final class FloatEncoding implements VectorEncoding {
     }
   }
 
+  /** Starts to load a vector and its norm. */
+  void prefetch(int ordinal, EdgeKernel kernel) {
+    if (metric == Metric.COSINE) {
+      kernel.prefetch(norms.address(ordinal), Float.BYTES);
+    }
+    kernel.prefetch(vectors.address(ordinal), dimension * Float.BYTES);
+  }
+
   /** The distance that the metric promises, of a score; rounding makes none negative. */
   float distance(float score) {
     return switch (metric) {
@@ -220,10 +228,7 @@ final class FloatEncoding implements VectorEncoding {
 
     @Override
     public void prefetch(int ordinal, EdgeKernel kernel) {
-      if (metric == Metric.COSINE) {
-        kernel.prefetch(norms.address(ordinal), Float.BYTES);
-      }
-      kernel.prefetch(vectors.address(ordinal), query.length * Float.BYTES);
+      FloatEncoding.this.prefetch(ordinal, kernel);
     }
 
     @Override

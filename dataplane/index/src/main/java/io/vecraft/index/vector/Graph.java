@@ -295,6 +295,11 @@ final class Graph implements AutoCloseable {
     return count;
   }
 
+  /** Starts to load the links of a node on level 0. */
+  void prefetchLinks(int ordinal, EdgeKernel kernel) {
+    kernel.prefetch(base.address(ordinal), width(0) * Integer.BYTES);
+  }
+
   /** Whether a node links to another on a level. */
   boolean hasLink(int level, int ordinal, int to) {
     long at = (level == 0 ? base : upper).address((int) row(level, ordinal));

@@ -73,7 +73,7 @@ final class Scratch {
     this.exact = exact.scorer();
     this.measuring = encoding instanceof Rq4Encoding ? encoding.scorer() : this.exact;
     this.edges = codes.map(c -> new EdgeWalk(graph, c, this));
-    this.edgeWriter = codes.map(c -> new EdgeWriter(graph, c));
+    this.edgeWriter = codes.map(c -> new EdgeWriter(graph, c, edges.orElseThrow().kernel()));
     int width = Math.max(graph.width(0), codes.map(EdgeCodes::slots).orElse(0));
     this.links = new int[width + 1];
     this.scores = new float[width + 1];
