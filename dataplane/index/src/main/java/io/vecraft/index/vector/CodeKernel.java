@@ -26,6 +26,9 @@ final class CodeKernel {
   private final boolean isNative = NativeLibrary.isUsed();
   private final short[] query;
 
+  /** The Vector API has no product of shorts that widens. */
+  private final int[] queryInJava;
+
   /** Constants, so that the compiler makes direct calls of them. */
   private static final class Functions {
     static final MethodHandle ROUND =
@@ -44,6 +47,7 @@ final class CodeKernel {
   /** A kernel for rows of so many numbers and their padding. */
   CodeKernel(int dimension) {
     this.query = new short[Kernels.padded(dimension)];
+    this.queryInJava = new int[isNative ? 0 : query.length];
   }
 
   /**
@@ -64,17 +68,19 @@ final class CodeKernel {
   }
 
   private float round(float[] numbers) {
-    float largest = LARGEST_MIN;
+    // The bits of magnitudes have their order, with infinity and NaN last.
+    int most = Float.floatToRawIntBits(LARGEST_MIN);
     for (int i = 0; i < query.length; i++) {
-      largest = Math.max(largest, Math.abs(numbers[i]));
+      most = Math.max(most, Float.floatToRawIntBits(numbers[i]) & Integer.MAX_VALUE);
     }
+    float largest = Float.intBitsToFloat(most);
     if (!Float.isFinite(largest)) {
       return Float.NaN;
     }
     float factor = Short.MAX_VALUE / largest;
     for (int i = 0; i < query.length; i++) {
       // This sum has the rounded number in its last bits.
-      query[i] = (short) Float.floatToRawIntBits(numbers[i] * factor + 0x1.8p23f);
+      queryInJava[i] = (short) Float.floatToRawIntBits(numbers[i] * factor + 0x1.8p23f);
     }
     return largest / Short.MAX_VALUE;
   }
@@ -83,7 +89,7 @@ final class CodeKernel {
   float product(long row) {
     AllMemory.check(row, 0, query.length);
     if (!isNative) {
-      return JavaKernels.dotCodes(query, row);
+      return JavaKernels.dotCodes(queryInJava, row);
     }
     try {
       return (float) Functions.PRODUCT.invokeExact(ofArray(query), query.length, row);
@@ -98,7 +104,7 @@ final class CodeKernel {
     AllMemory.checkRows(rows, from, to, query.length);
     if (!isNative) {
       for (int i = from; i < to; i++) {
-        into[i] = JavaKernels.dotCodes(query, rows[i]);
+        into[i] = JavaKernels.dotCodes(queryInJava, rows[i]);
       }
       return;
     }

@@ -27,6 +27,7 @@ import jdk.incubator.vector.VectorSpecies;
 final class JavaKernels {
   private static final VectorSpecies<Float> FLOATS = FloatVector.SPECIES_PREFERRED;
   static final int LANES = FLOATS.length();
+  private static final VectorSpecies<Integer> WHOLE = FLOATS.withLanes(int.class);
 
   /** Bytes that widen to one vector of floats, or to two where vectors are short. */
   private static final VectorSpecies<Byte> BYTES =
@@ -47,8 +48,6 @@ final class JavaKernels {
 
   private static final VectorSpecies<Integer> INTS = VectorSpecies.of(int.class, OF_NIBBLES);
   private static final VectorSpecies<Short> SHORTS = VectorSpecies.of(short.class, OF_NIBBLES);
-  private static final VectorSpecies<Byte> BYTES_OF_SHORTS =
-      VectorSpecies.of(byte.class, VectorShape.forBitSize(SHORTS.length() * Byte.SIZE));
 
   private JavaKernels() {}
 
@@ -186,31 +185,22 @@ final class JavaKernels {
     return total(sum);
   }
 
-  /** The product of a {@link CodeKernel}. Each lane has two codes, and two numbers of the query. */
-  static float dotCodes(short[] query, long row) {
+  /** The product of a {@link CodeKernel}. */
+  static float dotCodes(int[] query, long row) {
     float total = 0;
     for (int at = 0; at < query.length; at += CodeKernel.PIECE) {
-      IntVector sum = IntVector.zero(INTS);
+      IntVector sum = IntVector.zero(WHOLE);
       int end = Math.min(query.length, at + CodeKernel.PIECE);
-      for (int j = at; j < end; j += SHORTS.length()) {
-        IntVector codes =
-            ByteVector.fromMemorySegment(BYTES_OF_SHORTS, AllMemory.UNCHECKED, row + j, LE)
-                .castShape(SHORTS, 0)
-                .reinterpretAsInts();
-        IntVector pairs = ShortVector.fromArray(SHORTS, query, j).reinterpretAsInts();
-        sum = sum.add(lower(codes).mul(lower(pairs)).add(upper(codes).mul(upper(pairs))));
+      for (int j = at; j < end; j += BYTES.length()) {
+        ByteVector codes = ByteVector.fromMemorySegment(BYTES, AllMemory.UNCHECKED, row + j, LE);
+        sum = sum.add(IntVector.fromArray(WHOLE, query, j).mul(codes.castShape(WHOLE, 0)));
+        if (!ONE_PART) {
+          sum = sum.add(IntVector.fromArray(WHOLE, query, j + LANES).mul(codes.castShape(WHOLE, 1)));
+        }
       }
       total += (float) sum.reduceLanes(VectorOperators.ADD);
     }
     return total;
-  }
-
-  private static IntVector lower(IntVector pairs) {
-    return pairs.lanewise(LSHL, Short.SIZE).lanewise(ASHR, Short.SIZE);
-  }
-
-  private static IntVector upper(IntVector pairs) {
-    return pairs.lanewise(ASHR, Short.SIZE);
   }
 
   private static FloatVector numbers(long row, int j) {

@@ -118,6 +118,7 @@ public final class VectorIndex implements Releasable, AutoCloseable {
     try {
       FloatEncoding exact = FloatEncoding.open(config, index, count);
       opened.add(exact);
+      EarlyLinks.start();
       VectorIndexConfig first = untilEncoded(config, header.config().quantization());
       VectorEncoding encoding =
           first.quantization() == Quantization.NONE
