@@ -195,7 +195,8 @@ final class JavaKernels {
         ByteVector codes = ByteVector.fromMemorySegment(BYTES, AllMemory.UNCHECKED, row + j, LE);
         sum = sum.add(IntVector.fromArray(WHOLE, query, j).mul(codes.castShape(WHOLE, 0)));
         if (!ONE_PART) {
-          sum = sum.add(IntVector.fromArray(WHOLE, query, j + LANES).mul(codes.castShape(WHOLE, 1)));
+          sum =
+              sum.add(IntVector.fromArray(WHOLE, query, j + LANES).mul(codes.castShape(WHOLE, 1)));
         }
       }
       total += (float) sum.reduceLanes(VectorOperators.ADD);

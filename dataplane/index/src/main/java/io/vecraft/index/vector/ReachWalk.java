@@ -71,6 +71,10 @@ final class ReachWalk {
 
   private int accepted;
   private float margin;
+
+  /** Whether the margin has begun to shrink. */
+  private boolean isLong;
+
   private int covered;
   private float reach;
 
@@ -191,7 +195,8 @@ final class ReachWalk {
 
   /**
    * Compares the nearest node of the frontier. Its edge codes are several times as large as its
-   * vector's codes, so they are read only if its score is in reach as its estimate was.
+   * vector's codes, so they are read only if its score is in reach as its estimate was. A long walk
+   * reads them anyway: its margin is too small to do without the nodes just beyond it.
    */
   private void visit(EdgeQuery query, int node, OrdinalFilter filter) {
     Scorer scorer = scratch.scorer;
@@ -212,7 +217,7 @@ final class ReachWalk {
     boolean accepts = filter.accepts(node);
     float score = LevelWalk.score(scratch, node);
     record(node, score, accepts);
-    if (score > reach) {
+    if (score > reach && !isLong) {
       return;
     }
     query.prefetchFirstHalf(node);
@@ -259,7 +264,8 @@ final class ReachWalk {
     double share = (accepted + 1.0) / (asked + 1.0);
     double amongAll = rank / share;
     double full = (STEPS_FULL + STEPS_FULL_PER_RESULT * amongAll) * Effort.longer(effort);
-    double shrunk = steps > full ? Math.pow(full / steps, shrinking) : 1;
+    isLong = steps > full;
+    double shrunk = isLong ? Math.pow(full / steps, shrinking) : 1;
     margin = (float) ((base + MARGIN_BY_RANK / amongAll) * shrunk * Effort.wider(effort));
     covered = Math.max(rank, (int) (NODES_MIN * share));
     setReach();
