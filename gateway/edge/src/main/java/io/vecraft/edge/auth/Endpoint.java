@@ -225,6 +225,11 @@ public enum Endpoint {
     return scope == PUBLIC;
   }
 
+  /** Whether clients repeat it while they wait, for an index for example. */
+  public boolean isPolled() {
+    return this == GET_COLLECTION || this == LIST_COLLECTIONS || this == GET_CLUSTER;
+  }
+
   /** The full names of its gRPC methods. */
   public List<String> grpcMethods() {
     return grpcMethods;

@@ -80,7 +80,8 @@ final class CallInterceptor implements ServerInterceptor {
       Call call = calls.call(endpoint, headers, requestId, deadline, transport.client());
       // A caller without a credential must not take the place of one that has it.
       if (endpoint != Endpoint.LOGIN) {
-        place = Optional.of(services.traffic().inFlight().requests().enter(call.share(), 1));
+        Gate requests = services.traffic().inFlight().requests();
+ place = Optional.of(requests.enter(call.share(), 1, !endpoint.isPolled()));
       }
       GrpcCall grpc = new GrpcCall(call, transport, method, trace);
       return new Noted<>(

@@ -40,7 +40,12 @@ public final class Gate {
 
   /** Takes {@code n}, or refuses with {@code back_pressure} and takes nothing. */
   public Place enter(Share share, long n) {
-    var place = new Place(share);
+    return enter(share, n, /* noticed= */ true);
+  }
+
+  /** The same; unless it is noticed, {@link #takeUsed} does not report it. */
+  public Place enter(Share share, long n, boolean noticed) {
+    var place = new Place(share, noticed);
     place.grow(n);
     return place;
   }
@@ -60,13 +65,15 @@ public final class Gate {
   /** What one request holds. */
   public final class Place implements AutoCloseable {
     private final Share share;
+    private final boolean noticed;
 
     // Guarded by the gate.
     private long size;
     private boolean closed;
 
-    private Place(Share share) {
+    private Place(Share share, boolean noticed) {
       this.share = share;
+      this.noticed = noticed;
     }
 
     /** Takes {@code n} more, as {@link #enter} does; nothing once it is closed. */
@@ -97,7 +104,7 @@ public final class Gate {
     private void add(long n) {
       size += n;
       taken += n;
-      used = true;
+      used |= noticed;
       count(byCaller, share.caller(), n);
       count(byCustomer, share.customer(), n);
     }

@@ -94,7 +94,7 @@ final class RestCall {
     heldBytes = tools.traffic().inFlight().bytes().enter(share, 0);
     if (!route.endpoint().isPublic()) {
       // Health and metrics are needed most when there are too many requests.
-      place = tools.traffic().inFlight().requests().enter(share, 1);
+      place = tools.traffic().inFlight().requests().enter(share, 1, !route.endpoint().isPolled());
       session = call;
     }
     return new Exchange(

@@ -1,5 +1,6 @@
 package io.vecraft.program.standalone;
 
+import org.awaitility.Awaitility;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
@@ -140,6 +141,20 @@ class WarmingTest {
         assertThat(connection.search("missing", QUERY)).isFalse();
         assertThat(gateway.wasBusy()).isTrue();
       }
+    }
+  }
+
+  @Test
+  void aClientThatWaitsForTheIndexDoesNotStopIt() throws Exception {
+    try (var server = Standalone.start(config().warmUp(BUDGET).build())) {
+      fill(server);
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .pollInterval(Duration.ofMillis(50))
+          .until(() -> {
+            send(server, "GET", "/v1/collections", "");
+            return server.warmingSearches() > 0;
+          });
     }
   }
 
