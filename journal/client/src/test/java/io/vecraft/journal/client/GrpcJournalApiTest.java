@@ -187,10 +187,11 @@ final class GrpcJournalApiTest {
   }
 
   @Test
-  void aBrokenConnectionLeavesAnAppendInDoubtAndARetryLearnsItsOutcome() {
+  void aBrokenConnectionLeavesAnAppendInDoubtAndARetryLearnsItsOutcome() throws Exception {
     open();
     AppendResult first = append(write("a", 10));
-    server.shutdownNow();
+    // Until it has ended, it may still answer.
+    server.shutdownNow().awaitTermination();
     CompletableFuture<?> lost =
         api.appendBatch(
             AppendBatchRequest.newBuilder().setPartition(DATA).addAppends(write("a", 10)).build());
