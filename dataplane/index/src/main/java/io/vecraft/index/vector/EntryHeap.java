@@ -7,7 +7,7 @@ import java.util.Arrays;
  * removed. Scratch space of one search at a time.
  */
 final class EntryHeap {
-  private static final int CAPACITY_MIN = 1 << 10;
+  private static final int CAPACITY_MIN = 1 << 4;
 
   /** A larger array, which few searches need, is not kept for the next. */
   private static final int CAPACITY_KEPT = 1 << 14;
