@@ -7,7 +7,6 @@ place, because an installer removes only the files that it has installed.
 from __future__ import annotations
 
 import contextlib
-import fcntl
 import hashlib
 import os
 import shutil
@@ -107,6 +106,8 @@ def _unpack(packs: list[Path], program: Path) -> None:
 @contextlib.contextmanager
 def _turn(program: Path) -> Iterator[None]:
     """Of processes that start together, one unpacks and the others wait."""
+    import fcntl  # Windows has none.
+
     with (program / "unpacking.lock").open("a") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         yield

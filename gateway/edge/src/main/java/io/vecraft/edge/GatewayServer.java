@@ -216,7 +216,10 @@ public final class GatewayServer implements AutoCloseable {
     return values;
   }
 
-  /** Whether a request was in flight since the last call. Tails, watches and past polls do not count. */
+  /**
+   * Whether a request was in flight since the last call. Tails, watches and past polls do not
+   * count.
+   */
   public boolean wasBusy() {
     Gate requests = inFlight.requests();
     return requests.takeUsed() || requests.taken() > inFlight.subscriptions().taken();

@@ -81,7 +81,7 @@ final class CallInterceptor implements ServerInterceptor {
       // A caller without a credential must not take the place of one that has it.
       if (endpoint != Endpoint.LOGIN) {
         Gate requests = services.traffic().inFlight().requests();
- place = Optional.of(requests.enter(call.share(), 1, !endpoint.isPolled()));
+        place = Optional.of(requests.enter(call.share(), 1, !endpoint.isPolled()));
       }
       GrpcCall grpc = new GrpcCall(call, transport, method, trace);
       return new Noted<>(
