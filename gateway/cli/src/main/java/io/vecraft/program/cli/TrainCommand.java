@@ -108,7 +108,7 @@ final class TrainCommand implements Callable<Integer> {
         // Its searches are those of the Python client, with a key.
         server.awaitWarm();
       }
-      // It ends at once, because nobody uses the folder.
+      // It ends at once, because no process uses the folder.
       run("standalone", "--data=" + directory, "--port=0", "--require-keys", "--exit-when-unused");
     } finally {
       ScratchDirectory.delete(directory);
