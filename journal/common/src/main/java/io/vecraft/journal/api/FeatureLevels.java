@@ -27,6 +27,8 @@ import io.vecraft.proto.journal.Upsert;
  *       the metric {@code l1}; dropped vectors</td></tr>
  *   <tr><td>6</td><td>shards that are split</td></tr>
  *   <tr><td>7</td><td>text fields of a later revision of the analysis; more forms of times</td></tr>
+ *   <tr><td>8</td><td>partitions that are closed without a log entry; children of a split in a partition
+ *       other than their root's</td></tr>
  * </table>
  */
 public final class FeatureLevels {
@@ -44,8 +46,10 @@ public final class FeatureLevels {
 
   public static final int SPELLINGS = 7;
 
+  public static final int GROWTH = 8;
+
   /** The highest level that this program knows. */
-  public static final int SUPPORTED = SPELLINGS;
+  public static final int SUPPORTED = GROWTH;
 
   /** Of what is declared and has no meaning yet: an upsert's expiry, encryption at rest. */
   private static final int LATER = SUPPORTED + 1;
