@@ -57,6 +57,7 @@ public final class Control implements AutoCloseable {
    *     with such a clock is to lead nothing
    * @param retentionInterval between two reports to the journal nodes of what is needed of them
    * @param splitRecords of a shard at which it is split; 0: none is split by itself
+   * @param spread whether the children of splits are moved to further partitions
    */
   public record Settings(
       ReplicaPlan.Settings plan,
@@ -64,7 +65,8 @@ public final class Control implements AutoCloseable {
       Duration interval,
       Duration maxClockOffset,
       Duration retentionInterval,
-      long splitRecords) {
+      long splitRecords,
+      boolean spread) {
     private static final Duration RETENTION_INTERVAL = Duration.ofSeconds(30);
 
     public Settings {
@@ -82,8 +84,9 @@ public final class Control implements AutoCloseable {
         Duration grace,
         Duration interval,
         Duration maxClockOffset,
-        long splitRecords) {
-      this(plan, grace, interval, maxClockOffset, RETENTION_INTERVAL, splitRecords);
+        long splitRecords,
+        boolean spread) {
+      this(plan, grace, interval, maxClockOffset, RETENTION_INTERVAL, splitRecords, spread);
     }
   }
 

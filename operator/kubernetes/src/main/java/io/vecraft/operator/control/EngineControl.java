@@ -44,7 +44,8 @@ record EngineControl(String process) implements ControlStarter {
             fixed.grace(),
             INTERVAL,
             fixed.maxClockOffset(),
-            fixed.splitRecords().map(Long::valueOf).orElse(SplitPlan.DEFAULT_RECORDS));
+            fixed.splitRecords().map(Long::valueOf).orElse(SplitPlan.DEFAULT_RECORDS),
+            /* spread= */ true);
     return new Started(EmbeddedController.start(access, settings));
   }
 

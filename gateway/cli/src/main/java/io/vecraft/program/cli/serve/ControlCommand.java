@@ -30,6 +30,11 @@ public final class ControlCommand implements Callable<Integer> {
   private static final int DEFAULT_INTERVAL_MS = 1_000;
   private static final int DEFAULT_RETENTION_INTERVAL_MS = 30_000;
 
+  enum Switch {
+    ON,
+    OFF
+  }
+
   @Spec CommandSpec spec = CommandSpec.create();
   @Mixin NodeOptions node = new NodeOptions();
 
@@ -78,6 +83,15 @@ public final class ControlCommand implements Callable<Integer> {
   long splitRecords = SplitPlan.DEFAULT_RECORDS;
 
   @Option(
+      names = "--spread",
+      paramLabel = "on|off",
+      defaultValue = "on",
+      description =
+          "Whether shards that come from splits are spread over the data partitions. Default:"
+              + " ${DEFAULT-VALUE}.")
+  Switch spread = Switch.ON;
+
+  @Option(
       names = "--interval-ms",
       paramLabel = "MS",
       defaultValue = "1000",
@@ -112,7 +126,8 @@ public final class ControlCommand implements Callable<Integer> {
           Duration.ofMillis(intervalMs),
           common.maxClockOffset(),
           Duration.ofMillis(retentionIntervalMs),
-          splitRecords);
+          splitRecords,
+          spread == Switch.ON);
     } catch (IllegalArgumentException e) {
       throw new UsageException(Optional.ofNullable(e.getMessage()).orElse("bad setting"));
     }
