@@ -13,6 +13,7 @@ import io.vecraft.storage.shard.rewrite.ShardCompaction;
 import io.vecraft.storage.shard.state.ShardState;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** A shard, fed from the partition that it is in at the place that has been reached. */
 final class SimShard implements MergeTarget, AutoCloseable {
@@ -122,6 +123,11 @@ final class SimShard implements MergeTarget, AutoCloseable {
     return !isPassedOver && next.isEmpty() && child.isEmpty() && shard.equals(root)
         ? state
         : Optional.empty();
+  }
+
+  @Override
+  public Optional<Set<ShardId>> onlyShards() {
+    return Optional.of(child.isEmpty() ? Set.of(root) : Set.of());
   }
 
   @Override

@@ -2,9 +2,11 @@ package io.vecraft.e2e.sim;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.OmittedWrites;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.log.CommittedLog;
 import io.vecraft.journal.log.Position;
+import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.PullResponse;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.storage.read.Include;
@@ -102,7 +104,7 @@ final class SimStorage implements AutoCloseable {
     return slots;
   }
 
-  private static void offer(PartitionMerge merge, int partition, CommittedLog log) {
+  private void offer(PartitionMerge merge, int partition, CommittedLog log) {
     Position end = log.position();
     long from = merge.nextOffset(partition);
     if (from > end.offset() + 1) {
@@ -115,15 +117,19 @@ final class SimStorage implements AutoCloseable {
     List<Record> records = log.read(from, PULL_RECORDS, Long.MAX_VALUE);
     long next = from + records.size();
     long closed = next <= end.offset() ? records.getLast().getClosed() : end.closed();
-    merge.offer(
-        partition,
+    PullResponse response =
         PullResponse.newBuilder()
             .addAllRecords(records)
             .setNextOffset(next)
             .setClosedStamp(closed)
             .setFirstOffset(1)
             .setLastOffset(end.offset())
-            .build());
+            .build();
+    var pull = PullRequest.newBuilder().setPartition(partition);
+    merge.narrow(pull);
+    // Some pulls reach a node of an earlier release, which omits nothing.
+    boolean omits = world.loop().now() % 4 != 0;
+    merge.offer(pull.build(), omits ? OmittedWrites.omit(response, pull.build()) : response);
   }
 
   private void decide(Undecided undecided) {

@@ -243,6 +243,11 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
     return EachReplica.read(this::readers, ShardReader::stats);
   }
 
+  /** The size of the journal records that it has received for its replays. */
+  public long pulledBytes() {
+    return replays.pulledBytes();
+  }
+
   /** The memory that the replicas need by formula, and what the node has for them. */
   public MemoryBudget memoryBudget() {
     return upkeep.layouts().budget();

@@ -59,7 +59,7 @@ public interface MergeTarget {
 
   /**
    * Whether it has no shard, and gets none from the SYSTEM records up to a stamp. The records of
-   * the DATA partition are then passed over without being read.
+   * DATA and TRANSACTION are then passed over without being read.
    */
   default boolean isIdleUpTo(long systemStamp) {
     return false;

@@ -3,10 +3,12 @@ package io.vecraft.storage.replay;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.memory.DamagedBlockException;
 import io.vecraft.journal.api.FeatureLevels;
+import io.vecraft.journal.api.OmittedTransactions;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.NeededShards;
 import io.vecraft.proto.journal.Operation;
+import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.PullResponse;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.TransactionOutcome;
@@ -20,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Merges a DATA partition, TRANSACTION and SYSTEM in stamp order and applies them up to the
@@ -45,7 +48,7 @@ public final class PartitionMerge {
   private volatile long frontier;
   private long appliedStamp;
 
-  /** DATA records up to here may have been passed over, or lack the writes of other shards. */
+  /** Records up to here may have been passed over, or lack the writes of other shards. */
   private long skippedStamp;
 
   /** Whether a write of a shard that is not fed has come. Until then pulls name no shards. */
@@ -71,7 +74,10 @@ public final class PartitionMerge {
     }
   }
 
-  private record Pending(Record record, int[] prepared) {}
+  /**
+   * @param isWhole whether a write of a transaction was pulled with its contents
+   */
+  private record Pending(Record record, int[] prepared, Predicate<Operation> isWhole) {}
 
   /**
    * Offsets of the three logs.
@@ -114,32 +120,32 @@ public final class PartitionMerge {
     return source(partition).nextOffset;
   }
 
-  /** The shards whose writes the next pull of the DATA partition needs; empty for all. */
-  Optional<NeededShards> needed() {
-    return target
-        .onlyShards()
-        .filter(_ -> othersWritten)
-        .map(shards -> {
-          // Collections that are not merged yet may still be opened here.
-          var needed = NeededShards.newBuilder().setCollectionsFrom(catalog.nextId());
-          for (ShardId shard : shards) {
-            needed.addShardsBuilder().setCollectionId(shard.collectionId()).setShard(shard.shard());
-          }
-          for (MergeTarget.Child child : target.children()) {
-            if (child.state().siblings().isPresent()) {
-              needed.addShards(child.part().getRoot());
-            } else {
-              needed.addParts(child.part());
-            }
-          }
-          return needed.build();
-        });
+  /** Lets the journal omit from a pull the writes of shards that are not fed. */
+  public void narrow(PullRequest.Builder pull) {
+    if (pull.getPartition() == Partitions.TRANSACTION) {
+      needed()
+          .map(shards -> NeededWrites.ofTransactions(shards, catalog))
+          .ifPresent(pull::setNeededTransactions);
+    } else if (pull.getPartition() == dataPartition && othersWritten) {
+      needed().ifPresent(pull::setNeeded);
+    }
   }
 
-  /** As {@link #offer}, for the response to a pull with {@link #needed}. */
-  void offerNeeded(PullResponse response) {
-    offer(dataPartition, response);
-    skippedStamp = Math.max(skippedStamp, data.newestStamp);
+  private Optional<NeededShards> needed() {
+    return target.onlyShards().map(roots -> NeededWrites.ofData(roots, target.children(), catalog));
+  }
+
+  /** Takes the response to a pull that may have been {@linkplain #narrow narrowed}. */
+  public void offer(PullRequest pull, PullResponse response) {
+    offer(
+        pull.getPartition(),
+        response,
+        pull.hasNeededTransactions()
+            ? new OmittedTransactions(pull.getNeededTransactions())::isNeeded
+            : _ -> true);
+    if (pull.hasNeeded() || pull.hasNeededTransactions()) {
+      skippedStamp = Math.max(skippedStamp, source(pull.getPartition()).newestStamp);
+    }
   }
 
   /**
@@ -147,6 +153,10 @@ public final class PartitionMerge {
    * that leaves a gap is refused.
    */
   public void offer(int partition, PullResponse response) {
+    offer(partition, response, _ -> true);
+  }
+
+  private void offer(int partition, PullResponse response, Predicate<Operation> isWhole) {
     Source source = source(partition);
     for (Record record : response.getRecordsList()) {
       if (record.getOffset() < source.nextOffset) {
@@ -183,7 +193,7 @@ public final class PartitionMerge {
         keepOutcomes(record);
       }
       int[] prepared = source == data ? target.prepare(record) : MergeTarget.NOTHING;
-      source.pending.addLast(new Pending(record, prepared));
+      source.pending.addLast(new Pending(record, prepared, isWhole));
     }
     if (response.getNextOffset() > source.nextOffset) {
       throw new IllegalStateException(
@@ -214,27 +224,29 @@ public final class PartitionMerge {
     source.closed = Math.max(source.closed, stamp);
   }
 
-  /** Whether no shard needs the DATA records, as far as SYSTEM has come. */
+  /** Whether no shard needs any write, as far as SYSTEM has come. */
   boolean isIdle() {
     Pending last = system.pending.peekLast();
     return target.isIdleUpTo(last == null ? 0 : last.record().getStamp());
   }
 
   /**
-   * Passes over the DATA records below an offset, if it {@link #isIdle} and SYSTEM has come so far
-   * that none of them can belong to a new shard.
+   * Passes over the records of DATA or TRANSACTION below an offset, if it {@link #isIdle} and
+   * SYSTEM has come so far that none of them can belong to a new shard.
    *
    * @param closed those records are all that the partition has up to this stamp
    * @return whether it did
    */
-  boolean skip(long nextOffset, long closed) {
+  boolean skip(int partition, long nextOffset, long closed) {
     if (system.closed < closed || !isIdle()) {
       return false;
     }
-    if (nextOffset >= data.nextOffset) {
-      data.pending.clear();
-      data.nextOffset = nextOffset;
-      data.closed = Math.max(data.closed, closed);
+    Source source = source(partition);
+    if (nextOffset >= source.nextOffset) {
+      source.pending.forEach(passed -> outcomes.remove(passed.record().getStamp()));
+      source.pending.clear();
+      source.nextOffset = nextOffset;
+      source.closed = Math.max(source.closed, closed);
       skippedStamp = Math.max(skippedStamp, closed);
     }
     return true;
@@ -329,7 +341,7 @@ public final class PartitionMerge {
       applyData(record, pending.prepared());
       return true;
     }
-    return applyTransaction(record);
+    return applyTransaction(record, pending.isWhole());
   }
 
   private void applySystem(Record record) {
@@ -367,9 +379,10 @@ public final class PartitionMerge {
     }
   }
 
-  private boolean applyTransaction(Record record) {
+  private boolean applyTransaction(Record record, Predicate<Operation> isWhole) {
     Map<ShardState, Writes> parts =
         new RoutedRecord(record, target, o -> Transactions.rootOf(o, catalog)).byState();
+    parts.forEach((shard, writes) -> writes.requireWhole(record, shard, isWhole));
     Optional<TransactionOutcome> outcome = Optional.empty();
     if (!parts.isEmpty() && Transactions.needsOutcome(record.getOperationsList(), catalog)) {
       outcome = Optional.ofNullable(outcomes.get(record.getStamp()));

@@ -1,6 +1,7 @@
 package io.vecraft.storage.replay;
 
 import io.vecraft.journal.api.JournalApi;
+import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.GetOffsetResponse;
 import io.vecraft.proto.journal.PullResponse;
 import io.vecraft.proto.journal.TailRequest;
@@ -14,6 +15,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
@@ -33,6 +35,7 @@ public final class PartitionProgress implements AutoCloseable {
   private final JournalApi journal;
   private final Map<Integer, Told> told = new ConcurrentHashMap<>();
   private final Set<Reader> readers = new CopyOnWriteArraySet<>();
+  private final LongAdder pulledBytes = new LongAdder();
 
   // Guarded by this.
   private final Map<Integer, JournalApi.Subscription> tails = new HashMap<>();
@@ -94,7 +97,7 @@ public final class PartitionProgress implements AutoCloseable {
                 learn(partition, batch);
                 readers.stream()
                     .filter(r -> r.partitions.contains(partition))
-                    .forEach(r -> r.moved(records));
+                    .forEach(r -> r.moved(partition, records));
               }
 
               @Override
@@ -107,7 +110,17 @@ public final class PartitionProgress implements AutoCloseable {
   }
 
   /** Takes note of what a pull has answered. */
-  void learn(int partition, PullResponse response) {
+  void pulled(int partition, PullResponse response) {
+    response.getRecordsList().forEach(record -> pulledBytes.add(record.getSerializedSize()));
+    learn(partition, response);
+  }
+
+  /** The size of all records that replays have pulled. */
+  public long pulledBytes() {
+    return pulledBytes.sum();
+  }
+
+  private void learn(int partition, PullResponse response) {
     told.merge(partition, Told.of(response), Told::and);
   }
 
@@ -149,6 +162,7 @@ public final class PartitionProgress implements AutoCloseable {
     private final List<Integer> partitions;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition come = lock.newCondition();
+    private volatile boolean dozes;
     private boolean any; // guarded by lock
     private long closed; // guarded by lock; the common closed stamp at the last wake-up
 
@@ -167,7 +181,10 @@ public final class PartitionProgress implements AutoCloseable {
      * Wakes it if there is something to apply: a record, or a larger stamp up to which all its
      * partitions are closed. One partition that closes ahead of the others changes nothing.
      */
-    private void moved(boolean records) {
+    private void moved(int partition, boolean records) {
+      if (dozes && !(records && partition == Partitions.SYSTEM)) {
+        return;
+      }
       long common =
           partitions.stream()
               .mapToLong(p -> told.getOrDefault(p, Told.NOTHING).closed())
@@ -183,6 +200,16 @@ public final class PartitionProgress implements AutoCloseable {
         lock.unlock();
       }
       wake();
+    }
+
+    /** While it dozes, only the records of SYSTEM wake it. */
+    void doze(boolean dozes) {
+      boolean dozed = this.dozes;
+      this.dozes = dozes;
+      if (dozed && !dozes) {
+        // It may have missed a notification since its last pull.
+        wake();
+      }
     }
 
     /** Ends the wait of {@link #await}, the present or the next one. */

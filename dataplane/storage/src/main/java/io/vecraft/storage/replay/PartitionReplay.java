@@ -14,7 +14,9 @@ import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.PullResponse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -32,8 +34,8 @@ import org.slf4j.LoggerFactory;
  * thread, so that nothing is handed over. It pulls from partitions that are known to have more, or
  * not known to be closed up to the stamp. A thread that applies holds {@code lock}.
  *
- * <p>Of its DATA partition it pulls the writes of the shards that it feeds. While it feeds none, it
- * follows the positions and pulls no record.
+ * <p>Of its DATA partition and of TRANSACTION it pulls the writes of the shards that it feeds.
+ * While it feeds none, it follows their positions and pulls no record.
  *
  * <p>Applying is total: an unexpected throwable marks the replay as failed and is reported once.
  */
@@ -73,10 +75,10 @@ public final class PartitionReplay implements AutoCloseable {
   private final PartitionProgress.Reader reader;
 
   /**
-   * A position of the DATA partition that SYSTEM has not reached yet. It is kept, because under
-   * load the newest position is always ahead of SYSTEM. Guarded by lock.
+   * By partition, a position that SYSTEM has not reached yet. It is kept, because under load the
+   * newest position is always ahead of SYSTEM. Guarded by lock.
    */
-  private Optional<PartitionProgress.Told> toSkip = Optional.empty();
+  private final Map<Integer, PartitionProgress.Told> toSkip = new HashMap<>();
 
   private volatile boolean closed;
   private volatile Optional<Throwable> failure = Optional.empty();
@@ -263,7 +265,7 @@ public final class PartitionReplay implements AutoCloseable {
           publish();
         }
         hooks.applied();
-        if (!more) {
+        if (!more && toSkip.keySet().stream().allMatch(skipped -> merge.closed(skipped) > 0)) {
           reachedEnd = true;
         }
         if (more && deadline.passed()) {
@@ -289,7 +291,7 @@ public final class PartitionReplay implements AutoCloseable {
     boolean blocked = undecided.isPresent();
     var pulls = new ArrayList<PullRequest>(sources.size());
     for (int partition : sources) {
-      if (partition == merge.dataPartition() && skipsData(wanted)) {
+      if (isSkippable(partition) && skips(partition, wanted)) {
         continue;
       }
       long from = merge.nextOffset(partition);
@@ -308,8 +310,11 @@ public final class PartitionReplay implements AutoCloseable {
               .setFromOffset(from)
               .setMaxRecords(settings.pullRecords())
               .setMaxBytes(pullBytes);
-      if (partition == merge.dataPartition()) {
-        merge.needed().ifPresent(pull::setNeeded);
+      // Each strong read pulls TRANSACTION of a local journal, mostly for the closed stamp alone.
+      if (partition != Partitions.TRANSACTION
+          || !settings.closes()
+          || partitions.has(partition, from)) {
+        merge.narrow(pull);
       }
       pulls.add(pull.build());
     }
@@ -324,35 +329,38 @@ public final class PartitionReplay implements AutoCloseable {
             "partition %d begins at %d, %d is needed"
                 .formatted(partition, response.getFirstOffset(), from));
       }
-      if (pulls.get(i).hasNeeded()) {
-        merge.offerNeeded(response);
-      } else {
-        merge.offer(partition, response);
-      }
-      partitions.learn(partition, response);
+      merge.offer(pulls.get(i), response);
+      partitions.pulled(partition, response);
       more |= merge.nextOffset(partition) <= response.getLastOffset();
     }
     return more;
   }
 
-  /** Passes over the DATA records that are known; false if a shard may need them. */
-  private boolean skipsData(long wanted) throws InterruptedException {
-    // No more of SYSTEM is pulled until the DATA partition lets these records be applied.
+  /** A local journal may be an archive, whose TRANSACTION gets outcomes beyond its position. */
+  private boolean isSkippable(int partition) {
+    return partition == merge.dataPartition()
+        || (partition == Partitions.TRANSACTION && !settings.closes());
+  }
+
+  /** Passes over the records that are known; false if a shard may need them. */
+  private boolean skips(int partition, long wanted) throws InterruptedException {
+    // No more of SYSTEM is pulled until the other partitions let these records be applied.
     boolean systemWaits = merge.pendingRecords(Partitions.SYSTEM) >= settings.pendingMax();
     if (systemWaits || !merge.isIdle()) {
-      toSkip = Optional.empty();
+      toSkip.clear();
       return false;
     }
-    int partition = merge.dataPartition();
-    if (wanted != REPORTED) {
-      var request = GetOffsetRequest.newBuilder().setPartition(partition).build();
-      partitions.learn(partition, await(journal.getOffset(request)));
+    if (wanted != REPORTED || (!reachedEnd && !toSkip.containsKey(partition))) {
+      // A stamp that is closed already needs no barrier. Only the first position must be current.
+      long known = reachedEnd ? partitions.position(partition).closed() : 0;
+      var request = GetOffsetRequest.newBuilder().setPartition(partition).setCloseAtLeast(known);
+      partitions.learn(partition, await(journal.getOffset(request.build())));
     }
     PartitionProgress.Told newest = partitions.position(partition);
-    toSkip = toSkip.filter(kept -> !merge.skip(kept.nextOffset(), kept.closed()));
-    if (toSkip.isEmpty() && !merge.skip(newest.nextOffset(), newest.closed())) {
-      toSkip = Optional.of(newest);
-    }
+    PartitionProgress.Told kept = toSkip.getOrDefault(partition, newest);
+    boolean passed = merge.skip(partition, kept.nextOffset(), kept.closed());
+    merge.skip(partition, newest.nextOffset(), newest.closed());
+    toSkip.put(partition, passed ? newest : kept);
     return true;
   }
 
@@ -367,6 +375,7 @@ public final class PartitionReplay implements AutoCloseable {
     } else if (before.isEmpty() || before.get().transaction().stamp() != now.get().stamp()) {
       undecided = Optional.of(new Waiting(now.get(), System.nanoTime()));
     }
+    reader.doze(!settings.closes() && reachedEnd && merge.isIdle());
     progress.signalAll();
   }
 
@@ -457,6 +466,11 @@ public final class PartitionReplay implements AutoCloseable {
       LOG.error("partition {} cannot be replayed any further", merge.dataPartition(), cause);
       hooks.failed(cause);
     }
+  }
+
+  /** Called when it has got a shard: without one it is not woken by writes. */
+  public void wake() {
+    reader.wake();
   }
 
   /** The journal that it follows. */

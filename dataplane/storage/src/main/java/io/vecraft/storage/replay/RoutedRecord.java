@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The writes of one record of the journal, by the states of a merge that have not applied them. */
 final class RoutedRecord {
@@ -29,7 +31,16 @@ final class RoutedRecord {
    * @param own positions of its writes in the record, ascending
    * @param ofSiblings the same for its {@link SiblingRecords}
    */
-  record Writes(List<Integer> own, List<Integer> ofSiblings) {}
+  record Writes(List<Integer> own, List<Integer> ofSiblings) {
+    /** A write that has lost its contents would be applied as an empty record. */
+    void requireWhole(Record record, ShardState state, Predicate<Operation> isWhole) {
+      if (!Stream.concat(own.stream(), ofSiblings.stream())
+          .map(record::getOperations)
+          .allMatch(isWhole)) {
+        throw lacksWrite(record, state);
+      }
+    }
+  }
 
   /**
    * @param rootOf the root shard of a write; empty if its collection does not exist
@@ -67,10 +78,14 @@ final class RoutedRecord {
       return;
     }
     if (OmittedWrites.isPlaceholder(record.getOperations(position))) {
-      throw new IllegalStateException(
-          "record %d lacks a write of shard %s".formatted(record.getOffset(), state.id()));
+      throw lacksWrite(record, state);
     }
     writes(state).own().add(position);
+  }
+
+  private static IllegalStateException lacksWrite(Record record, ShardState state) {
+    return new IllegalStateException(
+        "record %d lacks a write of shard %s".formatted(record.getOffset(), state.id()));
   }
 
   /** Returns whether the write belongs to one of them. */

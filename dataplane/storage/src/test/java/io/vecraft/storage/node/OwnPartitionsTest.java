@@ -9,14 +9,17 @@ import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Operation;
+import io.vecraft.proto.journal.Precondition;
 import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.PullResponse;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.ReplicaPlacement;
 import io.vecraft.proto.journal.ReplicaStage;
+import io.vecraft.proto.journal.TransactionOutcome;
 import io.vecraft.storage.node.config.StorageConfig;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
+import io.vecraft.storage.read.ShardStats;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,6 +50,9 @@ class OwnPartitionsTest {
   private final AtomicLong pulledBytes = new AtomicLong();
   private final AtomicInteger ids = new AtomicInteger();
   private TestJournal journal;
+
+  /** Zero as in a cluster, where the journal closes the partitions. */
+  private Duration idleClose = Duration.ofMillis(100);
 
   @AfterEach
   void stop() {
@@ -164,6 +170,82 @@ class OwnPartitionsTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"2, false", "10, false", "10, true"})
+  void largeTransactionsArePulledOnceForEachReplica(int shards, boolean conditional) {
+    idleClose = Duration.ZERO;
+    journal = new TestJournal(directory.resolve("journal"), new Partitions(10), c -> c);
+    IntStream.range(0, 3).forEach(i -> open("n" + i));
+    CollectionState c = journal.create("docs", 384, shards, Map.of());
+    for (int shard = 0; shard < shards; shard++) {
+      journal.place(c, shard, serving("n" + shard % 3), serving("n" + (shard + 1) % 3));
+    }
+    until(() -> nodes.stream().mapToInt(node -> node.replicas().size()).sum() == 2 * shards);
+    settle();
+    pulledBytes.set(0);
+    long before = nodes.stream().mapToLong(StorageNode::pulledBytes).sum();
+
+    long written = transact(c, 200, conditional);
+    settle();
+    assertThat(nodes.stream().flatMap(n -> n.stats().stream()).mapToLong(ShardStats::records).sum())
+        .isEqualTo(400);
+    assertThat(pulledBytes)
+        .hasValue(nodes.stream().mapToLong(StorageNode::pulledBytes).sum() - before);
+    double ratio = pulledBytes.get() / 2.0 / written;
+    System.out.printf(
+        "%d shards, conditions %b: %.2f times the bytes%n", shards, conditional, ratio);
+    assertThat(ratio).isBetween(1.0, 1.2);
+  }
+
+  @Test
+  void aNodeWithoutShardsPullsNoTransactionAndMissesNoneLater() {
+    idleClose = Duration.ZERO;
+    journal = new TestJournal(directory.resolve("journal"), new Partitions(1), c -> c);
+    CollectionState c = journal.create("docs", 2, 2, Map.of());
+    journal.place(c, 0, serving("a"));
+    journal.place(c, 1, serving("a"));
+    StorageNode a = open("a");
+    StorageNode b = open("b");
+    settle();
+    long before = b.pulledBytes();
+    transact(c, 10, false);
+    settle();
+    assertThat(b.pulledBytes()).isEqualTo(before);
+
+    // The first joins an idle replay, the second one that has omitted its writes.
+    for (int shard : List.of(1, 0)) {
+      journal.place(c, shard, serving("a"), at("b", ReplicaStage.JOINING));
+      until(() -> {
+        journal.barrier();
+        transact(c, 10, true);
+        return b.replicas().size() == 2 - shard && b.replays() == 1;
+      });
+      journal.place(c, shard, serving("a"), serving("b"));
+    }
+    settle();
+    long now = journal.barrier();
+    assertThat(journal.readers(b, c, now))
+        .map(r -> r.checksum(now))
+        .isEqualTo(journal.readers(a, c, now).stream().map(r -> r.checksum(now)).toList());
+  }
+
+  /** Writes a transaction that commits, and returns the size of its writes. */
+  private long transact(CollectionState c, int count, boolean conditional) {
+    Precondition condition =
+        conditional ? Precondition.newBuilder().setIfAbsent(true).build() : TestJournal.always();
+    float[] vector = new float[c.getDefinition().getDimension()];
+    List<Operation> writes =
+        IntStream.range(0, count)
+            .mapToObj(_ -> journal.upsert(c, "r" + ids.incrementAndGet(), "{}", condition, vector))
+            .toList();
+    long stamp = journal.append(Partitions.TRANSACTION, writes).getStamp();
+    if (conditional) {
+      var outcome = TransactionOutcome.newBuilder().setTransactionStamp(stamp).setCommitted(true);
+      journal.transaction(Operation.newBuilder().setTransactionOutcome(outcome).build());
+    }
+    return writes.stream().mapToLong(Operation::getSerializedSize).sum();
+  }
+
   /** Writes one record of the only DATA partition, and returns its size. */
   private int writeBatch(CollectionState c, int count) {
     var operations = new ArrayList<Operation>();
@@ -245,7 +327,7 @@ class OwnPartitionsTest {
   private StorageNode open(String name) {
     StorageConfig config =
         StorageConfig.of(name, directory.resolve(name), journal.partitions, failures::add)
-            .withIdleClose(Duration.ofMillis(100))
+            .withIdleClose(idleClose)
             .withPeers(() -> nodes);
     StorageNode node = StorageNode.open(config, counted(journal.api()), journal.clock);
     nodes.add(node);

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.proto.journal.NeededShards;
+import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.PullResponse;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.storage.read.ShardId;
@@ -22,10 +24,10 @@ class IdleMergeTest implements MergeTarget {
   @Test
   void notBeforeSystemHasComeAsFar() {
     merge.close(Partitions.SYSTEM, 99);
-    assertThat(merge.skip(50, 100)).isFalse();
+    assertThat(merge.skip(DATA, 50, 100)).isFalse();
     assertThat(merge.nextOffset(DATA)).isOne();
     merge.close(Partitions.SYSTEM, 100);
-    assertThat(merge.skip(50, 100)).isTrue();
+    assertThat(merge.skip(DATA, 50, 100)).isTrue();
     assertThat(merge.nextOffset(DATA)).isEqualTo(50);
   }
 
@@ -38,14 +40,14 @@ class IdleMergeTest implements MergeTarget {
             .setNextOffset(2)
             .setClosedStamp(100)
             .build());
-    assertThat(merge.skip(50, 100)).isFalse();
+    assertThat(merge.skip(DATA, 50, 100)).isFalse();
   }
 
   @Test
   void aShardThatComesNeedsAllThatWasPassedOverThoughTheFrontierIsLower() {
     merge.close(Partitions.SYSTEM, 100);
     merge.close(Partitions.TRANSACTION, 60);
-    assertThat(merge.skip(50, 100)).isTrue();
+    assertThat(merge.skip(DATA, 50, 100)).isTrue();
     merge.advance(10);
     assertThat(merge.frontier()).isEqualTo(60);
     assertThat(merge.continuesAfter()).isEqualTo(100);
@@ -53,7 +55,11 @@ class IdleMergeTest implements MergeTarget {
 
   @Test
   void aShardThatComesNeedsAllRecordsThatMayLackItsWrites() {
-    merge.offerNeeded(
+    merge.offer(
+        PullRequest.newBuilder()
+            .setPartition(DATA)
+            .setNeeded(NeededShards.getDefaultInstance())
+            .build(),
         PullResponse.newBuilder()
             .addRecords(Record.newBuilder().setOffset(1).setStamp(80))
             .setNextOffset(2)

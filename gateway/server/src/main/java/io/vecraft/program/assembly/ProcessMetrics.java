@@ -112,6 +112,10 @@ public final class ProcessMetrics {
     SHARD_SUMS.forEach(sum -> metrics.gauge(sum.name(), sum.help(), () -> sum.of(node)));
     ResourceMetrics.register(metrics, node::resources);
     LayoutMetrics.register(metrics, List.of(node));
+    metrics.counter(
+        "vecraft_storage_pulled_bytes_total",
+        "Bytes of the journal records that replays have received",
+        node::pulledBytes);
     metrics.gauge(
         "vecraft_storage_replay_lag_seconds",
         "How far the frontier of the slowest replica is behind the newest stamp that it knows of",

@@ -5,14 +5,17 @@ import com.google.common.collect.Multimaps;
 import io.vecraft.proto.journal.Delete;
 import io.vecraft.proto.journal.NeededShards;
 import io.vecraft.proto.journal.Operation;
+import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.PullResponse;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.ShardKey;
 import io.vecraft.proto.journal.ShardPart;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
-/** Takes the writes that a reader does not need out of the records of a DATA partition. */
+/** Takes the writes that a reader does not need out of the response to its pull. */
 public final class OmittedWrites {
   private final Set<ShardKey> shards;
   private final ListMultimap<ShardKey, ShardPart> parts;
@@ -24,14 +27,26 @@ public final class OmittedWrites {
     this.collectionsFrom = needed.getCollectionsFrom();
   }
 
-  /** The response as {@link NeededShards} describes it. */
-  public static PullResponse omit(PullResponse response, NeededShards needed) {
+  /** The response without what its request does not need. */
+  public static PullResponse omit(PullResponse response, PullRequest request) {
     if (response.getRecordsCount() == 0) {
       return response;
     }
+    if (request.hasNeededTransactions()) {
+      return map(response, new OmittedTransactions(request.getNeededTransactions())::omit);
+    }
+    return request.hasNeeded() ? omit(response, request.getNeeded()) : response;
+  }
+
+  /** The response as {@link NeededShards} describes it. */
+  static PullResponse omit(PullResponse response, NeededShards needed) {
     var omitted = new OmittedWrites(needed);
+    return map(response, record -> omit(record, omitted::isNeeded, OmittedWrites::placeholder));
+  }
+
+  private static PullResponse map(PullResponse response, UnaryOperator<Record> change) {
     PullResponse.Builder answer = response.toBuilder().clearRecords();
-    response.getRecordsList().forEach(record -> answer.addRecords(omitted.omit(record)));
+    response.getRecordsList().forEach(record -> answer.addRecords(change.apply(record)));
     return answer.build();
   }
 
@@ -40,8 +55,9 @@ public final class OmittedWrites {
     return operation.hasDelete() && operation.getDelete().getIdBytes().isEmpty();
   }
 
-  private Record omit(Record record) {
-    long needed = record.getOperationsList().stream().filter(this::isNeeded).count();
+  static Record omit(
+      Record record, Predicate<Operation> isNeeded, UnaryOperator<Operation> placeholder) {
+    long needed = record.getOperationsList().stream().filter(isNeeded).count();
     if (needed == record.getOperationsCount()) {
       return record;
     }
@@ -53,7 +69,9 @@ public final class OmittedWrites {
           .build();
     }
     Record.Builder kept = record.toBuilder().clearOperations();
-    record.getOperationsList().forEach(o -> kept.addOperations(isNeeded(o) ? o : placeholder(o)));
+    record
+        .getOperationsList()
+        .forEach(o -> kept.addOperations(isNeeded.test(o) ? o : placeholder.apply(o)));
     return kept.build();
   }
 

@@ -193,6 +193,10 @@ public final class Replays implements AutoCloseable {
     }
   }
 
+  public long pulledBytes() {
+    return progress.pulledBytes();
+  }
+
   /** Offsets in TRANSACTION of the transactions that hold a replay back. */
   public LongStream undecidedOffsets() {
     return targets.stream()

@@ -146,6 +146,7 @@ public final class ReplicaGroup implements MergeTarget {
     if (feed.replica().part().isPresent()) {
       children.add(feed);
     }
+    replay.wake();
   }
 
   /** For the supervisor. It does not wait for the replay, so {@link #endLeases} has to follow. */

@@ -287,7 +287,7 @@ public final class JournalServer implements JournalApi, AutoCloseable {
                     filter));
     // This follows the read, because the level may be raised by one of these records.
     partition.requireReadableAt(request.getFeatureLevel());
-    return request.hasNeeded() ? OmittedWrites.omit(response, request.getNeeded()) : response;
+    return OmittedWrites.omit(response, request);
   }
 
   /** What is read while the partition leaves this node may fail by that alone. */
