@@ -62,7 +62,8 @@ spec:
                 type: "integer"
               replicas:
                 description: "Journal nodes with a replica; when absent, 3 with dedicated\
-                  \ nodes, else all of the cluster's."
+                  \ nodes or data nodes, else all of the cluster's. A number keeps\
+                  \ the partition off the data nodes."
                 maximum: 9.0
                 minimum: 1.0
                 type: "integer"

@@ -69,6 +69,12 @@ spec:
                 description: "Where the journal is archived, for recovery. Default:\
                   \ nowhere."
                 properties:
+                  checkpoints:
+                    description: "Checkpoints of each shard that are kept, so that\
+                      \ a restore need not build its indexes; 0: none. 2 when absent."
+                    maximum: 100.0
+                    minimum: 0.0
+                    type: "integer"
                   credentialsSecret:
                     description: "Secret with accessKeyId and secretAccessKey, and\
                       \ ca.crt if the store has a private authority; may be replaced.\
@@ -882,6 +888,10 @@ spec:
                     maximum: 1.0E9
                     minimum: 0.0
                     type: "integer"
+                  spread:
+                    description: "Whether shards that come from splits are spread\
+                      \ over the data partitions; true when absent."
+                    type: "boolean"
                 type: "object"
               deletionPolicy:
                 default: "Retain"
@@ -2112,6 +2122,532 @@ spec:
                     size: "10Gi"
                 description: "The journal nodes."
                 properties:
+                  dataNodes:
+                    description: "Further journal nodes that share the data partitions,\
+                      \ so that writes scale with their number; none when absent."
+                    properties:
+                      pods:
+                        description: "Settings of the data nodes, in addition to spec.pods\
+                          \ of the cluster."
+                        properties:
+                          affinity:
+                            description: "Affinity to nodes and other Pods. Without\
+                              \ podAntiAffinity, Pods of a role prefer different nodes."
+                            properties:
+                              nodeAffinity:
+                                properties:
+                                  preferredDuringSchedulingIgnoredDuringExecution:
+                                    items:
+                                      properties:
+                                        preference:
+                                          properties:
+                                            matchExpressions:
+                                              items:
+                                                properties:
+                                                  key:
+                                                    type: "string"
+                                                  operator:
+                                                    type: "string"
+                                                  values:
+                                                    items:
+                                                      type: "string"
+                                                    type: "array"
+                                                type: "object"
+                                              type: "array"
+                                            matchFields:
+                                              items:
+                                                properties:
+                                                  key:
+                                                    type: "string"
+                                                  operator:
+                                                    type: "string"
+                                                  values:
+                                                    items:
+                                                      type: "string"
+                                                    type: "array"
+                                                type: "object"
+                                              type: "array"
+                                          type: "object"
+                                        weight:
+                                          type: "integer"
+                                      type: "object"
+                                    type: "array"
+                                  requiredDuringSchedulingIgnoredDuringExecution:
+                                    properties:
+                                      nodeSelectorTerms:
+                                        items:
+                                          properties:
+                                            matchExpressions:
+                                              items:
+                                                properties:
+                                                  key:
+                                                    type: "string"
+                                                  operator:
+                                                    type: "string"
+                                                  values:
+                                                    items:
+                                                      type: "string"
+                                                    type: "array"
+                                                type: "object"
+                                              type: "array"
+                                            matchFields:
+                                              items:
+                                                properties:
+                                                  key:
+                                                    type: "string"
+                                                  operator:
+                                                    type: "string"
+                                                  values:
+                                                    items:
+                                                      type: "string"
+                                                    type: "array"
+                                                type: "object"
+                                              type: "array"
+                                          type: "object"
+                                        type: "array"
+                                    type: "object"
+                                type: "object"
+                              podAffinity:
+                                properties:
+                                  preferredDuringSchedulingIgnoredDuringExecution:
+                                    items:
+                                      properties:
+                                        podAffinityTerm:
+                                          properties:
+                                            labelSelector:
+                                              properties:
+                                                matchExpressions:
+                                                  items:
+                                                    properties:
+                                                      key:
+                                                        type: "string"
+                                                      operator:
+                                                        type: "string"
+                                                      values:
+                                                        items:
+                                                          type: "string"
+                                                        type: "array"
+                                                    type: "object"
+                                                  type: "array"
+                                                matchLabels:
+                                                  additionalProperties:
+                                                    type: "string"
+                                                  type: "object"
+                                              type: "object"
+                                            matchLabelKeys:
+                                              items:
+                                                type: "string"
+                                              type: "array"
+                                            mismatchLabelKeys:
+                                              items:
+                                                type: "string"
+                                              type: "array"
+                                            namespaceSelector:
+                                              properties:
+                                                matchExpressions:
+                                                  items:
+                                                    properties:
+                                                      key:
+                                                        type: "string"
+                                                      operator:
+                                                        type: "string"
+                                                      values:
+                                                        items:
+                                                          type: "string"
+                                                        type: "array"
+                                                    type: "object"
+                                                  type: "array"
+                                                matchLabels:
+                                                  additionalProperties:
+                                                    type: "string"
+                                                  type: "object"
+                                              type: "object"
+                                            namespaces:
+                                              items:
+                                                type: "string"
+                                              type: "array"
+                                            topologyKey:
+                                              type: "string"
+                                          type: "object"
+                                        weight:
+                                          type: "integer"
+                                      type: "object"
+                                    type: "array"
+                                  requiredDuringSchedulingIgnoredDuringExecution:
+                                    items:
+                                      properties:
+                                        labelSelector:
+                                          properties:
+                                            matchExpressions:
+                                              items:
+                                                properties:
+                                                  key:
+                                                    type: "string"
+                                                  operator:
+                                                    type: "string"
+                                                  values:
+                                                    items:
+                                                      type: "string"
+                                                    type: "array"
+                                                type: "object"
+                                              type: "array"
+                                            matchLabels:
+                                              additionalProperties:
+                                                type: "string"
+                                              type: "object"
+                                          type: "object"
+                                        matchLabelKeys:
+                                          items:
+                                            type: "string"
+                                          type: "array"
+                                        mismatchLabelKeys:
+                                          items:
+                                            type: "string"
+                                          type: "array"
+                                        namespaceSelector:
+                                          properties:
+                                            matchExpressions:
+                                              items:
+                                                properties:
+                                                  key:
+                                                    type: "string"
+                                                  operator:
+                                                    type: "string"
+                                                  values:
+                                                    items:
+                                                      type: "string"
+                                                    type: "array"
+                                                type: "object"
+                                              type: "array"
+                                            matchLabels:
+                                              additionalProperties:
+                                                type: "string"
+                                              type: "object"
+                                          type: "object"
+                                        namespaces:
+                                          items:
+                                            type: "string"
+                                          type: "array"
+                                        topologyKey:
+                                          type: "string"
+                                      type: "object"
+                                    type: "array"
+                                type: "object"
+                              podAntiAffinity:
+                                properties:
+                                  preferredDuringSchedulingIgnoredDuringExecution:
+                                    items:
+                                      properties:
+                                        podAffinityTerm:
+                                          properties:
+                                            labelSelector:
+                                              properties:
+                                                matchExpressions:
+                                                  items:
+                                                    properties:
+                                                      key:
+                                                        type: "string"
+                                                      operator:
+                                                        type: "string"
+                                                      values:
+                                                        items:
+                                                          type: "string"
+                                                        type: "array"
+                                                    type: "object"
+                                                  type: "array"
+                                                matchLabels:
+                                                  additionalProperties:
+                                                    type: "string"
+                                                  type: "object"
+                                              type: "object"
+                                            matchLabelKeys:
+                                              items:
+                                                type: "string"
+                                              type: "array"
+                                            mismatchLabelKeys:
+                                              items:
+                                                type: "string"
+                                              type: "array"
+                                            namespaceSelector:
+                                              properties:
+                                                matchExpressions:
+                                                  items:
+                                                    properties:
+                                                      key:
+                                                        type: "string"
+                                                      operator:
+                                                        type: "string"
+                                                      values:
+                                                        items:
+                                                          type: "string"
+                                                        type: "array"
+                                                    type: "object"
+                                                  type: "array"
+                                                matchLabels:
+                                                  additionalProperties:
+                                                    type: "string"
+                                                  type: "object"
+                                              type: "object"
+                                            namespaces:
+                                              items:
+                                                type: "string"
+                                              type: "array"
+                                            topologyKey:
+                                              type: "string"
+                                          type: "object"
+                                        weight:
+                                          type: "integer"
+                                      type: "object"
+                                    type: "array"
+                                  requiredDuringSchedulingIgnoredDuringExecution:
+                                    items:
+                                      properties:
+                                        labelSelector:
+                                          properties:
+                                            matchExpressions:
+                                              items:
+                                                properties:
+                                                  key:
+                                                    type: "string"
+                                                  operator:
+                                                    type: "string"
+                                                  values:
+                                                    items:
+                                                      type: "string"
+                                                    type: "array"
+                                                type: "object"
+                                              type: "array"
+                                            matchLabels:
+                                              additionalProperties:
+                                                type: "string"
+                                              type: "object"
+                                          type: "object"
+                                        matchLabelKeys:
+                                          items:
+                                            type: "string"
+                                          type: "array"
+                                        mismatchLabelKeys:
+                                          items:
+                                            type: "string"
+                                          type: "array"
+                                        namespaceSelector:
+                                          properties:
+                                            matchExpressions:
+                                              items:
+                                                properties:
+                                                  key:
+                                                    type: "string"
+                                                  operator:
+                                                    type: "string"
+                                                  values:
+                                                    items:
+                                                      type: "string"
+                                                    type: "array"
+                                                type: "object"
+                                              type: "array"
+                                            matchLabels:
+                                              additionalProperties:
+                                                type: "string"
+                                              type: "object"
+                                          type: "object"
+                                        namespaces:
+                                          items:
+                                            type: "string"
+                                          type: "array"
+                                        topologyKey:
+                                          type: "string"
+                                      type: "object"
+                                    type: "array"
+                                type: "object"
+                            type: "object"
+                          annotations:
+                            additionalProperties:
+                              type: "string"
+                            description: "Additional annotations."
+                            type: "object"
+                          env:
+                            description: "Additional environment variables. JDK_JAVA_OPTIONS\
+                              \ is appended to the operator's."
+                            items:
+                              properties:
+                                name:
+                                  type: "string"
+                                value:
+                                  type: "string"
+                                valueFrom:
+                                  properties:
+                                    configMapKeyRef:
+                                      properties:
+                                        key:
+                                          type: "string"
+                                        name:
+                                          type: "string"
+                                        optional:
+                                          type: "boolean"
+                                      type: "object"
+                                    fieldRef:
+                                      properties:
+                                        apiVersion:
+                                          type: "string"
+                                        fieldPath:
+                                          type: "string"
+                                      type: "object"
+                                    fileKeyRef:
+                                      properties:
+                                        key:
+                                          type: "string"
+                                        optional:
+                                          type: "boolean"
+                                        path:
+                                          type: "string"
+                                        volumeName:
+                                          type: "string"
+                                      type: "object"
+                                    resourceFieldRef:
+                                      properties:
+                                        containerName:
+                                          type: "string"
+                                        divisor:
+                                          anyOf:
+                                          - type: "integer"
+                                          - type: "string"
+                                          x-kubernetes-int-or-string: true
+                                        resource:
+                                          type: "string"
+                                      type: "object"
+                                    secretKeyRef:
+                                      properties:
+                                        key:
+                                          type: "string"
+                                        name:
+                                          type: "string"
+                                        optional:
+                                          type: "boolean"
+                                      type: "object"
+                                  type: "object"
+                              type: "object"
+                            maxItems: 64
+                            type: "array"
+                          imagePullSecrets:
+                            description: "Secrets with credentials of image registries."
+                            items:
+                              properties:
+                                name:
+                                  type: "string"
+                              type: "object"
+                            maxItems: 16
+                            type: "array"
+                          labels:
+                            additionalProperties:
+                              type: "string"
+                            description: "Additional labels."
+                            maxProperties: 64
+                            type: "object"
+                          nodeSelector:
+                            additionalProperties:
+                              type: "string"
+                            description: "Labels of the nodes that the Pods run on."
+                            type: "object"
+                          platformUser:
+                            description: "Leave runAsUser, runAsGroup and fsGroup\
+                              \ to the platform, as OpenShift requires. They are 65532\
+                              \ otherwise."
+                            type: "boolean"
+                          priorityClassName:
+                            description: "PriorityClass of the Pods."
+                            type: "string"
+                          tolerations:
+                            description: "Taints of nodes that the Pods tolerate."
+                            items:
+                              properties:
+                                effect:
+                                  type: "string"
+                                key:
+                                  type: "string"
+                                operator:
+                                  type: "string"
+                                tolerationSeconds:
+                                  type: "integer"
+                                value:
+                                  type: "string"
+                              type: "object"
+                            type: "array"
+                        type: "object"
+                        x-kubernetes-validations:
+                        - message: "the operator sets the labels app.kubernetes.io/*"
+                          rule: "!has(self.labels) || self.labels.all(l, !l.startsWith('app.kubernetes.io/'))"
+                        - message: "the operator sets the variables POD_NAME, POD_IP,\
+                            \ NODE_NAME and ETCD_USER"
+                          rule: "!has(self.env) || self.env.all(e, !(e.name in ['POD_NAME',\
+                            \ 'POD_IP', 'NODE_NAME', 'ETCD_USER']))"
+                      replicas:
+                        default: 3
+                        description: "Data nodes. Surplus ones are drained before\
+                          \ they are removed."
+                        maximum: 64.0
+                        minimum: 3.0
+                        type: "integer"
+                      resources:
+                        description: "Requests and limits of each data node."
+                        properties:
+                          claims:
+                            items:
+                              properties:
+                                name:
+                                  type: "string"
+                                request:
+                                  type: "string"
+                              type: "object"
+                            type: "array"
+                          limits:
+                            additionalProperties:
+                              anyOf:
+                              - type: "integer"
+                              - type: "string"
+                              x-kubernetes-int-or-string: true
+                            type: "object"
+                          requests:
+                            additionalProperties:
+                              anyOf:
+                              - type: "integer"
+                              - type: "string"
+                              x-kubernetes-int-or-string: true
+                            type: "object"
+                        type: "object"
+                      volume:
+                        default:
+                          size: "10Gi"
+                        description: "Volume of each data node, 1Gi or more."
+                        properties:
+                          size:
+                            anyOf:
+                            - type: "integer"
+                            - type: "string"
+                            default: "10Gi"
+                            description: "Size of each volume; can grow where the\
+                              \ StorageClass allows it."
+                            x-kubernetes-int-or-string: true
+                          storageClass:
+                            description: "StorageClass of the volumes; the default\
+                              \ one when absent; cannot be changed."
+                            maxLength: 253
+                            type: "string"
+                        type: "object"
+                        x-kubernetes-validations:
+                        - message: "size must be greater than 0"
+                          rule: "quantity(string(self.size)).isGreaterThan(quantity('0'))"
+                        - message: "storageClass cannot be changed: volumes are not\
+                            \ moved"
+                          rule: "has(self.storageClass) == has(oldSelf.storageClass)\
+                            \ && (!has(self.storageClass) || self.storageClass ==\
+                            \ oldSelf.storageClass)"
+                    type: "object"
+                    x-kubernetes-validations:
+                    - fieldPath: ".volume.size"
+                      message: "a journal node needs a volume of 1Gi or more"
+                      optionalOldSelf: true
+                      rule: "oldSelf.hasValue() || quantity(string(self.volume.size)).compareTo(quantity('1Gi'))\
+                        \ >= 0"
                   dataPartitions:
                     default: 2
                     description: "Journal partitions for data. New collections use\
@@ -3599,6 +4135,11 @@ spec:
                 description: "Create the cluster with the data of an archive. Ignored\
                   \ once the cluster exists."
                 properties:
+                  checkpoints:
+                    description: "Whether storage nodes start from the checkpoints\
+                      \ at url, or build their indexes again. When absent, they use\
+                      \ them only if archive.url is the same."
+                    type: "boolean"
                   cluster:
                     description: "Id of the archived cluster, if the archive has several."
                     type: "string"

@@ -1,4 +1,4 @@
-# For ElasticClusterTest: one small storage node, and room for more.
+# For ElasticClusterTest and DataNodesTest: one small storage node, and room for more.
 apiVersion: vecraft.io/v1alpha1
 kind: VecraftCluster
 metadata:

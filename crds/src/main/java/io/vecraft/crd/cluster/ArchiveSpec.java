@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param serviceAccount of the journal and storage Pods, for a workload identity
  * @param intervalSeconds between two uploads
  * @param windowSeconds how long every moment is kept; null: as the journal nodes do by default
+ * @param checkpoints of each shard that the archive keeps; null: as the nodes do by default
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ArchiveSpec(
@@ -38,7 +39,13 @@ public record ArchiveSpec(
     @Min(0)
         @JsonPropertyDescription(
             "Seconds that every moment is kept, at least 3600; 0: for ever. Default: 7 days.")
-        @Nullable Integer windowSeconds) {
+        @Nullable Integer windowSeconds,
+    @Min(0)
+        @Max(100)
+        @JsonPropertyDescription(
+            "Checkpoints of each shard that are kept, so that a restore need not build its indexes;"
+                + " 0: none. 2 when absent.")
+        @Nullable Integer checkpoints) {
   static final String URL = "^s3://[^/?@]+(/[^?]*)?([?].*)?$";
   private static final int INTERVAL = 10;
 

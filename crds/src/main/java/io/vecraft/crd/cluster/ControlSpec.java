@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param repairs shards that get a replica for a lost one at the same time; absent: 1
  * @param moves shards that move at the same time to share the load; absent: 8
  * @param splitRecords records of a shard at which it is split; absent: ten million
+ * @param spread whether the children of splits move to further partitions; absent: they do
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ControlSpec(
@@ -70,7 +71,11 @@ public record ControlSpec(
         @JsonPropertyDescription(
             "Records of a shard at which it is split, as it is at a quarter of a node's memory;"
                 + " 10000000 when absent. With 0, shards are split only on request.")
-        @Nullable Integer splitRecords) {
+        @Nullable Integer splitRecords,
+    @JsonPropertyDescription(
+            "Whether shards that come from splits are spread over the data partitions; true when"
+                + " absent.")
+        @Nullable Boolean spread) {
   private static final int SHARD_REPLICAS = 2;
   private static final int GRACE_SECONDS = 300;
 
@@ -93,6 +98,11 @@ public record ControlSpec(
       int graceSeconds,
       @Nullable ResourceRequirements resources,
       @Nullable PodSettings pods) {
-    this(host, replicas, shardReplicas, graceSeconds, resources, pods, null, null, null);
+    this(host, replicas, shardReplicas, graceSeconds, resources, pods, null, null, null, null);
+  }
+
+  /** Whether the children of splits move to further partitions. */
+  public boolean spreads() {
+    return !Boolean.FALSE.equals(spread);
   }
 }

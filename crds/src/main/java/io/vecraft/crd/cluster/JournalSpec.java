@@ -11,13 +11,15 @@ import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The journal nodes; each has a replica of every partition and is a member of the clock group.
+ * The journal nodes; each is a member of the clock group, and has every partition that is not
+ * placed elsewhere.
  *
  * @param replicas 1, 3 or 5
  * @param dataPartitions journal partitions for data
  * @param volume of each node
  * @param resources of each node
  * @param pods settings of the journal nodes, in addition to those of the cluster
+ * @param dataNodes further nodes for the data partitions; absent: none
  */
 @ValidationRule(
     value = "self.replicas in [1, 3, 5]",
@@ -54,7 +56,11 @@ public record JournalSpec(
         @Nullable ResourceRequirements resources,
     @JsonPropertyDescription(
             "Settings of the journal nodes, in addition to spec.pods of the cluster.")
-        @Nullable PodSettings pods) {
+        @Nullable PodSettings pods,
+    @JsonPropertyDescription(
+            "Further journal nodes that share the data partitions, so that writes scale with their"
+                + " number; none when absent.")
+        @Nullable DataNodesSpec dataNodes) {
   private static final int REPLICAS = 3;
   private static final int PARTITIONS = 2;
 
@@ -76,6 +82,21 @@ public record JournalSpec(
     replicas = replicas == 0 ? REPLICAS : replicas;
     dataPartitions = dataPartitions == 0 ? PARTITIONS : dataPartitions;
     volume = volume == null ? VolumeSpec.DEFAULT : volume;
+  }
+
+  /** Without data nodes. */
+  public JournalSpec(
+      int replicas,
+      int dataPartitions,
+      VolumeSpec volume,
+      @Nullable ResourceRequirements resources,
+      @Nullable PodSettings pods) {
+    this(replicas, dataPartitions, volume, resources, pods, null);
+  }
+
+  /** The desired number of data nodes; 0 without them. */
+  public int dataNodeCount() {
+    return dataNodes == null ? 0 : dataNodes.replicas();
   }
 
   /** False only for clusters that an earlier release accepted. */

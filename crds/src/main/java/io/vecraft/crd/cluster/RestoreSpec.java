@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param credentialsSecret name of a Secret with {@code accessKeyId} and {@code secretAccessKey}
  * @param cluster id of the archived cluster; null: the only one
  * @param to the moment: a time, a version, the name of a snapshot, or {@code latest}
+ * @param checkpoints whether storage nodes start from archived checkpoints; null: only from those
+ *     in the cluster's own archive
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record RestoreSpec(
@@ -29,7 +31,11 @@ public record RestoreSpec(
     @Default("latest")
         @JsonPropertyDescription(
             "A time such as 2026-01-31T12:00:00Z, a version, a snapshot's name, or latest.")
-        String to) {
+        String to,
+    @JsonPropertyDescription(
+            "Whether storage nodes start from the checkpoints at url, or build their indexes again."
+                + " When absent, they use them only if archive.url is the same.")
+        @Nullable Boolean checkpoints) {
   private static final String LATEST = "latest";
 
   public RestoreSpec {

@@ -50,8 +50,8 @@ public record JournalPartitionSpec(
     @Min(1)
         @Max(9)
         @JsonPropertyDescription(
-            "Journal nodes with a replica; when absent, 3 with dedicated nodes, else all of the"
-                + " cluster's.")
+            "Journal nodes with a replica; when absent, 3 with dedicated nodes or data nodes, else"
+                + " all of the cluster's. A number keeps the partition off the data nodes.")
         @Nullable Integer replicas,
     @JsonPropertyDescription(
             "Dedicated journal nodes, a StatefulSet for this partition; those of the cluster when"

@@ -1,6 +1,7 @@
 package io.vecraft.control;
 
 import io.vecraft.common.CloseStack;
+import io.vecraft.control.plan.DataPool;
 import io.vecraft.control.plan.ReplicaPlan;
 import io.vecraft.control.plan.SplitPlan;
 import io.vecraft.journal.api.FeatureLevels;
@@ -58,6 +59,7 @@ public final class Control implements AutoCloseable {
    * @param retentionInterval between two reports to the journal nodes of what is needed of them
    * @param splitRecords of a shard at which it is split; 0: none is split by itself
    * @param spread whether the children of splits are moved to further partitions
+   * @param dataPool of the journal nodes that share the DATA partitions; empty: there are none
    */
   public record Settings(
       ReplicaPlan.Settings plan,
@@ -66,7 +68,8 @@ public final class Control implements AutoCloseable {
       Duration maxClockOffset,
       Duration retentionInterval,
       long splitRecords,
-      boolean spread) {
+      boolean spread,
+      Optional<String> dataPool) {
     private static final Duration RETENTION_INTERVAL = Duration.ofSeconds(30);
 
     public Settings {
@@ -76,6 +79,7 @@ public final class Control implements AutoCloseable {
       if (splitRecords < 0) {
         throw new IllegalArgumentException("the records of a split are at least 0");
       }
+      dataPool.ifPresent(DataPool::requireName);
     }
 
     /** With the usual interval between reports to the journal nodes. */
@@ -85,8 +89,17 @@ public final class Control implements AutoCloseable {
         Duration interval,
         Duration maxClockOffset,
         long splitRecords,
-        boolean spread) {
-      this(plan, grace, interval, maxClockOffset, RETENTION_INTERVAL, splitRecords, spread);
+        boolean spread,
+        Optional<String> dataPool) {
+      this(
+          plan,
+          grace,
+          interval,
+          maxClockOffset,
+          RETENTION_INTERVAL,
+          splitRecords,
+          spread,
+          dataPool);
     }
   }
 
@@ -113,8 +126,10 @@ public final class Control implements AutoCloseable {
         parts.add(ClockOffsets.follow(around.registry(), around.time(), settings.maxClockOffset()));
     var observer = parts.add(StorageObserver.follow(around, journal.clock(), settings.grace()));
     LeaderElection election = parts.add(around.registry().electControl(around.name(), LEADERSHIP));
-    var writer = new ReplicaMapWriter(journal.journal(), around.name());
     var levels = new RegisteredLevels(around.registry(), cluster);
+    var growth =
+        new LevelRaise(FeatureLevels.GROWTH, now -> levels.below(FeatureLevels.GROWTH, now));
+    var writer = new ReplicaMapWriter(journal.journal(), around.name(), growth);
     var splitter =
         new Splitter(
             journal.journal(),

@@ -54,8 +54,8 @@ public final class EmbeddedController implements AutoCloseable {
   }
 
   /** The data partitions that control gives a cluster of so many nodes, unless it has more. */
-  public static int dataPartitions(int storageNodes, int journalNodes) {
-    return PartitionCount.atLeast(storageNodes, journalNodes);
+  public static int dataPartitions(int storageNodes, int journalNodes, int dataNodes) {
+    return PartitionCount.atLeast(storageNodes, journalNodes, dataNodes);
   }
 
   /** Whether the metadata store answers; without it nobody can lead. */

@@ -3,6 +3,7 @@ package io.vecraft.control;
 import io.vecraft.common.BackgroundLoop;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.control.plan.DataPool;
 import io.vecraft.control.plan.JournalPlan;
 import io.vecraft.control.plan.ObservedNode;
 import io.vecraft.control.plan.PartitionCount;
@@ -10,6 +11,7 @@ import io.vecraft.control.plan.PartitionPlan;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.CatalogSource;
 import io.vecraft.journal.catalog.JournalLayout;
+import io.vecraft.journal.catalog.PartitionHomes;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.catalog.store.MetaStoreException;
 import io.vecraft.journal.client.JournalConnection;
@@ -22,6 +24,7 @@ import io.vecraft.proto.journal.JournalGroup;
 import io.vecraft.proto.journal.JournalMember;
 import io.vecraft.proto.journal.LeavingNode;
 import io.vecraft.proto.journal.NodeRegistration;
+import io.vecraft.proto.journal.WantPartitionIn;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -50,9 +53,10 @@ import org.slf4j.LoggerFactory;
  *   <li>When the clock is settled and no replica is on its way, {@link JournalPlan} may name the
  *       next group: clients know the nodes of a group and of the one before, and none earlier. Else
  *       {@link PartitionPlan} may name the next nodes of a partition that is not where the others
- *       are.
+ *       are, or even out the data nodes.
  *   <li>Partitions that are wanted and have a leader are opened for new collections. More are
- *       wanted when storage nodes were added ({@link PartitionCount}).
+ *       wanted when nodes were added ({@link PartitionCount}). Those that were never placed are
+ *       wanted on the data nodes ({@link DataPool}).
  * </ol>
  *
  * <p>Whoever takes over goes on from what the log says; each step may be done twice. One thread of
@@ -71,6 +75,7 @@ final class JournalLoop implements AutoCloseable {
   private final JournalReplicas replicas;
   private final ClockOffsets offsets;
   private final Control.Settings settings;
+  private final Optional<DataPool> dataPool;
   private final AutoCloseable mirror;
   private final BackgroundLoop passes;
   private final Map<String, Long> missedNanos = new HashMap<>(); // of the thread
@@ -92,6 +97,7 @@ final class JournalLoop implements AutoCloseable {
     this.writer = writer;
     this.offsets = offsets;
     this.settings = settings;
+    this.dataPool = settings.dataPool().map(DataPool::new);
     this.replicas = new JournalReplicas(around.channels(), settings.maxClockOffset());
     this.mirror = around.registry().follow("journal", nodes -> registered = List.copyOf(nodes));
     this.passes = around.loop("control-journal", settings.interval(), this::pass);
@@ -143,18 +149,39 @@ final class JournalLoop implements AutoCloseable {
         writer.openPartitions(wanted, epoch.getAsLong());
         LOG.info("{} data partitions are open", wanted.dataPartitions());
       }
-      List<ObservedNode> storage = control.observed().map(Observation::nodes).orElse(List.of());
-      OptionalInt more = PartitionCount.next(catalog, storage, group.getMembersCount());
-      if (more.isPresent()) {
-        writer.wantPartitions(catalog.partitions(), more.getAsInt(), epoch.getAsLong());
-        LOG.info("the cluster has grown, so it gets {} data partitions", more.getAsInt());
-      }
+      grow(catalog, group, leaving, epoch.getAsLong());
       trouble = "";
     } catch (VecraftException e) {
       tell(e.reason());
     } catch (MetaStoreException e) {
       tell(String.valueOf(e.getMessage()));
     }
+  }
+
+  /** Wants as many partitions as the nodes can use, and wants them on the data nodes. */
+  private void grow(Catalog catalog, JournalGroup group, Set<String> leaving, long epoch)
+      throws InterruptedException {
+    int dataNodes = dataPool.map(pool -> pool.usableNodes(registered, leaving)).orElse(0);
+    List<ObservedNode> storage = control.observed().map(Observation::nodes).orElse(List.of());
+    OptionalInt more = PartitionCount.next(catalog, storage, group.getMembersCount(), dataNodes);
+    if (more.isPresent()) {
+      writer.wantPartitions(catalog.partitions(), more.getAsInt(), epoch);
+      LOG.info("the cluster has grown, so it gets {} data partitions", more.getAsInt());
+    }
+    List<WantPartitionIn> placements =
+        dataPool.map(pool -> pool.placements(catalog, epoch)).orElse(List.of());
+    if (placements.isEmpty()) {
+      return;
+    }
+    String pool = placements.getFirst().getPool();
+    if (dataNodes == 0) {
+      throw new VecraftException(
+          ErrorCode.UNAVAILABLE,
+          "the data pool %s has fewer than %d nodes"
+              .formatted(pool, PartitionHomes.REPLICAS_DEFAULT));
+    }
+    writer.placePartitions(catalog, placements);
+    LOG.info("{} data partitions move to the pool {}", placements.size(), pool);
   }
 
   /** One change, of the journal's nodes or of a partition's. */
@@ -175,6 +202,11 @@ final class JournalLoop implements AutoCloseable {
     }
     Optional<PartitionPlan.Change> partition =
         PartitionPlan.of(catalog.cluster(), layout, registered, gone, leaving, found.agreed());
+    if (partition.isEmpty() && dataPool.isPresent()) {
+      partition =
+          PartitionPlan.balance(
+              catalog.cluster(), layout, registered, leaving, found.fit(), dataPool.get());
+    }
     if (partition.isPresent()) {
       writer.setPartition(partition.get().next(), epoch);
       LOG.info("{}", partition.get().reason());

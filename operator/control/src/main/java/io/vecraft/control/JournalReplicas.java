@@ -86,13 +86,18 @@ final class JournalReplicas {
    * What was found.
    *
    * @param present ids of the replicas whose nodes have answered
+   * @param fit those of them whose disks are not nearly full
    * @param settled whether no partition has a replica to be put in a place by a node that is there
    * @param led the partitions that have a leader
    * @param agreed ids of the replicas of those whose replicas have committed that it is they, and
    *     all answer: what others have is deleted then
    */
   record Found(
-      Set<String> present, boolean settled, Set<Integer> led, Map<Integer, Set<String>> agreed) {}
+      Set<String> present,
+      Set<String> fit,
+      boolean settled,
+      Set<Integer> led,
+      Map<Integer, Set<String>> agreed) {}
 
   /**
    * Makes what changes can be made, as long as this process is in control; what cannot be made yet
@@ -146,7 +151,11 @@ final class JournalReplicas {
         agreed.put(partition, one.ids);
       }
     });
-    return new Found(present, settled, led.keySet(), agreed);
+    Set<String> fit = new HashSet<>(present);
+    told.values().stream()
+        .filter(DescribeReplicasResponse::getDiskNearlyFull)
+        .forEach(node -> fit.remove(node.getReplica()));
+    return new Found(present, fit, settled, led.keySet(), agreed);
   }
 
   /**
@@ -211,8 +220,14 @@ final class JournalReplicas {
         }
       });
       boolean whole = nodes.size() == members.size();
-      LeadershipPlan.of(leading, nodes, full, offsets, maxClockOffset, calm && whole)
-          .ifPresent(move -> transfer(Objects.requireNonNull(led.get(move.partition())), move));
+      Map<String, Integer> elsewhere = new HashMap<>();
+      now.forEach((partition, node) ->
+          elsewhere.merge(node, leading.containsKey(partition) ? 0 : 1, Integer::sum));
+      LeadershipPlan.of(leading, elsewhere, nodes, full, offsets, maxClockOffset, calm && whole)
+          .ifPresent(move -> {
+            transfer(Objects.requireNonNull(led.get(move.partition())), move);
+            now.put(move.partition(), move.to());
+          });
     });
   }
 

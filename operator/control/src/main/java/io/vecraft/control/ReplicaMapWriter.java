@@ -3,6 +3,7 @@ package io.vecraft.control;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.control.plan.ReplicaChange;
 import io.vecraft.journal.api.JournalApi;
+import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.PartitionGrowth;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.client.SingleAppends;
@@ -12,7 +13,9 @@ import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.PartitionGroup;
 import io.vecraft.proto.journal.SetJournalGroup;
 import io.vecraft.proto.journal.SetPartitionGroup;
+import io.vecraft.proto.journal.WantPartitionIn;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * Writes what control decides into SYSTEM: changes of the map of replicas, of the journal's nodes
@@ -24,10 +27,12 @@ final class ReplicaMapWriter {
 
   private final SingleAppends appends;
   private final String name;
+  private final LevelRaise growth;
 
-  ReplicaMapWriter(JournalApi journal, String name) {
+  ReplicaMapWriter(JournalApi journal, String name, LevelRaise growth) {
     this.appends = new SingleAppends(journal, "control/" + name, ANSWER);
     this.name = name;
+    this.growth = growth;
   }
 
   /**
@@ -95,6 +100,22 @@ final class ReplicaMapWriter {
    */
   void openPartitions(Partitions partitions, long epoch) throws InterruptedException {
     append(PartitionGrowth.opened(partitions, epoch));
+  }
+
+  /**
+   * Places partitions for the first time, all or none.
+   *
+   * @throws VecraftException as {@link #begin}; {@code conflict} when one was placed meanwhile, or
+   *     an older process runs
+   */
+  void placePartitions(Catalog catalog, List<WantPartitionIn> placements)
+      throws InterruptedException {
+    growth.require(catalog, appends);
+    List<Operation> operations =
+        placements.stream()
+            .map(one -> Operation.newBuilder().setWantPartitionIn(one).build())
+            .toList();
+    var unused = appends.append(Partitions.SYSTEM, operations, 0);
   }
 
   private void append(Operation operation) throws InterruptedException {

@@ -1,6 +1,5 @@
 package io.vecraft.control;
 
-import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.control.plan.ObservedNode;
 import io.vecraft.control.plan.SplitPlan;
@@ -10,8 +9,6 @@ import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.catalog.store.MetaStoreException;
 import io.vecraft.journal.client.SingleAppends;
-import io.vecraft.proto.journal.Operation;
-import io.vecraft.proto.journal.RaiseFeatureLevel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,7 +24,7 @@ final class Splitter {
 
   private final SingleAppends appends;
   private final SplitPlan.Settings settings;
-  private final Function<Catalog, List<String>> olderProcesses;
+  private final LevelRaise level;
 
   /** What the last pass has logged. */
   private List<String> obstacles = List.of();
@@ -42,7 +39,7 @@ final class Splitter {
       Function<Catalog, List<String>> olderProcesses) {
     this.appends = new SingleAppends(journal, principal, ANSWER);
     this.settings = settings;
-    this.olderProcesses = olderProcesses;
+    this.level = new LevelRaise(FeatureLevels.SPLITS, olderProcesses);
   }
 
   /**
@@ -54,8 +51,9 @@ final class Splitter {
     boolean changed = false;
     try {
       for (SplitPlan.Step step : plan.steps()) {
-        if (!changed && catalog.featureLevel() < FeatureLevels.SPLITS) {
-          raiseLevel(catalog);
+        if (!changed) {
+          // The other partitions know nothing of splits, so SYSTEM is enough.
+          level.require(catalog, appends);
         }
         var unused = appends.append(Partitions.SYSTEM, step.operations(), 0);
         changed = true;
@@ -67,21 +65,5 @@ final class Splitter {
     found.stream().filter(why -> !obstacles.contains(why)).forEach(why -> LOG.warn("{}", why));
     obstacles = found;
     return changed;
-  }
-
-  /** The other partitions know nothing of splits, so SYSTEM is enough. */
-  private void raiseLevel(Catalog catalog) throws InterruptedException {
-    List<String> older = olderProcesses.apply(catalog);
-    if (!older.isEmpty()) {
-      throw new VecraftException(
-          ErrorCode.CONFLICT, String.join(", ", older) + ": finish the upgrade first");
-    }
-    var raise = RaiseFeatureLevel.newBuilder().setLevel(FeatureLevels.SPLITS);
-    var unused =
-        appends.append(
-            Partitions.SYSTEM, Operation.newBuilder().setRaiseFeatureLevel(raise).build(), 0);
-    LOG.info(
-        "the journal is at feature level {}; releases below it cannot use it any more",
-        FeatureLevels.SPLITS);
   }
 }

@@ -65,11 +65,12 @@ final class ClusterWriter {
             .build();
     Catalog now = cluster.catalogs().refresh();
     PartitionHomes.require(now.cluster(), now.partitions(), wanted);
+    // A first placement is logged even if nothing moves: it keeps the partition off the data nodes.
     boolean wantedAlready =
         PartitionHomes.of(now.cluster(), partition)
             .map(OwnPartition::getWanted)
-            .orElse(WantPartitionIn.newBuilder().setPartition(partition).build())
-            .equals(wanted);
+            .filter(wanted::equals)
+            .isPresent();
     if (wantedAlready) {
       return now.stamp();
     }

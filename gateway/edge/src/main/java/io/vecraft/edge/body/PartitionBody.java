@@ -8,8 +8,6 @@ import java.util.OptionalInt;
 
 /** Where a partition of the journal is to be. */
 public final class PartitionBody {
-  /** Of a pool of its own, where nothing else is said: one may be lost. */
-  private static final int REPLICAS = 3;
 
   private final Bodies bodies;
 
@@ -32,17 +30,18 @@ public final class PartitionBody {
                 Types.whole(0, PartitionHomes.REPLICAS_MAX),
                 (p, v) -> p.replicas = OptionalInt.of(v),
                 "In the shared pool 0 means all nodes, and is the default; elsewhere the default is "
-                    + REPLICAS);
+                    + PartitionHomes.REPLICAS_DEFAULT);
 
     private String pool = "";
     private OptionalInt replicas = OptionalInt.empty();
   }
 
-  /** The params; without replicas it is {@value #REPLICAS}, in the shared pool all. */
+  /** The params; without replicas it is three, in the shared pool all. */
   public PartitionParams params(byte[] body) {
     Parts p = bodies.read(body, Parts.TABLE, new Parts());
     boolean shared = p.pool.equals(NodePool.SHARED);
-    return new PartitionParams(p.pool, p.replicas.orElse(shared ? 0 : REPLICAS));
+    return new PartitionParams(
+        p.pool, p.replicas.orElse(shared ? 0 : PartitionHomes.REPLICAS_DEFAULT));
   }
 
   private static String pool(String name, String path) {

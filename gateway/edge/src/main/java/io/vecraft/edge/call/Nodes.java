@@ -6,6 +6,7 @@ import io.vecraft.coordinator.write.CollectionAdmin;
 import io.vecraft.coordinator.write.Lineage;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.NodePool;
+import io.vecraft.journal.catalog.PartitionHomes;
 import io.vecraft.journal.catalog.ReplicaMap;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.LeavingNode;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Nodes that are to leave the cluster. What is refused here is refused early, for whoever asks;
@@ -53,7 +55,7 @@ public final class Nodes {
    * @param forced whether fewer replicas than wanted may remain
    * @param since stamp of the record that says so
    * @param replicasLeft replicas of shards that it still has by the map, and of partitions of the
-   *     journal by the word of the nodes that lead them
+   *     journal
    */
   public record Leaving(String node, boolean forced, long since, int replicasLeft) {}
 
@@ -69,12 +71,20 @@ public final class Nodes {
                 l.getNode(),
                 l.getForced(),
                 l.getSinceStamp(),
-                replicas(catalog, l.getNode()) + replicas(journal, l.getNode())))
+                replicas(catalog, l.getNode()) + partitions(catalog, journal, l.getNode())))
         .toList();
   }
 
-  private static int replicas(List<PartitionStatus> journal, String node) {
-    return (int) journal.stream().filter(p -> p.getReplicasList().contains(node)).count();
+  /** Partitions that a node has, is about to get, or has not finished handing over. */
+  private static int partitions(Catalog catalog, List<PartitionStatus> journal, String node) {
+    Stream<Integer> reported =
+        journal.stream()
+            .filter(p -> p.getReplicasList().contains(node))
+            .map(PartitionStatus::getPartition);
+    return (int)
+        Stream.concat(reported, PartitionHomes.on(catalog.cluster(), node).stream())
+            .distinct()
+            .count();
   }
 
   /** Replicas on a node; one of a shard that is not placed yet counts, as it is everywhere. */
@@ -100,7 +110,7 @@ public final class Nodes {
     name(node);
     Catalog known = catalog.get();
     boolean stores = storesIn(known, node);
-    boolean keeps = replicas(lineage.status().getPartitionsList(), node) > 0;
+    boolean keeps = partitions(known, lineage.status().getPartitionsList(), node) > 0;
     if (!stores && !keeps) {
       throw new VecraftException(ErrorCode.NOT_FOUND, "no node " + node + " is known", "node");
     }

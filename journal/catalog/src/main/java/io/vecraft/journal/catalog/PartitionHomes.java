@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The journal nodes of a partition with dedicated nodes. Pure.
@@ -30,6 +31,9 @@ import java.util.TreeMap;
 public final class PartitionHomes {
   /** The replicas that a partition may have. */
   public static final int REPLICAS_MAX = 9;
+
+  /** The replicas in a pool, unless another number is requested: one may be lost. */
+  public static final int REPLICAS_DEFAULT = 3;
 
   private static final int BEFORE_MAX = 3 * REPLICAS_MAX;
 
@@ -57,6 +61,17 @@ public final class PartitionHomes {
    */
   public static boolean isFor(PartitionGroup group, WantPartitionIn wanted) {
     return group.getPool().equals(wanted.getPool()) && group.getReplicas() == wanted.getReplicas();
+  }
+
+  /** The placed partitions that a node has, is to get, or may still have. */
+  public static List<Integer> on(ClusterState cluster, String node) {
+    return cluster.getOwnList().stream()
+        .map(OwnPartition::getGroup)
+        .filter(group ->
+            Stream.concat(group.getMembersList().stream(), group.getBeforeList().stream())
+                .anyMatch(member -> member.getName().equals(node)))
+        .map(PartitionGroup::getPartition)
+        .toList();
   }
 
   /** Whether a partition is where it is wanted, and nowhere else. */
@@ -104,14 +119,26 @@ public final class PartitionHomes {
     }
   }
 
-  /** Wants a partition somewhere; the newest request is in force. */
+  /**
+   * Wants a partition somewhere; the newest request is in force. The controller only makes a first
+   * placement, so it cannot undo one that it has not seen.
+   */
   static ClusterState want(ClusterState now, Partitions open, WantPartitionIn wanted) {
     require(now, open, wanted);
+    if (wanted.getControlEpoch() != 0) {
+      ClusterChanges.requireControl(now, wanted.getControlEpoch());
+      if (of(now, wanted.getPartition()).isPresent()) {
+        throw new VecraftException(
+            ErrorCode.CONFLICT,
+            "partition " + wanted.getPartition() + " is already placed",
+            "partition");
+      }
+    }
     OwnPartition.Builder own =
         of(now, wanted.getPartition())
             .map(OwnPartition::toBuilder)
             .orElse(OwnPartition.newBuilder());
-    return with(now, own.setWanted(wanted).build());
+    return with(now, own.setWanted(wanted.toBuilder().clearControlEpoch()).build());
   }
 
   /**

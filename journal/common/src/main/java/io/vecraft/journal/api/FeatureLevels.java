@@ -148,6 +148,10 @@ public final class FeatureLevels {
       case BEGIN_AUDIT, AUDIT_BATCH -> new Need(ACCESS, "the audit log", "");
       case EXPECT_ACCESS -> new Need(ACCESS, "this change of access", "");
       case BEGIN_SPLIT, FINISH_SPLIT -> new Need(SPLITS, "splitting a shard", "");
+      case WANT_PARTITION_IN ->
+          operation.getWantPartitionIn().getControlEpoch() != 0
+              ? new Need(GROWTH, "a pool of data nodes", "")
+              : NONE;
       case UPSERT -> ofFields(operation.getUpsert());
       case PATCH -> ofFields(operation.getPatch());
       case DELETE ->

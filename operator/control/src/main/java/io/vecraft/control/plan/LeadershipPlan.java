@@ -39,6 +39,7 @@ public final class LeadershipPlan {
    * The next move; empty when everything is as it should be, or nobody can take a partition.
    *
    * @param leaders names of the nodes that lead, by partition
+   * @param elsewhere how many further partitions each node leads, which have other replicas
    * @param nodes names of the nodes that are there
    * @param full those of them whose disks are nearly full
    * @param offsets milliseconds of the nodes' machine clocks against any one clock, as far as known
@@ -47,6 +48,7 @@ public final class LeadershipPlan {
    */
   public static Optional<Move> of(
       Map<Integer, String> leaders,
+      Map<String, Integer> elsewhere,
       Set<String> nodes,
       Set<String> full,
       Map<String, Long> offsets,
@@ -63,7 +65,9 @@ public final class LeadershipPlan {
               .formatted(node, maxOffset.toMillis()));
     }
     Map<String, Integer> led = new TreeMap<>();
-    nodes.stream().filter(node -> !unfit.containsKey(node)).forEach(node -> led.put(node, 0));
+    nodes.stream()
+        .filter(node -> !unfit.containsKey(node))
+        .forEach(node -> led.put(node, elsewhere.getOrDefault(node, 0)));
     leaders.values().forEach(node -> led.computeIfPresent(node, (unused, count) -> count + 1));
     if (led.isEmpty()) {
       return Optional.empty();
@@ -76,7 +80,11 @@ public final class LeadershipPlan {
         return Optional.of(new Move(one.getKey(), one.getValue(), least.getKey(), reason));
       }
     }
-    Map.Entry<String, Integer> most = led.entrySet().stream().max(byCount).orElseThrow();
+    Map.Entry<String, Integer> most =
+        led.entrySet().stream()
+            .filter(node -> leaders.containsValue(node.getKey()))
+            .max(byCount)
+            .orElse(least);
     if (!calm || most.getValue() < least.getValue() + 2) {
       return Optional.empty();
     }

@@ -2,6 +2,7 @@ package io.vecraft.control.plan;
 
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.PartitionGrowth;
+import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.LeavingNode;
 import java.util.List;
 import java.util.OptionalInt;
@@ -9,7 +10,8 @@ import java.util.OptionalInt;
 /**
  * How many DATA partitions a cluster of some size is to have. A journal node reads a partition once
  * for each storage node with a shard in it, so more storage nodes want more partitions. Beyond two
- * for each journal node they only cost memory and disk. Pure.
+ * for each journal node they only cost memory and disk. Each data node adds a disk, and so a
+ * partition. Pure.
  */
 public final class PartitionCount {
   private static final int STORAGE_NODES_EACH = 2;
@@ -21,19 +23,23 @@ public final class PartitionCount {
   private PartitionCount() {}
 
   /** The least for so many nodes. */
-  public static int atLeast(int storageNodes, int journalNodes) {
-    return storageNodes < STORAGE_NODES_MIN
-        ? 1
-        : Math.min(storageNodes / STORAGE_NODES_EACH, journalNodes * MOST_PER_JOURNAL_NODE);
+  public static int atLeast(int storageNodes, int journalNodes, int dataNodes) {
+    int forReaders =
+        storageNodes < STORAGE_NODES_MIN
+            ? 1
+            : Math.min(storageNodes / STORAGE_NODES_EACH, journalNodes * MOST_PER_JOURNAL_NODE);
+    return Math.min(Math.max(forReaders, dataNodes), Partitions.MAX_DATA_PARTITIONS);
   }
 
   /** How many to want next; empty if there are enough, or while some are being created. */
-  public static OptionalInt next(Catalog catalog, List<ObservedNode> nodes, int journalNodes) {
+  public static OptionalInt next(
+      Catalog catalog, List<ObservedNode> nodes, int journalNodes, int dataNodes) {
     List<String> leaving =
         catalog.cluster().getLeavingList().stream().map(LeavingNode::getNode).toList();
     long staying = nodes.stream().filter(n -> n.isHere() && !leaving.contains(n.name())).count();
     int open = catalog.partitions().dataPartitions();
-    int next = Math.min(atLeast((int) staying, journalNodes), open + PartitionGrowth.STEP_MAX);
+    int next =
+        Math.min(atLeast((int) staying, journalNodes, dataNodes), open + PartitionGrowth.STEP_MAX);
     return next > open && catalog.partitionsWanted().dataPartitions() == open
         ? OptionalInt.of(next)
         : OptionalInt.empty();

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Which journal nodes a partition is to have that is wanted elsewhere than the others. Pure. One at
@@ -33,7 +34,7 @@ import java.util.TreeSet;
  *
  * <p>Of several nodes those are taken whose zones have the fewest of its replicas, then those that
  * have the fewest partitions. Nodes of the shared pool are those that the journal has, without
- * spares.
+ * spares. When none of this applies, {@link #balance} evens out the data nodes.
  */
 public final class PartitionPlan {
   private final JournalLayout layout;
@@ -93,6 +94,78 @@ public final class PartitionPlan {
     return Optional.empty();
   }
 
+  /**
+   * The move of one replica that evens out a pool, among the partitions that are wanted in it. A
+   * move either spreads a partition better over zones, or keeps that and goes to a node with at
+   * least two partitions fewer. So the moves end.
+   *
+   * <p>Empty while a partition of the pool moves or one of its nodes is not fit: a copy that is not
+   * needed must not delay a repair.
+   *
+   * @param fit ids of the replicas whose nodes answer and have room on their disks
+   */
+  public static Optional<Change> balance(
+      ClusterState state,
+      JournalLayout layout,
+      List<NodeRegistration> registered,
+      Set<String> leaving,
+      Set<String> fit,
+      DataPool pool) {
+    var plan = new PartitionPlan(layout, registered, Set.of(), leaving);
+    List<JournalMember> nodes =
+        plan.candidates(pool.name()).stream()
+            .filter(node -> fit.contains(JournalLayout.replicaId(node)))
+            .toList();
+    Set<String> usable = ids(nodes);
+    var moves = new ArrayList<Move>();
+    for (OwnPartition own : state.getOwnList()) {
+      PartitionGroup group = own.getGroup();
+      if (group.getPool().equals(pool.name())) {
+        if (!PartitionHomes.isThere(own) || !usable.containsAll(ids(group.getMembersList()))) {
+          return Optional.empty();
+        }
+        plan.moves(own.getWanted(), nodes)
+            .filter(Move::helps)
+            .max(Move.BY_GAIN)
+            .ifPresent(moves::add);
+      }
+    }
+    return moves.stream().max(Move.BY_GAIN).map(move -> plan.change(move.wanted, move.members));
+  }
+
+  /**
+   * One replica of a partition on another node.
+   *
+   * @param members afterwards
+   * @param zoneGain how many fewer of the other replicas then share its zone
+   * @param loadGap how many more partitions its present node has than the new one
+   */
+  private record Move(
+      WantPartitionIn wanted, List<JournalMember> members, long zoneGain, int loadGap) {
+    static final Comparator<Move> BY_GAIN =
+        Comparator.comparingLong(Move::zoneGain).thenComparingInt(Move::loadGap);
+
+    boolean helps() {
+      return zoneGain > 0 || (zoneGain == 0 && loadGap >= 2);
+    }
+  }
+
+  private Stream<Move> moves(WantPartitionIn wanted, List<JournalMember> nodes) {
+    List<JournalMember> members = layout.members(wanted.getPartition());
+    Set<String> taken = ids(members);
+    return nodes.stream()
+        .filter(to -> !taken.contains(JournalLayout.replicaId(to)))
+        .flatMap(to -> members.stream().map(from -> move(wanted, from, to)));
+  }
+
+  private Move move(WantPartitionIn wanted, JournalMember from, JournalMember to) {
+    var members = new ArrayList<>(layout.members(wanted.getPartition()));
+    members.remove(from);
+    long zoneGain = inZoneOf(from, members) - inZoneOf(to, members);
+    members.add(to);
+    return new Move(wanted, members, zoneGain, load(from) - load(to));
+  }
+
   private Optional<Change> next(WantPartitionIn wanted, Set<String> agreed) {
     int partition = wanted.getPartition();
     PartitionGroup group = layout.of(partition);
@@ -115,21 +188,25 @@ public final class PartitionPlan {
     if (there || !enough) {
       return Optional.empty();
     }
-    return Optional.of(
-        new Change(
-            PartitionGroup.newBuilder()
-                .setPartition(partition)
-                .setEpoch(group.getEpoch() + 1)
-                .addAllMembers(target)
-                .addAllBefore(layout.mayLead(partition))
-                .setPool(wanted.getPool())
-                .setReplicas(wanted.getReplicas())
-                .build(),
-            "partition %d goes from %s to %s"
-                .formatted(
-                    partition,
-                    ids(layout.members(partition)),
-                    asOthers ? "where the others are" : ids(target))));
+    return Optional.of(change(wanted, target));
+  }
+
+  private Change change(WantPartitionIn wanted, List<JournalMember> target) {
+    int partition = wanted.getPartition();
+    return new Change(
+        PartitionGroup.newBuilder()
+            .setPartition(partition)
+            .setEpoch(layout.of(partition).getEpoch() + 1)
+            .addAllMembers(target)
+            .addAllBefore(layout.mayLead(partition))
+            .setPool(wanted.getPool())
+            .setReplicas(wanted.getReplicas())
+            .build(),
+        "partition %d goes from %s to %s"
+            .formatted(
+                partition,
+                ids(layout.members(partition)),
+                target.isEmpty() ? "where the others are" : ids(target)));
   }
 
   /** Who is to have it, as far as there is somebody; nobody for where the others are. */
@@ -159,11 +236,17 @@ public final class PartitionPlan {
   }
 
   private Comparator<JournalMember> better(List<JournalMember> than) {
-    Map<String, Integer> zones = new HashMap<>();
-    than.forEach(member -> zones.merge(zone(member), 1, Integer::sum));
-    return Comparator.comparingInt((JournalMember one) -> zones.getOrDefault(zone(one), 0))
-        .thenComparingInt(one -> load.getOrDefault(one.getName(), 0))
+    return Comparator.comparingLong((JournalMember one) -> inZoneOf(one, than))
+        .thenComparingInt(this::load)
         .thenComparing(JournalMember::getName);
+  }
+
+  private long inZoneOf(JournalMember node, List<JournalMember> members) {
+    return members.stream().filter(member -> zone(member).equals(zone(node))).count();
+  }
+
+  private int load(JournalMember node) {
+    return load.getOrDefault(node.getName(), 0);
   }
 
   private String zone(JournalMember member) {

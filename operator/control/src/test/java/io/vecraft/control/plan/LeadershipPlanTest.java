@@ -25,33 +25,44 @@ class LeadershipPlanTest {
     for (long wrong : new long[] {-3_600_000, -700, 700, 3_600_000}) {
       Map<String, Long> offsets = Map.of("a", wrong, "b", -2L, "c", 0L);
       assertThat(
-              LeadershipPlan.of(leaders, NODES, Set.of(), offsets, MAX, false).map(Move::partition))
+              LeadershipPlan.of(leaders, Map.of(), NODES, Set.of(), offsets, MAX, false)
+                  .map(Move::partition))
           .contains(0);
     }
     assertThat(
             LeadershipPlan.of(
-                leaders, NODES, Set.of(), Map.of("a", 400L, "b", 0L, "c", 0L), MAX, false))
+                leaders,
+                Map.of(),
+                NODES,
+                Set.of(),
+                Map.of("a", 400L, "b", 0L, "c", 0L),
+                MAX,
+                false))
         .isEmpty();
   }
 
   @Test
   void aNodeWithAFullDiskLeadsNothingWhileAMajorityHasSpace() {
     Map<Integer, String> leaders = Map.of(0, "a", 1, "b");
-    assertThat(LeadershipPlan.of(leaders, NODES, Set.of("a"), RIGHT, MAX, false))
+    assertThat(LeadershipPlan.of(leaders, Map.of(), NODES, Set.of("a"), RIGHT, MAX, false))
         .contains(new Move(0, "a", "c", "the disk of a is nearly full"));
-    assertThat(LeadershipPlan.of(leaders, NODES, Set.of("a", "b"), RIGHT, MAX, true)).isEmpty();
+    assertThat(LeadershipPlan.of(leaders, Map.of(), NODES, Set.of("a", "b"), RIGHT, MAX, true))
+        .isEmpty();
     Map<Integer, String> moved = Map.of(0, "c", 1, "b", 2, "c", 3, "b");
-    assertThat(LeadershipPlan.of(moved, NODES, Set.of("a"), RIGHT, MAX, true)).isEmpty();
+    assertThat(LeadershipPlan.of(moved, Map.of(), NODES, Set.of("a"), RIGHT, MAX, true)).isEmpty();
   }
 
   @Test
   void howWrongAClockMayBeIsSaid() {
     Map<Integer, String> leaders = Map.of(0, "a");
     Map<String, Long> offsets = Map.of("a", 700L, "b", 0L, "c", 0L);
-    assertThat(LeadershipPlan.of(leaders, NODES, Set.of(), offsets, Duration.ofMillis(700), false))
+    assertThat(
+            LeadershipPlan.of(
+                leaders, Map.of(), NODES, Set.of(), offsets, Duration.ofMillis(700), false))
         .isEmpty();
     assertThat(
-            LeadershipPlan.of(leaders, NODES, Set.of(), offsets, Duration.ofMillis(699), false)
+            LeadershipPlan.of(
+                    leaders, Map.of(), NODES, Set.of(), offsets, Duration.ofMillis(699), false)
                 .map(Move::reason))
         .contains("the clock of a is more than 699 ms from those of the others");
   }
@@ -62,6 +73,7 @@ class LeadershipPlanTest {
     assertThat(
             LeadershipPlan.of(
                 leaders,
+                Map.of(),
                 NODES,
                 Set.of(),
                 Map.of("a", 5_003L, "b", 4_998L, "c", 5_000L),
@@ -74,22 +86,30 @@ class LeadershipPlanTest {
   void nobodyIsJudgedByTwoClocks() {
     Map<Integer, String> leaders = Map.of(0, "a", 1, "b");
     Map<String, Long> apart = Map.of("a", 0L, "b", 9_000L);
-    assertThat(LeadershipPlan.of(leaders, NODES, Set.of(), apart, MAX, false)).isEmpty();
-    assertThat(LeadershipPlan.of(leaders, Set.of("a", "b"), Set.of(), apart, MAX, false)).isEmpty();
-    assertThat(LeadershipPlan.of(leaders, NODES, Set.of(), Map.of(), MAX, false)).isEmpty();
+    assertThat(LeadershipPlan.of(leaders, Map.of(), NODES, Set.of(), apart, MAX, false)).isEmpty();
+    assertThat(LeadershipPlan.of(leaders, Map.of(), Set.of("a", "b"), Set.of(), apart, MAX, false))
+        .isEmpty();
+    assertThat(LeadershipPlan.of(leaders, Map.of(), NODES, Set.of(), Map.of(), MAX, false))
+        .isEmpty();
   }
 
   @Test
   void leadersAreSpreadWhenAllIsCalm() {
     Map<Integer, String> leaders = Map.of(0, "a", 1, "a", 2, "a", 3, "b");
-    assertThat(LeadershipPlan.of(leaders, NODES, Set.of(), RIGHT, MAX, false)).isEmpty();
+    assertThat(LeadershipPlan.of(leaders, Map.of(), NODES, Set.of(), RIGHT, MAX, false)).isEmpty();
     assertThat(
-            LeadershipPlan.of(leaders, NODES, Set.of(), RIGHT, MAX, true)
+            LeadershipPlan.of(leaders, Map.of(), NODES, Set.of(), RIGHT, MAX, true)
                 .map(m -> List.of(m.from(), m.to())))
         .contains(List.of("a", "c"));
     assertThat(
             LeadershipPlan.of(
-                Map.of(0, "a", 1, "a", 2, "b", 3, "c"), NODES, Set.of(), RIGHT, MAX, true))
+                Map.of(0, "a", 1, "a", 2, "b", 3, "c"),
+                Map.of(),
+                NODES,
+                Set.of(),
+                RIGHT,
+                MAX,
+                true))
         .isEmpty();
   }
 
@@ -113,7 +133,8 @@ class LeadershipPlanTest {
       }
       int moves = 0;
       Optional<Move> move;
-      while ((move = LeadershipPlan.of(leaders, Set.copyOf(nodes), Set.of(), offsets, MAX, true))
+      while ((move =
+              LeadershipPlan.of(leaders, Map.of(), Set.copyOf(nodes), Set.of(), offsets, MAX, true))
           .isPresent()) {
         Move next = move.get();
         assertThat(leaders.get(next.partition())).isEqualTo(next.from()).isNotEqualTo(next.to());
@@ -126,5 +147,15 @@ class LeadershipPlanTest {
           right.stream().map(n -> Collections.frequency(leaders.values(), n)).toList();
       assertThat(Collections.max(led) - Collections.min(led)).isLessThanOrEqualTo(1);
     }
+  }
+
+  @Test
+  void partitionsWithOtherReplicasCountButDoNotMove() {
+    Map<Integer, String> leaders = Map.of(3, "a");
+    assertThat(
+            LeadershipPlan.of(leaders, Map.of("a", 1, "b", 5), NODES, Set.of(), RIGHT, MAX, true))
+        .contains(new Move(3, "a", "c", "a leads 2 partitions, c 0"));
+    assertThat(LeadershipPlan.of(leaders, Map.of("b", 5), NODES, Set.of(), RIGHT, MAX, true))
+        .isEmpty();
   }
 }

@@ -26,19 +26,19 @@ class PartitionCountTest {
   @CsvSource({"5,3,0", "6,3,3", "9,3,4", "100,3,6", "6,1,2", "100,5,9"})
   void partitionsFollowTheNodesOneStepAtATime(int storageNodes, int journalNodes, int next) {
     assertThat(
-            PartitionCount.next(catalog, nodes(storageNodes, Presence.HERE), journalNodes)
+            PartitionCount.next(catalog, nodes(storageNodes, Presence.HERE), journalNodes, 0)
                 .orElse(0))
         .isEqualTo(next);
   }
 
   @Test
   void nodesThatAreAwayOrLeaveDoNotCount() {
-    assertThat(PartitionCount.next(catalog, nodes(6, Presence.AWAY), 3)).isEmpty();
+    assertThat(PartitionCount.next(catalog, nodes(6, Presence.AWAY), 3, 0)).isEmpty();
     apply(Operation.newBuilder().setBeginControl(BeginControl.newBuilder().setEpoch(1)));
     apply(
         Operation.newBuilder()
             .setSetNodeLeaving(SetNodeLeaving.newBuilder().setNode("s0").setLeaving(true)));
-    assertThat(PartitionCount.next(catalog, nodes(6, Presence.HERE), 3)).isEmpty();
+    assertThat(PartitionCount.next(catalog, nodes(6, Presence.HERE), 3, 0)).isEmpty();
   }
 
   @Test
@@ -46,12 +46,12 @@ class PartitionCountTest {
     apply(Operation.newBuilder().setBeginControl(BeginControl.newBuilder().setEpoch(1)));
     apply(
         Operation.newBuilder().setWantDataPartitions(WantDataPartitions.newBuilder().setCount(3)));
-    assertThat(PartitionCount.next(catalog, nodes(8, Presence.HERE), 3)).isEmpty();
+    assertThat(PartitionCount.next(catalog, nodes(8, Presence.HERE), 3, 0)).isEmpty();
     apply(
         Operation.newBuilder()
             .setOpenDataPartitions(OpenDataPartitions.newBuilder().setCount(3).setControlEpoch(1)));
-    assertThat(PartitionCount.next(catalog, nodes(7, Presence.HERE), 3)).isEmpty();
-    assertThat(PartitionCount.next(catalog, nodes(8, Presence.HERE), 3)).hasValue(4);
+    assertThat(PartitionCount.next(catalog, nodes(7, Presence.HERE), 3, 0)).isEmpty();
+    assertThat(PartitionCount.next(catalog, nodes(8, Presence.HERE), 3, 0)).hasValue(4);
   }
 
   private void apply(Operation.Builder operation) {
@@ -65,5 +65,14 @@ class PartitionCountTest {
         .mapToObj(
             n -> new ObservedNode("s" + n, "", Optional.of(""), presence, Bytes.UNKNOWN, Map.of()))
         .toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3,3,3", "9,3,4", "3,7,7", "3,500,9"})
+  void eachDataNodeGetsAPartition(int storageNodes, int dataNodes, int next) {
+    assertThat(PartitionCount.next(catalog, nodes(storageNodes, Presence.HERE), 3, dataNodes))
+        .hasValue(next);
+    assertThat(PartitionCount.atLeast(storageNodes, 3, dataNodes))
+        .isLessThanOrEqualTo(Partitions.MAX_DATA_PARTITIONS);
   }
 }

@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.vecraft.crd.cluster.ClusterSpec;
 import io.vecraft.crd.cluster.ControlHost;
 import io.vecraft.crd.cluster.ControlSpec;
+import io.vecraft.crd.cluster.DataNodesSpec;
 import io.vecraft.crd.cluster.GatewayEmbeddingSpec;
 import io.vecraft.crd.cluster.GatewaySpec;
 import io.vecraft.crd.cluster.PodSettings;
@@ -147,7 +148,7 @@ final class ClusterObjects {
         journal.pods());
   }
 
-  /** Dedicated journal nodes of a partition. */
+  /** The data nodes, or dedicated journal nodes of a partition. */
   private Stream<HasMetadata> pool(JournalPools.Wanted wanted) {
     JournalPool part = wanted.part();
     return journal(
@@ -158,7 +159,11 @@ final class ClusterObjects {
             // If there are more nodes than replicas, replicas are spread.
             "--zone=$(NODE_NAME)"),
         wanted.nodes(),
-        Workloads::withVolumesOfNodes,
+        // A data node may get a replica just as it is found empty, so its volume outlives it.
+        set ->
+            part.equals(JournalPool.DATA)
+                ? leaving(set, wanted.size())
+                : Workloads.withVolumesOfNodes(set),
         wanted.spec().volume(),
         wanted.spec().resources(),
         wanted.spec().pods());
@@ -175,6 +180,8 @@ final class ClusterObjects {
     String self = "$(POD_NAME)." + names.dns(names.of(part));
     JournalArchive all = JournalArchive.of(spec);
     JournalArchive archive = part == Component.JOURNAL ? all : all.withoutRestore();
+    // Any two data nodes may be the majority of a partition.
+    int voters = part.equals(JournalPool.DATA) ? DataNodesSpec.PARTITION_REPLICAS : replicas;
     var process =
         new PodProcess(
             part,
@@ -221,7 +228,7 @@ final class ClusterObjects {
                     Networks.from(names, clients(), Ports.INTERNAL),
                     Networks.from(names, journals(), Ports.REPLICATION),
                     Networks.fromAnywhere(Ports.OPS)))),
-        Networks.budget(names, part, replicas, Math.max(1, (replicas - 1) / 2)));
+        Networks.budget(names, part, replicas, Math.max(1, (voters - 1) / 2)));
   }
 
   /** All journal nodes: replicas of a partition may move between any of them. */
@@ -254,7 +261,7 @@ final class ClusterObjects {
     StorageSpec wanted = planned.set().spec();
     StoragePlan plan = planned.plan();
     String self = "$(POD_NAME)." + names.dns(names.of(part));
-    JournalArchive archive = JournalArchive.of(spec).withoutRestore();
+    JournalArchive archive = JournalArchive.of(spec).ofStorage();
     List<String> pooled = part instanceof Pool pool ? List.of("--pool=" + pool.name()) : List.of();
     var process =
         new PodProcess(
@@ -267,7 +274,7 @@ final class ClusterObjects {
                     "--data=" + PodParts.DATA,
                     "--listen=0.0.0.0:" + Ports.INTERNAL,
                     "--advertise=" + self + ":" + Ports.INTERNAL),
-                PodParts.concat(pooled, archive.readingArguments())),
+                PodParts.concat(pooled, archive.storageArguments())),
             StorageHeap.percent(wanted),
             List.of(PodParts.port("internal", Ports.INTERNAL)),
             PodParts.concat(
@@ -449,7 +456,7 @@ final class ClusterObjects {
     return spec.gateway().embeddings().flatMap(GatewayEmbeddingSpec::keys);
   }
 
-  private static List<String> controlArguments(ControlSpec control) {
+  private List<String> controlArguments(ControlSpec control) {
     var all = new ArrayList<String>();
     all.add("--listen=0.0.0.0:" + Ports.INTERNAL);
     all.add("--advertise=$(POD_IP):" + Ports.INTERNAL);
@@ -458,6 +465,12 @@ final class ClusterObjects {
     Optional.ofNullable(control.repairs()).ifPresent(n -> all.add("--repairs=" + n));
     Optional.ofNullable(control.moves()).ifPresent(n -> all.add("--moves=" + n));
     Optional.ofNullable(control.splitRecords()).ifPresent(n -> all.add("--split-records=" + n));
+    if (!control.spreads()) {
+      all.add("--spread=off");
+    }
+    if (spec.journal().dataNodes() != null) {
+      all.add("--data-pool=" + JournalPool.DATA.name());
+    }
     return List.copyOf(all);
   }
 

@@ -207,7 +207,10 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
     Map<String, StatefulSet> sets = OwnedObjects.byName(context, StatefulSet.class);
     JournalPools pools =
         JournalPools.of(
-            OwnedObjects.byName(context, JournalPartition.class).values().stream(), sets, names);
+            resource.getSpec().journal(),
+            OwnedObjects.byName(context, JournalPartition.class).values().stream(),
+            sets,
+            names);
     var secrets = new ClusterSecrets(names, resource.getSpec(), pools.parts(), clock);
     var trust = new AtomicReference<>(trust(Optional.ofNullable(sets.get(etcd(names)))));
     var replacing = new AtomicBoolean();
@@ -269,6 +272,14 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
           () -> lostMember.set(lostMember(resource, names, etcdSet, context, events)));
       List<StorageSet.Planned> planned =
           storage.run(leaving, step -> attempt(Step.STORAGE, problems, step));
+      JournalPools drained =
+          pools.drained(count ->
+              storage.resize(
+                  JournalPool.DATA,
+                  count,
+                  leaving,
+                  step -> attempt(Step.PARTITIONS, problems, step)));
+      drained.wanted().forEach(pool -> pool.size().waiting().ifPresent(emptying::add));
       attempt(
           Step.ISSUERS,
           problems,
@@ -281,7 +292,7 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
                   ClusterObjects.of(
                       resource,
                       domain,
-                      pools,
+                      drained,
                       planned,
                       storage.left(),
                       new EtcdTemplate(trust.get(), pods),
@@ -306,7 +317,10 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
             problems,
             () ->
                 emptying.add(
-                    new JournalPoolRemoval(context.getClient(), resource, names).run(pool, set)));
+                    pool.equals(JournalPool.DATA)
+                        ? storage.remove(pool)
+                        : new JournalPoolRemoval(context.getClient(), resource, names)
+                            .run(pool, set)));
       }
     }
     var control = new AtomicReference<Optional<ControllerState>>(Optional.empty());

@@ -7,7 +7,7 @@ public final class ControlledPartitions {
   private ControlledPartitions() {}
 
   /** The data partitions that a cluster of so many nodes comes to have at least. */
-  public static int atLeast(int storageNodes, int journalNodes) {
-    return EmbeddedController.dataPartitions(storageNodes, journalNodes);
+  public static int atLeast(int storageNodes, int journalNodes, int dataNodes) {
+    return EmbeddedController.dataPartitions(storageNodes, journalNodes, dataNodes);
   }
 }

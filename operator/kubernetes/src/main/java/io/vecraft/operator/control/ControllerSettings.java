@@ -25,6 +25,8 @@ public record ControllerSettings(Fixed fixed, Identity internal, Optional<Identi
    * @param repairs shards that get a replica for a lost one at the same time; empty: the default
    * @param moves shards that move at the same time; empty: the default
    * @param splitRecords of a shard at which it is split; empty: the default
+   * @param spread whether the children of splits move to further partitions
+   * @param dataPool of the journal's data nodes, if there are any
    * @param grace how long a storage node may be unavailable before its replicas are recreated
    *     elsewhere
    * @param maxClockOffset larger differences between machine clocks are logged
@@ -38,6 +40,8 @@ public record ControllerSettings(Fixed fixed, Identity internal, Optional<Identi
       Optional<Integer> repairs,
       Optional<Integer> moves,
       Optional<Integer> splitRecords,
+      boolean spread,
+      Optional<String> dataPool,
       Duration grace,
       Duration maxClockOffset) {
     public Fixed {

@@ -45,7 +45,8 @@ record EngineControl(String process) implements ControlStarter {
             INTERVAL,
             fixed.maxClockOffset(),
             fixed.splitRecords().map(Long::valueOf).orElse(SplitPlan.DEFAULT_RECORDS),
-            /* spread= */ true);
+            fixed.spread(),
+            fixed.dataPool());
     return new Started(EmbeddedController.start(access, settings));
   }
 

@@ -22,6 +22,9 @@ import java.util.function.Function;
  * concurrent use.
  */
 public final class Gateway {
+  /** Name of the pool of the journal's data nodes. */
+  public static final String DATA_POOL = "data";
+
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration CALL = Duration.ofSeconds(10);
 

@@ -139,6 +139,7 @@ public final class PartitionReconciler implements Reconciler<JournalPartition> {
               case RecentAnswers.Told(var partitions) ->
                   PartitionReport.of(
                       resource,
+                      cluster.get().getSpec().journal(),
                       partitions,
                       place(resource, partitions, context.getClient(), cluster.get()),
                       clock);
@@ -166,7 +167,7 @@ public final class PartitionReconciler implements Reconciler<JournalPartition> {
       JsonNode partitions,
       KubernetesClient client,
       VecraftCluster cluster) {
-    Placement wanted = Placement.of(resource);
+    Placement wanted = Placement.of(resource, cluster.getSpec().journal());
     Optional<Placement> recorded = PartitionReport.recorded(resource, partitions);
     if (recorded.isEmpty() || recorded.get().equals(wanted) || cluster.getSpec().paused()) {
       return Optional.empty();

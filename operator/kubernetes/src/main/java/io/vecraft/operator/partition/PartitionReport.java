@@ -1,11 +1,14 @@
 package io.vecraft.operator.partition;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vecraft.crd.cluster.DataNodesSpec;
+import io.vecraft.crd.cluster.JournalSpec;
 import io.vecraft.crd.common.ConditionState;
 import io.vecraft.crd.common.ConditionStatus;
 import io.vecraft.crd.partition.JournalPartition;
 import io.vecraft.crd.partition.JournalPartitionSpec;
 import io.vecraft.crd.partition.JournalPartitionStatus;
+import io.vecraft.crd.partition.PartitionRole;
 import io.vecraft.operator.engine.Gateway;
 import io.vecraft.operator.status.Conditions;
 import java.time.Clock;
@@ -31,8 +34,17 @@ final class PartitionReport {
     /** The default placement. */
     static final Placement DEFAULT = new Placement(SHARED, 0);
 
-    static Placement of(JournalPartition resource) {
+    /**
+     * As the resource says; a data partition that says nothing is on the data nodes, if there are
+     * any.
+     */
+    static Placement of(JournalPartition resource, JournalSpec journal) {
       JournalPartitionSpec spec = resource.getSpec();
+      if (journal.dataNodes() != null
+          && spec.role() == PartitionRole.DATA
+          && spec.wantedReplicas() == 0) {
+        return new Placement(Gateway.DATA_POOL, DataNodesSpec.PARTITION_REPLICAS);
+      }
       return new Placement(
           spec.ownStorage().isPresent() ? Gateway.poolOf(spec.partition()) : SHARED,
           spec.wantedReplicas());
@@ -79,7 +91,11 @@ final class PartitionReport {
    * @param refused why the gateways refused the placement; empty when they accepted it
    */
   static JournalPartitionStatus of(
-      JournalPartition resource, JsonNode partitions, Optional<String> refused, Clock clock) {
+      JournalPartition resource,
+      JournalSpec journal,
+      JsonNode partitions,
+      Optional<String> refused,
+      Clock clock) {
     int number = resource.getSpec().partition();
     Conditions conditions = conditions(resource, clock);
     for (JsonNode partition : partitions) {
@@ -89,7 +105,7 @@ final class PartitionReport {
         List<String> replicas = new ArrayList<>();
         partition.path("replicas").forEach(r -> replicas.add(r.asText()));
         place(
-            Placement.of(resource),
+            Placement.of(resource, journal),
             recorded(resource, partitions),
             partition.path("moving").asBoolean(),
             refused,

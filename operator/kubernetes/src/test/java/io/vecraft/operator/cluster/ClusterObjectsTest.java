@@ -57,7 +57,10 @@ class ClusterObjectsTest {
             cluster,
             "cluster.local",
             JournalPools.of(
-                partitions(directory), Map.of(), ClusterNames.of(cluster, "cluster.local")),
+                cluster.getSpec().journal(),
+                partitions(directory),
+                Map.of(),
+                ClusterNames.of(cluster, "cluster.local")),
             asWanted(cluster, collections(directory)),
             List.of(),
             new EtcdTemplate(Optional.empty(), Optional.of(OPERATOR)),

@@ -118,6 +118,8 @@ class ControllerSupervisorsTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            true,
+            Optional.empty(),
             Duration.ofSeconds(300),
             Duration.ofMillis(500)),
         new Identity(certificate, "key", "ca"),

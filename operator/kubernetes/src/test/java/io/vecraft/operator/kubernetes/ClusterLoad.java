@@ -154,6 +154,11 @@ final class ClusterLoad {
     assertThat(attempts).filteredOn(Attempt::last).as("given up during: " + what).isEmpty();
   }
 
+  /** Attempts that have failed, also those that succeeded when they were repeated. */
+  List<Attempt> failed() {
+    return workload.failed();
+  }
+
   /** Waits until the clients have been told some more. */
   void awaitAnswers() {
     int now = workload.answered();

@@ -156,6 +156,7 @@ final class LiveCluster {
   private static int wanted(ClusterSpec spec) {
     return spec.etcd().managed().replicas()
         + spec.journal().replicas()
+        + spec.journal().dataNodeCount()
         + spec.storage().replicas()
         + spec.query().replicas()
         + spec.gateway().replicas()

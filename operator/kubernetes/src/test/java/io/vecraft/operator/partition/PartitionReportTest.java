@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.vecraft.crd.cluster.DataNodesSpec;
+import io.vecraft.crd.cluster.JournalSpec;
 import io.vecraft.crd.common.ConditionState;
 import io.vecraft.crd.partition.JournalPartition;
 import io.vecraft.crd.partition.JournalPartitionSpec;
@@ -35,7 +37,7 @@ class PartitionReportTest {
             .readTree(
                 "[{\"id\":2},{\"id\":3,\"leader\":\"b\",\"replicas\":[\"b\",\"a\"]%s}]"
                     .formatted(recorded));
-    return PartitionReport.of(resource, partitions, refused, CLOCK)
+    return PartitionReport.of(resource, JournalSpec.DEFAULT, partitions, refused, CLOCK)
         .condition("Placed")
         .orElseThrow();
   }
@@ -66,5 +68,24 @@ class PartitionReportTest {
             placed(resource(new PartitionStorageSpec(null, null, null)), "", Optional.empty())
                 .reason())
         .isEqualTo("Unsupported");
+  }
+
+  @Test
+  void onlyDataPartitionsWithoutAPlacementGoToTheDataNodes() {
+    var own = new PartitionStorageSpec(null, null, null);
+    assertThat(withDataNodes(PartitionRole.DATA, null, null)).isEqualTo("3 nodes of pool data");
+    assertThat(withDataNodes(PartitionRole.DATA, 3, null)).isEqualTo("3 nodes of pool shared");
+    assertThat(withDataNodes(PartitionRole.DATA, null, own))
+        .isEqualTo("3 nodes of pool partition-3");
+    assertThat(withDataNodes(PartitionRole.TRANSACTION, null, null))
+        .isEqualTo("all nodes of pool shared");
+  }
+
+  private static String withDataNodes(
+      PartitionRole role, @Nullable Integer replicas, @Nullable PartitionStorageSpec storage) {
+    var resource = new JournalPartition();
+    resource.setSpec(new JournalPartitionSpec("main", 3, role, replicas, storage));
+    var journal = new JournalSpec(3, 2, null, null, null, new DataNodesSpec(5, null, null, null));
+    return PartitionReport.Placement.of(resource, journal).toString();
   }
 }

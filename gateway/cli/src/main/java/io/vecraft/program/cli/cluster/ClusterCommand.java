@@ -11,6 +11,7 @@ import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.local.ClusterShape;
 import io.vecraft.program.local.LocalCluster;
+import io.vecraft.program.local.LocalDataNodes;
 import io.vecraft.program.local.LocalProcess;
 import io.vecraft.program.rest.ApiException;
 import io.vecraft.program.rest.RestClient;
@@ -129,6 +130,14 @@ public final class ClusterCommand implements Runnable {
     int journals = 3;
 
     @Option(
+        names = "--data-nodes",
+        paramLabel = "N",
+        description =
+            "Further journal nodes, 3 or more, which share the data partitions. A cluster that"
+                + " exists gets the missing ones. Default: none.")
+    Optional<Integer> dataNodes = Optional.empty();
+
+    @Option(
         names = "--storage",
         defaultValue = "3",
         paramLabel = "N",
@@ -214,7 +223,8 @@ public final class ClusterCommand implements Runnable {
     @Override
     public Integer call() throws IOException {
       Output out = new Output(spec.commandLine().getOut());
-      LocalCluster cluster = findOrCreate();
+      LocalCluster cluster =
+          dataNodes.isPresent() ? withDataNodes(dataNodes.get()) : findOrCreate();
       cluster.keepArchiveOf(System.getenv());
       cluster.start();
       for (LocalProcess process : cluster.processes()) {
@@ -247,6 +257,21 @@ public final class ClusterCommand implements Runnable {
         }
       } catch (ApiException closed) {
         // It requires keys, or its own log has the warning.
+      }
+    }
+
+    private LocalCluster withDataNodes(int count) throws IOException {
+      if (namespaces || controls == 0) {
+        throw new UsageException(
+            "--data-nodes cannot be combined with --namespaces or --control 0");
+      }
+      try {
+        LocalDataNodes.requireCount(count);
+        LocalCluster cluster = findOrCreate();
+        LocalDataNodes.growTo(cluster, count);
+        return cluster;
+      } catch (IllegalArgumentException e) {
+        throw new UsageException(Optional.ofNullable(e.getMessage()).orElse("wrong argument"));
       }
     }
 

@@ -4,21 +4,24 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.local.LocalCluster;
+import io.vecraft.program.local.LocalDataNodes;
+import io.vecraft.program.rest.ApiException;
 import io.vecraft.program.rest.RestClient;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Takes a storage node out of the local cluster, once nothing is on it any more. */
+/** Takes a storage node or a data node out of the local cluster, once nothing is on it any more. */
 @Command(
     name = "remove",
     mixinStandardHelpOptions = true,
     description =
-        "Let a storage node leave, wait until its replicas are elsewhere, and end its process.")
+        "Drain a storage node or a data node, wait until it is empty, and end its process.")
 final class ClusterRemove extends ClusterCommand.OneAction {
   private static final Duration TRY = Duration.ofSeconds(30);
   private static final Duration PATIENCE = Duration.ofSeconds(5);
@@ -36,19 +39,50 @@ final class ClusterRemove extends ClusterCommand.OneAction {
 
   @Override
   void run(LocalCluster cluster, Output out) throws IOException {
-    if (!cluster.process(name).role().equals("storage")) {
-      throw new UsageException(name + " is not a storage node");
+    List<String> dataNodes = LocalDataNodes.names(cluster);
+    if (!dataNodes.contains(name) && !cluster.process(name).role().equals("storage")) {
+      throw new UsageException(name + " is not a storage node or a data node");
     }
     try (RestClient api = api(cluster)) {
-      NodeCommand.drain(api, name, force);
-      out.line("%s leaves", name);
-      awaitEmpty(api);
+      if (dataNodes.contains(name)) {
+        requireEnough(api, dataNodes.size() - 1);
+      }
+      if (drain(api, dataNodes.contains(name))) {
+        out.line("%s leaves", name);
+        awaitEmpty(api);
+      }
       cluster.stop(name, Duration.ofMinutes(1));
       // The next one of that name is somebody else.
       NodeCommand.stay(api, name);
     }
     cluster.forget(name);
     out.line("%s has left", name);
+  }
+
+  /** False for a data node without a partition, which the gateways do not know. */
+  private boolean drain(RestClient api, boolean dataNode) {
+    try {
+      NodeCommand.drain(api, name, force);
+      return true;
+    } catch (ApiException e) {
+      if (dataNode && e.code().equals("not_found")) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  /** Refuses a drain that could never end. */
+  private static void requireEnough(RestClient api, int remaining) {
+    for (JsonNode partition : api.get("/v1/journal").findParents("replicas_wanted")) {
+      boolean inPool = partition.path("pool").asText().equals(LocalDataNodes.POOL);
+      int wanted = partition.path("replicas_wanted").asInt();
+      if (inPool && wanted > remaining) {
+        throw new UsageException(
+            "partition %s has %d replicas, and %d data nodes would stay: add one, or place it in another pool"
+                .formatted(partition.path("id"), wanted, remaining));
+      }
+    }
   }
 
   private static RestClient api(LocalCluster cluster) throws IOException {

@@ -92,6 +92,14 @@ public final class ControlCommand implements Callable<Integer> {
   Switch spread = Switch.ON;
 
   @Option(
+      names = "--data-pool",
+      paramLabel = "NAME",
+      description =
+          "Pool of the journal's data nodes. Once it has three, the data partitions that were not"
+              + " placed by hand are spread over them. Default: none.")
+  Optional<String> dataPool = Optional.empty();
+
+  @Option(
       names = "--interval-ms",
       paramLabel = "MS",
       defaultValue = "1000",
@@ -127,7 +135,8 @@ public final class ControlCommand implements Callable<Integer> {
           common.maxClockOffset(),
           Duration.ofMillis(retentionIntervalMs),
           splitRecords,
-          spread == Switch.ON);
+          spread == Switch.ON,
+          dataPool);
     } catch (IllegalArgumentException e) {
       throw new UsageException(Optional.ofNullable(e.getMessage()).orElse("bad setting"));
     }

@@ -10,6 +10,7 @@ import io.vecraft.crd.cluster.VecraftCluster;
 import io.vecraft.operator.cluster.etcd.EtcdAccess;
 import io.vecraft.operator.cluster.layout.ClusterNames;
 import io.vecraft.operator.cluster.layout.Component;
+import io.vecraft.operator.cluster.layout.JournalPool;
 import io.vecraft.operator.cluster.secrets.ClusterSecrets;
 import io.vecraft.operator.control.ControlledCluster;
 import io.vecraft.operator.control.ControllerSettings;
@@ -115,6 +116,8 @@ public final class ControlStep {
             Optional.ofNullable(spec.control().repairs()),
             Optional.ofNullable(spec.control().moves()),
             Optional.ofNullable(spec.control().splitRecords()),
+            spec.control().spreads(),
+            Optional.ofNullable(spec.journal().dataNodes()).map(_ -> JournalPool.DATA.name()),
             Duration.ofSeconds(spec.control().graceSeconds()),
             Duration.ofMillis(spec.clock().maxOffsetMilliseconds())),
         internal,

@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * What the Pods of journal nodes need for the archive that they write, and for the one that a new
- * cluster is restored from. Storage nodes read the archive when they have lost shards.
+ * cluster is restored from. Storage nodes keep checkpoints in the archive, and read it when they
+ * have lost shards.
  *
  * <p>The Secrets may be missing: the node reads them for each request once they exist, and a
  * restored cluster does not need them any more.
@@ -50,14 +52,39 @@ public record JournalArchive(Optional<ArchiveSpec> archive, Optional<RestoreSpec
       arguments.add("--restore-to=" + spec.to());
       Optional.ofNullable(spec.cluster()).ifPresent(id -> arguments.add("--restore-cluster=" + id));
     });
+    arguments.addAll(checkpoints());
     arguments.addAll(credentials());
     return List.copyOf(arguments);
   }
 
-  /** For nodes that only read the archive. */
-  public List<String> readingArguments() {
-    return PodParts.concat(
-        archive.stream().map(spec -> "--archive=" + spec.url()).toList(), credentials());
+  /**
+   * For storage nodes. Their Pods know of a restore only on request, so that a new operator does
+   * not restart those of a restored cluster.
+   */
+  public JournalArchive ofStorage() {
+    return new JournalArchive(archive, restore.filter(spec -> spec.checkpoints() != null));
+  }
+
+  /** The arguments of storage nodes. */
+  public List<String> storageArguments() {
+    var arguments = new ArrayList<String>();
+    archive.ifPresent(spec -> arguments.add("--archive=" + spec.url()));
+    restore.ifPresent(spec -> {
+      arguments.add("--restore-from=" + spec.url());
+      if (Boolean.FALSE.equals(spec.checkpoints())) {
+        arguments.add("--rebuild-indexes");
+      }
+    });
+    arguments.addAll(checkpoints());
+    arguments.addAll(credentials());
+    return List.copyOf(arguments);
+  }
+
+  private List<String> checkpoints() {
+    return archive.stream()
+        .flatMap(spec -> Stream.ofNullable(spec.checkpoints()))
+        .map(count -> "--archive-checkpoints=" + count)
+        .toList();
   }
 
   private List<String> credentials() {

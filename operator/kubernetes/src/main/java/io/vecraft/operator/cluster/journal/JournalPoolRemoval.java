@@ -54,7 +54,7 @@ public final class JournalPoolRemoval {
         return name + " is removed when the gateways report that it is empty";
       }
       if (mayHaveReplicas(gateway.get().partitions(), pool, name)) {
-        return "partition %d is moving from %s".formatted(pool.partition(), name);
+        return "partition %d is moving from %s".formatted(pool.partition().orElseThrow(), name);
       }
     } catch (GatewayException e) {
       return "%s is removed when the gateways report that it is empty: %s"
@@ -74,7 +74,7 @@ public final class JournalPoolRemoval {
    */
   static boolean mayHaveReplicas(JsonNode partitions, JournalPool pool, String set) {
     for (JsonNode partition : partitions) {
-      if (partition.path("id").asInt() == pool.partition()) {
+      if (partition.path("id").asInt() == pool.partition().orElseThrow()) {
         boolean there =
             partition.path("moving").asBoolean(true)
                 || partition.path("pool").asText(pool.name()).equals(pool.name());

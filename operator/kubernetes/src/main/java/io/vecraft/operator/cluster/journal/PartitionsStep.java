@@ -49,7 +49,10 @@ public final class PartitionsStep {
       VecraftCluster cluster, int storageNodes, Map<String, JournalPartition> known) {
     int wanted = cluster.getSpec().journal().dataPartitions();
     int expected =
-        ControlledPartitions.atLeast(storageNodes, cluster.getSpec().journal().replicas());
+        ControlledPartitions.atLeast(
+            storageNodes,
+            cluster.getSpec().journal().replicas(),
+            cluster.getSpec().journal().dataNodeCount());
     if (known.size() >= Math.max(wanted, expected) + OTHERS) {
       return Optional.empty();
     }

@@ -3,6 +3,7 @@ package io.vecraft.operator.cluster.report;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.operator.cluster.layout.ClusterNames;
 import io.vecraft.operator.cluster.layout.Component;
+import io.vecraft.operator.cluster.layout.JournalPool;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -150,6 +151,9 @@ public record DiskSpace(Level level, String message) {
   }
 
   private static String journalField(String pod, ClusterNames names) {
+    if (set(pod).equals(names.of(JournalPool.DATA))) {
+      return "journal.dataNodes.volume.size";
+    }
     String dedicated = names.of(Component.JOURNAL) + "-p";
     return pod.startsWith(dedicated)
         ? "storage.volume.size of JournalPartition "

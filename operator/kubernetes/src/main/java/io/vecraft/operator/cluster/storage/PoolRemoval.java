@@ -6,24 +6,24 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.vecraft.operator.apply.Labels;
 import io.vecraft.operator.cluster.layout.ClusterNames;
-import io.vecraft.operator.cluster.layout.Pool;
+import io.vecraft.operator.cluster.layout.PodGroup;
 import io.vecraft.operator.engine.GatewayException;
 import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Removes the storage nodes of a pool that no resource requests. They are drained like those of any
- * other set ({@link StorageStep}), and the StatefulSet shrinks. When it is empty, its drain orders
- * are cancelled, and the other objects and the StatefulSet are deleted. Kubernetes deletes each
- * volume with its node.
+ * Removes the nodes of a pool that no resource requests. They are drained like those of any other
+ * set ({@link StorageStep}), and the StatefulSet shrinks. When it is empty, its drain orders are
+ * cancelled, and the other objects and the StatefulSet are deleted. Kubernetes deletes the volume
+ * of a storage node with it.
  */
 final class PoolRemoval {
   private final KubernetesClient client;
   private final ClusterNames names;
-  private final Pool pool;
+  private final PodGroup pool;
   private final StorageStep step;
 
-  PoolRemoval(KubernetesClient client, ClusterNames names, Pool pool, StorageStep step) {
+  PoolRemoval(KubernetesClient client, ClusterNames names, PodGroup pool, StorageStep step) {
     this.client = client;
     this.names = names;
     this.pool = pool;

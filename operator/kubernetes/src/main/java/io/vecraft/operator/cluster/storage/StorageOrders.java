@@ -61,8 +61,7 @@ final class StorageOrders {
       List<Failure> failures = leave(plan.leave(), leaving);
       return with(StoragePlan.of(wanted, there, draining, leaving, set), failures);
     } catch (GatewayException e) {
-      return StoragePlan.unchanged(
-          there, meant, "storage nodes cannot be drained: " + e.getMessage());
+      return StoragePlan.unchanged(there, meant, "nodes cannot be drained: " + e.getMessage());
     }
   }
 

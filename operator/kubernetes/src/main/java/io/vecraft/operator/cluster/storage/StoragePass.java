@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 
 /**
  * The storage nodes of a cluster in one pass: {@link StorageStep} for every desired set, {@link
- * PoolRemoval} for each unused pool. For one thread.
+ * PoolRemoval} for each unused pool. The journal's data nodes are drained in the same way. For one
+ * thread.
  */
 public final class StoragePass {
   private final KubernetesClient client;
@@ -108,27 +109,35 @@ public final class StoragePass {
   public List<StorageSet.Planned> run(Set<String> leaving, Attempt attempt) {
     var planned = new ArrayList<StorageSet.Planned>();
     for (StorageSet set : wanted) {
-      StoragePlan plan = plan(set, leaving, attempt);
+      StoragePlan plan = plan(set.part(), step(set.part(), set.spec()), leaving, attempt);
       plan.waiting().ifPresent(waiting::add);
       refused |= plan.refused();
       planned.add(new StorageSet.Planned(set, plan));
     }
     for (Pool pool : left) {
-      StatefulSet set = Objects.requireNonNull(sets.get(names.of(pool)));
-      attempt.run(
-          () -> waiting.add(new PoolRemoval(client, names, pool, step(pool, 0, 0)).run(set)));
+      attempt.run(() -> waiting.add(remove(pool)));
     }
     return List.copyOf(planned);
+  }
+
+  /** Runs the next step of the removal of an existing set; returns what it waits for. */
+  public String remove(PodGroup part) {
+    StatefulSet set = Objects.requireNonNull(sets.get(names.of(part)));
+    return new PoolRemoval(client, names, part, step(part, 0, 0)).run(set);
+  }
+
+  /** Drains the nodes of a set beyond a number, and returns its size; see {@link #run}. */
+  public StoragePlan resize(PodGroup part, int nodes, Set<String> leaving, Attempt attempt) {
+    return plan(part, step(part, nodes, 0), leaving, attempt);
   }
 
   /**
    * The size of a set. If that is unknown, an existing set keeps its size and a missing one is not
    * created, because it could have fewer Pods than exist.
    */
-  private StoragePlan plan(StorageSet wanted, Set<String> leaving, Attempt attempt) {
-    String name = names.of(wanted.part());
+  private StoragePlan plan(PodGroup part, StorageStep step, Set<String> leaving, Attempt attempt) {
+    String name = names.of(part);
     Optional<StatefulSet> set = Optional.ofNullable(sets.get(name));
-    StorageStep step = step(wanted.part(), wanted.spec());
     var plan = new AtomicReference<StoragePlan>(step.untaken(set));
     boolean taken = attempt.run(() -> plan.set(step.run(set, !leaving.contains(name))));
     if (set.isEmpty() && !taken) {

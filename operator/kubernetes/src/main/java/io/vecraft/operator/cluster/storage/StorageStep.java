@@ -65,7 +65,7 @@ final class StorageStep {
     return StoragePlan.unchanged(
         set.map(s -> s.getSpec().getReplicas()).orElse(wanted),
         draining(set),
-        "storage nodes cannot be drained: their state is unknown");
+        "nodes cannot be drained: their state is unknown");
   }
 
   /**
@@ -85,7 +85,7 @@ final class StorageStep {
     }
     if (!applied) {
       return StoragePlan.unchanged(
-          there, draining, "storage nodes are drained after their volumes have grown");
+          there, draining, "nodes are drained after their volumes have grown");
     }
     return new StorageOrders(new ThroughGateways(), names.of(part)).give(nodes, there, draining);
   }

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
+import io.vecraft.crd.cluster.DataNodesSpec;
+import io.vecraft.crd.cluster.JournalSpec;
 import io.vecraft.crd.partition.JournalPartition;
 import io.vecraft.crd.partition.JournalPartitionSpec;
 import io.vecraft.crd.partition.PartitionRole;
@@ -13,8 +15,10 @@ import io.vecraft.crd.partition.PartitionStorageSpec;
 import io.vecraft.operator.apply.Labels;
 import io.vecraft.operator.cluster.layout.ClusterNames;
 import io.vecraft.operator.cluster.layout.JournalPool;
+import io.vecraft.operator.cluster.storage.StoragePlan;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +64,7 @@ class JournalPoolsTest {
   void thereAreAsManyNodesAsReplicasAndNeverFewerThanThereWere() {
     JournalPools pools =
         JournalPools.of(
+            JournalSpec.DEFAULT,
             Stream.of(partition(5, 5, true), partition(3, null, true), partition(4, 2, false)),
             sets(set("journal", 3), set("journal-p5", 3), set("journal-p3", 4)),
             NAMES);
@@ -73,6 +78,7 @@ class JournalPoolsTest {
   void whatNoResourceWantsIsLeft() {
     JournalPools pools =
         JournalPools.of(
+            JournalSpec.DEFAULT,
             Stream.of(partition(3, null, true), partition(4, null, false)),
             sets(set("journal", 3), set("storage", 2), set("journal-p4", 3)),
             NAMES);
@@ -98,5 +104,20 @@ class JournalPoolsTest {
     assertThat(
             JournalPoolRemoval.mayHaveReplicas(partitions, new JournalPool(4), "main-journal-p4"))
         .isEqualTo(mayHave);
+  }
+
+  @Test
+  void dataNodesStayUntilTheyAreDrained() {
+    Map<String, StatefulSet> sets = sets(set("journal-data", 6));
+    var journal = new JournalSpec(3, 2, null, null, null, new DataNodesSpec(4, null, null, null));
+    JournalPools pools =
+        JournalPools.of(journal, Stream.of(partition(3, null, true)), sets, NAMES)
+            .drained(desired -> StoragePlan.settled(desired + 1, Set.of()));
+    assertThat(pools.wanted())
+        .extracting(wanted -> wanted.part().text() + " " + wanted.nodes())
+        .containsExactly("journal-data 5", "journal-p3 3");
+    assertThat(pools.left()).isEmpty();
+    assertThat(JournalPools.of(JournalSpec.DEFAULT, Stream.empty(), sets, NAMES).left())
+        .containsExactly(JournalPool.DATA);
   }
 }

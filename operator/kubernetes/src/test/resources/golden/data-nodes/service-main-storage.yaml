@@ -1,0 +1,31 @@
+---
+apiVersion: "v1"
+kind: "Service"
+metadata:
+  labels:
+    app.kubernetes.io/component: "storage"
+    app.kubernetes.io/instance: "main"
+    app.kubernetes.io/managed-by: "vecraft-operator"
+    app.kubernetes.io/name: "vecraft"
+  name: "main-storage"
+  namespace: "data"
+  ownerReferences:
+  - apiVersion: "vecraft.io/v1alpha1"
+    kind: "VecraftCluster"
+    blockOwnerDeletion: true
+    controller: true
+    name: "main"
+    uid: "9c4e"
+spec:
+  clusterIP: "None"
+  ports:
+  - name: "internal"
+    port: 9000
+    protocol: "TCP"
+    targetPort: 9000
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/component: "storage"
+    app.kubernetes.io/instance: "main"
+    app.kubernetes.io/name: "vecraft"
+  type: "ClusterIP"
