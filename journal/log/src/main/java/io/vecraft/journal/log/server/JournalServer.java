@@ -377,9 +377,7 @@ public final class JournalServer implements JournalApi, AutoCloseable {
   public FindRememberedResponse findRemembered(FindRememberedRequest request) {
     return RememberedScan.of(
         partitions.get(request.getPartition()),
-        request.getUnknownTo() == 0
-            ? Optional.empty()
-            : Optional.of(partitions.get(request.getUnknownTo())),
+        partitions.find(request.getUnknownTo()),
         request,
         config.dedupWindow(),
         config.limits().pullBytes());

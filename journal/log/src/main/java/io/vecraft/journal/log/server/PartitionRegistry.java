@@ -68,6 +68,11 @@ final class PartitionRegistry {
     return Set.copyOf(partitions.keySet());
   }
 
+  /** Empty if this node has no replica of it. */
+  Optional<Partition> find(int number) {
+    return Optional.ofNullable(partitions.get(number));
+  }
+
   /** Whether the partition is still one of this node. */
   boolean has(Partition partition) {
     return partitions.get(partition.number()) == partition;

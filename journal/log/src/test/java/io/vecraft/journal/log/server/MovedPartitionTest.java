@@ -15,6 +15,7 @@ import io.vecraft.journal.log.raft.RaftCluster;
 import io.vecraft.journal.log.raft.RaftMember;
 import io.vecraft.proto.journal.AppendBatchRequest;
 import io.vecraft.proto.journal.AppendResult;
+import io.vecraft.proto.journal.FindRememberedRequest;
 import io.vecraft.proto.journal.GetOffsetRequest;
 import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.PullResponse;
@@ -273,5 +274,21 @@ final class MovedPartitionTest {
     start("c");
     assertThat(node("c").partitions()).containsExactlyInAnyOrder(1, 2);
     assertThat(left).doesNotExist();
+  }
+
+  @Test
+  void requestsAreHandedOverToAPartitionThatTheNodeLacks() {
+    AppendBatchRequest open =
+        AppendBatchRequest.newBuilder().setPartition(DATA).addAppends(Appends.open(1, 0)).build();
+    RaftCluster.appendAgain(() -> node(leader()).appendBatch(open));
+    write(3);
+    hasAll("a");
+    var request =
+        FindRememberedRequest.newBuilder()
+            .setPartition(DATA)
+            .setCollectionId(1)
+            .setUnknownTo(DATA + 1);
+
+    assertThat(node("a").findRemembered(request.build()).getRequestsList()).hasSize(3);
   }
 }
