@@ -181,7 +181,8 @@ final class JournalLoop implements AutoCloseable {
               .formatted(pool, PartitionHomes.REPLICAS_DEFAULT));
     }
     writer.placePartitions(catalog, placements);
-    LOG.info("{} data partitions move to the pool {}", placements.size(), pool);
+    placements.forEach(
+        one -> LOG.info("partition {} is placed in the pool {}", one.getPartition(), pool));
   }
 
   /** One change, of the journal's nodes or of a partition's. */
@@ -202,7 +203,9 @@ final class JournalLoop implements AutoCloseable {
     }
     Optional<PartitionPlan.Change> partition =
         PartitionPlan.of(catalog.cluster(), layout, registered, gone, leaving, found.agreed());
-    if (partition.isEmpty() && dataPool.isPresent()) {
+    if (partition.isEmpty()
+        && dataPool.isPresent()
+        && dataPool.get().hasItsPartitions(catalog, registered, leaving)) {
       partition =
           PartitionPlan.balance(
               catalog.cluster(), layout, registered, leaving, found.fit(), dataPool.get());

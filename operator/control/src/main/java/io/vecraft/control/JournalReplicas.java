@@ -202,11 +202,11 @@ final class JournalReplicas {
             .put(partition, member.getName());
       }
     });
-    if (!now.equals(leaders)) {
+    if (!settled || !now.equals(leaders)) {
       leaders = Map.copyOf(now);
       leadingSince = System.nanoTime();
     }
-    boolean calm = settled && System.nanoTime() - leadingSince >= CALM_NANOS;
+    boolean calm = System.nanoTime() - leadingSince >= CALM_NANOS;
     byMembers.forEach((members, leading) -> {
       Set<String> nodes = new HashSet<>();
       Set<String> full = new HashSet<>();
@@ -227,6 +227,9 @@ final class JournalReplicas {
           .ifPresent(move -> {
             transfer(Objects.requireNonNull(led.get(move.partition())), move);
             now.put(move.partition(), move.to());
+            // Writes wait for a transfer, also for one that fails: the next must not follow at
+            // once.
+            leadingSince = System.nanoTime();
           });
     });
   }

@@ -7,6 +7,7 @@ import io.vecraft.proto.journal.NodeRegistration;
 import io.vecraft.proto.journal.WantPartitionIn;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The pool of the data nodes: journal nodes outside the clock group that share the DATA partitions.
@@ -38,8 +39,7 @@ public record DataPool(String name) {
    * placed.
    */
   public List<WantPartitionIn> placements(Catalog catalog, long controlEpoch) {
-    return catalog.partitions().data().stream()
-        .filter(partition -> PartitionHomes.of(catalog.cluster(), partition).isEmpty())
+    return unplaced(catalog)
         .map(partition ->
             WantPartitionIn.newBuilder()
                 .setPartition(partition)
@@ -48,5 +48,20 @@ public record DataPool(String name) {
                 .setControlEpoch(controlEpoch)
                 .build())
         .toList();
+  }
+
+  /**
+   * Whether no partition is still to come. Only then is it evened out: new partitions fill new
+   * nodes without a copy of any data.
+   */
+  public boolean hasItsPartitions(
+      Catalog catalog, List<NodeRegistration> registered, Set<String> leaving) {
+    int wanted = PartitionCount.atLeast(0, 0, usableNodes(registered, leaving));
+    return catalog.partitions().dataPartitions() >= wanted && unplaced(catalog).findAny().isEmpty();
+  }
+
+  private static Stream<Integer> unplaced(Catalog catalog) {
+    return catalog.partitions().data().stream()
+        .filter(partition -> PartitionHomes.of(catalog.cluster(), partition).isEmpty());
   }
 }

@@ -120,6 +120,16 @@ class DataPoolTest {
   }
 
   @Test
+  void threeMoreNodesGetNewPartitionsAndNoDataIsCopied() {
+    List.of("a", "b", "c").forEach(this::add);
+    settle();
+    List<OwnPartition> before = catalog.cluster().getOwnList();
+    List.of("a", "b", "c").forEach(this::add);
+    settle();
+    assertThat(catalog.cluster().getOwnList()).hasSize(6).containsAll(before);
+  }
+
+  @Test
   void aReplacedControllerPlacesNothing() {
     apply(Operation.newBuilder().setBeginControl(BeginControl.newBuilder().setEpoch(2)));
     assertThatThrownBy(() -> want(POOL.placements(catalog, 1).getFirst()))
@@ -155,7 +165,9 @@ class DataPoolTest {
     catalog.partitions().data().forEach(p -> agreed.put(p, Set.copyOf(members(p))));
     agreed.values().removeIf(members -> !Collections.disjoint(members, gone));
     PartitionPlan.of(catalog.cluster(), layout(), registered, gone, leaving, agreed)
-        .or(() -> balance(nodes.keySet()))
+        .or(() ->
+            balance(nodes.keySet())
+                .filter(_ -> POOL.hasItsPartitions(catalog, registered, leaving)))
         .ifPresent(this::set);
     int usable = POOL.usableNodes(registered, leaving);
     PartitionCount.next(catalog, List.of(), 1, usable)
