@@ -100,17 +100,18 @@ public final class GatewayServer implements AutoCloseable {
   }
 
   /** Starts it; returns once the port is open. */
-  public static GatewayServer start(GatewayConfig config, GatewayParts parts, List<Face> faces) {
-    return start(config, parts, faces, true);
+  public static GatewayServer start(
+      GatewayConfig config, GatewayParts parts, List<Face> faces, GrpcStart grpc) {
+    return start(config, parts, faces, grpc, true);
   }
 
   /** The same for requests that the process sends to itself, which are not logged. */
   public static GatewayServer startUnlogged(GatewayConfig config, GatewayParts parts) {
-    return start(config, parts, List.of(), false);
+    return start(config, parts, List.of(), GrpcStart.AT_FIRST_CALL, false);
   }
 
   private static GatewayServer start(
-      GatewayConfig config, GatewayParts parts, List<Face> faces, boolean logged) {
+      GatewayConfig config, GatewayParts parts, List<Face> faces, GrpcStart grpc, boolean logged) {
     var closing = new AtomicBoolean();
     Authenticator keys = authenticator(config, parts);
     var writer =
@@ -133,7 +134,7 @@ public final class GatewayServer implements AutoCloseable {
             rest,
             () -> GrpcInterface.build(services, blocking, closing::get));
     var listeners =
-        new Listeners(new Face.Context(config, services, blocking, closing::get), newKeys);
+        new Listeners(new Face.Context(config, services, blocking, closing::get), newKeys, grpc);
     try {
       listeners.open(own, faces);
     } catch (RuntimeException e) {

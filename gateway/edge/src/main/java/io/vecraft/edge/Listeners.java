@@ -35,15 +35,17 @@ final class Listeners implements AutoCloseable {
   private final GatewayConfig config;
   private final BooleanSupplier closing;
   private final NewKeys newKeys;
+  private final GrpcStart grpc;
   private final Runnable answeredDirectly;
   private final List<Server> servers = new ArrayList<>();
   private final List<Integer> ports = new ArrayList<>();
 
-  Listeners(Face.Context shared, NewKeys newKeys) {
+  Listeners(Face.Context shared, NewKeys newKeys, GrpcStart grpc) {
     this.shared = shared;
     this.config = shared.config();
     this.closing = shared.closing();
     this.newKeys = newKeys;
+    this.grpc = grpc;
     this.answeredDirectly = DirectPath.counter(shared.services().metrics());
   }
 
@@ -153,7 +155,7 @@ final class Listeners implements AutoCloseable {
         })
         // What a request without Host is for.
         .defaultHostname("localhost")
-        .serviceUnder("/", new PortService(api, errors, direct));
+        .serviceUnder("/", new PortService(api, errors, direct, grpc));
     faces.forEach(face -> face.addTo(builder, shared));
     if (!config.requireKeys()) {
       builder.decorator(guard);

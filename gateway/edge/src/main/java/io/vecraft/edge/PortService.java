@@ -19,9 +19,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the requests of a port to gRPC or to REST, by their path. The gRPC service is built when
- * the first path has the form of a method, because it would be a large part of every start, and
- * most processes never need it. Safe for concurrent use.
+ * Sends the requests of a port to gRPC or to REST, by their path. If the gRPC service is not built
+ * at the start, the first path with the form of a method builds it. Safe for concurrent use.
  */
 final class PortService implements HttpService {
   /** Two threads that initialise the same classes of a library can deadlock. */
@@ -30,16 +29,26 @@ final class PortService implements HttpService {
   private final Face.Separate api;
   private final RestErrors errors;
   private final DirectPath direct;
+  private final GrpcStart start;
   private final AtomicBoolean wanted = new AtomicBoolean();
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private volatile @Nullable Grpc grpc;
 
   private record Grpc(Set<String> paths, HttpService service) {}
 
-  PortService(Face.Separate api, RestErrors errors, DirectPath direct) {
+  PortService(Face.Separate api, RestErrors errors, DirectPath direct, GrpcStart start) {
     this.api = api;
     this.errors = errors;
     this.direct = direct;
+    this.start = start;
+  }
+
+  @Override
+  public void serviceAdded(ServiceConfig config) {
+    if (start == GrpcStart.BEFORE_LISTENING) {
+      build(config);
+      ready.join();
+    }
   }
 
   @Override

@@ -156,7 +156,8 @@ class NewKeysTest {
             Tracing.none(),
             new AuditParts(null, AuditSettings.READ_ONLY),
             Optional.empty()),
-        List.of());
+        List.of(),
+        GrpcStart.AT_FIRST_CALL);
   }
 
   /** A part that these lists do not call. */

@@ -14,4 +14,24 @@ public interface NodeLevels {
    * throws if it cannot find out.
    */
   List<String> below(int level, Catalog catalog);
+
+  /** Whether the database is a cluster of processes. */
+  default boolean isCluster() {
+    return false;
+  }
+
+  /** The same levels, as those of a cluster. */
+  static NodeLevels ofCluster(NodeLevels processes) {
+    return new NodeLevels() {
+      @Override
+      public List<String> below(int level, Catalog catalog) {
+        return processes.below(level, catalog);
+      }
+
+      @Override
+      public boolean isCluster() {
+        return true;
+      }
+    };
+  }
 }

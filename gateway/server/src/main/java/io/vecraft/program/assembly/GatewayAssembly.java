@@ -16,6 +16,7 @@ import io.vecraft.edge.Face;
 import io.vecraft.edge.GatewayConfig;
 import io.vecraft.edge.GatewayParts;
 import io.vecraft.edge.GatewayServer;
+import io.vecraft.edge.GrpcStart;
 import io.vecraft.edge.audit.AuditSettings;
 import io.vecraft.edge.auth.KeyFile;
 import io.vecraft.edge.call.Health;
@@ -90,7 +91,8 @@ public record GatewayAssembly(
             metrics,
             tracing,
             settings.audit()),
-        faces(settings));
+        faces(settings),
+        levels.isCluster() ? GrpcStart.BEFORE_LISTENING : GrpcStart.AT_FIRST_CALL);
   }
 
   /** A wrong key is refused all the same, so such a server looks closed. */

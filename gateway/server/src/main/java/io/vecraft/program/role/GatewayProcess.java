@@ -4,6 +4,7 @@ import io.vecraft.common.rpc.HostAndPort;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.SamplingClock;
 import io.vecraft.coordinator.read.rpc.RemoteQueryProcessor;
+import io.vecraft.coordinator.write.NodeLevels;
 import io.vecraft.coordinator.write.RequestIdGuard;
 import io.vecraft.edge.GatewayServer;
 import io.vecraft.edge.call.Health;
@@ -58,7 +59,7 @@ public final class GatewayProcess implements AutoCloseable {
                 record.getClusterId(), record.getIncarnation(), record.getAncestorsList()),
             node.add(new RemoteQueryProcessor(queries::now, catalog, QUERY_CALL)),
             RequestIdGuard.ofThisProcess(),
-            new RegisteredLevels(node.registry(), record)::below,
+            NodeLevels.ofCluster(new RegisteredLevels(node.registry(), record)::below),
             journal.archive(),
             storage::now,
             List.of(readable(queries)),
