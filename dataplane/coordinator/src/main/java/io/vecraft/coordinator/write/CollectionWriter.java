@@ -71,6 +71,7 @@ final class CollectionWriter {
       revised = revisions.ofNew(context, complete);
       levels.require(context, FeatureLevels.need(complete));
       auto = creation.leavesLayoutOpen() && raisesToAuto(context, complete.getName());
+      levels.raiseForCluster(context);
     } else if (catalog.featureLevel() < FeatureLevels.need(complete).level()) {
       return existing(context, creation);
     }

@@ -145,6 +145,13 @@ final class LevelRaiser implements LevelGate {
     return raise(Caller.of(context), level);
   }
 
+  /** Raises the level at which a cluster closes partitions in memory, unless a process is older. */
+  void raiseForCluster(WriteContext context) {
+    if (nodes.isCluster() && !isInForce(Partitions.SYSTEM, FeatureLevels.GROWTH)) {
+      raiseForDefault(Caller.of(context), FeatureLevels.GROWTH);
+    }
+  }
+
   /** Why a level could not be raised now; it raises nothing. */
   Optional<String> obstacle(WriteContext context, int level) {
     Catalog catalog = cluster.catalogs().current();
