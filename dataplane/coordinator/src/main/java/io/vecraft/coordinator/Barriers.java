@@ -183,6 +183,7 @@ public final class Barriers {
               GetOffsetRequest.newBuilder()
                   .setPartition(partition)
                   .setCloseAtLeast(stamp)
+                  .setStored(true)
                   .build()));
     }
     long systemOffset = 0;

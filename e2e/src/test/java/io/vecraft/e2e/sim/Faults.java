@@ -2,6 +2,7 @@ package io.vecraft.e2e.sim;
 
 import com.google.protobuf.ByteString;
 import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.journal.log.model.ModelReplica;
 import io.vecraft.proto.journal.ApiKey;
 import io.vecraft.proto.journal.Append;
 import io.vecraft.proto.journal.Operation;
@@ -25,6 +26,9 @@ final class Faults implements SimNetwork.Endpoint {
     this.loop = world.loop();
     this.rates = world.scenario().faults();
     next();
+    if (world.scenario() == Scenario.LEADERS) {
+      unsettle();
+    }
   }
 
   @Override
@@ -57,7 +61,7 @@ final class Faults implements SimNetwork.Endpoint {
     } else if ((dice -= rates.crash()) < 0) {
       crash(loop.pick(world.machines()));
     } else if ((dice -= rates.cut()) < 0) {
-      cut(loop.pick(world.journal().partitions()), loop.pick(world.hosts()));
+      cut(loop.pick(world.journal().partitions()), loop.pick(world.hosts()), 300);
     } else if ((dice -= rates.members()) < 0) {
       changeMembers();
     } else if ((dice -= rates.storage()) < 0) {
@@ -71,6 +75,38 @@ final class Faults implements SimNetwork.Endpoint {
     }
   }
 
+  /**
+   * Any replica that believes to lead closes as a ticker does, or changes its members. Elections
+   * come often enough to fall between a batch's stamp and its append.
+   */
+  private void unsettle() {
+    SimPartition partition = loop.pick(world.journal().partitions());
+    for (SimMachine host : world.hosts()) {
+      ModelReplica replica = partition.replicaOn(host).orElseThrow().model();
+      if (!replica.leads()) {
+        continue;
+      }
+      SimProcess process = host.process().orElseThrow();
+      world.network().watch(process.barrier(partition.number(), process.clock().heard()));
+      if (!replica.cutOff() && loop.chance(0.05)) {
+        cut(partition, host, 1_000);
+      }
+      if (loop.chance(replica.cutOff() ? 0.5 : 0.03)) {
+        replica.changeMembers(
+            partition.log().replicas().stream()
+                .filter(r -> r == replica || loop.chance(replica.cutOff() ? 0.2 : 0.6))
+                .toList());
+        partition.wake();
+      }
+    }
+    if (loop.chance(0.2)) {
+      partition.elect(loop.pick(world.hosts()));
+    }
+    if (!stopped) {
+      loop.after(loop.between(2, 14), this::unsettle);
+    }
+  }
+
   private void crash(SimMachine machine) {
     if (machine.process().isPresent()) {
       world.crash(machine);
@@ -78,13 +114,13 @@ final class Faults implements SimNetwork.Endpoint {
     }
   }
 
-  private void cut(SimPartition partition, SimMachine machine) {
+  private void cut(SimPartition partition, SimMachine machine, long ticksMax) {
     partition
         .replicaOn(machine)
         .ifPresent(replica -> {
           replica.model().cutOff(true);
           loop.after(
-              loop.between(20, 300),
+              loop.between(20, ticksMax),
               () -> {
                 replica.model().cutOff(false);
                 partition.wake();

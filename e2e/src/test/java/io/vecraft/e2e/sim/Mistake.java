@@ -33,6 +33,22 @@ enum Mistake {
   EPOCH_LEARNT_LATE(Scenario.MEMBERS),
   /** A member that crashed goes on below what it had answered. */
   RESTART_BELOW_BOUND(Scenario.CRASHES),
+  /** A partition is closed in memory at a stamp that only one member of the clock group has. */
+  CLOSE_NOT_STORED(Scenario.LEADERS),
+  /** A leader closes in memory without asking whether it has been deposed. */
+  TERM_NOT_CONFIRMED(Scenario.LEADERS),
+  /** It asks members that are not committed. */
+  MEMBERS_NOT_COMMITTED(Scenario.LEADERS),
+  /** It closes before it has applied the entries of earlier terms. */
+  CLOSED_BEFORE_READY(Scenario.LEADERS),
+  /** A batch is stamped in one term and appended in another. */
+  BATCH_OF_EARLIER_TERM(Scenario.LEADERS),
+  /** A batch keeps a stamp that has been closed since the clock was asked. */
+  BATCH_BELOW_CLOSE(Scenario.LEADERS),
+  /** A close does not wait for the batches in flight. */
+  BATCH_NOT_AWAITED(Scenario.LEADERS),
+  /** A batch with an unknown outcome counts as ended. */
+  BATCH_IN_DOUBT_IGNORED(Scenario.LEADERS),
   /** A shard goes to another partition while the one before still takes writes of it. */
   MOVE_NOT_SEALED(Scenario.MOVES),
   /** A shard's new partition is not told of the requests that the one before remembers. */
@@ -76,12 +92,13 @@ enum Mistake {
   }
 
   /**
-   * Whether a request comes into the logs twice or to no replica, replicas differ, or a replica
-   * lacks the outcome of a write or is used after it was freed.
+   * Whether a request comes into the logs twice or to no replica or below a closed stamp, replicas
+   * differ, or a replica lacks the outcome of a write or is used after it was freed.
    */
   boolean breaksInvariant() {
     return scenario == Scenario.MOVES
         || scenario == Scenario.SPLITS
+        || scenario == Scenario.LEADERS
         || this == LATE_FETCH_ACCEPTED
         || this == FRONTIER_WITHOUT_FEED
         || this == SERVES_BEFORE_CAUGHT_UP

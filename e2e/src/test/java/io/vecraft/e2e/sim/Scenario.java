@@ -55,6 +55,11 @@ enum Scenario {
       new Messages(0.01, 0.01, 0.05, 0.05),
       new FaultRates(5, 2, 2, 2, 0, 4, 2, 0, 50),
       new Work(8, 2, 3, 2, 6, 2, 2, 0)),
+  /** Leaders close in memory while they are cut off or deposed, and their members change. */
+  LEADERS(
+      new Messages(0.01, 0.4, 0.05, 0.2),
+      new FaultRates(40, 25, 4, 20, 3, 0, 2, 0, 0),
+      new Work(8, 1, 4, 1, 3, 1, 3, 0)),
   /** Clients that build on what they have seen, acknowledged or not. */
   SESSIONS(
       new Messages(0.01, 0.2, 0.05, 0.1),

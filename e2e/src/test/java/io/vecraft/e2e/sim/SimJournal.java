@@ -24,7 +24,7 @@ final class SimJournal {
     this.world = world;
     this.partitions =
         partitions.all().stream()
-            .map(number -> new SimPartition(number, partitions, machines, world.loop()))
+            .map(number -> new SimPartition(number, partitions, machines, world))
             .toList();
   }
 

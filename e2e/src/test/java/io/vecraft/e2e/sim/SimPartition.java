@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** A partition: the model log with the product's state machine, on three machines. */
 final class SimPartition {
@@ -19,11 +20,13 @@ final class SimPartition {
   private final List<SimMachine> machines;
   private final ModelLog log;
   private final List<ModelReplica> replicas;
+  private final SimWorld world;
   private boolean awake;
 
-  SimPartition(int number, Partitions partitions, List<SimMachine> machines, SimLoop loop) {
+  SimPartition(int number, Partitions partitions, List<SimMachine> machines, SimWorld world) {
+    this.world = world;
     this.number = number;
-    this.loop = loop;
+    this.loop = world.loop();
     this.machines = machines;
     this.log =
         new ModelLog(
@@ -43,7 +46,9 @@ final class SimPartition {
 
   Optional<SimReplica> replicaOn(SimMachine machine) {
     int index = machines.indexOf(machine);
-    return index < 0 ? Optional.empty() : Optional.of(new SimReplica(this, replicas.get(index)));
+    return index < 0
+        ? Optional.empty()
+        : Optional.of(new SimReplica(this, replicas.get(index), world.mistake()));
   }
 
   /** The machine of the leader with the newest term; empty without one. */
@@ -52,6 +57,17 @@ final class SimPartition {
         .filter(ModelReplica::leads)
         .max(Comparator.comparingLong(ModelReplica::term))
         .map(replica -> machines.get(replicas.indexOf(replica)));
+  }
+
+  /** Completes when a writer continues: it may be paused between its stamp and its append. */
+  CompletableFuture<Void> pauseWriter() {
+    var over = new CompletableFuture<Void>();
+    if (world.scenario() == Scenario.LEADERS && loop.chance(0.4)) {
+      loop.after(loop.between(20, 400), () -> over.complete(null));
+    } else {
+      over.complete(null);
+    }
+    return over;
   }
 
   /** Has the log take its steps until none is left. */

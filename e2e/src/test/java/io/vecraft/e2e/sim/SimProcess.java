@@ -26,12 +26,13 @@ final class SimProcess implements SimNetwork.Endpoint {
   private final QuorumClock clock;
   private final MutantClock mutant;
   private final TreeMap<Integer, Way> ways = new TreeMap<>();
+  private final long inMemoryFrom;
   private boolean alive = true;
 
   private static final long PAUSE_TICKS = 20;
 
   /** Where a partition is written to and closed. */
-  record Way(WritePath writes, BarrierGate barrier, SimReplica replica) {}
+  record Way(WritePath writes, SimReplica replica) {}
 
   /** The way of an append to its acknowledgement. */
   @FunctionalInterface
@@ -42,6 +43,7 @@ final class SimProcess implements SimNetwork.Endpoint {
   SimProcess(SimWorld world, SimMachine machine) {
     this.world = world;
     this.machine = machine;
+    this.inMemoryFrom = inMemoryFrom(world);
     this.member =
         new LocalClockMember(machine.name(), machine.bound(), machine, task -> later(task));
     this.clock =
@@ -57,11 +59,21 @@ final class SimProcess implements SimNetwork.Endpoint {
           .ifPresent(replica ->
               ways.put(
                   partition.number(),
-                  new Way(
-                      MutantPipelines.writePath(world.mistake(), replica, this),
-                      new BarrierGate(replica, clock),
-                      replica)));
+                  new Way(MutantPipelines.writePath(world.mistake(), replica, this), replica)));
     }
+  }
+
+  /**
+   * The tick at which it learns of the feature level. Other mistakes are left to the checkers of
+   * histories, which the log's own check would forestall.
+   */
+  private static long inMemoryFrom(SimWorld world) {
+    if (world.scenario() == Scenario.LEADERS) {
+      return 0;
+    }
+    return world.mistake() == Mistake.NONE
+        ? world.loop().pick(List.of(0L, 0L, 300L, Long.MAX_VALUE))
+        : Long.MAX_VALUE;
   }
 
   private CompletableFuture<Void> pause() {
@@ -155,10 +167,12 @@ final class SimProcess implements SimNetwork.Endpoint {
   /** Closes a partition. */
   CompletableFuture<Position> barrier(int partition, long closeAtLeast) {
     Way way = way(partition);
+    var gate = new BarrierGate(way.replica(), clock, world.loop().now() >= inMemoryFrom);
     return switch (world.mistake()) {
       // The gate would store S itself.
       case READ_NOT_STORED, PLAIN_HLC -> way.replica().barrier(closeAtLeast);
-      default -> way.barrier().close(closeAtLeast);
+      case CLOSE_NOT_STORED -> gate.closeStored(closeAtLeast);
+      default -> gate.close(closeAtLeast);
     };
   }
 

@@ -10,13 +10,38 @@ import io.vecraft.journal.log.partition.Decision;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** A replica of the model log that has its group work when there is something to do. */
-record SimReplica(SimPartition partition, ModelReplica model) implements ReplicatedLog {
+record SimReplica(SimPartition partition, ModelReplica model, MutantCloses closes)
+    implements ReplicatedLog {
+  /** As a process opens it: it has closed nothing in memory yet. */
+  SimReplica(SimPartition partition, ModelReplica model, Mistake mistake) {
+    this(partition, model, new MutantCloses(model, mistake));
+  }
+
   @Override
   public CompletableFuture<List<Decision>> append(Proposal batch) {
     partition.wake();
-    return model.append(batch);
+    return closes.inThisTerm().apply(batch);
+  }
+
+  @Override
+  public Function<Proposal, CompletableFuture<List<Decision>>> inThisTerm() {
+    var inTerm = closes.inThisTerm();
+    return batch ->
+        partition
+            .pauseWriter()
+            .thenCompose(_ -> {
+              partition.wake();
+              return inTerm.apply(batch);
+            });
+  }
+
+  @Override
+  public CompletableFuture<Position> closeInMemory(long stored) {
+    partition.wake();
+    return closes.close(stored);
   }
 
   @Override

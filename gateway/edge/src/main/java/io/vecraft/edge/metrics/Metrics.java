@@ -73,6 +73,16 @@ public final class Metrics {
     register(() -> List.of(new CounterMetricFamily(name, help, value.getAsDouble())));
   }
 
+  /** Such a counter with one label. */
+  public void counter(
+      String name, String help, String label, Supplier<Map<String, Double>> values) {
+    register(() -> {
+      var family = new CounterMetricFamily(name, help, List.of(label));
+      values.get().forEach((key, value) -> family.addMetric(List.of(key), value));
+      return List.of(family);
+    });
+  }
+
   private void register(Supplier<List<Collector.MetricFamilySamples>> samples) {
     new Collector() {
       @Override

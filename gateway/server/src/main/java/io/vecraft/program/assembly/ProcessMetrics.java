@@ -105,6 +105,11 @@ public final class ProcessMetrics {
         "led",
         "1 when this node knows a leader of the partition, which takes writes then",
         p -> p.getLeader().isEmpty() ? 0 : 1);
+    metrics.counter(
+        "vecraft_journal_partition_entries_total",
+        "Entries of the consensus log that this replica has applied",
+        "partition",
+        () -> byPartition(journal, PartitionStatus::getEntries));
   }
 
   /** Registers the metrics of a storage node of a cluster. */
@@ -152,13 +157,12 @@ public final class ProcessMetrics {
       String help,
       ToDoubleFunction<PartitionStatus> value) {
     metrics.gauge(
-        "vecraft_journal_partition_" + name,
-        help,
-        "partition",
-        () ->
-            journal.status().getPartitionsList().stream()
-                .collect(
-                    Collectors.toMap(
-                        p -> Integer.toString(p.getPartition()), value::applyAsDouble)));
+        "vecraft_journal_partition_" + name, help, "partition", () -> byPartition(journal, value));
+  }
+
+  private static Map<String, Double> byPartition(
+      JournalApi journal, ToDoubleFunction<PartitionStatus> value) {
+    return journal.status().getPartitionsList().stream()
+        .collect(Collectors.toMap(p -> Integer.toString(p.getPartition()), value::applyAsDouble));
   }
 }

@@ -220,6 +220,11 @@ public final class JournalProcess implements AutoCloseable {
               public void audited() {
                 maker.audited();
               }
+
+              @Override
+              public void level(int level) {
+                maker.level(level);
+              }
             }));
     node.add(
         AuditExpiry.start(

@@ -95,6 +95,11 @@ final class PartitionMaker implements JournalGroups.Listener, AutoCloseable {
   }
 
   @Override
+  public void level(int level) {
+    journal.admin().clusterLevel(level);
+  }
+
+  @Override
   public void wanted(int dataPartitions) {
     if (shared) {
       List<RaftMember> members = inForce;

@@ -54,6 +54,9 @@ public final class JournalGroups implements AutoCloseable {
 
     /** The journal has the AUDIT partition from here on. */
     default void audited() {}
+
+    /** The database is at this feature level, or a higher one, from here on. */
+    default void level(int level) {}
   }
 
   private JournalGroups(JournalApi journal, Listener listener) {
@@ -109,6 +112,7 @@ public final class JournalGroups implements AutoCloseable {
             case OPEN_DATA_PARTITIONS ->
                 listener.open(operation.getOpenDataPartitions().getCount());
             case BEGIN_AUDIT -> listener.audited();
+            case RAISE_FEATURE_LEVEL -> listener.level(operation.getRaiseFeatureLevel().getLevel());
             default -> {}
           }
         }

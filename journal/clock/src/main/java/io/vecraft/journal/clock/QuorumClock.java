@@ -219,6 +219,11 @@ public final class QuorumClock implements StampClock {
     return heard;
   }
 
+  @Override
+  public boolean hearsOthers() {
+    return group.get().members().stream().anyMatch(LocalClockMember.class::isInstance);
+  }
+
   /** Distance of the machine clocks in the newest round that heard of several, milliseconds. */
   public long spreadMillis() {
     return spreadMillis.get();

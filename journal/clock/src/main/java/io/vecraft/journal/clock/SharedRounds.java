@@ -14,19 +14,19 @@ import java.util.function.Function;
  *
  * @param <T> what callers bring and what a round answers
  */
-final class SharedRounds<T> {
+public final class SharedRounds<T> {
   private final Function<T, CompletableFuture<T>> send;
   private boolean underway; // guarded by this
   private Optional<Gathering<T>> next = Optional.empty(); // guarded by this
 
-  SharedRounds(Function<T, CompletableFuture<T>> send) {
+  public SharedRounds(Function<T, CompletableFuture<T>> send) {
     this.send = send;
   }
 
   private record Gathering<T>(T input, CompletableFuture<T> answer) {}
 
   /** The answer of a round that begins from now on, with {@code input} merged into its input. */
-  CompletableFuture<T> join(T input, BinaryOperator<T> merge) {
+  public CompletableFuture<T> join(T input, BinaryOperator<T> merge) {
     Gathering<T> mine;
     synchronized (this) {
       mine =

@@ -54,4 +54,9 @@ public interface StampClock {
   default long heard() {
     return latest();
   }
+
+  /** Whether {@link #heard} follows the writes of other processes without a round. */
+  default boolean hearsOthers() {
+    return true;
+  }
 }

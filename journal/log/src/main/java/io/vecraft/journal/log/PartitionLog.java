@@ -18,6 +18,11 @@ public interface PartitionLog extends ReplicatedLog {
   /** The segments under the log. */
   SegmentStore store();
 
+  /** The entries that this replica has applied. A replicated log also has some without a record. */
+  default long entries() {
+    return committed().position().offset();
+  }
+
   /** The feature level in force. */
   int featureLevel();
 

@@ -5,6 +5,7 @@ import io.vecraft.journal.log.partition.Decision;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * One partition as a replicated state machine: proposals go in, every replica decides them in the
@@ -27,12 +28,29 @@ public interface ReplicatedLog extends AutoCloseable {
   CompletableFuture<List<Decision>> append(Proposal batch);
 
   /**
+   * As {@link #append}, but only in the term that this replica leads now; else the batch fails with
+   * {@code not_leader}. A writer takes it before it asks the clock: see {@link MemoryCloses}.
+   */
+  default Function<Proposal, CompletableFuture<List<Decision>>> inThisTerm() {
+    return this::append;
+  }
+
+  /**
    * Answers from the state after an entry that was committed after this call began, with everything
    * up to {@code closeAtLeast} closed. Barriers that wait together share the entry.
    *
    * @param closeAtLeast a stamp that the clock group has adopted, or 0 to close nothing
    */
   CompletableFuture<Position> barrier(long closeAtLeast);
+
+  /**
+   * As {@link #barrier}, without an entry where that is possible.
+   *
+   * @param stored a stamp that a majority of the clock group has adopted, or 0 to close nothing
+   */
+  default CompletableFuture<Position> closeInMemory(long stored) {
+    return barrier(stored);
+  }
 
   /**
    * Whether, as far as this replica knows, the principal's request id is in the log with another

@@ -20,6 +20,7 @@ public final class StoredLog implements CommittedLog {
   private final CopyOnWriteArrayList<Runnable> listeners = new CopyOnWriteArrayList<>();
   private volatile SegmentStore store;
   private volatile Position position;
+  private long closedInMemory; // guarded by this
 
   /**
    * A view of a store.
@@ -42,19 +43,23 @@ public final class StoredLog implements CommittedLog {
 
   /** Continues with another store, which holds the same records and more. */
   public void moveTo(SegmentStore other, Position end) {
-    assert isForward(end) : end + " is before " + position;
     store = other;
-    position = end;
+    moveTo(end);
   }
 
   /** Lets readers read up to here; {@link #announce} notifies those that wait. */
-  public void moveTo(Position end) {
-    assert isForward(end) : end + " is before " + position;
-    position = end;
+  public synchronized void moveTo(Position end) {
+    var next = new Position(end.offset(), Math.max(end.closed(), closedInMemory));
+    assert next.offset() >= position.offset() && next.closed() >= position.closed()
+        : end + " is before " + position;
+    position = next;
   }
 
-  private boolean isForward(Position end) {
-    return end.offset() >= position.offset() && end.closed() >= position.closed();
+  /** Closes at a stamp that the log's entries do not contain; no later move lowers it. */
+  public synchronized Position closeInMemory(long stamp) {
+    closedInMemory = Math.max(closedInMemory, stamp);
+    moveTo(position);
+    return position;
   }
 
   /** Calls the listeners. */

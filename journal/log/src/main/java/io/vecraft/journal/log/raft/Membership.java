@@ -16,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -51,17 +50,14 @@ final class Membership {
     return division.getRaftConf().getAllPeers().stream().map(Membership::member).toList();
   }
 
-  /** The ids of the members where they have committed that it is they; else empty. */
-  Optional<Set<String>> agreed() {
+  /** The members, unless a change of them is not committed yet. */
+  Optional<List<RaftMember>> agreed() {
     RaftConfiguration now = division.getRaftConf();
     boolean agreed =
         now.getPreviousPeers().isEmpty()
             && now.getLogEntryIndex() <= division.getRaftLog().getLastCommittedIndex();
     return agreed
-        ? Optional.of(
-            now.getAllPeers().stream()
-                .map(peer -> peer.getId().toString())
-                .collect(Collectors.toUnmodifiableSet()))
+        ? Optional.of(now.getAllPeers().stream().map(Membership::member).toList())
         : Optional.empty();
   }
 

@@ -12,11 +12,13 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
  */
 final class PendingEntry implements Message {
   private final Command command;
+  private final long term;
   private final ByteString content;
   private final CompletableFuture<Applied> answer = new CompletableFuture<>();
   private volatile boolean proposed;
 
-  PendingEntry(Command command) {
+  PendingEntry(Command command, long term) {
+    this.term = term;
     this.command = command;
     this.content = UnsafeByteOperations.unsafeWrap(command.encode());
   }
@@ -32,6 +34,11 @@ final class PendingEntry implements Message {
 
   CompletableFuture<Applied> answer() {
     return answer;
+  }
+
+  /** Whether it may be appended in a term. A close is right in any. */
+  boolean belongsIn(long current) {
+    return term == current || command instanceof Command.Close;
   }
 
   /** From now on it may be in the log. */

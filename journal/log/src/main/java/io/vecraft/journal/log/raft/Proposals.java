@@ -51,9 +51,12 @@ final class Proposals {
     this.config = config;
   }
 
-  /** Proposes an entry, in the order of the calls. */
-  CompletableFuture<Applied> propose(Command command) {
-    var call = new PendingEntry(command);
+  /** Proposes an entry, in the order of the calls. A batch is appended only in the given term. */
+  CompletableFuture<Applied> propose(Command command, long term) {
+    var call = new PendingEntry(command, term);
+    if (!call.belongsIn(division.getInfo().getCurrentTerm())) {
+      return CompletableFuture.failedFuture(new VecraftException(ErrorCode.NOT_LEADER, ""));
+    }
     int bytes = call.getContent().size();
     if (bytes > config.entryBytes()) {
       return CompletableFuture.failedFuture(

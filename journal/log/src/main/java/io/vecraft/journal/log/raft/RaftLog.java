@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.log.CommittedLog;
+import io.vecraft.journal.log.MemoryCloses;
 import io.vecraft.journal.log.PartitionLog;
 import io.vecraft.journal.log.Position;
 import io.vecraft.journal.log.Proposal;
@@ -16,7 +17,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -26,7 +30,7 @@ import org.apache.ratis.server.RaftServer;
  *
  * <p>Entries go straight into the Raft server of this process. A replica that does not lead refuses
  * them at once with the leader's name. Reads never go through Raft: what is committed is read from
- * the replica's own segments, and what must be up to date asks for a barrier, which is an entry.
+ * the replica's own segments, and what must be up to date asks for a barrier.
  *
  * <p>Safe for concurrent use.
  */
@@ -37,21 +41,43 @@ public final class RaftLog implements PartitionLog {
   private final Proposals proposals;
   private final BarrierQueue barriers;
   private final Membership membership;
+  private final PeerTerms peers;
+  private final MemoryCloses closes = new MemoryCloses(new Leadership());
   private volatile boolean closed;
 
   RaftLog(
-      RaftServer.Division division, Replica replica, ReplicaMachine machine, RaftConfig config) {
+      RaftServer.Division division,
+      Replica replica,
+      ReplicaMachine machine,
+      RaftConfig config,
+      PeerTerms peers) {
+    this.peers = peers;
     this.division = division;
     this.replica = replica;
     this.machine = machine;
     this.proposals = new Proposals(division, config);
-    this.barriers = new BarrierQueue(this::propose);
+    this.barriers = new BarrierQueue(close -> propose(close, term()));
     this.membership = new Membership(division, config.electionTimeoutMax());
   }
 
   @Override
   public CompletableFuture<List<Decision>> append(Proposal batch) {
-    return propose(new Command.Batch(batch)).thenApply(Applied::decisions);
+    return inThisTerm().apply(batch);
+  }
+
+  @Override
+  public Function<Proposal, CompletableFuture<List<Decision>>> inThisTerm() {
+    long term = termWhile(division.getInfo()::isLeader);
+    return batch ->
+        closes
+            .propose(batch, term, above -> propose(new Command.Batch(above), term))
+            .thenApply(Applied::decisions);
+  }
+
+  /** The term in which this replica has a role, or 0. Ratis does not return both at once. */
+  private long termWhile(BooleanSupplier role) {
+    long term = term();
+    return role.getAsBoolean() && term() == term ? term : 0;
   }
 
   @Override
@@ -59,10 +85,44 @@ public final class RaftLog implements PartitionLog {
     return barriers.add(closeAtLeast);
   }
 
-  private CompletableFuture<Applied> propose(Command command) {
+  @Override
+  public CompletableFuture<Position> closeInMemory(long stored) {
+    return closes.close(stored);
+  }
+
+  private final class Leadership implements MemoryCloses.Consensus {
+    @Override
+    public long readyTerm() {
+      return termWhile(RaftLog.this::leads);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> confirm(long term) {
+      // A deposed leader may have read the members of a later term.
+      return membership
+          .agreed()
+          .filter(_ -> readyTerm() == term)
+          .map(members -> peers.confirm(group(), members, term))
+          .orElseGet(() -> CompletableFuture.completedFuture(false));
+    }
+
+    @Override
+    public Position publish(long stamp) {
+      Position end = replica.committed().closeInMemory(stamp);
+      replica.committed().announce();
+      return end;
+    }
+
+    @Override
+    public CompletableFuture<Position> log(long stamp) {
+      return barrier(stamp);
+    }
+  }
+
+  private CompletableFuture<Applied> propose(Command command, long term) {
     return refusal()
         .map(CompletableFuture::<Applied>failedFuture)
-        .orElseGet(() -> proposals.propose(command));
+        .orElseGet(() -> proposals.propose(command, term));
   }
 
   @Override
@@ -160,7 +220,11 @@ public final class RaftLog implements PartitionLog {
    * is none of them does not count any more. Else empty.
    */
   public Optional<Set<String>> agreed() {
-    return leads() ? membership.agreed() : Optional.empty();
+    return leads()
+        ? membership
+            .agreed()
+            .map(members -> members.stream().map(RaftMember::id).collect(Collectors.toSet()))
+        : Optional.empty();
   }
 
   /**
@@ -267,6 +331,11 @@ public final class RaftLog implements PartitionLog {
   @Override
   public SegmentStore store() {
     return replica.store();
+  }
+
+  @Override
+  public long entries() {
+    return division.getInfo().getLastAppliedIndex() + 1;
   }
 
   @Override

@@ -24,6 +24,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -60,6 +61,7 @@ public final class RaftNode implements AutoCloseable {
   private final Map<Integer, RaftLog> logs;
   private final LogBudget budget;
   private final DiskRoom room;
+  private final PeerTerms peers;
   private volatile Optional<FollowerWatch> followers = Optional.empty();
 
   private RaftNode(
@@ -86,6 +88,7 @@ public final class RaftNode implements AutoCloseable {
     this.logs = logs;
     this.budget = new LogBudget(config);
     this.room = room;
+    this.peers = new PeerTerms(config);
   }
 
   /**
@@ -103,17 +106,26 @@ public final class RaftNode implements AutoCloseable {
     var floors = new ConcurrentHashMap<RaftGroupId, EntryPosition>();
     var logs = new ConcurrentHashMap<Integer, RaftLog>();
     var room = new DiskRoom(files, config.directory(), config.reserveBytes());
+    Predicate<RaftGroupId> mayVote =
+        group -> hasReached(floors.getOrDefault(group, EntryPosition.NONE), group, logs);
+    var copies =
+        new SnapshotSender(
+            config.clusterId().toString(), partition -> replicaOf(partition, machines));
+    var terms =
+        PeerTerms.service(
+            config.self().id(),
+            () ->
+                logs.values().stream().filter(log -> !log.hasEnded() && mayVote.test(log.group())));
     var parameters = new Parameters();
     GrpcConfigKeys.Server.setServicesCustomizer(
         parameters,
         new VoteGuard(
             config.self().id(),
             opened,
-            group -> hasReached(floors.getOrDefault(group, EntryPosition.NONE), group, logs),
+            mayVote,
             room,
             () -> machines.values().forEach(ReplicaMachine::syncDirectory),
-            new SnapshotSender(
-                config.clusterId().toString(), partition -> replicaOf(partition, machines))));
+            List.of(copies.service(), terms)));
     Optional<RenewedTls> tls = config.tls().map(RaftTls::load);
     tls.ifPresent(t -> GrpcConfigKeys.TLS.setConf(parameters, config.tls().orElseThrow().ratis(t)));
     RaftProperties properties = RatisSettings.of(config);
@@ -212,7 +224,7 @@ public final class RaftNode implements AutoCloseable {
       machine.started();
       storage.checkGoesOn(server.getDivision(group).getRaftLog(), replica.durable());
       opened.put(group, new AppendGate(server.getDivision(group), machine::truncating));
-      var log = new RaftLog(server.getDivision(group), replica, machine, config);
+      var log = new RaftLog(server.getDivision(group), replica, machine, config, peers);
       logs.put(partition.partition(), log);
       return log;
     } catch (IOException e) {
@@ -348,6 +360,7 @@ public final class RaftNode implements AutoCloseable {
   @Override
   public void close() {
     followers.ifPresent(FollowerWatch::close);
+    peers.close();
     // Side by side: Ratis takes up to a second for each.
     List<Thread> closing =
         logs.values().stream().map(log -> Threads.start("journal-close", log::close)).toList();

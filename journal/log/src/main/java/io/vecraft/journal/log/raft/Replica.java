@@ -3,7 +3,6 @@ package io.vecraft.journal.log.raft;
 import com.google.protobuf.ByteString;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.clock.MachineTime;
-import io.vecraft.journal.log.CommittedLog;
 import io.vecraft.journal.log.Position;
 import io.vecraft.journal.log.Proposal;
 import io.vecraft.journal.log.StoredLog;
@@ -203,6 +202,8 @@ final class Replica {
         decisions.stream().filter(Accepted.class::isInstance).map(Accepted.class::cast).toList();
     if (!accepted.isEmpty()) {
       List<Record> records = accepted.stream().map(Accepted::record).toList();
+      assert records.getFirst().getStamp() > committed.position().closed()
+          : name + " gets a record at a stamp that it has reported as closed";
       store.write(records, accepted.stream().flatMap(a -> a.requests().stream()).toList());
       committed.remember(records);
     }
@@ -386,7 +387,7 @@ final class Replica {
     }
   }
 
-  CommittedLog committed() {
+  StoredLog committed() {
     return committed;
   }
 

@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
-import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 
 /** Copies the files of another replica into an empty directory, durably. */
@@ -49,12 +48,11 @@ final class ReplicaFetch {
    * @throws IOException if the transfer breaks off
    */
   AppliedPosition run(RaftMember from, ReplicaFilesRequest request) throws IOException {
-    var builder =
-        NettyChannelBuilder.forAddress(from.host(), from.port())
-            .keepAliveTime(SILENCE_S, TimeUnit.SECONDS)
-            .maxInboundMessageSize(MESSAGE_BYTES);
     ManagedChannel channel =
-        (tls.isPresent() ? builder.sslContext(tls.get().client()) : builder.usePlaintext()).build();
+        ReplicaCalls.channel(from, tls)
+            .keepAliveTime(SILENCE_S, TimeUnit.SECONDS)
+            .maxInboundMessageSize(MESSAGE_BYTES)
+            .build();
     try {
       Iterator<byte[]> parts =
           ClientCalls.blockingServerStreamingCall(

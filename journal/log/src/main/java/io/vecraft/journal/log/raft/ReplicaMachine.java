@@ -236,8 +236,12 @@ final class ReplicaMachine extends BaseStateMachine {
   }
 
   @Override
-  public TransactionContext preAppendTransaction(TransactionContext context) {
+  public TransactionContext preAppendTransaction(TransactionContext context) throws IOException {
     if (context.getStateMachineContext() instanceof PendingEntry call) {
+      // Only here does Ratis hold the lock under which terms change.
+      if (!call.belongsIn(division().getInfo().getCurrentTerm())) {
+        throw new IOException("the batch was stamped in an earlier term");
+      }
       call.propose();
     }
     return context;

@@ -8,10 +8,7 @@ import io.vecraft.journal.log.segment.SegmentStore;
 import io.vecraft.proto.journal.ReplicaFile;
 import io.vecraft.proto.journal.ReplicaFilesPart;
 import io.vecraft.proto.journal.ReplicaFilesRequest;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -33,12 +30,7 @@ import org.slf4j.LoggerFactory;
 final class SnapshotSender {
   static final String SERVICE = "vecraft.journal.v1.ReplicaFiles";
   static final MethodDescriptor<byte[], byte[]> COPY =
-      MethodDescriptor.<byte[], byte[]>newBuilder()
-          .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
-          .setFullMethodName(SERVICE + "/Copy")
-          .setRequestMarshaller(new Bytes())
-          .setResponseMarshaller(new Bytes())
-          .build();
+      ReplicaCalls.method(MethodDescriptor.MethodType.SERVER_STREAMING, SERVICE + "/Copy");
 
   private static final Logger log = LoggerFactory.getLogger(SnapshotSender.class);
   private static final int COPIES = 2;
@@ -154,22 +146,5 @@ final class SnapshotSender {
       throw new IOException("the receiver has cancelled");
     }
     call.onNext(part.build().toByteArray());
-  }
-
-  /** Messages as they are. */
-  private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
-    @Override
-    public InputStream stream(byte[] value) {
-      return new ByteArrayInputStream(value);
-    }
-
-    @Override
-    public byte[] parse(InputStream stream) {
-      try {
-        return stream.readAllBytes();
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-    }
   }
 }

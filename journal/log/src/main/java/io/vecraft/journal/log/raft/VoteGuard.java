@@ -1,7 +1,9 @@
 package io.vecraft.journal.log.raft;
 
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -17,6 +19,7 @@ import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 
@@ -33,13 +36,15 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 final class VoteGuard implements GrpcServices.Customizer, ServerInterceptor {
   private static final String SERVICE = "ratis.grpc.RaftServerProtocolService";
   private static final String VOTE = SERVICE + "/requestVote";
+  private static final Set<String> SERVICES =
+      Set.of(SERVICE, SnapshotSender.SERVICE, PeerTerms.SERVICE);
 
   private final String self;
   private final Map<RaftGroupId, AppendGate> opened;
   private final Predicate<RaftGroupId> mayVote;
   private final DiskRoom room;
   private final Runnable makeDurable;
-  private final SnapshotSender copies;
+  private final List<ServerServiceDefinition> services;
 
   /**
    * A guard.
@@ -49,7 +54,7 @@ final class VoteGuard implements GrpcServices.Customizer, ServerInterceptor {
    * @param mayVote whether the replica of an open one may vote
    * @param room without which no entries are accepted
    * @param makeDurable called before each answer to a request for a vote
-   * @param copies what else replicas ask of each other here
+   * @param services what else replicas ask of each other here
    */
   VoteGuard(
       String self,
@@ -57,26 +62,26 @@ final class VoteGuard implements GrpcServices.Customizer, ServerInterceptor {
       Predicate<RaftGroupId> mayVote,
       DiskRoom room,
       Runnable makeDurable,
-      SnapshotSender copies) {
+      List<ServerServiceDefinition> services) {
     this.self = self;
     this.opened = opened;
     this.mayVote = mayVote;
     this.room = room;
     this.makeDurable = makeDurable;
-    this.copies = copies;
+    this.services = services;
   }
 
   @Override
   public NettyServerBuilder customize(
       NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) {
-    return builder.intercept(this).addService(copies.service());
+    return builder.intercept(this).addServices(services);
   }
 
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
     String service = String.valueOf(call.getMethodDescriptor().getServiceName());
-    if (!service.equals(SERVICE) && !service.equals(SnapshotSender.SERVICE)) {
+    if (!SERVICES.contains(service)) {
       call.close(
           Status.PERMISSION_DENIED.withDescription("this port is for replicas only"),
           new Metadata());

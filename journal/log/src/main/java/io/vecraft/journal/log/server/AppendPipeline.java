@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 
 /**
  * The write path of one partition: batch, ask, propose and store, answer.
@@ -82,17 +83,18 @@ public final class AppendPipeline {
   private void pump() {
     for (List<Waiting> batch = close(); !batch.isEmpty(); batch = close()) {
       List<Waiting> closed = batch;
+      var inTerm = log.inThisTerm();
       CompletableFuture<Long> ask = ask();
       if (!ask.isDone()) {
         Threads.whenDone(
             ask,
             (stamp, error) -> {
-              asked(closed, ask);
+              asked(closed, ask, inTerm);
               pump();
             });
         return;
       }
-      asked(closed, ask);
+      asked(closed, ask, inTerm);
     }
   }
 
@@ -126,7 +128,10 @@ public final class AppendPipeline {
     }
   }
 
-  private void asked(List<Waiting> batch, CompletableFuture<Long> ask) {
+  private void asked(
+      List<Waiting> batch,
+      CompletableFuture<Long> ask,
+      Function<Proposal, CompletableFuture<List<Decision>>> inTerm) {
     assert ask.isDone() && !batch.isEmpty();
     try {
       if (ask.isCompletedExceptionally()) {
@@ -134,7 +139,8 @@ public final class AppendPipeline {
       } else {
         var proposal = new Proposal(ask.resultNow(), batch.stream().map(Waiting::append).toList());
         CompletableFuture<List<Decision>> decided =
-            log.append(proposal)
+            inTerm
+                .apply(proposal)
                 .thenApply(decisions -> {
                   assert decisions.size() == batch.size()
                       : "%d decisions of %d appends".formatted(decisions.size(), batch.size());

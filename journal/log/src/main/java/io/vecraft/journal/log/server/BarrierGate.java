@@ -16,22 +16,46 @@ import java.util.concurrent.CompletableFuture;
 public final class BarrierGate {
   private final ReplicatedLog log;
   private final StampClock clock;
+  private final boolean inMemory;
 
-  public BarrierGate(ReplicatedLog log, StampClock clock) {
+  /**
+   * The barrier of a log.
+   *
+   * @param inMemory whether every node that can lead it follows the rules of {@link
+   *     io.vecraft.journal.log.MemoryCloses}
+   */
+  public BarrierGate(ReplicatedLog log, StampClock clock, boolean inMemory) {
     this.log = log;
     this.clock = clock;
+    this.inMemory = inMemory;
   }
 
   /**
-   * Answers from the state after an entry that was committed after this call began.
+   * An end of the log that is closed at least at a stamp.
    *
-   * @param stamp the partition is closed at least up to here; 0 closes nothing. One that no clock
-   *     can have given fails with {@code stamp_in_future}
+   * @param stamp 0 closes nothing, and the end has all that was committed before the call. One that
+   *     no clock can have given fails with {@code stamp_in_future}
    */
   public CompletableFuture<Position> close(long stamp) {
-    return stamp >= 0 && stamp <= clock.heard()
-        ? log.barrier(stamp)
-        : clock.ask().thenCompose(now -> adopt(stamp, now)).thenCompose(done -> log.barrier(stamp));
+    if (stamp < 0 || stamp > clock.heard()) {
+      return clock.ask().thenCompose(now -> adopt(stamp, now)).thenCompose(_ -> closeStored(stamp));
+    }
+    // One member may have heard of a stamp that the next leader's round does not find.
+    return inMemory && !isClosed(stamp)
+        ? clock.store(stamp).thenCompose(_ -> closeStored(stamp))
+        : closeStored(stamp);
+  }
+
+  /** The same for a stamp that a majority of the clock group has adopted. */
+  public CompletableFuture<Position> closeStored(long stamp) {
+    if (isClosed(stamp)) {
+      return CompletableFuture.completedFuture(log.committed().position());
+    }
+    return inMemory ? log.closeInMemory(stamp) : log.barrier(stamp);
+  }
+
+  private boolean isClosed(long stamp) {
+    return stamp > 0 && stamp <= log.committed().position().closed();
   }
 
   private CompletableFuture<Void> adopt(long stamp, long now) {

@@ -264,8 +264,10 @@ public final class JournalServer implements JournalApi, AutoCloseable {
     if (misdirected.isPresent()) {
       return CompletableFuture.failedFuture(misdirected.get());
     }
+    var gate = new BarrierGate(partition.log(), clock, opened.logs().closesInMemory());
+    long stamp = request.getCloseAtLeast();
     CompletableFuture<Position> position =
-        new BarrierGate(partition.log(), clock).close(request.getCloseAtLeast());
+        request.getStored() ? gate.closeStored(stamp) : gate.close(stamp);
     return position.thenApply(p ->
         GetOffsetResponse.newBuilder().setOffset(p.offset()).setClosedStamp(p.closed()).build());
   }

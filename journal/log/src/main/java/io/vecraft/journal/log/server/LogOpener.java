@@ -35,6 +35,11 @@ interface LogOpener extends AutoCloseable {
   /** How soon after a message tails are told of closed stamps that moved without records. */
   Duration closesToldAfter();
 
+  /** Whether replicated logs are closed without an entry. */
+  default boolean closesInMemory() {
+    return false;
+  }
+
   /** Bytes on disk of what the logs keep besides the segments. */
   default long bytes() throws IOException {
     return 0;

@@ -115,6 +115,7 @@ record Partition(int number, PartitionLog log, AppendPipeline pipeline) {
         .setLastStamp(log.lastStamp())
         .setClosedStamp(end.closed())
         .setBytes(store().bytes())
+        .setEntries(log.entries())
         .setSegments(store().segments())
         .setFeatureLevel(log.featureLevel())
         .addAllDamage(store().damage())

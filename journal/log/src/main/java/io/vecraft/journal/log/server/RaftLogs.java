@@ -57,6 +57,7 @@ final class RaftLogs implements LogOpener {
   private volatile PartitionAssignments held;
   private volatile Optional<Ticker> ticker = Optional.empty();
   private volatile boolean closed;
+  private volatile boolean closesInMemory;
 
   /**
    * Logs of a node.
@@ -247,13 +248,17 @@ final class RaftLogs implements LogOpener {
 
   /**
    * A leader that ends may have committed records whose stamps it had not stored yet. The next one
-   * stores them, so that the clock does not stay behind what readers see.
+   * stores them, so that the clock does not stay behind what readers see. It also closes again what
+   * its predecessor had closed in memory, because readers may wait for that.
    */
   private void storeStamp(int partition) {
     RaftLog led = logs.get(partition);
     while (led != null && !closed && led.leads()) {
       try {
         clock.store(led.lastStamp()).get();
+        if (closesInMemory) {
+          led.closeInMemory(clock.agreed().get()).get();
+        }
         return;
       } catch (ExecutionException e) {
         log.debug("partition {}: the last stamp is not stored yet", partition, e);
@@ -271,7 +276,16 @@ final class RaftLogs implements LogOpener {
   @Override
   public void opened(long stamp) {
     node.start();
-    ticker = Optional.of(new Ticker(logs, clock));
+    ticker = Optional.of(new Ticker(logs, clock, this::closesInMemory));
+  }
+
+  void closeInMemory() {
+    closesInMemory = true;
+  }
+
+  @Override
+  public boolean closesInMemory() {
+    return closesInMemory;
   }
 
   /** Lets others lead, as far as they will within an election timeout or two. */

@@ -1,5 +1,6 @@
 package io.vecraft.journal.log.server;
 
+import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.log.raft.RaftMember;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +17,13 @@ public final class ReplicaAdmin {
 
   ReplicaAdmin(RaftLogs logs) {
     this.logs = logs;
+  }
+
+  /** Notes a feature level of SYSTEM, which all nodes therefore support. At any node. */
+  public void clusterLevel(int level) {
+    if (level >= FeatureLevels.GROWTH) {
+      logs.closeInMemory();
+    }
   }
 
   /** The replicas of a partition, as far as this node knows. */

@@ -6,6 +6,7 @@ import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.StampClock;
 import io.vecraft.journal.log.Position;
 import io.vecraft.journal.log.raft.RaftLog;
+import io.vecraft.proto.journal.PartitionRole;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,13 +15,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Closes the partitions that this node leads and that receive no writes, so that writes to other
  * partitions become visible: a shard is complete only up to the smallest closed stamp of its
  * partitions.
  *
- * <p>Closing costs an entry of the partition's log, so it happens as rarely as readers allow:
+ * <p>Closing costs a call to the other replicas, and below feature level 8 an entry of the log, so
+ * it happens as rarely as readers allow:
  *
  * <ul>
  *   <li>SYSTEM and TRANSACTION hold back every shard. They are closed within {@value #LOOK_MS} ms
@@ -31,15 +34,14 @@ import java.util.concurrent.TimeUnit;
  *       with a barrier.
  *   <li>Without any writes, a new stamp is taken from the clock {@value #QUIET_MS} ms after the
  *       last write, so that time windows end, and then after twice as long each time, up to {@value
- *       #QUIET_MAX_MS} ms, because each time costs an entry of every partition. The other nodes
- *       adopt the stamp, so one node asks for all.
+ *       #QUIET_MAX_MS} ms. The other nodes adopt the stamp, so one node asks for all.
  * </ul>
  *
  * <p>The stamp is the largest that this node has heard of: a writer stores its stamp with the clock
- * group before it returns, and most nodes have a member of the group. No partition is closed at a
- * stamp that is not stored, because readers report it. At most one round is in flight; a failed one
- * is repeated. Once everything is closed, the positions are looked at every {@value #DOZE_MS} ms
- * only, until one of them moves.
+ * group before it returns, and a node without a member of the group asks it every {@value #DATA_MS}
+ * ms. No partition is closed at a stamp that is not stored, because readers report it. At most one
+ * round is in flight; a failed one is repeated. Once everything is closed, the positions are looked
+ * at every {@value #DOZE_MS} ms only, until one of them moves.
  */
 final class Ticker implements AutoCloseable {
   private static final long LOOK_MS = 50;
@@ -50,6 +52,7 @@ final class Ticker implements AutoCloseable {
 
   private final Map<Integer, RaftLog> logs;
   private final StampClock clock;
+  private final BooleanSupplier inMemory;
   private final BackgroundLoop loop;
   private volatile boolean dozing;
 
@@ -57,6 +60,7 @@ final class Ticker implements AutoCloseable {
   private final Map<RaftLog, Seen> seen = new HashMap<>();
   private long heard;
   private long heardAt = System.nanoTime();
+  private long polledAt = heardAt;
   private long quietMs = QUIET_MS;
   private boolean active;
   private CompletableFuture<?> round = CompletableFuture.completedFuture(true);
@@ -80,8 +84,10 @@ final class Ticker implements AutoCloseable {
    * Starts closing.
    *
    * @param logs by number of the partition; they may come and go
+   * @param inMemory see {@link BarrierGate}
    */
-  Ticker(Map<Integer, RaftLog> logs, StampClock clock) {
+  Ticker(Map<Integer, RaftLog> logs, StampClock clock, BooleanSupplier inMemory) {
+    this.inMemory = inMemory;
     this.logs = logs;
     this.clock = clock;
     this.loop =
@@ -99,7 +105,13 @@ final class Ticker implements AutoCloseable {
     if (!idle.isEmpty() && round.isDone()) {
       tick(idle, now);
     }
-    if (active || !round.isDone() || idle.stream().anyMatch(i -> i.closed() < heard)) {
+    // Writes to other nodes do not wake the loop, and SYSTEM and TRANSACTION hold them back.
+    boolean dataElsewhere =
+        logs.keySet().stream().noneMatch(p -> Partitions.role(p) == PartitionRole.DATA);
+    if (active
+        || (dataElsewhere && !idle.isEmpty())
+        || !round.isDone()
+        || idle.stream().anyMatch(i -> i.closed() < heard)) {
       dozing = false;
     }
   }
@@ -169,6 +181,9 @@ final class Ticker implements AutoCloseable {
           close(
               idle.stream().map(Idle::log).toList(),
               CompletableFuture.completedFuture(heard).thenCompose(h -> clock.ask()));
+    } else if (!clock.hearsOthers() && now - polledAt >= TimeUnit.MILLISECONDS.toNanos(DATA_MS)) {
+      polledAt = now;
+      round = Threads.ended("asking the clock", clock.agreed().thenAccept(_ -> {}));
     }
   }
 
@@ -180,7 +195,8 @@ final class Ticker implements AutoCloseable {
             .thenCompose(at ->
                 CompletableFuture.allOf(
                     partitions.stream()
-                        .map(l -> l.barrier(at))
+                        .map(
+                            l -> new BarrierGate(l, clock, inMemory.getAsBoolean()).closeStored(at))
                         .toArray(CompletableFuture[]::new))));
   }
 

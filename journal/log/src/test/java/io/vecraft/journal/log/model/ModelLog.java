@@ -1,9 +1,12 @@
 package io.vecraft.journal.log.model;
 
+import io.vecraft.journal.log.Position;
 import io.vecraft.journal.log.partition.Decision;
 import io.vecraft.journal.log.partition.PartitionSettings;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 
 /**
@@ -11,8 +14,8 @@ import java.util.Random;
  * scheduler picks. Several replicas may believe to lead, batches commit late or never, a crash
  * loses all but the consensus log. No threads, no clock; the same seed gives the same run.
  *
- * <p>It checks itself: no two replicas commit or decide differently at one place ({@link
- * IllegalStateException}).
+ * <p>It checks itself: no two replicas commit or decide differently at one place, and no record
+ * appears at a stamp that was closed ({@link IllegalStateException}).
  *
  * <p>Not safe for concurrent use.
  */
@@ -22,6 +25,11 @@ public final class ModelLog {
   private final Random random;
   private final List<Entry> committed = new ArrayList<>();
   private final List<List<Decision>> decided = new ArrayList<>();
+
+  /** By offset: the stamp of its record, and the highest that was closed just before it. */
+  private final Map<Long, Long> stamps = new HashMap<>();
+
+  private final Map<Long, Long> closedBefore = new HashMap<>();
 
   /**
    * A log without a leader.
@@ -60,6 +68,7 @@ public final class ModelLog {
       if (from.canApply()) {
         steps.add(from::applyOne);
       }
+      from.addQuestions(steps);
       if (!from.leads()) {
         continue;
       }
@@ -87,17 +96,17 @@ public final class ModelLog {
    * @return whether a majority voted for it; if not, terms may have moved all the same
    */
   public boolean elect(ModelReplica candidate) {
-    if (!candidate.alive()) {
+    if (!candidate.alive() || !candidate.isMember()) {
       return false;
     }
     long term = 1 + replicas.stream().mapToLong(ModelReplica::term).max().orElseThrow();
-    long votes =
+    List<ModelReplica> votes =
         replicas.stream()
             .filter(ModelReplica::alive)
             .filter(voter -> voter == candidate || !(voter.cutOff() || candidate.cutOff()))
             .filter(voter -> voter.votesFor(candidate, term))
-            .count();
-    if (votes < majority()) {
+            .toList();
+    if (!candidate.members().isMajority(votes::contains)) {
       return false;
     }
     candidate.lead();
@@ -123,8 +132,17 @@ public final class ModelLog {
     return settings;
   }
 
-  int majority() {
-    return replicas.size() / 2 + 1;
+  /** Notes that a replica has shown this end to readers. */
+  void checkClosed(Position end) {
+    closedBefore.merge(end.offset() + 1, end.closed(), Math::max);
+    checkAboveClosed(end.offset() + 1);
+  }
+
+  private void checkAboveClosed(long offset) {
+    if (stamps.getOrDefault(offset, Long.MAX_VALUE) <= closedBefore.getOrDefault(offset, 0L)) {
+      throw new IllegalStateException(
+          "record %d of partition %d is at a closed stamp".formatted(offset, settings.partition()));
+    }
   }
 
   /** Notes that a replica takes an entry as committed. */
@@ -135,6 +153,12 @@ public final class ModelLog {
   /** Notes what a replica decided for an entry. */
   void checkDecided(int index, List<Decision> decisions) {
     check(decided, index, decisions, "decided");
+    for (Decision decision : decisions) {
+      if (decision instanceof Decision.Accepted accepted) {
+        stamps.put(accepted.record().getOffset(), accepted.record().getStamp());
+        checkAboveClosed(accepted.record().getOffset());
+      }
+    }
   }
 
   private static <T> void check(List<T> agreed, int index, T value, String what) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.log.CommittedLog;
+import io.vecraft.journal.log.MemoryCloses;
 import io.vecraft.journal.log.Position;
 import io.vecraft.journal.log.Proposal;
 import io.vecraft.journal.log.ReplicatedLog;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * One replica of a {@link ModelLog}.
@@ -26,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>Durable: term and consensus log. Lost by a crash: leadership, what is known to be committed,
  * the state machine with its records, and the callers that wait.
  */
-public final class ModelReplica implements ReplicatedLog {
+public final class ModelReplica implements ReplicatedLog, MemoryCloses.Consensus {
   private final ModelLog group;
   private final String name;
 
@@ -41,6 +43,9 @@ public final class ModelReplica implements ReplicatedLog {
   private Optional<ModelReplica> leader = Optional.empty();
   private int commitIndex;
   private int appliedIndex;
+  private long closedInMemory;
+  private MemoryCloses closes = new MemoryCloses(this);
+  private final List<TermQuestion> questions = new ArrayList<>();
   private PartitionState state;
   private List<Record> records = new ArrayList<>();
   private final Map<ModelReplica, Integer> matched = new HashMap<>();
@@ -69,7 +74,18 @@ public final class ModelReplica implements ReplicatedLog {
 
   @Override
   public CompletableFuture<List<Decision>> append(Proposal batch) {
-    return leads()
+    return inThisTerm().apply(batch);
+  }
+
+  @Override
+  public Function<Proposal, CompletableFuture<List<Decision>>> inThisTerm() {
+    long led = leads() ? term : 0;
+    return batch -> closes.propose(batch, led, above -> appendIn(led, above));
+  }
+
+  /** Appends a batch as it is, if it leads that term. */
+  public CompletableFuture<List<Decision>> appendIn(long led, Proposal batch) {
+    return leads() && term == led
         ? enter(new Entry.Batch(term, batch)).batch
         : CompletableFuture.failedFuture(notLeader());
   }
@@ -79,6 +95,80 @@ public final class ModelReplica implements ReplicatedLog {
     return leads()
         ? enter(new Entry.Close(term, closeAtLeast)).barrier
         : CompletableFuture.failedFuture(notLeader());
+  }
+
+  @Override
+  public CompletableFuture<Position> closeInMemory(long stored) {
+    return closes.close(stored);
+  }
+
+  @Override
+  public long readyTerm() {
+    return leads() && appliedIndex > 0 && entries.get(appliedIndex - 1).term() == term ? term : 0;
+  }
+
+  @Override
+  public CompletableFuture<Boolean> confirm(long led) {
+    return hasAgreedMembers()
+        ? confirmWithNewestMembers(led)
+        : CompletableFuture.completedFuture(false);
+  }
+
+  /** Asks the members that its log names last, committed or not. */
+  public CompletableFuture<Boolean> confirmWithNewestMembers(long led) {
+    questions.add(new TermQuestion(this, led, members().next()));
+    return questions.getLast().confirmed;
+  }
+
+  void addQuestions(List<Runnable> steps) {
+    questions.removeIf(question -> question.confirmed.isDone());
+    questions.forEach(question -> question.addSteps(steps));
+  }
+
+  @Override
+  public Position publish(long stamp) {
+    closedInMemory = Math.max(closedInMemory, stamp);
+    group.checkClosed(committed.position());
+    List.copyOf(listeners).forEach(Runnable::run);
+    return committed.position();
+  }
+
+  @Override
+  public CompletableFuture<Position> log(long stamp) {
+    return barrier(stamp);
+  }
+
+  /**
+   * Begins a change of members by joint consensus, unless one is in progress. Other replicas keep
+   * receiving entries, and do not count.
+   */
+  public void changeMembers(List<ModelReplica> next) {
+    if (readyTerm() > 0 && hasAgreedMembers() && next.contains(this)) {
+      entries.add(new Entry.Members(term, members().next(), next));
+    }
+  }
+
+  Entry.Members members() {
+    int index = membersIndex();
+    return index < 0
+        ? new Entry.Members(0, group.replicas(), group.replicas())
+        : (Entry.Members) entries.get(index);
+  }
+
+  private int membersIndex() {
+    int index = entries.size() - 1;
+    while (index >= 0 && !(entries.get(index) instanceof Entry.Members)) {
+      index--;
+    }
+    return index;
+  }
+
+  boolean isMember() {
+    return members().former().contains(this) || members().next().contains(this);
+  }
+
+  private boolean hasAgreedMembers() {
+    return !members().isJoint() && membersIndex() < commitIndex;
   }
 
   private Waiting enter(Entry entry) {
@@ -158,6 +248,9 @@ public final class ModelReplica implements ReplicatedLog {
     leader = Optional.empty();
     commitIndex = 0;
     appliedIndex = 0;
+    closedInMemory = 0;
+    closes = new MemoryCloses(this);
+    List.copyOf(questions).forEach(question -> question.confirmed.complete(false));
     state = new PartitionState(group.settings());
     records = new ArrayList<>();
   }
@@ -257,8 +350,8 @@ public final class ModelReplica implements ReplicatedLog {
   private int committable() {
     for (int n = entries.size(); n > commitIndex; n--) {
       int count = n;
-      long holders = 1 + matched.values().stream().filter(m -> m >= count).count();
-      if (holders >= group.majority() && entries.get(n - 1).term() == term) {
+      if (members().isMajority(r -> r == this || matched.getOrDefault(r, 0) >= count)
+          && entries.get(n - 1).term() == term) {
         return n;
       }
     }
@@ -271,6 +364,10 @@ public final class ModelReplica implements ReplicatedLog {
 
   void commit() {
     commitTo(committable());
+    Entry.Members members = members();
+    if (members.isJoint() && membersIndex() < commitIndex) {
+      entries.add(new Entry.Members(term, members.next(), members.next()));
+    }
   }
 
   private void commitTo(int index) {
@@ -312,6 +409,7 @@ public final class ModelReplica implements ReplicatedLog {
       }
       case Entry.Close close -> state.closeAtLeast(close.stamp());
       case Entry.Begin begin -> {}
+      case Entry.Members members -> {}
     }
     return decisions;
   }
@@ -324,7 +422,7 @@ public final class ModelReplica implements ReplicatedLog {
 
     @Override
     public Position position() {
-      return new Position(state.lastOffset(), state.closed());
+      return new Position(state.lastOffset(), Math.max(state.closed(), closedInMemory));
     }
 
     @Override

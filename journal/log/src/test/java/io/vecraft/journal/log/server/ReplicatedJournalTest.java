@@ -6,10 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.api.JournalApi.TailListener;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.MachineTime;
 import io.vecraft.journal.clock.QuorumClock;
+import io.vecraft.journal.clock.Stamp;
 import io.vecraft.journal.log.Appends;
 import io.vecraft.journal.log.raft.RaftCluster;
 import io.vecraft.journal.log.raft.RaftMember;
@@ -168,6 +170,30 @@ final class ReplicatedJournalTest {
     assertThat(status.getLeader()).isEqualTo(leader());
     assertThat(status.getReplicasList()).containsExactly("a", "b", "c");
     assertThat(follower.identity()).isEqualTo(CLUSTER);
+  }
+
+  @Test
+  void atTheFeatureLevelOnlyWritesAreEntries() {
+    nodes.values().forEach(node -> node.admin().clusterLevel(FeatureLevels.GROWTH));
+    append(Appends.open(1, 0));
+    // A close is logged if a busy machine delays the other replicas, so one clean attempt suffices.
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .untilAsserted(() -> {
+          JournalServer leader = nodes.get(leader());
+          long before = status(leader, DATA).getEntries();
+          long read = clock.ask().join();
+          assertThat(leader.getOffset(barrier(read)).join().getClosedStamp())
+              .isGreaterThanOrEqualTo(read);
+          assertThat(append(Appends.write("w" + read, 1, 0)).getFirst().getStamp())
+              .isGreaterThan(read);
+          long elsewhere = clock.agreed().join() + Stamp.of(1, 0, 0);
+          clock.store(elsewhere).join();
+          await()
+              .atMost(Duration.ofSeconds(30))
+              .until(() -> status(leader, DATA).getClosedStamp() >= elsewhere);
+          assertThat(status(leader, DATA).getEntries()).isEqualTo(before + 1);
+        });
   }
 
   @Test

@@ -94,7 +94,7 @@ class TickerTest {
   void itsEndWaitsForWhoeverWritesTheClocksBoundAndInterruptsNobody() throws Exception {
     var clock = new SlowClock();
     try (var cluster = new RaftCluster(directory, List.of(PARTITION), UnaryOperator.identity())) {
-      var ticker = new Ticker(replicas(cluster, PARTITION), clock);
+      var ticker = new Ticker(replicas(cluster, PARTITION), clock, () -> false);
       assertThat(clock.storing.await(60, TimeUnit.SECONDS)).isTrue();
       Thread closing = Thread.ofPlatform().start(ticker::close);
       closing.join(Duration.ofMillis(300));
@@ -140,7 +140,8 @@ class TickerTest {
       try (var ticker =
           new Ticker(
               Map.of(shared.partition(), transaction, PARTITION.partition(), data),
-              new BusyClock())) {
+              new BusyClock(),
+              () -> false)) {
         assertThat(enough.await(60, TimeUnit.SECONDS)).isTrue();
       }
       long elapsedMillis = Duration.ofNanos(System.nanoTime() - began).toMillis();
@@ -186,7 +187,10 @@ class TickerTest {
       RaftLog data = cluster.leader(PARTITION.partition());
       var clock = new QuietClock();
       try (var ticker =
-          new Ticker(Map.of(shared.partition(), transaction, PARTITION.partition(), data), clock)) {
+          new Ticker(
+              Map.of(shared.partition(), transaction, PARTITION.partition(), data),
+              clock,
+              () -> false)) {
         for (int write = 0; write < 5; write++) {
           // All is closed; the loop may have found out, or not yet.
           Awaitility.await()
