@@ -232,5 +232,6 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
   @Override
   public void close() {
     scrolls.close();
+    planner.close();
   }
 }

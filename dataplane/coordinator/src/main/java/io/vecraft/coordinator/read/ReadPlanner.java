@@ -35,12 +35,13 @@ import java.util.stream.Collectors;
  * its stamp is S of a strong read, and what proves that a stamp which a client brought is not in
  * the future.
  */
-final class ReadPlanner {
+final class ReadPlanner implements AutoCloseable {
   /** How often a collection may be dropped and made again under a reader's feet. */
   private static final int ROUTE_ATTEMPTS = 5;
 
   private final ClusterAccess cluster;
   private final FieldChecks fields = new FieldChecks();
+  private final EarlySyncs earlySyncs = new EarlySyncs();
 
   /** The largest stamp of a barrier whose catalog this process has taken. */
   private final AtomicLong barrierStamp = new AtomicLong(-1);
@@ -60,6 +61,11 @@ final class ReadPlanner {
     options.deadline().check("planning the read");
     return atOnce(collection, options, wanted, now)
         .orElseGet(() -> afterBarrier(collection, options, wanted, now));
+  }
+
+  @Override
+  public void close() {
+    earlySyncs.close();
   }
 
   /** Which shards a read concerns. */
@@ -123,6 +129,15 @@ final class ReadPlanner {
     long age = cluster.clock().samples().ageNanos(asOf, now);
     if (bounded(options) && age > boundNanos(options)) {
       return Optional.empty();
+    }
+    if (bounded(options) && age > boundNanos(options) / 2) {
+      earlySyncs.start(
+          collection.getId(),
+          due ->
+              plan(
+                  name,
+                  ReadOptions.of(ConsistencyLevel.STRONG, due).ofTenant(options.tenant()),
+                  wanted));
     }
     return Optional.of(
         new ReadPlan(
