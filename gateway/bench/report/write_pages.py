@@ -1,7 +1,8 @@
-"""Writes the figures of the reports in this folder into docs/benchmarks.md and the README.
+"""Writes the figures of the reports in this folder into the manual and the README.
 
 The pages mark each place with `<!-- figures: NAME -->` and `<!-- end -->`. All reports are of the
-commit in the file `commit`. A place whose report is missing says so.
+commit in the file `commit`, except the matrix, which has `matrix.commit`. A place whose report is
+missing says so.
 """
 
 from __future__ import annotations
@@ -16,7 +17,7 @@ from typing import Any
 
 HERE = Path(__file__).resolve().parent
 HOME = HERE.parents[2]
-PAGES = (HOME / "docs/benchmarks.md", HOME / "README.md")
+PAGES = (HOME / "docs/benchmarks.md", HOME / "docs/scaling.md", HOME / "README.md")
 PLACE = re.compile(r"(<!-- figures: (\w+) -->\n).*?(<!-- end -->)", re.DOTALL)
 PEER = "qdrant-edge-py"
 README_ROUNDS_MIN = 3
@@ -64,12 +65,16 @@ def by_package(rows: list[Row], titles: dict[str, str]) -> str:
     return table(["", *(f"{row['package']} {row['version']}" for row in rows)], lines)
 
 
-def machine() -> str:
-    known, commit = read("notebook")["machine"], (HERE / "commit").read_text().strip()
+def origin(report: str, commit_file: str) -> str:
+    known, commit = read(report)["machine"], (HERE / commit_file).read_text().strip()
     return (
-        f"All figures are of commit {commit}, on {known['cores']} cores of an {known['cpu']} with "
-        f"{known['memory_mib'] / 1024:.0f} GiB and Java {known['java']}.\n"
+        f"commit {commit}, on {known['cores']} cores of an {known['cpu']} with "
+        f"{known['memory_mib'] / 1024:.0f} GiB and Java {known['java']}"
     )
+
+
+def machine() -> str:
+    return f"All figures are of {origin('notebook', 'commit')}.\n"
 
 
 def ours_and_peer() -> tuple[Row, Row]:
@@ -219,6 +224,27 @@ def journal() -> str:
     return columns(rows, "batch", "journal/s", "journal : plain")
 
 
+def latencies(rows: list[Row], *first: str) -> str:
+    """A latency is followed by the expected one, where the row has that."""
+
+    def shown(row: Row) -> Row:
+        expected = ((name, row[f"expected {name}"]) for name in row if f"expected {name}" in row)
+        return row | {name: f"{number(row[name])} ({ms})" for name, ms in expected}
+
+    levels = ("eventual", "bounded", "own writes", "strong")
+    return columns(map(shown, rows), *first, "reads/s", "samples", *levels, "not carried")
+
+
+def matrix() -> str:
+    report = read("matrix")
+    if report["divisor"] != 1 or not report["seconds"]:
+        sys.exit("matrix.json must be of a run with --divisor 1 and --seconds")
+    return (
+        f"One run with `--seconds {report['seconds']}` of {origin('matrix', 'matrix.commit')}.\n\n"
+        + latencies(report["matrix"], "dimension", "vectors", "shards", "lag")
+    )
+
+
 FIGURES: dict[str, Callable[[], str]] = {
     **{f.__name__: f for f in (machine, summary, ratios, notebook, hybrid, libraries, server)},
     "protocols": lambda: cases(
@@ -228,6 +254,8 @@ FIGURES: dict[str, Callable[[], str]] = {
     "text": text,
     "relevance": lambda: columns(read("relevance")["relevance"], "engine", "search", "nDCG@10"),
     "journal": journal,
+    "matrix": matrix,
+    "shards": lambda: latencies(read("matrix")["shards"], "shards"),
 }
 
 

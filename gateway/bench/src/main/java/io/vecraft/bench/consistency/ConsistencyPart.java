@@ -24,7 +24,7 @@ public final class ConsistencyPart {
     Mixture set = Mixture.of(DIMENSION, vectors, plan.queries(), plan.seed() + DIMENSION);
     Table table =
         harness.table("consistency", "Reads of %d x %d; %s", vectors, DIMENSION, LaggedReads.NOTE);
-    try (var reads = new LaggedReads(harness, servers, set, 1, plan.quick())) {
+    try (var reads = new LaggedReads(harness, servers, LaggedReads.Data.of(set, 1), plan.quick())) {
       for (Lag lag : plan.quick() ? QUICK : LAGS) {
         LaggedReads.Times times = reads.measure(lag);
         for (Level level : Level.values()) {

@@ -5,25 +5,34 @@ import io.vecraft.bench.Latencies;
 import io.vecraft.bench.Waits;
 import io.vecraft.bench.data.Mixture;
 import io.vecraft.bench.driver.Api;
+import io.vecraft.bench.driver.OpenLoop;
 import io.vecraft.bench.driver.Requests;
 import io.vecraft.bench.driver.RestConnection;
+import io.vecraft.common.CloseStack;
 import io.vecraft.storage.replay.ReplayGate;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A server whose replicas lag: a gate holds its replay back for the lag while writes continue, then
- * one read is timed. A read that must be fresh pulls what is missing and applies it itself. Server
- * and driver are in one process, with a real socket between them.
+ * A server whose replicas lag: a gate holds its replay back for the lag while writes continue. A
+ * read that must be fresh pulls what is missing and applies it itself. Server and driver are in one
+ * process, with a real socket between them.
  */
 final class LaggedReads implements AutoCloseable {
   private static final int BOUND_MS = 50;
@@ -31,11 +40,27 @@ final class LaggedReads implements AutoCloseable {
   private static final Duration WRITE_EVERY = Duration.ofMillis(20);
   private static final int REWRITTEN_MAX = 20_000;
   private static final int EF = 40;
+  private static final int CONNECTIONS = 16;
 
   /** For the titles of tables. */
-  static final String NOTE =
-      "one read at a time, %d vectors/s written meanwhile, bounded means %d ms"
+  static final String LOAD =
+      "%d vectors/s written meanwhile, bounded means %d ms"
           .formatted(WRITE_BATCH * 1000 / WRITE_EVERY.toMillis(), BOUND_MS);
+
+  static final String NOTE = "one read at a time, " + LOAD;
+
+  /**
+   * The collection that is read.
+   *
+   * @param kept where it stays for later runs; empty if it is deleted
+   */
+  record Data(
+      int vectors, IntFunction<float[]> rows, float[][] queries, int shards, Optional<Path> kept) {
+    static Data of(Mixture set, int shards) {
+      return new Data(
+          set.base().length, row -> set.base()[row], set.queries(), shards, Optional.empty());
+    }
+  }
 
   /** What a read promises. */
   enum Level {
@@ -52,8 +77,8 @@ final class LaggedReads implements AutoCloseable {
   /** How long replay is held back before each read, and how many reads each level has. */
   record Lag(int ms, int samples) {}
 
-  /** How long the reads of each level took. */
-  record Times(Map<Level, Latencies> levels) {
+  /** How long the reads of each level took, and the levels whose rate was too high. */
+  record Times(Map<Level, Latencies> levels, List<Level> notCarried) {
     double ms(Level level, double percentile) {
       return Objects.requireNonNull(levels.get(level)).ms(percentile);
     }
@@ -65,7 +90,7 @@ final class LaggedReads implements AutoCloseable {
   }
 
   private final Harness harness;
-  private final Mixture set;
+  private final Data set;
   private final int warmUps;
   private final byte[][] writes;
   private final ServerStarter.Running server;
@@ -73,61 +98,136 @@ final class LaggedReads implements AutoCloseable {
   /** Replay in the background waits for it. */
   private volatile CountDownLatch held = new CountDownLatch(0);
 
+  /** Replay in the background pauses so long before each turn. */
+  private volatile int pauseMs;
+
   /** Starts a server and fills it. The first vectors are written again while reads are timed. */
-  LaggedReads(Harness harness, ServerStarter servers, Mixture set, int shards, boolean quick)
-      throws IOException {
+  LaggedReads(Harness harness, ServerStarter servers, Data set, boolean quick) throws IOException {
     this.harness = harness;
     this.set = set;
     this.warmUps = quick ? 2 : 200;
-    float[][] base = set.base();
-    harness.progress("storing %,d x %d in %d shards", base.length, base[0].length, shards);
-    writes = new byte[Math.min(REWRITTEN_MAX, base.length) / WRITE_BATCH][];
+    writes = new byte[Math.min(REWRITTEN_MAX, set.vectors) / WRITE_BATCH][];
     Arrays.setAll(
-        writes, i -> Requests.write(r -> base[r], i * WRITE_BATCH, (i + 1) * WRITE_BATCH));
+        writes, i -> Requests.writePacked(set.rows, i * WRITE_BATCH, (i + 1) * WRITE_BATCH));
     var gate =
         new ReplayGate() {
           @Override
           public void beforeBackground(int partition) throws InterruptedException {
             held.await();
+            Thread.sleep(pauseMs);
           }
         };
-    server = servers.start(harness.scratch("lagged"), gate);
-    try (var api = new Api(server.port());
-        var connection = new RestConnection(server.port())) {
-      api.define("{\"dimension\":%d,\"metric\":\"l2\",\"shards\":%d}", base[0].length, shards);
-      for (int at = 0; at < base.length; at += Api.BATCH) {
-        connection.send(Requests.write(r -> base[r], at, Math.min(base.length, at + Api.BATCH)));
-      }
-      api.awaitCount(base.length).awaitGraph();
+    Path directory = set.kept.isPresent() ? set.kept.get() : harness.scratch("lagged");
+    server = servers.start(directory, gate);
+    try {
+      fill();
     } catch (RuntimeException e) {
       server.stop().run();
       throw e;
     }
   }
 
+  /** Stores what a kept collection lacks, which is at most its last batch and those after it. */
+  private void fill() {
+    int dimension = set.queries[0].length;
+    try (var api = new Api(server.port());
+        var connection = new RestConnection(server.port())) {
+      api.define("{\"dimension\":%d,\"metric\":\"l2\",\"shards\":%d}", dimension, set.shards);
+      int stored = (int) api.count();
+      harness.progress(
+          "storing %,d x %d in %d shards; %,d exist", set.vectors, dimension, set.shards, stored);
+      for (int at = stored - stored % Api.BATCH; at < set.vectors; at += Api.BATCH) {
+        connection.send(Requests.writePacked(set.rows, at, Math.min(set.vectors, at + Api.BATCH)));
+      }
+      api.awaitCount(set.vectors).awaitGraph();
+    }
+    // Otherwise the import's checkpoint would be written while reads are timed.
+    server.checkpoint().run();
+  }
+
+  /**
+   * Reads at a fixed rate, at each level for an equal share of the time. The levels are not mixed,
+   * because strong reads would remove the lag for the others.
+   */
+  Times measure(int lagMs, int perSecond, Duration time) {
+    harness.progress("%d reads/s at a lag of %d ms", perSecond, lagMs);
+    var levels = new EnumMap<Level, Latencies>(Level.class);
+    var notCarried = new ArrayList<Level>();
+    pauseMs = lagMs;
+    whileWriting(writer -> {
+      for (Level level : Level.values()) {
+        OpenLoop load = load(level, writer, perSecond, time.dividedBy(Level.values().length));
+        levels.put(level, load.latencies());
+        if (!load.carried()) {
+          notCarried.add(level);
+        }
+      }
+    });
+    return new Times(levels, notCarried);
+  }
+
+  private OpenLoop load(Level level, RestConnection writer, int perSecond, Duration time) {
+    List<byte[]> searches = searches(level);
+    try (var opened = new CloseStack()) {
+      var connections = new ArrayList<IntConsumer>();
+      for (int i = 1; i <= CONNECTIONS; i++) {
+        var connection = opened.add(new RestConnection(server.port(), i, searches));
+        connections.add(query -> {
+          if (level == Level.READ_YOUR_WRITES) {
+            connection.continueSession(writer);
+          }
+          connection.ask(query);
+        });
+      }
+      // A request that is wrong ends the run here, instead of counting as overload.
+      connections.forEach(connection -> connection.accept(0));
+      return OpenLoop.run(connections, perSecond, time);
+    }
+  }
+
+  /** Reads and writes without a clock, so that the code is compiled and the index is in memory. */
+  void warmUp(Duration time) {
+    long began = System.nanoTime();
+    whileWriting(_ -> {
+      while (System.nanoTime() - began < time.toNanos()) {
+        Stream.of(Level.values()).forEach(level -> sample(new Lag(0, 1), level));
+      }
+    });
+  }
+
   /** Reads at each of the levels, one at a time. */
   Times measure(Lag lag) {
     harness.progress("reads at a lag of %d ms", lag.ms);
     var levels = new EnumMap<Level, Latencies>(Level.class);
+    whileWriting(
+        _ -> Stream.of(Level.values()).forEach(level -> levels.put(level, sample(lag, level))));
+    return new Times(levels, List.of());
+  }
+
+  private void whileWriting(Consumer<RestConnection> reads) {
     var ended = new AtomicBoolean();
-    var writer = Waits.inBackground(() -> writeUntil(ended));
-    try {
-      for (Level level : Level.values()) {
-        levels.put(level, sample(lag, level));
+    try (var connection = new RestConnection(server.port())) {
+      connection.send(writes[0]);
+      var writer = Waits.inBackground(() -> writeUntil(connection, ended));
+      try {
+        reads.accept(connection);
+      } finally {
+        ended.set(true);
+        held.countDown();
+        pauseMs = 0;
       }
-    } finally {
-      ended.set(true);
-      held.countDown();
+      writer.join();
     }
-    writer.join();
-    return new Times(levels);
   }
 
   private RestConnection connect(int number, Level level) {
+    return new RestConnection(server.port(), number, searches(level));
+  }
+
+  private List<byte[]> searches(Level level) {
     String bound = level == Level.BOUNDED ? ",\"max_staleness_ms\":" + BOUND_MS : "";
     String fields = ",\"consistency_level\":\"" + level.text() + "\"" + bound;
-    var searches = Stream.of(set.queries()).map(query -> Requests.search(query, EF, fields));
-    return new RestConnection(server.port(), number, searches.toList());
+    return Stream.of(set.queries).map(query -> Requests.search(query, EF, fields)).toList();
   }
 
   private Latencies sample(Lag lag, Level level) {
@@ -143,7 +243,7 @@ final class LaggedReads implements AutoCloseable {
         }
         if (level == Level.READ_YOUR_WRITES) {
           connection.send(writes[i % writes.length]);
-          connection.continueSession();
+          connection.continueSession(connection);
         }
         long began = System.nanoTime();
         connection.ask(i);
@@ -153,12 +253,11 @@ final class LaggedReads implements AutoCloseable {
     return latencies;
   }
 
-  private void writeUntil(AtomicBoolean ended) {
-    try (var connection = new RestConnection(server.port())) {
-      for (int i = 0; !ended.get(); i++) {
-        connection.send(writes[i % writes.length]);
-        Waits.sleep(WRITE_EVERY);
-      }
+  private void writeUntil(RestConnection connection, AtomicBoolean ended) {
+    long began = System.nanoTime();
+    for (int i = 1; !ended.get(); i++) {
+      connection.send(writes[i % writes.length]);
+      Waits.sleep(WRITE_EVERY.multipliedBy(i).minusNanos(System.nanoTime() - began));
     }
   }
 

@@ -8,12 +8,15 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.google.common.primitives.Bytes;
 import io.vecraft.bench.data.DataSet;
+import io.vecraft.storage.rpc.WireBytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.StringJoiner;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
@@ -73,6 +76,17 @@ public final class Requests {
       throw new UncheckedIOException("writing to memory", e);
     }
     return post(VECTORS, out.toByteArray());
+  }
+
+  /** The same with vectors in base64, which costs both sides less. */
+  public static byte[] writePacked(IntFunction<float[]> vectors, int from, int to) {
+    var body = new StringJoiner(",", "{\"vectors\":[", "]}");
+    for (int i = from; i < to; i++) {
+      String packed =
+          Base64.getEncoder().encodeToString(WireBytes.of(vectors.apply(i)).toByteArray());
+      body.add("{\"id\":\"" + i + "\",\"vector\":\"" + packed + "\"}");
+    }
+    return post(VECTORS, body.toString());
   }
 
   /** A vector whose first number has eight decimals, of which a connection varies the last four. */

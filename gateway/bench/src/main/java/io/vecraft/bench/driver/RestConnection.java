@@ -40,7 +40,7 @@ public final class RestConnection implements Connection {
   private final OutputStream out;
   private final InputStream in;
   private int variant;
-  private String lastToken = "";
+  private volatile String lastToken = "";
   private String sessionHeader = "";
   private byte[] body = new byte[1 << 16];
   private int bodyLength;
@@ -107,9 +107,9 @@ public final class RestConnection implements Connection {
     }
   }
 
-  /** From now on each request has the session token of the last answer. */
-  public void continueSession() {
-    sessionHeader = "X-Session-Token: " + lastToken;
+  /** From now on each request has the session token of a connection's last answer. */
+  public void continueSession(RestConnection of) {
+    sessionHeader = "X-Session-Token: " + of.lastToken;
   }
 
   private int exchange(byte[] request) {

@@ -200,6 +200,29 @@ class BenchCommandTest {
 
   @Test
   @Tag("last_tier")
+  void measuresTheMatrixAtItsRatesAndOnKeptCollections() throws Exception {
+    Path json = directory.resolve("rates.json");
+    Path kept = directory.resolve("kept");
+    for (int run = 0; run < 2; run++) {
+      assertThat(
+              Vecraft.run(
+                  "bench",
+                  "matrix",
+                  "--quick",
+                  "--seconds=1",
+                  "--keep=" + kept,
+                  "--json=" + json,
+                  "--work=" + directory.resolve("rates")))
+          .isZero();
+      JsonNode rows = RestClient.JSON.readTree(Files.readAllBytes(json)).path("matrix");
+      assertThat(rows.findValuesAsText("reads/s")).containsExactly("100", "100");
+      assertThat(rows.findValuesAsText("samples")).containsExactly("25", "25");
+      assertThat(kept.resolve("1000x128-shards-3-seed-1")).isNotEmptyDirectory();
+    }
+  }
+
+  @Test
+  @Tag("last_tier")
   void comparesTextQueriesWithLucene() throws Exception {
     Path json = directory.resolve("report.json");
     assertThat(

@@ -3,6 +3,11 @@ package io.vecraft.program.cli.bench;
 import io.vecraft.bench.Harness;
 import io.vecraft.bench.consistency.Matrix;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -29,6 +34,29 @@ final class BenchMatrixCommand implements Callable<Integer> {
   int divisor = 10;
 
   @Option(
+      names = "--seconds",
+      defaultValue = "0",
+      paramLabel = "S",
+      description =
+          "Read at the rates of the matrix (100, 50 and 20 reads/s) for so long in each row, a"
+              + " quarter at each level, such as 60. Default: 0, one read at a time.")
+  int seconds;
+
+  @Option(
+      names = "--shards",
+      defaultValue = "1,3,5,10,20,50",
+      split = ",",
+      paramLabel = "N",
+      description = "The rows of the table by shards. Default: ${DEFAULT-VALUE}.")
+  List<Integer> shards = new ArrayList<>();
+
+  @Option(
+      names = "--keep",
+      paramLabel = "DIR",
+      description = "Keep the collections here, so that a later run need not store them again.")
+  Optional<Path> keep = Optional.empty();
+
+  @Option(
       names = "--seed",
       defaultValue = "1",
       paramLabel = "N",
@@ -43,8 +71,11 @@ final class BenchMatrixCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     ReportOptions.requireWithin("--divisor", divisor, 1, 100);
+    ReportOptions.requireWithin("--seconds", seconds, 0, 3_600);
+    shards.forEach(count -> ReportOptions.requireWithin("--shards", count, 1, 50));
     try (Harness harness = Harnesses.open(report)) {
-      new Matrix(harness, Harnesses::startServer, divisor, seed, quick).run();
+      var plan = new Matrix.Plan(divisor, Duration.ofSeconds(seconds), shards, keep, seed, quick);
+      new Matrix(harness, Harnesses::startServer, plan).run();
       return report.save(harness.finish());
     }
   }

@@ -31,7 +31,8 @@ final class Harnesses {
 
   static ServerStarter.Running startServer(Path data, ReplayGate gate) throws IOException {
     var server = Standalone.start(StandaloneConfig.builder(data).port(0).gates(_ -> gate).build());
-    return new ServerStarter.Running(server.port(), server::close);
+    return new ServerStarter.Running(
+        server.port(), () -> server.nodes().forEach(node -> node.checkpoint()), server::close);
   }
 
   static Lineup lineup(int rounds, List<String> peers, List<String> once, List<String> known) {
