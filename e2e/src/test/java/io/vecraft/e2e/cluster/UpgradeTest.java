@@ -184,7 +184,7 @@ class UpgradeTest {
     Rest.Reply refused = rest.send("PUT", AT + "next", "", NEXT_LEVEL);
     assertThat(refused.code()).as("%s", refused).isEqualTo("conflict");
     assertThat(message(refused))
-        .contains("needs feature level %d in all processes".formatted(FeatureLevels.SUPPORTED))
+        .contains("needs feature level %d in all processes".formatted(FeatureLevels.SPELLINGS))
         .endsWith("finish the upgrade first");
     assertThat(order.stream().filter(name -> message(refused).contains(name + " supports level")))
         .as("the older processes in %s", refused)
@@ -202,7 +202,7 @@ class UpgradeTest {
 
   private void nextLevelWorks() {
     try (Rest rest = newGateway()) {
-      assertThat(levels(rest)).as("after the upgrade").allMatch(l -> l < FeatureLevels.SUPPORTED);
+      assertThat(levels(rest)).as("after the upgrade").allMatch(l -> l < FeatureLevels.SPELLINGS);
       send(rest, "PUT", AT + "next", NEXT_LEVEL);
       assertThat(levels(rest)).as("after the first use").contains(FeatureLevels.SUPPORTED);
       assertThat(send(rest, "PUT", AT + "after", WORDS).path("text_revision").asInt()).isEqualTo(2);

@@ -166,6 +166,9 @@ class SimulationTest {
       return mistake.foundIn(run(seed, mistake.scenario(), mistake));
     } catch (IllegalStateException e) {
       // The logs, or the replicas of them, contradict each other before a checker is asked.
+      if (mistake.scenario() == Scenario.LEADERS) {
+        assertThat(e).hasStackTraceContaining("is at a closed stamp");
+      }
       if (mistake.breaksInvariant()) {
         return true;
       }

@@ -96,7 +96,7 @@ public final class ModelLog {
    * @return whether a majority voted for it; if not, terms may have moved all the same
    */
   public boolean elect(ModelReplica candidate) {
-    if (!candidate.alive() || !candidate.isMember()) {
+    if (!candidate.alive()) {
       return false;
     }
     long term = 1 + replicas.stream().mapToLong(ModelReplica::term).max().orElseThrow();

@@ -163,10 +163,6 @@ public final class ModelReplica implements ReplicatedLog, MemoryCloses.Consensus
     return index;
   }
 
-  boolean isMember() {
-    return members().former().contains(this) || members().next().contains(this);
-  }
-
   private boolean hasAgreedMembers() {
     return !members().isJoint() && membersIndex() < commitIndex;
   }
