@@ -48,6 +48,13 @@ class ClusterSplitTest {
         cluster -> {
           UnderClients.run(cluster, random, 1, rest -> grow(cluster, rest));
           try (Rest rest = ClusterCalls.connect(cluster)) {
+            // A single node cannot restore a moment at which the children are being spread.
+            awaitShards(
+                rest,
+                all ->
+                    all.allMatch(s ->
+                        Collections.frequency(s.findValuesAsText("partition"), "3") == s.size() / 2
+                            && s.findValue("moving_to") == null));
             new ArchivedCluster(rest, archive, directory.resolve("scratch"))
                 .check(HistoryWorkload.collections());
           }
@@ -68,17 +75,17 @@ class ClusterSplitTest {
             rest, "PATCH", "/v1/collections/" + collection, "{\"shards\":%d}".formatted(shards));
       }
       // When the split is wanted, while children are built, and while a parent is about to go.
-      killAndRestart(cluster, victims.next());
+      killAndRestart(cluster, victims.next(), random);
       awaitShards(
           rest,
           all -> all.anyMatch(s -> s.size() > shards / 2 || s.findValue("splitting_into") != null));
-      killAndRestart(cluster, victims.next());
+      killAndRestart(cluster, victims.next(), random);
       awaitShards(rest, all -> all.allMatch(s -> s.size() == shards));
-      killAndRestart(cluster, victims.next());
+      killAndRestart(cluster, victims.next(), random);
     }
   }
 
-  private void killAndRestart(LocalCluster cluster, String role) throws IOException {
+  static void killAndRestart(LocalCluster cluster, String role, Random random) throws IOException {
     List<LocalProcess> processes = SmallCluster.processes(cluster, role);
     String name = processes.get(random.nextInt(processes.size())).name();
     cluster.signal(name, Signal.KILL);

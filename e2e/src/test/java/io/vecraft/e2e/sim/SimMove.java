@@ -7,6 +7,7 @@ import io.vecraft.journal.log.model.ModelReplica;
 import io.vecraft.journal.log.partition.TransferredRequests;
 import io.vecraft.proto.journal.Append;
 import io.vecraft.proto.journal.AppendResult;
+import io.vecraft.proto.journal.FindRememberedRequest;
 import io.vecraft.proto.journal.OpenShard;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Record;
@@ -139,7 +140,13 @@ final class SimMove implements SimNetwork.Endpoint {
 
   private static List<RememberedRequest> requests(
       SimCollection.Home from, Record record, int shard) {
-    return TransferredRequests.requests(from.partition(), record, SimCollection.ID, shard);
+    return TransferredRequests.requests(
+        FindRememberedRequest.newBuilder()
+            .setPartition(from.partition())
+            .setCollectionId(SimCollection.ID)
+            .setShard(shard)
+            .build(),
+        record);
   }
 
   private CompletableFuture<AppendResult> rehome(

@@ -135,7 +135,8 @@ public final class Control implements AutoCloseable {
             journal.journal(),
             "control/" + around.name(),
             new SplitPlan.Settings(settings.splitRecords(), true),
-            now -> levels.below(FeatureLevels.SPLITS, now));
+            now -> levels.below(FeatureLevels.SPLITS, now),
+            Optional.of(growth).filter(_ -> settings.spread()));
     ControlLoop loop =
         parts.add(
             ControlLoop.start(around, election, catalog, observer, writer, splitter, settings));
@@ -143,9 +144,7 @@ public final class Control implements AutoCloseable {
     parts.add(
         RetentionLoop.start(around, cluster, catalog, loop::epoch, settings.retentionInterval()));
     ShardMoveLoop shards =
-        parts.add(
-            ShardMoveLoop.start(
-                around, journal.journal(), catalog, loop::epoch, settings.interval()));
+        parts.add(ShardMoveLoop.start(around, journal.journal(), catalog, loop, settings));
     return new Control(election, loop, shards, offsets, parts);
   }
 

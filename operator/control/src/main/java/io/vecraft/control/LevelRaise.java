@@ -5,8 +5,6 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.client.SingleAppends;
-import io.vecraft.proto.journal.Operation;
-import io.vecraft.proto.journal.RaiseFeatureLevel;
 import java.util.List;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -34,10 +32,14 @@ record LevelRaise(int level, Function<Catalog, List<String>> olderProcesses) {
       throw new VecraftException(
           ErrorCode.CONFLICT, String.join(", ", older) + ": finish the upgrade first");
     }
-    var raise = RaiseFeatureLevel.newBuilder().setLevel(level);
-    var unused =
-        appends.append(
-            Partitions.SYSTEM, Operation.newBuilder().setRaiseFeatureLevel(raise).build(), 0);
+    appends.raise(Partitions.SYSTEM, level);
     LOG.info("the journal is at feature level {}; releases below it cannot use it any more", level);
+  }
+
+  /** For what can do without the level. */
+  void raiseIfSupported(Catalog catalog, SingleAppends appends) throws InterruptedException {
+    if (catalog.featureLevel() < level && olderProcesses.apply(catalog).isEmpty()) {
+      require(catalog, appends);
+    }
   }
 }

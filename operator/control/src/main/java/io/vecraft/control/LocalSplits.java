@@ -31,7 +31,11 @@ public final class LocalSplits {
       JournalApi journal, CatalogSource catalogs, List<StorageNode> nodes, long records) {
     var splitter =
         new Splitter(
-            journal, "control/standalone", new SplitPlan.Settings(records, false), _ -> List.of());
+            journal,
+            "control/standalone",
+            new SplitPlan.Settings(records, false),
+            _ -> List.of(),
+            Optional.empty());
     return new BackgroundLoop(
             "splits",
             INTERVAL,

@@ -75,6 +75,7 @@ final class ReplicaProgress {
               replica.getServes(),
               near && !linking && !replica.hasDamage(),
               isBuilding(replica),
+              replica.getGraphOverloaded() && !isFarBehind(replica),
               bytes(replica.getSize()),
               contents));
     }
@@ -82,8 +83,11 @@ final class ReplicaProgress {
   }
 
   private boolean isBuilding(ReplicaReport replica) {
-    boolean behind = Stamp.millis(replica.getFrontier()) < nowMillis - FAR_BEHIND_MILLIS;
-    return !replica.hasDamage() && (behind || replica.getGraphOverloaded());
+    return !replica.hasDamage() && (isFarBehind(replica) || replica.getGraphOverloaded());
+  }
+
+  private boolean isFarBehind(ReplicaReport replica) {
+    return Stamp.millis(replica.getFrontier()) < nowMillis - FAR_BEHIND_MILLIS;
   }
 
   private Optional<PlacedShard> servingParent(PlacedShard shard) {

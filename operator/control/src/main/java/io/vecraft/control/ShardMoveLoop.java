@@ -7,12 +7,12 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.CatalogSource;
-import io.vecraft.journal.catalog.ShardHomes;
-import io.vecraft.journal.catalog.ShardSplits;
+import io.vecraft.journal.catalog.ShardFamilies;
 import io.vecraft.journal.client.ShardMove;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.ShardPlacement;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -32,6 +32,7 @@ final class ShardMoveLoop implements AutoCloseable {
   private final CatalogSource catalogs;
   private final Supplier<OptionalLong> control;
   private final ShardMove move;
+  private final Optional<Spreader> spreader;
 
   private final AtomicLong moved = new AtomicLong();
   private final BackgroundLoop passes;
@@ -41,26 +42,26 @@ final class ShardMoveLoop implements AutoCloseable {
       ControllerContext around,
       JournalApi journal,
       CatalogSource catalogs,
-      Supplier<OptionalLong> control,
-      Duration interval) {
+      ControlLoop control,
+      Control.Settings settings) {
+    String principal = "control/" + around.name();
     this.catalogs = catalogs;
-    this.control = control;
-    this.move = new ShardMove(journal, catalogs::refresh, "control/" + around.name(), ANSWER);
-    this.passes = around.loop("control-shards", interval, this::pass);
+    this.control = control::epoch;
+    this.move = new ShardMove(journal, catalogs::refresh, principal, ANSWER);
+    this.spreader =
+        settings.spread()
+            ? Optional.of(new Spreader(journal, principal, catalogs, control::observed))
+            : Optional.empty();
+    this.passes = around.loop("control-shards", settings.interval(), this::pass);
   }
 
-  /**
-   * Starts it.
-   *
-   * @param control the epoch while this process is in control
-   */
   static ShardMoveLoop start(
       ControllerContext around,
       JournalApi journal,
       CatalogSource catalogs,
-      Supplier<OptionalLong> control,
-      Duration interval) {
-    var loop = new ShardMoveLoop(around, journal, catalogs, control, interval);
+      ControlLoop control,
+      Control.Settings settings) {
+    var loop = new ShardMoveLoop(around, journal, catalogs, control, settings);
     loop.passes.start();
     return loop;
   }
@@ -70,10 +71,13 @@ final class ShardMoveLoop implements AutoCloseable {
     if (epoch.isEmpty()) {
       return;
     }
+    if (spreader.isPresent()) {
+      spreader.get().pass();
+    }
     Catalog catalog = catalogs.current();
     for (CollectionState collection : catalog.collections()) {
-      for (ShardPlacement shard : ShardSplits.roots(collection)) {
-        if (ShardHomes.isMoving(shard) && control.get().equals(epoch)) {
+      for (ShardPlacement shard : collection.getPlacementsList()) {
+        if (ShardFamilies.leadsMove(collection, shard) && control.get().equals(epoch)) {
           carryThrough(collection, shard, epoch.getAsLong());
         }
       }
@@ -86,7 +90,7 @@ final class ShardMoveLoop implements AutoCloseable {
       // What was seen may be of before the last step.
       Catalog newest = catalogs.refresh();
       ShardPlacement now = newest.requireShard(collection.getId(), shard.getShard());
-      if (ShardHomes.isMoving(now)) {
+      if (ShardFamilies.leadsMove(newest.collection(collection.getId()).orElseThrow(), now)) {
         move.carryThrough(collection, now, epoch);
         moved.incrementAndGet();
         trouble = "";

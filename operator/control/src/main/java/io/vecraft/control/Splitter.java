@@ -1,6 +1,7 @@
 package io.vecraft.control;
 
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.control.plan.HotShards;
 import io.vecraft.control.plan.ObservedNode;
 import io.vecraft.control.plan.SplitPlan;
 import io.vecraft.journal.api.FeatureLevels;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,18 +27,23 @@ final class Splitter {
   private final SingleAppends appends;
   private final SplitPlan.Settings settings;
   private final LevelRaise level;
+  private final Optional<LevelRaise> spreadLevel;
+  private final HotShards hot = new HotShards();
 
   /** What the last pass has logged. */
   private List<String> obstacles = List.of();
 
   /**
    * @param olderProcesses a phrase for each process that does not support splits
+   * @param spreadLevel lets the children be spread; empty if they are not to be
    */
   Splitter(
       JournalApi journal,
       String principal,
       SplitPlan.Settings settings,
-      Function<Catalog, List<String>> olderProcesses) {
+      Function<Catalog, List<String>> olderProcesses,
+      Optional<LevelRaise> spreadLevel) {
+    this.spreadLevel = spreadLevel;
     this.appends = new SingleAppends(journal, principal, ANSWER);
     this.settings = settings;
     this.level = new LevelRaise(FeatureLevels.SPLITS, olderProcesses);
@@ -46,7 +53,8 @@ final class Splitter {
    * Returns whether the catalog has changed. A step that fails is planned again in the next pass.
    */
   boolean pass(Catalog catalog, Collection<ObservedNode> nodes) throws InterruptedException {
-    SplitPlan.Result plan = SplitPlan.of(catalog, nodes, settings);
+    SplitPlan.Result plan =
+        SplitPlan.of(catalog, nodes, hot.observe(nodes, System.nanoTime()), settings);
     var found = new ArrayList<>(plan.obstacles());
     boolean changed = false;
     try {
@@ -54,6 +62,9 @@ final class Splitter {
         if (!changed) {
           // The other partitions know nothing of splits, so SYSTEM is enough.
           level.require(catalog, appends);
+          if (spreadLevel.isPresent()) {
+            spreadLevel.get().raiseIfSupported(catalog, appends);
+          }
         }
         var unused = appends.append(Partitions.SYSTEM, step.operations(), 0);
         changed = true;

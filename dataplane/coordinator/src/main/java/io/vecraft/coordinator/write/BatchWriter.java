@@ -6,7 +6,7 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.write.Appender.Outcome;
 import io.vecraft.journal.api.OperationEffect;
-import io.vecraft.journal.catalog.ShardHash;
+import io.vecraft.journal.catalog.ShardFamilies;
 import io.vecraft.proto.journal.Append;
 import io.vecraft.proto.journal.AppendBatchResponse;
 import io.vecraft.proto.journal.CollectionState;
@@ -144,7 +144,7 @@ final class BatchWriter {
     var shards = new TreeSet<Integer>();
     positions.forEach(p ->
         shards.add(
-            ShardHash.rootOf(collection, request.context().storedId(request.items().get(p).id()))));
+            ShardIds.headOf(collection, request.context().storedId(request.items().get(p).id()))));
     return shards;
   }
 
@@ -177,10 +177,11 @@ final class BatchWriter {
     for (int position : pending) {
       String field = request.list() + "[" + position + "]";
       Operation operation = made.alone(request.items().get(position), field);
-      int partition = collection.getPlacements(operation.getShard()).getPartition();
+      int head = ShardFamilies.head(operation);
+      int partition = collection.getPlacements(head).getPartition();
       Group group =
           groups.computeIfAbsent(
-              apart ? operation.getShard() : partition,
+              apart ? head : partition,
               unused -> new Group(partition, new ArrayList<>(), new ArrayList<>()));
       group.positions().add(position);
       group.operations().add(operation);

@@ -2,14 +2,17 @@ package io.vecraft.coordinator.write;
 
 import com.google.protobuf.ByteString;
 import io.vecraft.coordinator.ClusterAccess;
+import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.journal.catalog.PartitionGrowth;
 import io.vecraft.journal.catalog.PartitionHomes;
+import io.vecraft.journal.catalog.ShardFamilies;
 import io.vecraft.journal.catalog.ShardHomes;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.OwnPartition;
+import io.vecraft.proto.journal.PlacedBy;
 import io.vecraft.proto.journal.SetNodeLeaving;
 import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.proto.journal.WantDataPartitions;
@@ -24,8 +27,10 @@ import io.vecraft.proto.journal.WantShardIn;
 final class ClusterWriter {
   private final ClusterAccess cluster;
   private final SystemAppender system;
+  private final LevelRaiser levels;
 
-  ClusterWriter(ClusterAccess cluster, SystemAppender system) {
+  ClusterWriter(ClusterAccess cluster, SystemAppender system, LevelRaiser levels) {
+    this.levels = levels;
     this.cluster = cluster;
     this.system = system;
   }
@@ -86,17 +91,20 @@ final class ClusterWriter {
     CollectionState collection = now.requireCollection(name);
     ShardPlacement placed = now.requireShard(collection.getId(), shard);
     ShardHomes.require(now.cluster(), now.partitions(), placed, partition);
-    if (placed.getPartition() == partition || ShardHomes.isMoving(placed)) {
+    var wanted =
+        WantShardIn.newBuilder()
+            .setCollectionId(collection.getId())
+            .setShard(shard)
+            .setPartition(partition);
+    // During an upgrade a child moves with its whole family, as it does in the earlier release.
+    if (now.featureLevel() >= FeatureLevels.GROWTH
+        || (placed.hasOrigin() && levels.raise(context, FeatureLevels.GROWTH).isEmpty())) {
+      wanted.setPlacedBy(PlacedBy.HAND);
+    }
+    if (ShardFamilies.want(now, wanted.build()).equals(collection)) {
       return now.stamp();
     }
-    Operation want =
-        Operation.newBuilder()
-            .setWantShardIn(
-                WantShardIn.newBuilder()
-                    .setCollectionId(collection.getId())
-                    .setShard(shard)
-                    .setPartition(partition))
-            .build();
+    Operation want = Operation.newBuilder().setWantShardIn(wanted).build();
     ByteString digest =
         RequestDigest.ofTexts(
             "shard_in", name, Integer.toString(shard), Integer.toString(partition));

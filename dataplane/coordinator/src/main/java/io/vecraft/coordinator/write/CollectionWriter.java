@@ -180,9 +180,10 @@ final class CollectionWriter {
 
   /** Opens the shards in their partitions; a shard that is moving, once it has arrived. */
   long open(WriteContext context, CollectionState state) {
-    List<Integer> shards = ShardIds.roots(state);
+
     CollectionState now = state;
     for (int attempt = 1; ; attempt++) {
+      List<Integer> shards = ShardIds.heads(now);
       try {
         return announcer.open(context, now, shards);
       } catch (VecraftException e) {

@@ -185,7 +185,7 @@ final class FilterWriter {
             cluster.acrossSplits(() -> matches(shard.getShard(), checked.filter(), asOf));
         int root = ShardSplits.root(shard);
         for (List<RecordView> records : PatchedRecords.chunks(matches, chunk)) {
-          if (!append(root, partsOfRoots.add(root, 1), records)) {
+          if (!journal(partsOfRoots.add(root, 1), records)) {
             return Optional.empty();
           }
         }
@@ -277,11 +277,18 @@ final class FilterWriter {
       }
     }
 
-    /** Journals one chunk; false if the name has moved to another collection. */
-    private boolean append(int root, int part, List<RecordView> records) {
+    /**
+     * Journals one chunk; false if the name has moved to another collection. If its shard has been
+     * split and detached since S, each head gets its records under the same part.
+     */
+    private boolean journal(int part, List<RecordView> all) {
       long collectionId = collection.getId();
-      Set<Integer> shards = Set.of(root);
-      for (int attempt = 1; ; attempt++) {
+      List<RecordView> pending = all;
+      int attempt = 1;
+      while (!pending.isEmpty()) {
+        int head = headOf(pending.getFirst());
+        Set<Integer> shards = Set.of(head);
+        List<RecordView> records = pending.stream().filter(r -> headOf(r) == head).toList();
         List<Operation> chunk = operationsOf(records);
         if (request.patch().isPresent()) {
           versions.checkMatches(context, chunk);
@@ -290,17 +297,23 @@ final class FilterWriter {
           // A small request can add much data. As a part it does not pass for a retry of its mark.
           capacity.check(context.part(part), ShardIds.served(cluster, chunk));
         }
-        int partition = collection.getPlacements(root).getPartition();
+        int partition = collection.getPlacements(head).getPartition();
         Outcome outcome = appender.append(partition, append(part, chunk), context.deadline());
         if (!Marks.isMoved(outcome) || MovedRetry.ends(attempt, collection, shards)) {
           written.add(new Written(chunk, outcome.orThrow().stamp()));
-          return true;
+          pending = pending.stream().filter(r -> headOf(r) != head).toList();
+          continue;
         }
-        collection = router.again(context, request.name(), collection, shards, attempt);
+        collection = router.again(context, request.name(), collection, shards, attempt++);
         if (collection.getId() != collectionId) {
           return false;
         }
       }
+      return true;
+    }
+
+    private int headOf(RecordView record) {
+      return ShardIds.headOf(collection, context.storedId(record.id()));
     }
 
     private List<Operation> operationsOf(List<RecordView> records) {
@@ -397,8 +410,8 @@ final class FilterWriter {
 
     private Set<Integer> partitions() {
       var partitions = new TreeSet<Integer>();
-      ofTenant(collection, ShardSplits.roots(collection))
-          .forEach(root -> partitions.add(root.getPartition()));
+      ofTenant(collection, ShardSplits.serving(collection))
+          .forEach(shard -> partitions.add(shard.getPartition()));
       return partitions;
     }
   }

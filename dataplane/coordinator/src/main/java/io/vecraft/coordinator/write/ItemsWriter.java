@@ -141,8 +141,8 @@ record ItemsWriter(
     private Map<String, Seen> read(CollectionState collection, List<Integer> positions) {
       var partitions = new TreeSet<Integer>();
       for (int position : positions) {
-        int root = ShardHash.rootOf(collection, context.storedId(item(position).id()));
-        partitions.add(collection.getPlacements(root).getPartition());
+        int head = ShardIds.headOf(collection, context.storedId(item(position).id()));
+        partitions.add(collection.getPlacements(head).getPartition());
       }
       Optional<Filter> filter = CheckedFilter.of(request.onlyIf(), collection).filter();
       Include include =
@@ -253,7 +253,7 @@ record ItemsWriter(
         int text = 0;
         if (item.getValue() instanceof WriteItem.Patch patch) {
           Seen record = seen.get(patch.id());
-          own = Operations.of(collection, context.tenant(), patch).getSerializedSize();
+          own = Operations.bytes(Operations.of(collection, context.tenant(), patch));
           stored = record == null ? 0 : record.bytes() + dense + own;
           text = FilterWriter.embeds(collection, patch) ? 1 : 0;
         }

@@ -30,7 +30,7 @@ public final class JournalCollectionAdmin implements CollectionAdmin {
     this.names = new NameSwap(access, system, collections);
     this.aliases = new AliasWriter(access, system, collections);
     this.keys = new AccessWriter(access, system);
-    this.cluster = new ClusterWriter(access, system);
+    this.cluster = new ClusterWriter(access, system, levels);
   }
 
   @Override

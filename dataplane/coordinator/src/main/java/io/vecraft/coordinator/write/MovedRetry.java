@@ -2,6 +2,7 @@ package io.vecraft.coordinator.write;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.catalog.ShardFamilies;
 import io.vecraft.journal.catalog.ShardHomes;
 import io.vecraft.proto.journal.CollectionState;
 import java.time.Duration;
@@ -25,8 +26,10 @@ final class MovedRetry {
     return attempt >= ATTEMPTS && shards.stream().noneMatch(s -> isMoving(collection, s));
   }
 
+  /** A shard is also sealed while a descendant is being detached from it. */
   static boolean isMoving(CollectionState collection, int shard) {
-    return ShardHomes.isMoving(collection.getPlacements(shard));
+    return ShardFamilies.family(collection, collection.getPlacements(shard))
+        .anyMatch(ShardHomes::isMoving);
   }
 
   /** Waits a moment before the next attempt, longer after more of them. */

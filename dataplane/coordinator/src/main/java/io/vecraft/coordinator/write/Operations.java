@@ -3,10 +3,12 @@ package io.vecraft.coordinator.write;
 import com.google.protobuf.ByteString;
 import io.vecraft.journal.api.Tenants;
 import io.vecraft.journal.catalog.ShardHash;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Delete;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Patch;
+import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.proto.journal.Upsert;
 import io.vecraft.storage.read.PatchEdits;
 import io.vecraft.storage.read.RecordView;
@@ -24,12 +26,13 @@ final class Operations {
       return of(collection, tenant, pinned.written());
     }
     String id = Tenants.storedId(tenant, item.id());
-    int shard = ShardHash.rootOf(collection, id);
+    ShardPlacement shard = ShardHash.placementOf(collection, id);
     var operation =
         Operation.newBuilder()
             .setCollectionId(collection.getId())
-            .setShard(shard)
-            .setShardEpoch(collection.getPlacements(shard).getEpoch())
+            .setShard(ShardSplits.root(shard))
+            .setDetachedShard(shard.getDetachedShard())
+            .setShardEpoch(shard.getEpoch())
             .setSchemaStamp(collection.getSchemaStamp());
     switch (item) {
       case WriteItem.Upsert u -> {
@@ -71,6 +74,11 @@ final class Operations {
     Operation.Builder operation = of(collection, tenant, item).toBuilder();
     operation.getDeleteBuilder().setVersionRead(true);
     return operation.build();
+  }
+
+  /** The size of a write, which stays the same when its shard moves: a retry is divided by it. */
+  static int bytes(Operation write) {
+    return write.toBuilder().clearDetachedShard().setShardEpoch(1).build().getSerializedSize();
   }
 
   private static ByteString vector(float[] vector) {

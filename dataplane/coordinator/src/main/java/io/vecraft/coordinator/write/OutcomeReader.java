@@ -24,10 +24,9 @@ final class OutcomeReader {
   }
 
   /**
-   * Outcomes by position in the record. The journal must have been closed at the stamp by a
-   * barrier.
+   * Outcomes by position in the list. The journal must have been closed at the stamp by a barrier.
    *
-   * @param operations all operations of the record
+   * @param operations of the record
    * @param barrierStamp stamp of that barrier
    */
   Map<Integer, Kind> read(
@@ -62,15 +61,20 @@ final class OutcomeReader {
   static Map<Integer, Kind> of(ShardReader reader, List<Operation> operations, long stamp) {
     var kinds = new HashMap<Integer, Kind>();
     Optional<List<OperationOutcome>> kept = reader.outcomes(stamp);
-    if (kept.isPresent()) {
-      kept.get().forEach(o -> kinds.put(o.operation(), o.kind()));
-      return kinds;
-    }
+    // By id: after a move, a retry groups its writes otherwise than the record has them.
+    var byId = new HashMap<String, Kind>();
+    kept.ifPresent(all -> all.forEach(outcome -> byId.put(outcome.id(), outcome.kind())));
     for (int i = 0; i < operations.size(); i++) {
       Operation operation = operations.get(i);
       if (OperationEffect.writesRecord(operation)
           && ShardIds.of(operation).equals(reader.shard())) {
-        kinds.put(i, fromHistory(reader, operation, stamp));
+        Kind kind =
+            kept.isPresent()
+                ? byId.get(OperationEffect.id(operation))
+                : fromHistory(reader, operation, stamp);
+        if (kind != null) {
+          kinds.put(i, kind);
+        }
       }
     }
     return kinds;

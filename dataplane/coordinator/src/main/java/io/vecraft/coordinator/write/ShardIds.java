@@ -3,8 +3,8 @@ package io.vecraft.coordinator.write;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.journal.catalog.ShardFamilies;
 import io.vecraft.journal.catalog.ShardHash;
-import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.ShardPlacement;
@@ -22,8 +22,13 @@ final class ShardIds {
   private ShardIds() {}
 
   /** The numbers of the shards that the partitions of a collection know. */
-  static List<Integer> roots(CollectionState collection) {
-    return ShardSplits.roots(collection).stream().map(ShardPlacement::getShard).toList();
+  static List<Integer> heads(CollectionState collection) {
+    return ShardFamilies.heads(collection).stream().map(ShardPlacement::getShard).toList();
+  }
+
+  /** The one of those that a record is written under. */
+  static int headOf(CollectionState collection, String storedId) {
+    return ShardFamilies.head(ShardHash.placementOf(collection, storedId));
   }
 
   /** A collection with the shards that it has now, as far as this process knows. */

@@ -6,6 +6,7 @@ import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.write.Appender.Outcome;
 import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.journal.catalog.ShardFamilies;
 import io.vecraft.proto.journal.Append;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Operation;
@@ -128,7 +129,7 @@ final class TransactionWriter {
       }
       int again = attempt + 1;
       collections.replaceAll(
-          (name, used) -> router.again(context, name, used, ShardIds.roots(used), again));
+          (name, used) -> router.again(context, name, used, ShardIds.heads(used), again));
     }
   }
 
@@ -217,7 +218,7 @@ final class TransactionWriter {
     for (CollectionState collection : collections.values()) {
       for (Operation operation : operations) {
         if (operation.getCollectionId() == collection.getId()) {
-          partitions.add(collection.getPlacements(operation.getShard()).getPartition());
+          partitions.add(collection.getPlacements(ShardFamilies.head(operation)).getPartition());
         }
       }
     }

@@ -11,15 +11,6 @@ import io.vecraft.common.Deadline;
 import io.vecraft.coordinator.read.ScrollAnswer;
 import io.vecraft.coordinator.read.ScrollRequestSpec;
 import io.vecraft.index.filter.FilterParser;
-import io.vecraft.journal.catalog.Partitions;
-import io.vecraft.journal.catalog.ShardHash;
-import io.vecraft.proto.journal.Append;
-import io.vecraft.proto.journal.BeginSplit;
-import io.vecraft.proto.journal.CollectionState;
-import io.vecraft.proto.journal.FinishSplit;
-import io.vecraft.proto.journal.HashRange;
-import io.vecraft.proto.journal.Operation;
-import io.vecraft.storage.node.StorageNode;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.ShardId;
 import java.nio.file.Path;
@@ -29,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -58,41 +48,6 @@ class AcrossSplitsTest {
     f.close();
   }
 
-  private void system(Operation.Builder operation) {
-    new Appender(f.cluster.journal, f.cluster.admin.levels())
-        .append(
-            Partitions.SYSTEM,
-            Append.newBuilder().addOperations(operation).build(),
-            RealCluster.soon())
-        .orThrow();
-  }
-
-  /** Splits the shards in halves. */
-  private void split(int... shards) {
-    StorageNode node = f.cluster.nodes.getFirst();
-    for (int shard : shards) {
-      CollectionState c = f.cluster.access.catalogs().refresh().requireCollection("c");
-      HashRange range = ShardHash.range(c, c.getPlacements(shard));
-      int first = c.getPlacementsCount();
-      var begin =
-          BeginSplit.newBuilder()
-              .setCollectionId(c.getId())
-              .setShard(shard)
-              .setFirstChild(first)
-              .addCuts((int) ((range.getFrom() + range.getTo()) / 2));
-      system(Operation.newBuilder().setBeginSplit(begin));
-      await()
-          .atMost(Duration.ofMinutes(1))
-          .until(() ->
-              Stream.of(first, first + 1)
-                  .allMatch(child -> node.reader(new ShardId(c.getId(), child)).isPresent()));
-      system(
-          Operation.newBuilder()
-              .setFinishSplit(FinishSplit.newBuilder().setCollectionId(c.getId()).setShard(shard)));
-    }
-    f.cluster.access.catalogs().refresh();
-  }
-
   @Test
   void aScrollReturnsEachRecordOnce() {
     var ids = new ArrayList<String>();
@@ -107,7 +62,7 @@ class AcrossSplitsTest {
       if (ids.size() == 21) {
         f.upsert("c", record("later", "{}"));
         // The shard that the scroll is in, one of its children, and the one that comes next.
-        split(0, 3, 1);
+        f.split(0, 3, 1);
       }
     } while (cursor.isPresent());
 
@@ -130,11 +85,11 @@ class AcrossSplitsTest {
                     "r" + i, new float[] {1, 2}, json("{}"), "", Condition.IF_ABSENT))
             .toList();
     WritePath writes = f.cluster.writes;
-    split(1);
+    f.split(1);
     FilterAnswer patched = writes.patchByFilter(request("patch"), "c", patch, Ack.JOURNAL);
     WriteAnswer created = writes.upsert(request("create"), "c", absent, Ack.JOURNAL);
 
-    split(0, 2);
+    f.split(0, 2);
     long records = f.journalRecords();
 
     assertThat(patched.changed()).isEqualTo(RECORDS);
@@ -153,7 +108,7 @@ class AcrossSplitsTest {
           if (attempts.incrementAndGet() > 1) {
             return (long) f.all("c").size();
           }
-          split(0);
+          f.split(0);
           await()
               .atMost(Duration.ofMinutes(1))
               .until(() -> f.cluster.access.replicas().of(parent).isEmpty());

@@ -4,6 +4,7 @@ import static io.vecraft.coordinator.write.RealCluster.request;
 import static io.vecraft.coordinator.write.RealCluster.strong;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
@@ -11,16 +12,26 @@ import io.vecraft.coordinator.read.ReadOptions;
 import io.vecraft.coordinator.read.ScrollAnswer;
 import io.vecraft.coordinator.read.ScrollRequestSpec;
 import io.vecraft.journal.api.ForwardingJournal;
+import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.journal.catalog.ShardHash;
 import io.vecraft.proto.journal.Append;
 import io.vecraft.proto.journal.AppendBatchRequest;
 import io.vecraft.proto.journal.AppendBatchResponse;
+import io.vecraft.proto.journal.BeginSplit;
 import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.FinishSplit;
+import io.vecraft.proto.journal.HashRange;
+import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.PartitionStatus;
+import io.vecraft.storage.node.StorageNode;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
+import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.replay.ReplayGate;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +39,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /** A cluster in which a test can act between the preparation of an append and its arrival. */
@@ -113,6 +125,47 @@ final class WritesFixture implements AutoCloseable {
       cursor = page.cursor();
     } while (cursor.isPresent());
     return all;
+  }
+
+  void system(Operation.Builder operation) {
+    new Appender(cluster.journal, cluster.admin.levels())
+        .append(
+            Partitions.SYSTEM,
+            Append.newBuilder().addOperations(operation).build(),
+            RealCluster.soon())
+        .orThrow();
+  }
+
+  /** Splits shards of the collection c in halves. */
+  void split(int... shards) {
+    StorageNode node = cluster.nodes.getFirst();
+    long epoch = cluster.access.catalogs().refresh().controlEpoch();
+    for (int shard : shards) {
+      CollectionState c = cluster.access.catalogs().refresh().requireCollection("c");
+      HashRange range = ShardHash.range(c, c.getPlacements(shard));
+      int first = c.getPlacementsCount();
+      var begin =
+          BeginSplit.newBuilder()
+              .setCollectionId(c.getId())
+              .setShard(shard)
+              .setControlEpoch(epoch)
+              .setFirstChild(first)
+              .addCuts((int) ((range.getFrom() + range.getTo()) / 2));
+      system(Operation.newBuilder().setBeginSplit(begin));
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() ->
+              Stream.of(first, first + 1)
+                  .allMatch(child -> node.reader(new ShardId(c.getId(), child)).isPresent()));
+      system(
+          Operation.newBuilder()
+              .setFinishSplit(
+                  FinishSplit.newBuilder()
+                      .setCollectionId(c.getId())
+                      .setShard(shard)
+                      .setControlEpoch(epoch)));
+    }
+    cluster.access.catalogs().refresh();
   }
 
   /** Records in all partitions. */

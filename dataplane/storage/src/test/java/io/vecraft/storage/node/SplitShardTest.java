@@ -1,12 +1,14 @@
 package io.vecraft.storage.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.Maps;
 import io.vecraft.common.Deadline;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.catalog.ReplicaMap;
+import io.vecraft.journal.catalog.ShardFamilies;
 import io.vecraft.journal.catalog.ShardHash;
 import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.journal.client.ShardMove;
@@ -15,6 +17,7 @@ import io.vecraft.proto.journal.AlterCollection;
 import io.vecraft.proto.journal.BeginControl;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Operation;
+import io.vecraft.proto.journal.PlacedBy;
 import io.vecraft.proto.journal.Precondition;
 import io.vecraft.proto.journal.ReplicaPlacement;
 import io.vecraft.proto.journal.ReplicaStage;
@@ -59,6 +62,7 @@ class SplitShardTest {
   private final Map<String, Integer> values = new HashMap<>();
   private final Map<Long, Map<String, Integer>> moments = new TreeMap<>();
   private TestJournal journal;
+  private boolean detaches;
 
   @BeforeEach
   void start() {
@@ -106,20 +110,20 @@ class SplitShardTest {
   @ValueSource(longs = 1)
   void childrenHaveThePastWhateverHappensBetween(long seed) throws InterruptedException {
     var random = new Random(seed);
-    journal.append(
-        Partitions.SYSTEM,
-        List.of(
-            Operation.newBuilder().setBeginControl(BeginControl.newBuilder().setEpoch(1)).build()));
+    beginControl();
     node("a");
     node("alone-b");
     for (int step = 1; step <= 200; step++) {
       switch (step % 25 == 0 ? -1 : random.nextInt(30)) {
         case -1 -> splitStep(random);
-        case 0 -> move();
+        case 0 -> move(0, PlacedBy.PLACED_BY_UNSPECIFIED);
         case 1 -> nodes.get(random.nextInt(2)).checkpoint();
         case 2 -> restart(nodes.get(random.nextInt(2)));
         case 3 -> check();
         default -> write(random, step);
+      }
+      if (detaches && step % 10 == 0) {
+        move(random.nextInt(docs().getPlacementsCount()), PlacedBy.HAND);
       }
     }
     // It has seen nothing, so each child goes through the log from before its split.
@@ -151,15 +155,31 @@ class SplitShardTest {
     journal.finishSplit(docs(), parent);
   }
 
-  private void move() throws InterruptedException {
+  private void beginControl() {
+    journal.append(
+        Partitions.SYSTEM,
+        List.of(
+            Operation.newBuilder().setBeginControl(BeginControl.newBuilder().setEpoch(1)).build()));
+  }
+
+  private void move(int shard, PlacedBy by) throws InterruptedException {
     int to =
-        docs().getPlacements(0).getPartition() == Partitions.FIRST_DATA
+        docs().getPlacements(shard).getPartition() == Partitions.FIRST_DATA
             ? Partitions.FIRST_DATA + 1
             : Partitions.FIRST_DATA;
-    var want = WantShardIn.newBuilder().setCollectionId(docs().getId()).setPartition(to);
+    var want =
+        WantShardIn.newBuilder()
+            .setCollectionId(docs().getId())
+            .setShard(shard)
+            .setPartition(to)
+            .setPlacedBy(by);
     journal.append(Partitions.SYSTEM, List.of(Operation.newBuilder().setWantShardIn(want).build()));
-    new ShardMove(journal.api(), journal::catalog, "control/test", PATIENCE)
-        .carryThrough(docs(), docs().getPlacements(0), 1);
+    for (int i = 0; i < docs().getPlacementsCount(); i++) {
+      if (ShardFamilies.leadsMove(docs(), docs().getPlacements(i))) {
+        new ShardMove(journal.api(), journal::catalog, "control/test", PATIENCE)
+            .carryThrough(docs(), docs().getPlacements(i), 1);
+      }
+    }
   }
 
   private void write(Random random, int value) {
@@ -305,5 +325,39 @@ class SplitShardTest {
           .until(() -> a.replicas().contains(parent));
     }
     await().atMost(PATIENCE).until(() -> !a.replicas().contains(parent));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = 1)
+  void childrenHaveThePastAcrossDetachments(long seed) throws InterruptedException {
+    detaches = true;
+    childrenHaveThePastWhateverHappensBetween(seed);
+    assertThat(ShardFamilies.heads(docs())).hasSizeGreaterThan(2);
+  }
+
+  @Tag("last_tier")
+  @ParameterizedTest
+  @ValueSource(longs = {2, 3, 4, 5, 6})
+  void childrenHaveThePastAcrossDetachmentsWithFurtherSeeds(long seed) throws InterruptedException {
+    childrenHaveThePastAcrossDetachments(seed);
+  }
+
+  @Test
+  void aRetiredParentEndsBeforeTheDetachment() throws InterruptedException {
+    beginControl();
+    StorageNode a = node("a");
+    ShardReader parent = reader(a, 0);
+    try (TestJournal.Pinned pinned = journal.pin(List.of(parent))) {
+      journal.beginSplit(docs(), 0, 2);
+      finish(0);
+      move(1, PlacedBy.HAND);
+      IntStream.range(0, 10).forEach(i -> write("r" + i, i));
+      check();
+
+      assertThatThrownBy(() ->
+              parent.awaitFrontier(journal.barrier(), Deadline.afterMillis(PATIENCE.toMillis())))
+          .hasMessageContaining("it has gone");
+      assertThat(parent.frontier()).isLessThan(docs().getPlacements(1).getSinceStamp());
+    }
   }
 }

@@ -11,6 +11,7 @@ import io.vecraft.journal.api.RecordHashes;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.catalog.ShardHash;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.journal.clock.MachineTime;
 import io.vecraft.journal.clock.QuorumClock;
 import io.vecraft.journal.log.server.FileClockBound;
@@ -36,6 +37,7 @@ import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.RaiseFeatureLevel;
 import io.vecraft.proto.journal.ReplicaPlacement;
 import io.vecraft.proto.journal.ReplicaStage;
+import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.proto.journal.Upsert;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
@@ -222,11 +224,12 @@ public final class TestJournal implements AutoCloseable {
   }
 
   Operation.Builder on(CollectionState c, String id) {
-    int shard = ShardHash.shardOf(id, c.getDefinition().getShards());
+    ShardPlacement shard = ShardHash.placementOf(c, id);
     return Operation.newBuilder()
         .setCollectionId(c.getId())
-        .setShard(shard)
-        .setShardEpoch(c.getPlacements(shard).getEpoch())
+        .setShard(ShardSplits.root(shard))
+        .setDetachedShard(shard.getDetachedShard())
+        .setShardEpoch(shard.getEpoch())
         .setSchemaStamp(c.getSchemaStamp());
   }
 
@@ -256,7 +259,7 @@ public final class TestJournal implements AutoCloseable {
   }
 
   int partition(CollectionState c, String id) {
-    return c.getPlacements(shard(c, id).shard()).getPartition();
+    return ShardHash.placementOf(c, id).getPartition();
   }
 
   long write(CollectionState c, Operation operation, String id) {

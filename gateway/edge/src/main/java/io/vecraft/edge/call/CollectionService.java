@@ -12,6 +12,7 @@ import io.vecraft.edge.embedding.EmbeddingProviders;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.NodePool;
+import io.vecraft.journal.catalog.ShardFamilies;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.ShardPlacement;
@@ -184,7 +185,12 @@ public final class CollectionService {
     call.permit().checkCluster();
     long stamp = admin.wantShardIn(call.writeContext(), name, shard, partition);
     Catalog now = catalog.get();
-    return new Moving(now.requireShard(now.requireCollection(name).getId(), shard), stamp);
+    CollectionState collection = now.requireCollection(name);
+    ShardPlacement placed = now.requireShard(collection.getId(), shard);
+    // A shard that was split has not arrived before its detached descendants have.
+    boolean pending =
+        ShardFamilies.family(collection, placed).anyMatch(one -> one.getMovingTo() == partition);
+    return new Moving(pending ? placed.toBuilder().setMovingTo(partition).build() : placed, stamp);
   }
 
   /** The definition that was acknowledged, with what is known of the shards already. */

@@ -10,6 +10,7 @@ import io.vecraft.journal.archive.RecordStamps.Part;
 import io.vecraft.journal.archive.format.LogObject;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.journal.catalog.ShardHash;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Record;
 import java.util.ArrayDeque;
@@ -94,12 +95,12 @@ final class DecidedConditions {
     return failing.get(object).get(position);
   }
 
-  /** Whether all that was ever written to the operation's shard is in this partition. */
+  /** Whether all that was ever written to the operation's record is in this partition. */
   boolean hasWholeHistory(Operation operation) {
     return log.data().firstOffset() == 1
         && catalog
             .collection(operation.getCollectionId())
-            .map(c -> c.getPlacements(operation.getShard()))
+            .map(c -> ShardHash.placementOf(c, OperationEffect.id(operation)))
             .filter(shard -> shard.getEarlierCount() == 0 && shard.getMovingTo() == 0)
             .isPresent();
   }

@@ -9,6 +9,7 @@ import io.vecraft.journal.archive.format.Mark;
 import io.vecraft.journal.archive.format.RecordSum;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.journal.catalog.ShardFamilies;
 import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.CollectionState;
@@ -45,8 +46,8 @@ import java.util.stream.Collectors;
  *       wherever its outcome is; an outcome after S finds no transaction and has no effect.
  *   <li>SYSTEM is copied whole. The collections that exist at S get {@code history_from}, so that
  *       reads before S are refused.
- *   <li>Each root shard is open in its partition at the end, at its epoch. No request is
- *       remembered.
+ *   <li>Each root and each detached shard is open in its partition at the end, at its epoch. No
+ *       request is remembered.
  *   <li>Of AUDIT it has only the {@link ExpiredAudit}; the archived log has all other events.
  * </ol>
  *
@@ -113,7 +114,7 @@ final class FullBackup {
             partition,
             partition == Partitions.SYSTEM
                 ? system(system, catalog, shards)
-                : part(partition, last, shards));
+                : part(partition, last, catalog, shards));
       }
     });
     ExpiredAudit.carryOver(archive, id, offsetsMax)
@@ -165,7 +166,8 @@ final class FullBackup {
     return finish(writer, leftOut);
   }
 
-  private Base.Part part(int partition, long last, List<StateRecords.Shard> shards) {
+  private Base.Part part(
+      int partition, long last, Catalog catalog, List<StateRecords.Shard> shards) {
     long versions = 0;
     for (var counted = new StateRecords(shards, partition, false);
         counted.hasNext();
@@ -184,10 +186,11 @@ final class FullBackup {
       Record.Builder record = versions == 0 ? lastPossible(partition) : records.next();
       progress.accept(record.getOperationsCount());
       if (offset == last) {
-        shards.stream()
-            .filter(shard -> shard.placement().getPartition() == partition)
-            .filter(s -> ShardSplits.leads(s.collection(), s.placement(), s.root()))
-            .forEach(shard -> record.addOperations(open(shard)));
+        for (CollectionState collection : catalog.collections()) {
+          ShardFamilies.heads(collection).stream()
+              .filter(head -> head.getPartition() == partition)
+              .forEach(head -> record.addOperations(open(collection, head)));
+        }
       }
       Record next = record.setOffset(offset).build();
       while (writer.next < offset) {
@@ -208,14 +211,15 @@ final class FullBackup {
     return EmptyRecords.of(1, Stamp.atLeast(mark.stamp() - Stamp.MAX_SLOT, partition)).toBuilder();
   }
 
-  private static Operation.Builder open(StateRecords.Shard shard) {
-    return shard
-        .operation()
+  private static Operation.Builder open(CollectionState collection, ShardPlacement head) {
+    return Operation.newBuilder()
+        .setCollectionId(collection.getId())
+        .setShard(head.getShard())
         .setOpenShard(
             OpenShard.newBuilder()
-                .setEpoch(shard.placement().getEpoch())
-                .setSchemaStamp(shard.collection().getSchemaStamp())
-                .setHandedOver(shard.placement().getEarlierCount() > 0));
+                .setEpoch(head.getEpoch())
+                .setSchemaStamp(collection.getSchemaStamp())
+                .setHandedOver(head.getEpoch() > 1));
   }
 
   private Base.Part finish(PartWriter writer, Map<Base.Shard, Long> leftOut) {

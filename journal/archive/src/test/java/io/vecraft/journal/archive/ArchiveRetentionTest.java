@@ -535,7 +535,7 @@ class ArchiveRetentionTest {
     return records.stream().filter(r -> r.getStamp() >= stamp && !EmptyRecords.isEmpty(r)).toList();
   }
 
-  private static List<Record> records(ArchivedJournal journal, int partition) {
+  static List<Record> records(ArchivedJournal journal, int partition) {
     var records = new ArrayList<Record>();
     long last = 0;
     do {

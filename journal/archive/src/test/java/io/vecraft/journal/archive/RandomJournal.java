@@ -141,6 +141,10 @@ final class RandomJournal implements AutoCloseable {
     return catalog.requireShard(collection, shard);
   }
 
+  CollectionState collection(long id) {
+    return catalog.collection(id).orElseThrow();
+  }
+
   int shards(long collection) {
     return catalog.collection(collection).orElseThrow().getPlacementsCount();
   }

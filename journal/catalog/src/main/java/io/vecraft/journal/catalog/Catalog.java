@@ -223,10 +223,7 @@ public final class Catalog {
   }
 
   private Catalog wantShardIn(WantShardIn change) {
-    return moved(
-        change.getCollectionId(),
-        change.getShard(),
-        shard -> ShardHomes.want(cluster, partitions(), shard, change));
+    return with(List.of(ShardFamilies.want(this, change)));
   }
 
   private Catalog rehomeShard(RehomeShard change, long at) {
@@ -244,9 +241,8 @@ public final class Catalog {
   }
 
   private Catalog moved(long collection, int shard, UnaryOperator<ShardPlacement> step) {
-    int root = ShardSplits.root(requireShard(collection, shard));
-    ShardPlacement changed = step.apply(requireShard(collection, root));
-    return with(List.of(ShardSplits.moved(require(collection), changed)));
+    return with(
+        List.of(ShardFamilies.moved(require(collection), requireShard(collection, shard), step)));
   }
 
   private Catalog beginSplit(BeginSplit split, long at) {

@@ -22,6 +22,16 @@ public final class ShardHash {
     return serving(collection, RecordHashes.ofKey(key));
   }
 
+  /** The shard that serves a record, which says where the record is written. */
+  public static ShardPlacement placementOf(CollectionState collection, String storedId) {
+    return collection.getPlacements(shardOf(collection, storedId));
+  }
+
+  /** The shard that serves the first of some hashes. */
+  public static ShardPlacement placementOf(CollectionState collection, HashRange hashes) {
+    return collection.getPlacements(serving(collection, hashes.getFrom()));
+  }
+
   /** The same among shards that were never split: 0 to {@code shards - 1}. */
   public static int shardOf(String key, int shards) {
     return root(RecordHashes.ofKey(key), shards);

@@ -61,6 +61,7 @@ public final class ShardHomes {
             .setEpoch(shard.getEpoch())
             .setSinceStamp(shard.getSinceStamp())
             .setFromOffset(shard.getFromOffset())
+            .setDetachedShard(shard.getDetachedShard())
             .build());
     return homes;
   }

@@ -18,15 +18,15 @@ import java.util.function.Predicate;
 /**
  * The shards of a collection as trees. Pure.
  *
- * <p>The <em>root</em> shards were created with the collection, and are the only ones that the DATA
- * partitions know. A split has two steps in SYSTEM. It <em>begins</em>: the parent gets children
- * with the next free numbers, which storage nodes build while the parent serves. It is
- * <em>finished</em>: the children serve, and the parent is <em>retired</em>. No write waits for
- * either step, and a split is never cancelled, so the next controller completes it.
+ * <p>The <em>root</em> shards were created with the collection. A split has two steps in SYSTEM. It
+ * <em>begins</em>: the parent gets children with the next free numbers, which storage nodes build
+ * while the parent serves. It is <em>finished</em>: the children serve, and the parent is
+ * <em>retired</em>. No write waits for either step, and a split is never cancelled, so the next
+ * controller completes it.
  *
  * <p>Invariants: the serving shards divide all hashes, and so do the children of a shard its range.
  * A child has the history of its range from before the split too. It is in the partition of its
- * root.
+ * parent until it is detached ({@link ShardFamilies}).
  */
 public final class ShardSplits {
   /** The serving shards of a collection. */
@@ -202,17 +202,6 @@ public final class ShardSplits {
     return changed.build();
   }
 
-  /** The collection after a step of a root shard's move, which its descendants take with it. */
-  static CollectionState moved(CollectionState collection, ShardPlacement root) {
-    CollectionState.Builder changed = collection.toBuilder();
-    for (ShardPlacement shard : collection.getPlacementsList()) {
-      if (root(shard) == root.getShard()) {
-        changed.setPlacements(shard.getShard(), inHomeOf(root, shard.toBuilder()));
-      }
-    }
-    return changed.build();
-  }
-
   private static ShardPlacement.Builder inHomeOf(
       ShardPlacement other, ShardPlacement.Builder shard) {
     return shard
@@ -221,7 +210,8 @@ public final class ShardSplits {
         .setSinceStamp(other.getSinceStamp())
         .setFromOffset(other.getFromOffset())
         .setMovingTo(other.getMovingTo())
-        .clearEarlier()
+        .setDetachedShard(other.getDetachedShard())
+        .setPlacedBy(other.getPlacedBy())
         .addAllEarlier(other.getEarlierList());
   }
 }

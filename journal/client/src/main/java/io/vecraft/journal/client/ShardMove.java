@@ -2,10 +2,13 @@ package io.vecraft.journal.client;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.journal.catalog.ShardFamilies;
 import io.vecraft.journal.catalog.ShardHomes;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.proto.journal.AppendResult;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.FindRememberedRequest;
@@ -18,6 +21,7 @@ import io.vecraft.proto.journal.RememberRequests;
 import io.vecraft.proto.journal.RememberedRequest;
 import io.vecraft.proto.journal.SealShard;
 import io.vecraft.proto.journal.SettleShard;
+import io.vecraft.proto.journal.ShardHome;
 import io.vecraft.proto.journal.ShardPlacement;
 import java.time.Duration;
 import java.util.List;
@@ -37,6 +41,9 @@ import org.slf4j.LoggerFactory;
  *   <li>The new partition opens it, above that, with the newest schema of the collection; gateways
  *       find it there. SYSTEM settles it.
  * </ol>
+ *
+ * <p>For a child that is being detached ({@link ShardFamilies}), the requests and the seal are
+ * those of its head, which is then opened again where it is.
  *
  * <p>Each step may be done twice, and by two at a time: a seal or an opening of an earlier epoch is
  * refused, and SYSTEM listens to the newest control process only. So whoever takes over begins at
@@ -102,19 +109,21 @@ public final class ShardMove {
   private long rehome(CollectionState collection, ShardPlacement shard, long controlEpoch)
       throws InterruptedException {
     long id = collection.getId();
+    raiseLevels(shard);
     long told = 0;
     for (int round = 0; round < ROUNDS_AHEAD; round++) {
-      told = handOver(id, shard, told, 0);
+      told = handOver(collection, shard, told, 0);
     }
     long began = System.nanoTime();
     AppendResult sealed =
         appends.append(
             shard.getPartition(),
             operation(id, shard)
+                .setShard(ShardFamilies.head(shard))
                 .setSealShard(SealShard.newBuilder().setEpoch(shard.getEpoch()))
                 .build(),
             0);
-    var unused = handOver(id, shard, told, sealed.getOffset());
+    var unused = handOver(collection, shard, told, sealed.getOffset());
     long end =
         appends
             .await(
@@ -141,23 +150,16 @@ public final class ShardMove {
    * Tells the new partition what the old one remembers from an offset on: all that is there now,
    * and at least up to an offset. Returns where to go on.
    */
-  private long handOver(long collection, ShardPlacement shard, long from, long atLeast)
+  private long handOver(CollectionState collection, ShardPlacement shard, long from, long atLeast)
       throws InterruptedException {
     long next = from;
     long goal = -1;
     long until = System.nanoTime() + timeout.toNanos();
     while (true) {
       FindRememberedResponse found =
-          journal.findRemembered(
-              FindRememberedRequest.newBuilder()
-                  .setPartition(shard.getPartition())
-                  .setCollectionId(collection)
-                  .setShard(shard.getShard())
-                  .setFromOffset(next)
-                  .setUnknownTo(shard.getMovingTo())
-                  .build());
+          journal.findRemembered(requestsOf(collection, shard).setFromOffset(next).build());
       if (found.getRequestsCount() > 0) {
-        tell(collection, shard, found.getRequestsList());
+        tell(collection.getId(), shard, found.getRequestsList());
       }
       goal = goal < 0 ? Math.max(atLeast, found.getLastOffset()) : goal;
       boolean further = found.getNextOffset() > next;
@@ -177,11 +179,36 @@ public final class ShardMove {
     }
   }
 
+  /** Asks for the deduplication entries that the new partition of a moving shard needs. */
+  public static FindRememberedRequest.Builder requestsOf(
+      CollectionState collection, ShardPlacement shard) {
+    var request =
+        FindRememberedRequest.newBuilder()
+            .setPartition(shard.getPartition())
+            .setCollectionId(collection.getId())
+            .setShard(ShardFamilies.head(shard))
+            .setUnknownTo(shard.getMovingTo());
+    return ShardFamilies.isHead(shard)
+        ? request
+        : request
+            .setChild(shard.getShard())
+            .setPart(ShardSplits.part(collection, shard).orElseThrow());
+  }
+
+  /** Also for the move of a root, whose entries may be from before and after a detachment. */
+  private void raiseLevels(ShardPlacement shard) throws InterruptedException {
+    if (newest.get().featureLevel() >= FeatureLevels.GROWTH) {
+      appends.raise(shard.getMovingTo(), FeatureLevels.GROWTH);
+      appends.raise(shard.getPartition(), FeatureLevels.GROWTH);
+    }
+  }
+
   private void tell(long collection, ShardPlacement shard, List<RememberedRequest> requests)
       throws InterruptedException {
     appends.append(
         shard.getMovingTo(),
         operation(collection, shard)
+            .setShardEpoch(ShardFamilies.isHead(shard) ? 0 : shard.getEpoch() + 1)
             .setRememberRequests(RememberRequests.newBuilder().addAllRequests(requests))
             .build(),
         0);
@@ -196,16 +223,45 @@ public final class ShardMove {
             .orElseThrow(() ->
                 new VecraftException(
                     ErrorCode.COLLECTION_NOT_FOUND, "collection " + id + " has been dropped"));
-    appends.append(
+    ShardHome left = shard.getEarlierList().getLast();
+    int formerHead = ShardFamilies.head(shard, left);
+    if (formerHead != shard.getShard()) {
+      try {
+        open(
+            collection,
+            formerHead,
+            left.getPartition(),
+            left.getEpoch() + 1,
+            shard.getSinceStamp());
+      } catch (VecraftException e) {
+        // The move of a sibling has sealed it again, and opens it.
+        if (e.code() != ErrorCode.MOVED) {
+          throw e;
+        }
+      }
+    }
+    open(
+        collection,
+        shard.getShard(),
         shard.getPartition(),
-        operation(id, shard)
+        shard.getEpoch(),
+        shard.getSinceStamp());
+  }
+
+  private void open(CollectionState collection, int head, int partition, int epoch, long rehomed)
+      throws InterruptedException {
+    appends.append(
+        partition,
+        Operation.newBuilder()
+            .setCollectionId(collection.getId())
+            .setShard(head)
             .setOpenShard(
                 OpenShard.newBuilder()
-                    .setEpoch(shard.getEpoch())
+                    .setEpoch(epoch)
                     .setSchemaStamp(collection.getSchemaStamp())
                     .setHandedOver(true))
             .build(),
-        Math.max(shard.getSinceStamp(), collection.getSchemaStamp()));
+        Math.max(rehomed, collection.getSchemaStamp()));
   }
 
   private void settle(long id, ShardPlacement shard, long controlEpoch)

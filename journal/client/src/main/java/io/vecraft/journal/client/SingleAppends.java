@@ -9,6 +9,7 @@ import io.vecraft.proto.journal.Append;
 import io.vecraft.proto.journal.AppendBatchRequest;
 import io.vecraft.proto.journal.AppendResult;
 import io.vecraft.proto.journal.Operation;
+import io.vecraft.proto.journal.RaiseFeatureLevel;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -74,6 +75,12 @@ public final class SingleAppends {
           ErrorCode.of(result.getFailure().getCode()), result.getFailure().getMessage());
     }
     return result;
+  }
+
+  /** Brings a partition to a feature level that all processes support. */
+  public void raise(int partition, int level) throws InterruptedException {
+    var raise = RaiseFeatureLevel.newBuilder().setLevel(level);
+    var unused = append(partition, Operation.newBuilder().setRaiseFeatureLevel(raise).build(), 0);
   }
 
   /** An answer of the journal, or the error that it failed with. */

@@ -137,6 +137,11 @@ public final class FeatureLevels {
   }
 
   private static Need ofFields(Operation operation) {
+    if (operation.getDetachedShard() != 0
+        || operation.getWantShardIn().getPlacedByValue() != 0
+        || (operation.hasRememberRequests() && operation.getShardEpoch() != 0)) {
+      return new Need(GROWTH, "moving a part of a split shard", "");
+    }
     return switch (operation.getKindCase()) {
       case CREATE_COLLECTION -> ofFields(operation.getCreateCollection().getDefinition());
       case ALTER_COLLECTION -> ofFields(operation.getAlterCollection().getDefinition());

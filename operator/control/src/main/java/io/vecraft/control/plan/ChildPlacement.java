@@ -6,6 +6,7 @@ import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.LeavingNode;
+import io.vecraft.proto.journal.ReplicaPlacement;
 import io.vecraft.proto.journal.ReplicaStage;
 import io.vecraft.proto.journal.ShardPlacement;
 import java.util.ArrayList;
@@ -17,13 +18,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
  * The nodes for the children of a split. The parent stays until they serve, so it frees no room for
  * them.
+ *
+ * @param hot shards whose children need cores, and so go to nodes without a shard of their
+ *     collection
  */
-record ChildPlacement(Catalog catalog, Collection<ObservedNode> observed) {
+record ChildPlacement(Catalog catalog, Collection<ObservedNode> observed, Set<PlacedShard> hot) {
   /**
    * The first map of each child: the emptiest nodes, in different zones where there are any. Empty
    * if that would crowd a node.
@@ -42,6 +48,8 @@ record ChildPlacement(Catalog catalog, Collection<ObservedNode> observed) {
             .toList();
     ids.forEach(id -> sizes.put(id, whole.dividedBy(children)));
     NodeLoads loads = loads(pool, sizes);
+    boolean apart = hot.contains(new PlacedShard(collection.getId(), parent));
+    Set<String> used = nodesOf(collection, shard -> shard.getShard() != parent);
     var places = new ArrayList<ReplicaChange>();
     for (PlacedShard child : ids) {
       var chosen = new TreeMap<String, ReplicaStage>();
@@ -53,6 +61,7 @@ record ChildPlacement(Catalog catalog, Collection<ObservedNode> observed) {
                 .filter(n -> !loads.isCrowdedWith(n.name(), child))
                 .min(
                     Comparator.comparing((PlacementNode n) -> zones.contains(n.zone()))
+                        .thenComparing(n -> apart && used.contains(n.name()))
                         .thenComparingDouble(n -> loads.load(n.name(), child)));
         if (best.isEmpty()) {
           return Optional.empty();
@@ -60,11 +69,28 @@ record ChildPlacement(Catalog catalog, Collection<ObservedNode> observed) {
         // A child is not read before the split is finished, so it needs no stage of joining.
         chosen.put(best.get().name(), ReplicaStage.SERVING);
         zones.add(best.get().zone());
+        used.add(best.get().name());
         loads.add(best.get().name(), child);
       } while (chosen.size() < Math.min(replicas, pool.size()));
       places.add(new ReplicaChange(child, 0, ImmutableSortedMap.copyOf(chosen), "is placed"));
     }
     return Optional.of(places);
+  }
+
+  /** How many nodes could take a child and have no shard of the collection. */
+  long unusedNodes(CollectionState collection, Set<String> busy) {
+    Set<String> used = nodesOf(collection, _ -> true);
+    return pool(NodePool.of(collection.getDefinition())).stream()
+        .filter(node -> !used.contains(node.name()) && !busy.contains(node.name()))
+        .count();
+  }
+
+  private static Set<String> nodesOf(CollectionState collection, Predicate<ShardPlacement> shards) {
+    return collection.getPlacementsList().stream()
+        .filter(shards)
+        .flatMap(shard -> shard.getReplicasList().stream())
+        .map(ReplicaPlacement::getNode)
+        .collect(Collectors.toCollection(HashSet::new));
   }
 
   private List<PlacementNode> pool(String name) {

@@ -45,13 +45,19 @@ public record ObservedNode(
    * @param serves whether reads go to it
    * @param caughtUp whether it is whole and about as far as the others
    * @param building whether it is whole, but far behind the present or with its graph
+   * @param overloaded whether its graph is far behind, although its replay is not
    * @param size in its smallest layout
    */
   public record ObservedReplica(
-      boolean serves, boolean caughtUp, boolean building, Bytes size, Contents contents) {
+      boolean serves,
+      boolean caughtUp,
+      boolean building,
+      boolean overloaded,
+      Bytes size,
+      Contents contents) {
     /** One whose records do not matter. */
     public ObservedReplica(boolean serves, boolean caughtUp, Bytes size) {
-      this(serves, caughtUp, false, size, new Contents(0, false, 0));
+      this(serves, caughtUp, false, false, size, new Contents(0, false, 0));
     }
   }
 

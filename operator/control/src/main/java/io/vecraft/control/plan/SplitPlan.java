@@ -36,7 +36,8 @@ import java.util.stream.Stream;
  *
  * <p>A shard is split if its collection declares more shards than it has; the widest ranges of
  * hashes then get the most children. It is split by itself at a number of records, and in a cluster
- * also at a quarter of the memory of a node that has it. One that holds one tenant is not split.
+ * also at a quarter of the memory of a node that has it, or when it is {@linkplain HotShards hot}
+ * and further nodes can take half of it. One that holds one tenant is not split.
  *
  * <p>Invariants: a split begins only while all replicas of the shard are proven, and each node has
  * a part in one split. It is finished only when the children are proven on all their nodes that are
@@ -55,6 +56,7 @@ public final class SplitPlan {
   private final Settings settings;
   private final Map<String, ObservedNode> nodes = new TreeMap<>();
   private final ChildPlacement placement;
+  private final Set<PlacedShard> hot;
 
   /** The nodes that have a part in a split. */
   private final Set<String> busy = new HashSet<>();
@@ -83,16 +85,19 @@ public final class SplitPlan {
   /** A split that is due, with the first hashes of the children after the first. */
   private record Due(List<Long> cuts, String why) {}
 
-  private SplitPlan(Catalog catalog, Collection<ObservedNode> observed, Settings settings) {
+  private SplitPlan(
+      Catalog catalog, Collection<ObservedNode> observed, Set<PlacedShard> hot, Settings settings) {
+    this.hot = hot;
     this.catalog = catalog;
     this.settings = settings;
     observed.forEach(node -> nodes.put(node.name(), node));
-    this.placement = new ChildPlacement(catalog, observed);
+    this.placement = new ChildPlacement(catalog, observed, hot);
   }
 
   /** The steps to take now, at most one of each collection. */
-  public static Result of(Catalog catalog, Collection<ObservedNode> observed, Settings settings) {
-    var plan = new SplitPlan(catalog, observed, settings);
+  public static Result of(
+      Catalog catalog, Collection<ObservedNode> observed, Set<PlacedShard> hot, Settings settings) {
+    var plan = new SplitPlan(catalog, observed, hot, settings);
     for (CollectionState collection : catalog.collections()) {
       ShardSplits.stored(collection).stream()
           .filter(shard -> ShardSplits.isSplitting(shard) || ShardSplits.isBuilding(shard))
@@ -218,22 +223,31 @@ public final class SplitPlan {
     double ofRecords = (double) records / settings.records();
     double ofMemory =
         settings.cluster() && records >= RECORDS_MIN ? share(shard, replica) / MEMORY_SHARE : 0;
-    if (Math.max(ofRecords, ofMemory) < 1) {
+    double size = Math.max(ofRecords, ofMemory);
+    if (size < 1 && !isHotWithRoom(collection, shard)) {
       return Optional.empty();
     }
     String why =
-        ofRecords >= ofMemory
-            ? "it has " + records + " records"
-            : "it takes a quarter of a node's memory";
+        size < 1
+            ? "its graph cannot keep up with its writes"
+            : ofRecords >= ofMemory
+                ? "it has " + records + " records"
+                : "it takes a quarter of a node's memory";
     if (collection.getDefinition().getTenancy()) {
       long cut = replica.contents().tenantCut();
       return cut == 0 ? Optional.empty() : Optional.of(new Due(List.of(cut), why));
     }
     long width = RecordHashes.width(ShardHash.range(collection, shard));
-    int parts = (int) Longs.min(partsMax, width, (long) Math.max(ofRecords, ofMemory) + 1);
+    int parts = (int) Longs.min(partsMax, width, (long) Math.max(1, size) + 1);
     return parts < 2
         ? Optional.empty()
         : Optional.of(new Due(evenCuts(collection, shard, parts), why));
+  }
+
+  private boolean isHotWithRoom(CollectionState collection, ShardPlacement shard) {
+    return settings.cluster()
+        && hot.contains(new PlacedShard(collection.getId(), shard.getShard()))
+        && placement.unusedNodes(collection, busy) >= holders(shard).size();
   }
 
   /** The largest share of the memory of its nodes. */

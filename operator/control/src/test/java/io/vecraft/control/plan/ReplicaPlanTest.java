@@ -74,6 +74,7 @@ class ReplicaPlanTest {
                   how == '+' || how == '~',
                   how != '-',
                   how == '~',
+                  false,
                   Bytes.UNKNOWN,
                   new ObservedNode.Contents(0, false, 0)));
         }

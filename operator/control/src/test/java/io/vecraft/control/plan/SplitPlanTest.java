@@ -25,7 +25,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -45,6 +47,8 @@ class SplitPlanTest {
 
   private long records = 10_000;
   private boolean oneTenant;
+  private boolean overloaded;
+  private Set<PlacedShard> hot = Set.of();
   private long tenantCut;
   private Predicate<ShardPlacement> caughtUp = _ -> true;
 
@@ -97,6 +101,7 @@ class SplitPlanTest {
                   true,
                   caughtUp.test(shard),
                   false,
+                  overloaded,
                   new Bytes((long) (memory * share(shard)), 1),
                   new Contents((long) (records * share(shard)), oneTenant, tenantCut)));
         }
@@ -109,7 +114,7 @@ class SplitPlanTest {
   /** Takes steps until there are none; returns the obstacles that are left. */
   private List<String> settle() {
     while (true) {
-      SplitPlan.Result plan = SplitPlan.of(catalog, observed(), settings);
+      SplitPlan.Result plan = SplitPlan.of(catalog, observed(), hot, settings);
       if (plan.steps().isEmpty()) {
         return plan.obstacles();
       }
@@ -211,5 +216,33 @@ class SplitPlanTest {
     settle();
 
     assertThat(serving()).extracting(this::share).containsExactly(0.75, 0.25);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // Seconds, how many of ten are overloaded, nodes, the setting, and the shards in the end.
+    "299,  10, 4, 1000000, 1",
+    "300,  10, 4, 1000000, 2",
+    "400,  9,  4, 1000000, 2",
+    "2000, 5,  4, 1000000, 1",
+    "1000, 10, 3, 1000000, 1",
+    "1000, 10, 6, 1000000, 3",
+    "1000, 10, 4, 0,       1"
+  })
+  void aHotShardIsSplitWhileNodesHaveNoShardOfItsCollection(
+      int seconds, int ofTen, int nodeCount, long setting, int shards) {
+    nodes.addAll(List.of("d", "e", "f").subList(0, nodeCount - nodes.size()));
+    settings = new SplitPlan.Settings(setting, true);
+    create(1, 1, false, "a", "b");
+    var heat = new HotShards();
+
+    for (int second = 0; second <= seconds; second++) {
+      overloaded = second % 10 < ofTen;
+      hot = heat.observe(observed(), TimeUnit.SECONDS.toNanos(second));
+      settle();
+    }
+
+    assertThat(serving()).hasSize(shards);
+    assertThat(observed()).allMatch(node -> node.replicas().size() <= 1);
   }
 }

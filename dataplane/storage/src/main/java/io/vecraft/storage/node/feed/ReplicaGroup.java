@@ -4,6 +4,8 @@ import com.google.common.collect.Maps;
 import io.vecraft.index.memory.DamagedBlockException;
 import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.journal.catalog.ShardFamilies;
+import io.vecraft.journal.catalog.ShardHash;
 import io.vecraft.journal.catalog.ShardHomes;
 import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.proto.journal.CollectionState;
@@ -227,15 +229,28 @@ public final class ReplicaGroup implements MergeTarget {
         define(feed, collection.get());
         ReplicaRegistry.placement(catalog, replica.shard())
             .ifPresent(own -> replica.safePointState().endHold(ShardReplica.endOfHold(own)));
-        // A child that replays the time before its split is not in this catalog yet.
-        ShardPlacement placement = collection.get().getPlacements(replica.root());
-        // A replica that is ahead of this merge has its place by a later catalog.
-        if (placement.getPartition() != partition && catalog.stamp() > feed.base()) {
-          owner.rehomed(feed, placement, catalog, next);
-        }
+        follow(feed, collection.get(), catalog, next);
       } else if (id < catalog.nextId()) {
         replica.report(new ReplicaEvent.DropReplayed());
       }
+    }
+  }
+
+  private void follow(
+      Feed feed, CollectionState collection, Catalog catalog, PartitionMerge.Offsets next) {
+    ShardReplica replica = feed.replica();
+    // A child that replays the time before its split is not in this catalog yet, but an ancestor
+    // is.
+    ShardPlacement placement =
+        ReplicaRegistry.placement(catalog, replica.shard())
+            .orElseGet(
+                () -> ShardHash.placementOf(collection, replica.part().orElseThrow().getHashes()));
+    if (ShardFamilies.isDivided(collection, placement)) {
+      // A retired parent would pass this timestamp without the writes of the detached child.
+      replica.report(new ReplicaEvent.DropReplayed());
+    } else if (placement.getPartition() != partition && catalog.stamp() > feed.base()) {
+      // A replica that is ahead of this merge has its place by a later catalog.
+      owner.rehomed(feed, placement, catalog, next);
     }
   }
 

@@ -14,7 +14,7 @@ public sealed interface ReplicaEvent {
   /** The start of the node, or the creation of the collection, offers a first state. */
   record Opened(Optional<Refusal> problem) implements ReplicaEvent {}
 
-  /** Its replay has reached the drop of the collection. */
+  /** Its replay has reached the drop of the collection, or the detachment of a descendant. */
   record DropReplayed() implements ReplicaEvent {}
 
   /**

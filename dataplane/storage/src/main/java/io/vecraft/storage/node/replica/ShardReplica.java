@@ -279,11 +279,6 @@ public final class ShardReplica extends ReplicaReads {
     return part;
   }
 
-  /** The number of its root shard. */
-  public int root() {
-    return part.map(p -> p.getRoot().getShard()).orElse(id.shard());
-  }
-
   /** Up to where a child keeps the safe point of its parent, whose pins it does not know. */
   public static long endOfHold(ShardPlacement child) {
     return ShardSplits.isBuilding(child)

@@ -5,6 +5,7 @@ import io.vecraft.program.cli.connection.ClientCommand;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.rest.RestClient;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -14,7 +15,8 @@ import picocli.CommandLine.Parameters;
     name = "move",
     description =
         "Bring a shard of a collection to another data partition of a cluster; returns when it is"
-            + " there. Its writes wait for a moment.")
+            + " there. Its writes wait for a moment. The shards that are split from it go and stay"
+            + " with it.")
 final class JournalMove extends ClientCommand {
   private static final long LOOK_MS = 100;
 
@@ -59,15 +61,24 @@ final class JournalMove extends ClientCommand {
       RestClient api, String collection, int shard, int partition, long waitSeconds)
       throws InterruptedException {
     String path = "/v1/collections/" + RestClient.encode(collection);
-    JsonNode now =
-        api.send(
-                RestClient.Call.of("PUT", path + "/shards/" + shard)
-                    .body(RestClient.object().put("partition", partition)))
-            .body();
+    Supplier<JsonNode> want =
+        () ->
+            api.send(
+                    RestClient.Call.of("PUT", path + "/shards/" + shard)
+                        .body(RestClient.object().put("partition", partition)))
+                .body();
+    JsonNode now = want.get();
     long until = System.nanoTime() + waitSeconds * 1_000_000_000L;
     while (now.has("moving_to") && System.nanoTime() - until < 0) {
       Thread.sleep(LOOK_MS);
-      JsonNode described = api.get(path).path("shard_states").path(shard);
+      // A shard that was split is not described, but the repeated request reports its progress.
+      JsonNode described =
+          api.get(path)
+              .path("shard_states")
+              .valueStream()
+              .filter(state -> state.path("shard").asInt() == shard)
+              .findFirst()
+              .orElseGet(want);
       // A description may be older than the answer to the wish.
       if (described.path("partition").asInt() == partition) {
         now = described;

@@ -44,16 +44,7 @@ final class JournalSpread extends ClientCommand {
   @Override
   protected int run(RestClient api, Output out) throws InterruptedException {
     int partitions = api.get("/v1/journal").path("data_partitions").asInt();
-    var placed = new ArrayList<Placed>();
-    for (JsonNode collection : api.get("/v1/collections").path("collections")) {
-      for (JsonNode shard : collection.path("shard_states")) {
-        placed.add(
-            new Placed(
-                collection.path("name").asText(),
-                shard.path("shard").asInt(),
-                shard.path("moving_to").asInt(shard.path("partition").asInt())));
-      }
-    }
+    List<Placed> placed = placed(api);
     List<Placed> moves = plan(placed, new Partitions(partitions).data());
     for (Placed to : moves) {
       if (!dryRun) {
@@ -70,8 +61,28 @@ final class JournalSpread extends ClientCommand {
           "shard %d of %s %s partition %d",
           to.shard(), to.collection(), dryRun ? "would go to" : "is in", to.partition());
     }
+    if (!dryRun && !plan(placed(api), new Partitions(partitions).data()).isEmpty()) {
+      System.err.println(
+          "vecraft: the shards are not spread evenly: others have moved meanwhile. Until all"
+              + " processes are upgraded, shards from one split move together. Run it again then");
+      return ExitCodes.UNAVAILABLE;
+    }
     out.line("%d of %d shards %s.", moves.size(), placed.size(), dryRun ? "to move" : "moved");
     return ExitCodes.OK;
+  }
+
+  private static List<Placed> placed(RestClient api) {
+    var placed = new ArrayList<Placed>();
+    for (JsonNode collection : api.get("/v1/collections").path("collections")) {
+      for (JsonNode shard : collection.path("shard_states")) {
+        placed.add(
+            new Placed(
+                collection.path("name").asText(),
+                shard.path("shard").asInt(),
+                shard.path("moving_to").asInt(shard.path("partition").asInt())));
+      }
+    }
+    return placed;
   }
 
   /**

@@ -34,4 +34,17 @@ class JournalMoveTest {
       }
     }
   }
+
+  @Test
+  void aShardIsFoundByItsNumberAfterASplit() throws Exception {
+    try (var server = new FakeServer();
+        RestClient api = server.api(Duration.ofSeconds(30))) {
+      server.answer(request ->
+          request.method().equals("PUT")
+              ? FakeServer.ok("{\"shard\":1,\"partition\":3,\"moving_to\":4}")
+              : described("{\"shard\":1,\"partition\":4},{\"shard\":2,\"partition\":4}"));
+
+      assertThat(JournalMove.move(api, "a", 1, 4, 60).path("shard").asInt()).isEqualTo(1);
+    }
+  }
 }

@@ -1,12 +1,15 @@
 package io.vecraft.journal.log.partition;
 
+import com.google.common.collect.TreeBasedTable;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.journal.api.OperationEffect;
+import io.vecraft.journal.catalog.ShardFamilies;
 import io.vecraft.journal.log.partition.Decision.Rejected;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.OwnedShard;
 import io.vecraft.proto.journal.PartitionRole;
 import io.vecraft.proto.journal.PartitionSnapshot;
+import io.vecraft.proto.journal.SealedEpoch;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -33,6 +36,9 @@ final class Fences {
   private final Map<Shard, Owned> shards = new HashMap<>();
   private final TreeSet<Long> fenced = new TreeSet<>();
 
+  /** When each epoch of a shard was sealed here. */
+  private final TreeBasedTable<Shard, Integer, Long> seals = TreeBasedTable.create();
+
   Fences(PartitionRole role) {
     this.role = role;
   }
@@ -45,10 +51,7 @@ final class Fences {
           switch (operation.getKindCase()) {
             case OPEN_SHARD -> refuseOpen(operation);
             case SEAL_SHARD -> refuseSeal(operation);
-            case REMEMBER_REQUESTS ->
-                fenced.contains(operation.getCollectionId())
-                    ? Optional.of(fencedNow(operation))
-                    : Optional.empty();
+            case REMEMBER_REQUESTS -> refuseRequests(operation);
             default ->
                 OperationEffect.writesRecord(operation) ? refuseWrite(operation) : Optional.empty();
           };
@@ -57,6 +60,40 @@ final class Fences {
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * The reason not to answer writes as the duplicate of a record. One from after the end of their
+   * epoch may lack those of a child that was detached then.
+   */
+  Optional<Decision> refuseDuplicate(List<Operation> operations, long recordStamp) {
+    for (Operation operation : operations) {
+      Owned owned = shards.get(shard(operation));
+      if (role != PartitionRole.DATA || owned == null || !OperationEffect.writesRecord(operation)) {
+        continue;
+      }
+      int epoch = operation.getShardEpoch();
+      boolean ended = epoch < owned.epoch || (epoch == owned.epoch && owned.sealed);
+      if (ended && recordStamp > seals.row(shard(operation)).getOrDefault(epoch, 0L)) {
+        return Optional.of(
+            new Rejected(
+                ErrorCode.MOVED, "the request was written at a later epoch", "request_id"));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** A deposed controller may hand over requests that came after the child was detached. */
+  private Optional<String> refuseRequests(Operation operation) {
+    if (fenced.contains(operation.getCollectionId())) {
+      return Optional.of(fencedNow(operation));
+    }
+    Owned owned = shards.get(shard(operation));
+    return owned != null
+            && operation.getShardEpoch() != 0
+            && owned.epoch >= operation.getShardEpoch()
+        ? Optional.of(laterThan(operation, owned))
+        : Optional.empty();
   }
 
   private Optional<String> refuseWrite(Operation operation) {
@@ -68,7 +105,8 @@ final class Fences {
     if (role == PartitionRole.DATA) {
       if (owned == null) {
         return Optional.of(
-            "shard %d of collection %d is not open".formatted(operation.getShard(), collection));
+            "shard %d of collection %d is not open"
+                .formatted(ShardFamilies.head(operation), collection));
       }
       if (owned.sealed) {
         return Optional.of(sealedNow(operation, owned));
@@ -77,7 +115,10 @@ final class Fences {
         return Optional.of(
             "shard %d of collection %d is at epoch %d, not %d"
                 .formatted(
-                    operation.getShard(), collection, owned.epoch, operation.getShardEpoch()));
+                    ShardFamilies.head(operation),
+                    collection,
+                    owned.epoch,
+                    operation.getShardEpoch()));
       }
     }
     return owned != null && operation.getSchemaStamp() < owned.schemaStamp
@@ -100,7 +141,7 @@ final class Fences {
     return epoch > FIRST_EPOCH && !operation.getOpenShard().getHandedOver()
         ? Optional.of(
             "shard %d of collection %d is not handed over at epoch %d yet"
-                .formatted(operation.getShard(), operation.getCollectionId(), epoch))
+                .formatted(ShardFamilies.head(operation), operation.getCollectionId(), epoch))
         : Optional.empty();
   }
 
@@ -117,12 +158,12 @@ final class Fences {
 
   private static String sealedNow(Operation operation, Owned owned) {
     return "shard %d of collection %d is sealed at epoch %d"
-        .formatted(operation.getShard(), operation.getCollectionId(), owned.epoch);
+        .formatted(ShardFamilies.head(operation), operation.getCollectionId(), owned.epoch);
   }
 
   private static String laterThan(Operation operation, Owned owned) {
     return "shard %d of collection %d is at epoch %d"
-        .formatted(operation.getShard(), operation.getCollectionId(), owned.epoch);
+        .formatted(ShardFamilies.head(operation), operation.getCollectionId(), owned.epoch);
   }
 
   void open(Operation operation) {
@@ -142,7 +183,15 @@ final class Fences {
     }
   }
 
+  /** Keeps the timestamp of a seal for {@link #refuseDuplicate}. */
+  void sealedAt(Operation seal, long stamp) {
+    if (shards.containsKey(shard(seal))) {
+      seals.row(shard(seal)).putIfAbsent(seal.getSealShard().getEpoch(), stamp);
+    }
+  }
+
   void fence(long collection) {
+    seals.rowKeySet().removeIf(s -> s.collection == collection);
     fenced.add(collection);
     shards.keySet().removeIf(s -> s.collection == collection);
   }
@@ -156,21 +205,29 @@ final class Fences {
                     .setShard(shard.number)
                     .setEpoch(owned.epoch)
                     .setSchemaStamp(owned.schemaStamp)
-                    .setSealed(owned.sealed)));
+                    .setSealed(owned.sealed)
+                    .addAllSeals(sealsOf(shard))));
     snapshot.addAllFencedCollections(fenced);
+  }
+
+  private List<SealedEpoch> sealsOf(Shard shard) {
+    return seals.row(shard).entrySet().stream()
+        .map(seal ->
+            SealedEpoch.newBuilder().setEpoch(seal.getKey()).setStamp(seal.getValue()).build())
+        .toList();
   }
 
   void restore(PartitionSnapshot snapshot) {
     for (OwnedShard s : snapshot.getShardsList()) {
-      shards.put(
-          new Shard(s.getCollectionId(), s.getShard()),
-          new Owned(s.getEpoch(), s.getSchemaStamp(), s.getSealed()));
+      var shard = new Shard(s.getCollectionId(), s.getShard());
+      s.getSealsList().forEach(seal -> seals.put(shard, seal.getEpoch(), seal.getStamp()));
+      shards.put(shard, new Owned(s.getEpoch(), s.getSchemaStamp(), s.getSealed()));
     }
     fenced.addAll(snapshot.getFencedCollectionsList());
   }
 
   private Shard shard(Operation operation) {
-    int number = role == PartitionRole.DATA ? operation.getShard() : 0;
+    int number = role == PartitionRole.DATA ? ShardFamilies.head(operation) : 0;
     return new Shard(operation.getCollectionId(), number);
   }
 

@@ -44,7 +44,8 @@ import java.util.Optional;
  *       level that is in force: the duplicate of the last record
  *   <li>a known request id: the duplicate of the first request, or {@code request_id_reused} for
  *       another body; {@code moved} when its shards were written in different records, as after a
- *       move from another partition: each has to be requested alone
+ *       move from another partition: each has to be requested alone; also when it was written after
+ *       the epoch that it names
  *   <li>a shard that is not open here at the epoch named, a fenced collection, a schema older than
  *       the one in force, access that has changed since it was checked: {@code moved}
  *   <li>SYSTEM: a change that the catalog refuses
@@ -165,7 +166,7 @@ public final class PartitionState {
             .or(() -> refuseFuture(append, proposedStamp))
             .or(() -> raisedBefore(append))
             .or(() -> decidedTransaction(append).map(Decision.class::cast))
-            .or(() -> remembered(requestKeys))
+            .or(() -> remembered(append, requestKeys))
             .or(() -> fences.refuse(append.getOperationsList()))
             .or(() -> refuseStaleDefinition(append))
             .or(() -> refuseStaleAccess(append));
@@ -275,7 +276,13 @@ public final class PartitionState {
     for (Operation operation : record.getOperationsList()) {
       switch (operation.getKindCase()) {
         case OPEN_SHARD -> fences.open(operation);
-        case SEAL_SHARD -> fences.seal(operation);
+        case SEAL_SHARD -> {
+          fences.seal(operation);
+          // Earlier releases keep none, and the snapshots of all replicas must be equal.
+          if (featureLevel >= FeatureLevels.GROWTH) {
+            fences.sealedAt(operation, record.getStamp());
+          }
+        }
         case FENCE_COLLECTION -> fences.fence(operation.getCollectionId());
         case RAISE_FEATURE_LEVEL -> raiseFeatureLevel(operation.getRaiseFeatureLevel().getLevel());
         case TRANSACTION_OUTCOME ->
@@ -425,7 +432,7 @@ public final class PartitionState {
         : Optional.empty();
   }
 
-  private Optional<Decision> remembered(Keys request) {
+  private Optional<Decision> remembered(Append append, Keys request) {
     if (request.scopes().isEmpty()) {
       return Optional.empty();
     }
@@ -441,7 +448,11 @@ public final class PartitionState {
         return rejected(MOVED, "the request's shards were not written in one record", "request_id");
       }
     }
-    return first.map(e -> new Duplicate(e.offset(), e.stamp(), collectionMadeAt(e.stamp())));
+    return first
+        .filter(_ -> featureLevel >= FeatureLevels.GROWTH)
+        .flatMap(e -> fences.refuseDuplicate(append.getOperationsList(), e.stamp()))
+        .or(() ->
+            first.map(e -> new Duplicate(e.offset(), e.stamp(), collectionMadeAt(e.stamp()))));
   }
 
   private long collectionMadeAt(long stamp) {

@@ -155,16 +155,27 @@ public final class RequestKeys {
   private static Scope scope(PartitionRole role, Operation operation) {
     int kind = OperationEffect.writesRecord(operation) ? 0 : operation.getKindCase().getNumber();
     return role == PartitionRole.DATA
-        ? new Scope(kind, operation.getCollectionId(), operation.getShard())
-        : new Scope(kind, 0, 0);
+        ? new Scope(
+            kind, operation.getCollectionId(), operation.getShard(), operation.getDetachedShard())
+        : new Scope(kind, 0, 0, 0);
   }
 
   private static long scopeHash(String principal, Scope scope) {
     Hasher hasher = Hashing.sha256().newHasher();
     hasher.putInt(scope.kind).putLong(scope.collection).putInt(scope.shard);
     long all = hasher.putString(principal, StandardCharsets.UTF_8).hash().asLong();
-    return principalHash(principal) << Long.SIZE - PRINCIPAL_BITS | all >>> PRINCIPAL_BITS;
+    long ofRoot = principalHash(principal) << Long.SIZE - PRINCIPAL_BITS | all >>> PRINCIPAL_BITS;
+    return rekeyed(ofRoot, 0, scope.detached);
   }
 
-  private record Scope(int kind, long collection, int shard) {}
+  /**
+   * The half of a key for another detached shard of the same root, where 0 is the root itself. The
+   * number is not hashed, because entries that were handed over must get new keys without their
+   * principal.
+   */
+  static long rekeyed(long scope, int from, int to) {
+    return scope ^ Integer.toUnsignedLong(from ^ to);
+  }
+
+  private record Scope(int kind, long collection, int shard, int detached) {}
 }

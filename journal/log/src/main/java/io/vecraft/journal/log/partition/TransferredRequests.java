@@ -1,6 +1,9 @@
 package io.vecraft.journal.log.partition;
 
 import io.vecraft.journal.api.OperationEffect;
+import io.vecraft.journal.api.RecordHashes;
+import io.vecraft.journal.catalog.ShardFamilies;
+import io.vecraft.proto.journal.FindRememberedRequest;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.RememberedRequest;
@@ -40,27 +43,38 @@ public final class TransferredRequests {
   }
 
   /** What a record says of requests to a shard: its own, or those that it hands over. */
-  public static List<RememberedRequest> requests(
-      int partition, Record record, long collection, int shard) {
+  public static List<RememberedRequest> requests(FindRememberedRequest wanted, Record record) {
     var found = new ArrayList<RememberedRequest>();
     Optional<Operation> written = Optional.empty();
     for (Operation operation : record.getOperationsList()) {
-      if (operation.getCollectionId() != collection || operation.getShard() != shard) {
+      if (operation.getCollectionId() != wanted.getCollectionId()
+          || ShardFamilies.head(operation) != wanted.getShard()) {
         continue;
       }
       if (OperationEffect.writesRecord(operation)) {
-        written = Optional.of(operation);
+        if (!wanted.hasPart()
+            || RecordHashes.contains(wanted.getPart(), OperationEffect.id(operation))) {
+          written = Optional.of(operation);
+        }
       } else if (operation.hasRememberRequests()) {
         found.addAll(operation.getRememberRequests().getRequestsList());
       }
     }
     written.ifPresent(operation -> {
       Record alone = record.toBuilder().clearOperations().addOperations(operation).build();
-      RequestKeys.of(partition, alone)
+      RequestKeys.of(wanted.getPartition(), alone)
           .entries(record.getOffset(), record.getStamp())
           .forEach(entry -> found.add(remembered(entry)));
     });
-    return found;
+    return wanted.getChild() == 0 ? found : found.stream().map(r -> ofChild(wanted, r)).toList();
+  }
+
+  /** An entry that was handed over may have no write of the child; then no retry has one either. */
+  private static RememberedRequest ofChild(FindRememberedRequest wanted, RememberedRequest entry) {
+    int from = wanted.getShard() == wanted.getPart().getRoot().getShard() ? 0 : wanted.getShard();
+    return entry.toBuilder()
+        .setScope(RequestKeys.rekeyed(entry.getScope(), from, wanted.getChild()))
+        .build();
   }
 
   private static RememberedRequest remembered(RequestEntry entry) {

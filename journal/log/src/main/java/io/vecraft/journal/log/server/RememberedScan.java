@@ -50,9 +50,7 @@ final class RememberedScan {
             ? List.of()
             : committed.read(next, (int) Math.min(RECORDS_MAX, last - next + 1), bytesMax);
     for (Record record : records) {
-      found.addAll(
-          TransferredRequests.requests(
-              partition.number(), record, request.getCollectionId(), request.getShard()));
+      found.addAll(TransferredRequests.requests(request, record));
       next = record.getOffset() + 1;
       if (found.size() >= REQUESTS_MAX) {
         break;

@@ -14,6 +14,7 @@ import io.vecraft.journal.log.partition.Decision.Duplicate;
 import io.vecraft.journal.log.partition.Decision.Rejected;
 import io.vecraft.proto.journal.AlterCollection;
 import io.vecraft.proto.journal.Append;
+import io.vecraft.proto.journal.FindRememberedRequest;
 import io.vecraft.proto.journal.OpenShard;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.RaiseFeatureLevel;
@@ -296,7 +297,12 @@ final class PartitionStateTest {
             .addAllOperations(append.getOperationsList())
             .build();
     return TransferredRequests.requests(
-        DATA + 1, record, write.getCollectionId(), write.getShard());
+        FindRememberedRequest.newBuilder()
+            .setPartition(DATA + 1)
+            .setCollectionId(write.getCollectionId())
+            .setShard(write.getShard())
+            .build(),
+        record);
   }
 
   @Test
