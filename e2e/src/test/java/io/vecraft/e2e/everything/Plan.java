@@ -31,6 +31,7 @@ import io.vecraft.e2e.everything.feature.Tenants;
 import io.vecraft.e2e.everything.feature.Texts;
 import io.vecraft.e2e.everything.feature.Transactions;
 import io.vecraft.e2e.everything.feature.WeakReads;
+import io.vecraft.e2e.everything.maintenance.Archiving;
 import io.vecraft.e2e.everything.maintenance.Compaction;
 import io.vecraft.e2e.everything.maintenance.Damage;
 import io.vecraft.e2e.everything.maintenance.Kill;
@@ -102,6 +103,7 @@ record Plan(
                 new Split(),
                 new Compaction(),
                 new Damage(),
+                new Archiving(),
                 new Recreation(),
                 new Swap(),
                 new Restart()));

@@ -35,6 +35,7 @@ import java.util.stream.Stream;
  */
 final class Run {
   static final String RESTORE = "Restore";
+  static final String RESTORED_CHECKPOINTS = "RestoredCheckpoints";
 
   private static final int CLIENTS = 4;
   private static final int MAINTAINERS = 2;
@@ -166,7 +167,7 @@ final class Run {
   }
 
   /** The writes after the snapshot are checked, and then lost. */
-  private void restore() {
+  private void restore() throws IOException {
     note("Restore begins");
     if (dice.nextBoolean()) {
       Split.request(database, dice);
@@ -184,6 +185,7 @@ final class Run {
     });
     readEverything();
     evidence.add(RESTORE);
+    evidence.add(RESTORED_CHECKPOINTS, server.restoredCheckpoints() ? 1 : 0);
     note("Restore is done");
   }
 

@@ -63,6 +63,7 @@ final class Seeds {
     } while (MINUTES == null ? seed - first < count : System.nanoTime() - end < 0);
     if (seed - first > 1) {
       wanted.add(Run.RESTORE);
+      wanted.add(Run.RESTORED_CHECKPOINTS);
     }
     // One seed cannot promise an effect of everything, and whoever asks for one has time for no
     // more.

@@ -406,6 +406,11 @@ public final class VectorIndex implements Releasable, AutoCloseable {
     return linked.get();
   }
 
+  /** Vectors in the graph of the last checkpoint, at least. */
+  public int storedLinkedCount() {
+    return storedLinked;
+  }
+
   /** Whether a vector is in the graph. */
   public boolean isLinked(int ordinal) {
     Objects.checkIndex(ordinal, size);

@@ -207,6 +207,21 @@ public record Manifest(
         words[1], vector, Integer.parseInt(words[2]), words[3].equals(OPTIONAL), numbers, files);
   }
 
+  /** The same checkpoint as one of a cluster that was restored with it. */
+  public Manifest of(String otherCluster, long otherIncarnation) {
+    return new Manifest(
+        otherCluster,
+        otherIncarnation,
+        shard,
+        generation,
+        stamp,
+        catalogStamp,
+        safePoint,
+        partition,
+        offsets,
+        contents);
+  }
+
   /** The same cut with other files. */
   Manifest with(ShardContents other) {
     return new Manifest(

@@ -7,6 +7,7 @@ import io.vecraft.program.local.LocalCluster;
 import io.vecraft.program.local.LocalProcess;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,6 +45,7 @@ public final class Cluster extends Server {
         List.of(
             "VECRAFT_ARCHIVE=" + archive(),
             "VECRAFT_ARCHIVE_INTERVAL_S=1",
+            "VECRAFT_ARCHIVE_CHECKPOINT_RECORDS=1",
             "VECRAFT_CHECKPOINT_INTERVAL_MS=" + checkpointIntervalMs,
             "VECRAFT_DEDUP_WINDOW_S=" + DEDUP_WINDOW_S,
             "VECRAFT_CURSOR_IDLE_S=" + CURSOR_IDLE_S,
@@ -124,6 +126,17 @@ public final class Cluster extends Server {
     stop();
     start(
         "restored", List.of("VECRAFT_RESTORE_FROM=" + archive(), "VECRAFT_RESTORE_TO=" + SNAPSHOT));
+  }
+
+  @Override
+  public boolean restoredCheckpoints() throws IOException {
+    for (LocalProcess process : cluster().processes()) {
+      if (Files.readString(process.log(), StandardCharsets.ISO_8859_1)
+          .contains("continues from an archived checkpoint")) {
+        return true;
+      }
+    }
+    return false;
   }
 
   @Override

@@ -51,7 +51,7 @@ public abstract class Server {
     return directory.resolve("clock");
   }
 
-  Path archive() {
+  public Path archive() {
     return directory.resolve("archive");
   }
 
@@ -76,6 +76,9 @@ public abstract class Server {
 
   /** Replaces it by a new database with the data of {@link #SNAPSHOT}. */
   public abstract void restore() throws IOException;
+
+  /** Whether a shard has begun with an archived checkpoint in the last {@link #restore}. */
+  public abstract boolean restoredCheckpoints() throws IOException;
 
   /** The errors that its processes have logged. */
   public abstract List<String> errors();

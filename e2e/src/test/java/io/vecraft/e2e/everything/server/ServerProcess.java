@@ -33,6 +33,7 @@ public final class ServerProcess extends SingleNode {
                     "--checkpoint-interval-ms=" + checkpointIntervalMs,
                     "--archive=" + archive(),
                     "--archive-interval-s=1",
+                    "--archive-checkpoint-records=1",
                     "--dedup-window-s=" + DEDUP_WINDOW_S,
                     "--cursor-idle-s=" + CURSOR_IDLE_S,
                     "--warm-up-s=0",

@@ -2,8 +2,10 @@ package io.vecraft.e2e.everything.server;
 
 import io.vecraft.common.net.FreePorts;
 import io.vecraft.program.assembly.ArchiveSettings;
+import io.vecraft.program.assembly.CheckpointSettings;
 import io.vecraft.program.recovery.DatabaseRestore;
 import io.vecraft.program.recovery.Past;
+import io.vecraft.program.recovery.UnfinishedRestore;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -17,13 +19,15 @@ abstract class SingleNode extends Server {
   final ArchiveSettings archive;
   private final int replicas;
   volatile Path data;
+  private volatile int copied;
 
   SingleNode(Path directory, Random random) {
     super(directory, random);
     this.replicas = 1 + random.nextInt(2);
     this.data = directory.resolve("data");
     this.archive =
-        new ArchiveSettings(archive().toString(), Duration.ofSeconds(1), Optional.empty());
+        new ArchiveSettings(archive().toString(), Duration.ofSeconds(1), Optional.empty())
+            .with(new CheckpointSettings(2, 1));
   }
 
   @Override
@@ -40,8 +44,17 @@ abstract class SingleNode extends Server {
   public synchronized void restore() throws IOException {
     stop();
     data = directory().resolve("restored");
-    DatabaseRestore.of(new Past(archive, SNAPSHOT, Optional.empty())).write(data, _ -> {});
+    try (UnfinishedRestore target = UnfinishedRestore.begin(data)) {
+      copied =
+          DatabaseRestore.of(new Past(archive, SNAPSHOT, Optional.empty()))
+              .write(target, _ -> {}, _ -> {});
+    }
     start();
+  }
+
+  @Override
+  public boolean restoredCheckpoints() {
+    return copied > 0;
   }
 
   @Override

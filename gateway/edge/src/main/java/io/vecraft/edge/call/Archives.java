@@ -5,6 +5,7 @@ import io.vecraft.journal.api.ArchiveApi;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.ArchiveStatus;
 import io.vecraft.proto.journal.ArchivedSnapshot;
+import io.vecraft.proto.journal.CheckpointSummary;
 import io.vecraft.proto.journal.CreateSnapshotRequest;
 import io.vecraft.proto.journal.DeleteSnapshotRequest;
 import io.vecraft.proto.journal.DescribeArchiveResponse;
@@ -45,7 +46,17 @@ public final class Archives {
    * @param problem why something is missing in it, or may soon be; empty: nothing is
    */
   public record Description(
-      DescribeArchiveResponse moments, Map<Integer, Long> lagMs, Optional<String> problem) {}
+      DescribeArchiveResponse moments,
+      Map<Integer, Long> lagMs,
+      Optional<String> problem,
+      List<Checkpoint> checkpoints) {}
+
+  /**
+   * A checkpoint in the archive.
+   *
+   * @param collection its name; the last one if it was dropped
+   */
+  public record Checkpoint(String collection, CheckpointSummary summary) {}
 
   /** Names a moment, once the archive has it. */
   public ArchivedSnapshot create(Call call, NewSnapshot snapshot) {
@@ -104,7 +115,15 @@ public final class Archives {
                 nodes.stream().map(ArchiveStatus::getProblem), Stream.of(moments.getProblem()))
             .filter(text -> !text.isEmpty())
             .findFirst();
-    return new Description(moments, lags(journal), problem);
+    List<Checkpoint> checkpoints =
+        moments.getCheckpointsList().stream()
+            .flatMap(one ->
+                lineage
+                    .collectionName(one.getCollectionId())
+                    .map(name -> new Checkpoint(name, one))
+                    .stream())
+            .toList();
+    return new Description(moments, lags(journal), problem, checkpoints);
   }
 
   private static List<ArchiveStatus> archives(StatusResponse journal) {

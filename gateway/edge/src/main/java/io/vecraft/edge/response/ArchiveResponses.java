@@ -1,6 +1,7 @@
 package io.vecraft.edge.response;
 
 import static io.vecraft.edge.response.Formats.BOOL;
+import static io.vecraft.edge.response.Formats.COLLECTION;
 import static io.vecraft.edge.response.Formats.COUNT;
 import static io.vecraft.edge.response.Formats.TEXT;
 import static io.vecraft.edge.response.Formats.TIME;
@@ -12,6 +13,7 @@ import io.vecraft.edge.call.Archives;
 import io.vecraft.proto.journal.ArchivedSnapshot;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The responses about the archive and its snapshots. */
 public final class ArchiveResponses {
@@ -50,6 +52,22 @@ public final class ArchiveResponses {
               COUNT.about("Age of the oldest write that may be missing in the archive"),
               Map.Entry::getValue);
 
+  private static final ResponseTable<Archives.Checkpoint> CHECKPOINT =
+      new ResponseTable<Archives.Checkpoint>("ArchivedCheckpoint")
+          .about(
+              "The files of a shard at a moment, with which a restore need not build its indexes")
+          .field("collection", COLLECTION, Archives.Checkpoint::collection)
+          .field("shard", COUNT, c -> c.summary().getShard())
+          .moment("hlc", c -> c.summary().getStamp())
+          .field(
+              "indexed_vectors",
+              COUNT.about("Vectors in its graphs"),
+              c -> c.summary().getIndexedVectors())
+          .field(
+              "bytes",
+              COUNT.about("Size of its files; checkpoints of a shard share equal parts"),
+              c -> c.summary().getBytes());
+
   public static final ResponseTable<Archives.Description> ARCHIVE =
       new ResponseTable<Archives.Description>("Archive")
           .field(
@@ -83,6 +101,10 @@ public final class ArchiveResponses {
               "cleaning_problem",
               TEXT.about("Why the last cleaning failed; missing if it did not"),
               a -> a.moments().getCleaningProblem())
+          .optional(
+              "checkpoints",
+              list(CHECKPOINT).about("By shard, the newest first; missing: none"),
+              a -> Optional.of(a.checkpoints()).filter(all -> !all.isEmpty()))
           .messageField("oldest_hlc", a -> a.moments().getOldestStamp())
           .messageField("newest_hlc", a -> a.moments().getNewestStamp())
           .messageField("partition_lag_ms", Archives.Description::lagMs);

@@ -1,7 +1,10 @@
 package io.vecraft.program.assembly;
 
+import com.google.common.base.Suppliers;
+import io.vecraft.journal.api.CheckpointArchive;
 import io.vecraft.journal.archive.Archive;
 import io.vecraft.journal.archive.ArchiveRetention;
+import io.vecraft.journal.archive.CheckpointStore;
 import io.vecraft.journal.archive.ClusterArchive;
 import io.vecraft.journal.archive.store.DirectoryStore;
 import io.vecraft.journal.archive.store.ObjectStore;
@@ -9,6 +12,7 @@ import io.vecraft.journal.clock.MachineTime;
 import io.vecraft.journal.s3.S3Location;
 import io.vecraft.journal.s3.S3Store;
 import io.vecraft.proto.journal.ClusterRecord;
+import io.vecraft.proto.journal.RestorePoint;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +32,11 @@ import java.util.regex.Pattern;
  * @param window how far back every moment is kept, an hour to ten years; zero: without end
  */
 public record ArchiveSettings(
-    String place, Duration interval, Optional<Path> credentials, Duration window) {
+    String place,
+    Duration interval,
+    Optional<Path> credentials,
+    Duration window,
+    CheckpointSettings checkpoints) {
   public static final Duration INTERVAL_DEFAULT = Duration.ofSeconds(10);
   public static final Duration WINDOW_DEFAULT = Duration.ofDays(7);
 
@@ -63,6 +71,12 @@ public record ArchiveSettings(
     }
   }
 
+  /** Settings with the usual checkpoints. */
+  public ArchiveSettings(
+      String place, Duration interval, Optional<Path> credentials, Duration window) {
+    this(place, interval, credentials, window, CheckpointSettings.DEFAULTS);
+  }
+
   /** Settings with the usual window. */
   public ArchiveSettings(String place, Duration interval, Optional<Path> credentials) {
     this(place, interval, credentials, WINDOW_DEFAULT);
@@ -73,6 +87,11 @@ public record ArchiveSettings(
     this(place, INTERVAL_DEFAULT, Optional.empty());
   }
 
+  /** The same with other checkpoints. */
+  public ArchiveSettings with(CheckpointSettings other) {
+    return new ArchiveSettings(place, interval, credentials, window, other);
+  }
+
   /** Opens the archive, which is created in an empty place. */
   public Archive create() {
     return Archive.create(store(), version());
@@ -81,6 +100,15 @@ public record ArchiveSettings(
   /** The archive of a cluster, for a reader: an empty place stays empty. */
   public ClusterArchive of(ClusterRecord cluster) {
     return Archive.at(store(), version()).cluster(cluster.getClusterId(), cluster.getIncarnation());
+  }
+
+  /** The checkpoints with which a restored cluster may begin; the store is not asked yet. */
+  public CheckpointArchive checkpointsOf(RestorePoint restored) {
+    return new CheckpointStore(
+            Suppliers.memoize(() ->
+                Archive.at(store(), version())
+                    .cluster(restored.getClusterId(), restored.getIncarnation())))
+        .upTo(restored.getStamp(), _ -> true);
   }
 
   /**
@@ -99,7 +127,7 @@ public record ArchiveSettings(
       MachineTime time) {
     return new ArchiveRetention(
         cluster,
-        new ArchiveRetention.Rules(window, requests, audit),
+        new ArchiveRetention.Rules(window, requests, audit, checkpoints.kept()),
         isResponsible,
         () -> Instant.ofEpochMilli(time.millis()));
   }

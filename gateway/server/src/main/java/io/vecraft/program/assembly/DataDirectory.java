@@ -24,6 +24,12 @@ import java.util.function.Supplier;
 public record DataDirectory(Path path, boolean isSingleNode, ClusterIdentity identity) {
   public static final String JOURNAL = "journal";
 
+  /** The folder with the storage nodes of a single node. */
+  public static final String NODES = "nodes";
+
+  /** The names of these storage nodes continue with a number from 1. */
+  public static final String NODE = "node-";
+
   private static final Supplier<String> MACHINE = Suppliers.memoize(DataDirectory::machine);
 
   public DataDirectory {

@@ -10,6 +10,7 @@ import io.vecraft.journal.api.ArchiveApi;
 import io.vecraft.journal.archive.ArchiveHealer;
 import io.vecraft.journal.archive.ArchiveRetention;
 import io.vecraft.journal.archive.Archiver;
+import io.vecraft.journal.archive.CheckpointStore;
 import io.vecraft.journal.archive.ClusterArchive;
 import io.vecraft.journal.archive.RecoverablePoint;
 import io.vecraft.journal.archive.RestorableMoments;
@@ -244,7 +245,7 @@ public final class ServedArchive implements ArchiveApi {
           RestorableMoments.Range newest = moments.ranges().getLast();
           answer.setOldestStamp(newest.from()).setNewestStamp(newest.to());
         }
-        return answer.build();
+        return answer.addAllCheckpoints(new CheckpointStore(() -> archive).summaries()).build();
       });
     } catch (VecraftException e) {
       return answer.setProblem(e.reason()).build();

@@ -2,6 +2,7 @@ package io.vecraft.program.recovery;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.CheckpointArchive;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.archive.ArchivedJournal;
 import io.vecraft.journal.archive.Claims;
@@ -10,6 +11,7 @@ import io.vecraft.journal.archive.LostEnd;
 import io.vecraft.journal.archive.RecoverablePoint;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.journal.clock.QuorumClock;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.journal.log.server.ClusterIdentity;
@@ -17,6 +19,7 @@ import io.vecraft.journal.log.server.JournalConfig;
 import io.vecraft.journal.log.server.JournalRestore;
 import io.vecraft.journal.log.server.ReplicaConfig;
 import io.vecraft.program.assembly.ArchiveSettings;
+import io.vecraft.program.assembly.DataDirectory;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.PartitionStatus;
@@ -24,6 +27,10 @@ import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.PullResponse;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.RestorePoint;
+import io.vecraft.proto.journal.ShardPlacement;
+import io.vecraft.storage.checkpoint.ShardDirectory;
+import io.vecraft.storage.node.fetch.CheckpointDownloads;
+import io.vecraft.storage.read.ShardId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -44,8 +51,11 @@ public final class DatabaseRestore {
   private final RecoverablePoint point;
   private final ArchivedJournal journal;
   private final JournalApi restorable;
+  private final List<CheckpointArchive> checkpoints;
 
-  private DatabaseRestore(RecoverablePoint point, ArchivedJournal journal) {
+  private DatabaseRestore(
+      RecoverablePoint point, ArchivedJournal journal, List<CheckpointArchive> checkpoints) {
+    this.checkpoints = checkpoints;
     this.point = point;
     this.journal = journal;
     this.restorable = journal.restorable();
@@ -58,7 +68,8 @@ public final class DatabaseRestore {
    */
   public static DatabaseRestore of(Past past) {
     RecoverablePoint point = past.point();
-    return new DatabaseRestore(point, past.journal(point));
+    ArchivedJournal journal = past.journal(point);
+    return new DatabaseRestore(point, journal, past.checkpoints(journal));
   }
 
   /**
@@ -73,7 +84,8 @@ public final class DatabaseRestore {
     return new DatabaseRestore(
         point,
         ArchivedJournal.at(point, chosen.getStamp())
-            .withKeysOf(ArchivedJournal.at(point, chosen.getNewestStamp())));
+            .withKeysOf(ArchivedJournal.at(point, chosen.getNewestStamp())),
+        List.of());
   }
 
   /** The moment, for the other journal nodes. */
@@ -172,24 +184,61 @@ public final class DatabaseRestore {
    */
   public void write(Path data, LongConsumer written) {
     try (UnfinishedRestore target = UnfinishedRestore.begin(data)) {
-      write(target, written);
+      write(target, written, _ -> {});
     }
   }
 
-  /** The same into a directory that was marked before the archive was read. */
-  public void write(UnfinishedRestore target, LongConsumer written) {
+  /**
+   * The same into a directory that was marked before the archive was read.
+   *
+   * @param downloaded gets the bytes of each part of a checkpoint, after the journal is written
+   * @return how many of the {@link #shards} have got a checkpoint
+   */
+  public int write(UnfinishedRestore target, LongConsumer written, LongConsumer downloaded) {
     requirePossible(target.data());
     try {
       ClusterIdentity identity = newIdentity();
       JournalConfig config =
           JournalConfig.defaults(target.folder()).withPartitions(identity.partitions());
       JournalRestore.write(config, identity, restorable, floor(chosen()), written);
+      int copied = copyCheckpoints(target.data(), identity, downloaded);
       target.complete();
+      return copied;
     } catch (IOException e) {
       throw UnfinishedRestore.cannotWrite(target.data(), e);
     } catch (UncheckedIOException e) {
       throw UnfinishedRestore.cannotWrite(target.data(), Objects.requireNonNull(e.getCause()));
     }
+  }
+
+  /** The number of shards that serve. */
+  public int shards() {
+    return journal.catalog().collections().stream()
+        .mapToInt(c -> ShardSplits.serving(c).size())
+        .sum();
+  }
+
+  /** They get the new identity, so no other database takes those of a restore that was killed. */
+  private int copyCheckpoints(Path data, ClusterIdentity identity, LongConsumer downloaded)
+      throws IOException {
+    var downloads =
+        new CheckpointDownloads(
+            checkpoints, identity.clusterId().toString(), identity.incarnation());
+    Path node =
+        DataDirectory.createFolder(
+            data.resolve(DataDirectory.NODES).resolve(DataDirectory.NODE + 1));
+    int copied = 0;
+    for (CollectionState collection : journal.catalog().collections()) {
+      for (ShardPlacement placement : ShardSplits.serving(collection)) {
+        var shard = new ShardId(collection.getId(), placement.getShard());
+        if (downloads
+            .copy(restorable, collection, shard, new ShardDirectory(node, shard), downloaded)
+            .isPresent()) {
+          copied++;
+        }
+      }
+    }
+    return copied;
   }
 
   /**

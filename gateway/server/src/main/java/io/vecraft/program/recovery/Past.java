@@ -3,6 +3,7 @@ package io.vecraft.program.recovery;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.edge.call.StampText;
+import io.vecraft.journal.api.CheckpointArchive;
 import io.vecraft.journal.archive.ArchivedJournal;
 import io.vecraft.journal.archive.Claims;
 import io.vecraft.journal.archive.ClusterArchive;
@@ -11,6 +12,8 @@ import io.vecraft.journal.archive.RecoverablePoint;
 import io.vecraft.journal.archive.format.Snapshot;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.program.assembly.ArchiveSettings;
+import io.vecraft.program.assembly.CheckpointSettings;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +34,16 @@ public record Past(
   /** With all collections. */
   public Past(ArchiveSettings archive, String moment, Optional<String> cluster) {
     this(archive, moment, cluster, Optional.empty());
+  }
+
+  /** The same moment, read from the journal alone. */
+  public Past withoutCheckpoints() {
+    return new Past(archive.with(CheckpointSettings.NONE), moment, cluster, collection);
+  }
+
+  /** Where the shards of its {@link #journal} find checkpoints. */
+  public List<CheckpointArchive> checkpoints(ArchivedJournal journal) {
+    return archive.checkpoints().areUsed() ? List.of(journal.checkpoints()) : List.of();
   }
 
   /** The part of the archive that belongs to the cluster. */

@@ -4,10 +4,15 @@ import io.vecraft.common.BackgroundLoop;
 import io.vecraft.edge.call.Health;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.ReplicaMap;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.journal.clock.StampClock;
+import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.storage.node.StorageNode;
+import io.vecraft.storage.node.replica.ReplicaRegistry;
+import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -75,6 +80,10 @@ final class ReplayStatus implements AutoCloseable {
 
   private Optional<String> behind(long goal) {
     Catalog catalog = storage.catalog();
+    long missing = missing(catalog);
+    if (missing > 0) {
+      return Optional.of(missing + " replicas are being copied");
+    }
     long count =
         storage.replicas().stream()
             .filter(replica -> serves(catalog, replica) && replica.frontier() < goal)
@@ -82,6 +91,15 @@ final class ReplayStatus implements AutoCloseable {
     return count == 0
         ? Optional.empty()
         : Optional.of(count + " replicas have not caught up since the start");
+  }
+
+  /** A shard that is downloaded from the archive has no replica yet. */
+  private long missing(Catalog catalog) {
+    Map<ShardId, ShardPlacement> shards = ReplicaRegistry.placements(catalog);
+    storage.replicas().forEach(replica -> shards.remove(replica.shard()));
+    return shards.values().stream()
+        .filter(shard -> !ShardSplits.isBuilding(shard) && ReplicaMap.serves(shard, storage.name()))
+        .count();
   }
 
   /** A replica that joins does not serve yet. */

@@ -19,6 +19,7 @@ import io.vecraft.proto.journal.ClusterRecord;
 import io.vecraft.proto.journal.NodeRegistration;
 import io.vecraft.storage.node.StorageNode;
 import io.vecraft.storage.node.budget.ProcessResources;
+import io.vecraft.storage.node.config.CheckpointArchiving;
 import io.vecraft.storage.node.config.CompactionSettings;
 import io.vecraft.storage.node.config.StorageConfig;
 import io.vecraft.storage.rpc.GrpcPlacementService;
@@ -54,6 +55,7 @@ public final class StorageProcess implements AutoCloseable {
    * @param checkpointInterval how often what has changed is written
    * @param compaction when old versions are removed
    * @param archive of the cluster's journal
+   * @param restored the archive with the checkpoints of the cluster that this one was restored from
    * @param limits those that are not at their defaults
    */
   public record Settings(
@@ -62,6 +64,7 @@ public final class StorageProcess implements AutoCloseable {
       Duration checkpointInterval,
       CompactionSettings compaction,
       Optional<ArchiveSettings> archive,
+      Optional<ArchiveSettings> restored,
       Map<EngineLimit, Long> limits) {
     public Settings {
       if (!NodePool.isName(pool)) {
@@ -95,6 +98,17 @@ public final class StorageProcess implements AutoCloseable {
     // Opened when it is needed, and once.
     Optional<Supplier<ClusterArchive>> archive =
         settings.archive().map(a -> Suppliers.memoize(() -> a.of(cluster)));
+    CheckpointArchiving archiving =
+        CheckpointArchiving.of(
+            settings
+                .archive()
+                .flatMap(a ->
+                    a.checkpoints().uploads(archive.orElseThrow(), others::now, node.metrics())),
+            settings
+                .restored()
+                .filter(_ -> cluster.hasRestored())
+                .map(a -> a.checkpointsOf(cluster.getRestored())),
+            /* inBackground= */ true);
     StorageConfig config =
         StorageConfig.of(
                 node.settings().name(),
@@ -106,6 +120,7 @@ public final class StorageProcess implements AutoCloseable {
             .withIdleClose(Duration.ZERO)
             .withOthers(others::now)
             .withPeers(others::checkpoints)
+            .withArchiving(archiving)
             .withArchived(
                 () -> archive.flatMap(opener -> ExtendedJournal.of(journal.journal(), opener)))
             .withResources(

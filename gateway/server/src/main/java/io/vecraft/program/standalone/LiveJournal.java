@@ -38,6 +38,7 @@ import io.vecraft.program.assembly.ServedArchive;
 import io.vecraft.program.recovery.OfflineRepair;
 import io.vecraft.program.recovery.UnfinishedRestore;
 import io.vecraft.storage.node.StorageNode;
+import io.vecraft.storage.node.config.CheckpointArchiving;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -190,7 +191,18 @@ final class LiveJournal implements ServedJournal {
 
   @Override
   public Path nodesDirectory() {
-    return config.dataDirectory().resolve("nodes");
+    return config.dataDirectory().resolve(DataDirectory.NODES);
+  }
+
+  @Override
+  public CheckpointArchiving archiving(List<StorageNode> nodes, Metrics metrics) {
+    return CheckpointArchiving.of(
+        config
+            .archive()
+            .flatMap(settings ->
+                settings.checkpoints().uploads(cluster.orElseThrow(), () -> nodes, metrics)),
+        Optional.empty(),
+        /* inBackground= */ false);
   }
 
   @Override

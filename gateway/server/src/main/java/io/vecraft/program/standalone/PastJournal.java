@@ -6,6 +6,7 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.SamplingClock;
 import io.vecraft.edge.metrics.Metrics;
 import io.vecraft.journal.api.ArchiveApi;
+import io.vecraft.journal.api.CheckpointArchive;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.archive.ArchivedJournal;
 import io.vecraft.journal.archive.EndedClock;
@@ -19,6 +20,7 @@ import io.vecraft.program.assembly.NoArchive;
 import io.vecraft.program.recovery.Past;
 import io.vecraft.program.recovery.ScratchDirectory;
 import io.vecraft.storage.node.StorageNode;
+import io.vecraft.storage.node.config.CheckpointArchiving;
 import io.vecraft.storage.read.ShardReader;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,17 +43,18 @@ final class PastJournal implements ServedJournal {
   private final Catalog catalog;
   private final Path directory;
   private final MetaStore store;
+  private final List<CheckpointArchive> checkpoints;
 
   private PastJournal(
       ArchivedJournal journal,
-      SamplingClock clock,
-      Catalog catalog,
+      List<CheckpointArchive> checkpoints,
       Path directory,
       MetaStore store) {
     this.journal = journal;
     this.restorable = journal.restorable();
-    this.clock = clock;
-    this.catalog = catalog;
+    this.checkpoints = checkpoints;
+    this.clock = new SamplingClock(new EndedClock(journal.end()));
+    this.catalog = journal.catalog();
     this.directory = directory;
     this.store = store;
   }
@@ -62,8 +65,7 @@ final class PastJournal implements ServedJournal {
     ScratchDirectory scratch = opened.add(ScratchDirectory.create(config.dataDirectory()));
     return new PastJournal(
         journal,
-        new SamplingClock(new EndedClock(journal.end())),
-        journal.catalog(),
+        past.checkpoints(journal),
         scratch.path(),
         opened.add(SqliteMetaStore.open(scratch.path().resolve("meta.db"))));
   }
@@ -109,6 +111,11 @@ final class PastJournal implements ServedJournal {
   @Override
   public Path nodesDirectory() {
     return directory;
+  }
+
+  @Override
+  public CheckpointArchiving archiving(List<StorageNode> nodes, Metrics metrics) {
+    return CheckpointArchiving.from(checkpoints);
   }
 
   /** Waits until everything is replayed: an answer of an earlier moment would be wrong. */

@@ -9,6 +9,7 @@ import io.vecraft.journal.catalog.CatalogSource;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.catalog.store.MetaStore;
 import io.vecraft.storage.node.StorageNode;
+import io.vecraft.storage.node.config.CheckpointArchiving;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +33,9 @@ interface ServedJournal {
 
   /** Where storage nodes have their files. */
   Path nodesDirectory();
+
+  /** How the storage nodes use archived checkpoints. Called once, before they are opened. */
+  CheckpointArchiving archiving(List<StorageNode> nodes, Metrics metrics);
 
   /** Called once the storage nodes are open, before the port is. */
   void beforeServing(List<StorageNode> nodes, Metrics metrics);

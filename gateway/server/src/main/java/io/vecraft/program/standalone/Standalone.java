@@ -29,6 +29,7 @@ import io.vecraft.proto.journal.StatusResponse;
 import io.vecraft.storage.node.ReplicaComparison;
 import io.vecraft.storage.node.StorageNode;
 import io.vecraft.storage.node.budget.ProcessResources;
+import io.vecraft.storage.node.config.CheckpointArchiving;
 import io.vecraft.storage.node.config.StorageConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,8 +113,10 @@ public final class Standalone implements AutoCloseable {
             (int) config.limit(EngineLimit.MEMORY_PERCENT),
             new ProcessResources.Disk(config.dataDirectory(), /* reserve= */ false));
     List<StorageNode> nodes = new CopyOnWriteArrayList<>();
+    var metrics = new Metrics();
+    CheckpointArchiving archiving = served.archiving(nodes, metrics);
     for (int n = 1; n <= config.replicas(); n++) {
-      String name = "node-" + n;
+      String name = DataDirectory.NODE + n;
       StorageConfig storage =
           StorageConfig.of(
                   name,
@@ -124,6 +127,7 @@ public final class Standalone implements AutoCloseable {
               .withReadMax(Duration.ofMillis(config.limits().get(Limit.TIMEOUT_MS)))
               .withPeers(() -> nodes)
               .withArchived(served::whole)
+              .withArchiving(archiving)
               .withCheckpointInterval(config.checkpointInterval())
               .withLimits(
                   (int) config.limit(EngineLimit.UNLINKED_VECTORS),
@@ -136,7 +140,7 @@ public final class Standalone implements AutoCloseable {
     if (config.replicas() > 1) {
       opened.add(new ReplicaComparison(nodes, COMPARISON_INTERVAL)).start();
     }
-    var metrics = new Metrics();
+
     ProcessMetrics.singleNode(metrics, journal, clock, nodes, resources);
     ProcessMetrics.limits(metrics, config.engineLimits(), config.journalBytesMax());
     served.beforeServing(nodes, metrics);

@@ -47,6 +47,9 @@ public final class ArchiveRetention implements AutoCloseable {
   /** How long it stays known who changed a record, after the change itself has been removed. */
   static final Duration LINEAGE = Duration.ofDays(400);
 
+  /** The window of checkpoints in an archive that keeps every moment. */
+  private static final Duration CHECKPOINT_WINDOW = Duration.ofDays(7);
+
   /** Before the first run: servers that are restarted often need to be cleaned, too. */
   private static final Duration FIRST_PAUSE = Duration.ofMinutes(5);
 
@@ -73,12 +76,19 @@ public final class ArchiveRetention implements AutoCloseable {
    * What is kept.
    *
    * @param window how far back every moment can be read; zero: without end, so that only snapshots
-   *     are deleted
+   *     and checkpoints are deleted
    * @param requests how long request ids are remembered
    * @param audit how long audit events are kept, whatever moment needs them
+   * @param checkpoints how many of each shard are kept
    */
-  public record Rules(Duration window, Duration requests, Duration audit) {
+  public record Rules(Duration window, Duration requests, Duration audit, int checkpoints) {
     public static final int AUDIT_DAYS_DEFAULT = 400;
+    public static final int CHECKPOINTS_DEFAULT = 2;
+
+    /** With the usual number of checkpoints. */
+    public Rules(Duration window, Duration requests, Duration audit) {
+      this(window, requests, audit, CHECKPOINTS_DEFAULT);
+    }
 
     /** With audit events for the usual time. */
     public Rules(Duration window, Duration requests) {
@@ -191,6 +201,7 @@ public final class ArchiveRetention implements AutoCloseable {
 
     if (rules.window().isZero()) {
       deleteExpired(archive);
+      found.ifPresent(point -> discard(point, before(point, CHECKPOINT_WINDOW), List.of()));
       return;
     }
     List<Gap> gaps =
@@ -258,9 +269,15 @@ public final class ArchiveRetention implements AutoCloseable {
           "the object %s is missing in the archive %s, and nothing is deleted from it"
               .formatted(missing.iterator().next(), archive));
     }
-    Set<String> garbage =
-        new LinkedHashSet<>(
-            plan.garbage(ofBases, archive.all(ClusterArchive.MARKS), point.mark(), from));
+    discard(
+        point, from, plan.garbage(ofBases, archive.all(ClusterArchive.MARKS), point.mark(), from));
+  }
+
+  /** Lists the garbage of the log and of checkpoints, and deletes what was listed long enough. */
+  private void discard(RecoverablePoint point, long from, List<String> ofLog) {
+    ClusterArchive archive = point.archive();
+    Set<String> garbage = new LinkedHashSet<>(ofLog);
+    garbage.addAll(new CheckpointCleaning(point, from, rules.checkpoints()).run());
     Set<String> listed = new HashSet<>();
     for (Map.Entry<String, Trash> list : archive.trash().entrySet()) {
       Trash trash = list.getValue();

@@ -3,6 +3,7 @@ package io.vecraft.journal.archive;
 import io.vecraft.common.Threads;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.CheckpointArchive;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.api.RecordFilters;
 import io.vecraft.journal.archive.store.StoreException;
@@ -198,6 +199,11 @@ public final class ArchivedJournal implements JournalApi {
             : catalog().collections().stream()
                 .filter(collection -> written.collections().test(collection.getId()))
                 .toList());
+  }
+
+  /** The checkpoints with which its shards may begin. */
+  public CheckpointArchive checkpoints() {
+    return new CheckpointStore(point::archive).upTo(end, written.collections());
   }
 
   /** The stamp at which it ends. */

@@ -176,6 +176,11 @@ public final class ClusterArchive {
         .toList();
   }
 
+  /** The name in the store of something in the folder of the cluster. */
+  String path(String name) {
+    return folder + "/" + name;
+  }
+
   /** Names of all objects in a folder of the cluster's. */
   List<String> all(String below) {
     var names = new ArrayList<String>();
@@ -200,7 +205,7 @@ public final class ClusterArchive {
   }
 
   /** The content of an object; empty if it has been deleted since it was listed. */
-  private Optional<byte[]> found(String path) {
+  Optional<byte[]> found(String path) {
     try {
       return Optional.of(store.get(path));
     } catch (StoreException e) {

@@ -37,6 +37,7 @@ import java.util.function.Supplier;
  *     when that happens
  * @param archived the journal with the records that were removed from it, if an archive has them:
  *     for shards that can be made again from nothing else
+ * @param archiving the archives of checkpoints
  * @param others the other storage nodes: asked for records of shards that this one does not have,
  *     when a transaction is decided
  * @param resources what the process uses of what it may have
@@ -60,6 +61,7 @@ public record StorageConfig(
     int pinsMax,
     Supplier<List<? extends CheckpointSource>> peers,
     Supplier<Optional<WholeJournal>> archived,
+    CheckpointArchiving archiving,
     Supplier<List<? extends StorageNodeView>> others,
     Supplier<List<ResourceUse>> resources,
     ReplayGate gate,
@@ -86,6 +88,7 @@ public record StorageConfig(
         10_000,
         List::of,
         Optional::empty,
+        CheckpointArchiving.NONE,
         List::of,
         new ProcessResources(MEMORY_PERCENT),
         ReplayGate.OPEN,
@@ -153,6 +156,11 @@ public record StorageConfig(
     return with(c -> c.archived = journal);
   }
 
+  /** The same with archives of checkpoints. */
+  public StorageConfig withArchiving(CheckpointArchiving archives) {
+    return with(c -> c.archiving = archives);
+  }
+
   /** The same with other figures of what the process uses. */
   public StorageConfig withResources(Supplier<List<ResourceUse>> figures) {
     return with(c -> c.resources = figures);
@@ -187,6 +195,7 @@ public record StorageConfig(
     private int pinsMax;
     private Supplier<List<? extends CheckpointSource>> peers;
     private Supplier<Optional<WholeJournal>> archived;
+    private CheckpointArchiving archiving;
     private Supplier<List<? extends StorageNodeView>> others;
     private Supplier<List<ResourceUse>> resources;
     private ReplayGate gate;
@@ -209,6 +218,7 @@ public record StorageConfig(
       pinsMax = from.pinsMax;
       peers = from.peers;
       archived = from.archived;
+      archiving = from.archiving;
       others = from.others;
       resources = from.resources;
       gate = from.gate;
@@ -233,6 +243,7 @@ public record StorageConfig(
           pinsMax,
           peers,
           archived,
+          archiving,
           others,
           resources,
           gate,

@@ -32,6 +32,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +45,7 @@ import org.slf4j.LoggerFactory;
  *   <li>its last checkpoint
  *   <li>its checkpoint before
  *   <li>the last checkpoint of another node
+ *   <li>a checkpoint in the archive
  *   <li>nothing, if the journal still holds all of the shard
  * </ol>
  *
@@ -58,6 +61,8 @@ public final class ShardOpener {
   private final StatusResponse status;
   private final MapBudget maps;
   private final LogStarts starts;
+  private final CheckpointDownloads downloads;
+  private final BooleanSupplier isCancelled;
 
   public ShardOpener(StorageConfig config, JournalApi journal, StatusResponse status) {
     this.config = config;
@@ -65,6 +70,31 @@ public final class ShardOpener {
     this.status = status;
     this.maps = new MapBudget(config.resources());
     this.starts = new LogStarts(journal);
+    this.downloads =
+        new CheckpointDownloads(
+            config.archiving().sources(), status.getClusterId(), status.getIncarnation());
+    this.isCancelled = () -> false;
+  }
+
+  private ShardOpener(ShardOpener other, BooleanSupplier isCancelled) {
+    this.config = other.config;
+    this.journal = other.journal;
+    this.status = other.status;
+    this.maps = other.maps;
+    this.starts = other.starts;
+    this.downloads = other.downloads;
+    this.isCancelled = isCancelled;
+  }
+
+  /**
+   * The same for a job: once that is cancelled, a download throws {@link CancellationException}.
+   */
+  public ShardOpener until(BooleanSupplier cancelled) {
+    return new ShardOpener(this, cancelled);
+  }
+
+  public JournalApi journal() {
+    return journal;
   }
 
   /**
@@ -91,6 +121,11 @@ public final class ShardOpener {
     public long stamp() {
       return manifest.map(Manifest::stamp).orElse(0L);
     }
+
+    private Opened on(Optional<JournalApi> other) {
+      return new Opened(
+          state, collection, directory, manifest, previous, partition, offsets, other, problem);
+    }
   }
 
   /** What a shard needs of a partition that the journal no longer has. */
@@ -115,6 +150,13 @@ public final class ShardOpener {
   public boolean isUnbuilt(ShardId shard, ShardPlacement placement) {
     return ShardSplits.isBuilding(placement)
         && !Files.exists(directory(shard).path().resolve(Manifest.NAME));
+  }
+
+  /** Whether a start leaves the shard out, so that it joins like a new replica. */
+  public boolean isDownloadedLater(CollectionState collection, ShardId shard) {
+    return config.archiving().inBackground()
+        && !Files.exists(directory(shard).path().resolve(Manifest.NAME))
+        && downloads.has(journal, collection, shard);
   }
 
   /** An empty shard that is fed from its first record on. */
@@ -177,10 +219,13 @@ public final class ShardOpener {
     return elsewhere(collection, shard);
   }
 
-  /** Opens a shard whose own files are of no use: from another node, or the journal. */
+  /**
+   * Opens a shard whose own files are of no use: from another node, the archive, or the journal.
+   */
   public Opened elsewhere(CollectionState collection, ShardId shard) {
     ShardDirectory directory = directory(shard);
     return fromPeers(collection, shard, directory)
+        .or(() -> downloaded(collection, shard, Optional.empty()))
         .or(() -> {
           Optional<Opened> replayed = fromJournal(collection, shard);
           replayed.ifPresent(unused ->
@@ -281,7 +326,11 @@ public final class ShardOpener {
     if (previous.isPresent()) {
       return previous.get();
     }
-    Optional<Opened> replayed = wasAside ? Optional.empty() : fromJournal(collection, shard);
+    Optional<Opened> replayed =
+        wasAside
+            ? Optional.empty()
+            : downloaded(collection, shard, Optional.empty())
+                .or(() -> fromJournal(collection, shard));
     return replayed.orElseGet(() -> elsewhere(collection, shard));
   }
 
@@ -319,6 +368,36 @@ public final class ShardOpener {
           });
     } finally {
       discard(staged);
+    }
+  }
+
+  /**
+   * Opens a checkpoint of the archive.
+   *
+   * @param following the journal that continues it; empty: the node's own
+   */
+  public Optional<Opened> downloaded(
+      CollectionState collection, ShardId shard, Optional<JournalApi> following) {
+    ShardDirectory directory = directory(shard);
+    try {
+      Optional<Manifest> copied =
+          downloads.copy(
+              following.orElse(journal),
+              collection,
+              shard,
+              directory,
+              _ -> {
+                if (isCancelled.getAsBoolean()) {
+                  throw new CancellationException();
+                }
+              });
+      return copied.isEmpty()
+          ? Optional.empty()
+          : Optional.of(
+              mapped(collection, directory, copied.get(), Optional.empty()).on(following));
+    } catch (DamagedBlockException | IOException e) {
+      LOG.warn("the archived checkpoint of shard {} cannot be opened: {}", shard, e.toString());
+      return Optional.empty();
     }
   }
 
@@ -443,13 +522,9 @@ public final class ShardOpener {
 
   /** What the journal no longer has of what comes after a checkpoint. */
   private Optional<Gap> gap(CollectionState collection, Manifest manifest) {
-    return gap(partition(collection, manifest), manifest.offsets().data())
-        .or(() -> gap(Partitions.TRANSACTION, manifest.offsets().transaction()))
-        .or(() ->
-            ShardHomes.all(collection.getPlacements(manifest.shard().shard())).stream()
-                .filter(home -> home.getSinceStamp() > manifest.stamp())
-                .flatMap(home -> gap(home.getPartition(), home.getFromOffset()).stream())
-                .findFirst());
+    return ResumePoints.needed(collection, manifest).entrySet().stream()
+        .flatMap(need -> gap(need.getKey(), need.getValue()).stream())
+        .findFirst();
   }
 
   private Optional<Gap> gap(int partition, long needed) {

@@ -88,12 +88,15 @@ public final class Checkpoints {
 
   /** Compares all files of all checkpoints with their checksums. */
   public void scrub() {
-    for (ShardReplica replica : node.registry().all()) {
-      node.supervisor().run(replica.shard(), JobKind.SCRUB, Checkpoints::scrub);
-    }
+    node.registry().all().forEach(replica -> scrub(replica.shard()));
   }
 
-  private static boolean scrub(Job job) throws IOException {
+  /** The same for one shard; returns whether it was done and found no reason for a repair. */
+  boolean scrub(ShardId shard) {
+    return node.supervisor().run(shard, JobKind.SCRUB, Checkpoints::verify);
+  }
+
+  private static boolean verify(Job job) throws IOException {
     ShardReplica replica = job.replica();
     try {
       replica.files().verify(job::isCancelled);

@@ -67,9 +67,11 @@ final class Feeding implements ReplicaGroup.Owner {
     Map<Integer, List<Opened>> byPartition = new HashMap<>();
     ReplicaRegistry.placements(catalog)
         .forEach((shard, placement) -> {
-          if (ReplicaMap.has(placement, node) && !opener.isUnbuilt(shard, placement)) {
-            Opened opened =
-                opener.open(catalog.collection(shard.collectionId()).orElseThrow(), shard);
+          CollectionState collection = catalog.collection(shard.collectionId()).orElseThrow();
+          if (ReplicaMap.has(placement, node)
+              && !opener.isUnbuilt(shard, placement)
+              && !opener.isDownloadedLater(collection, shard)) {
+            Opened opened = opener.open(collection, shard);
             byPartition.computeIfAbsent(opened.partition(), _ -> new ArrayList<>()).add(opened);
           }
         });

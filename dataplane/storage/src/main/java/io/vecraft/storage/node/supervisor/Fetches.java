@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Collectors;
@@ -86,6 +87,8 @@ final class Fetches implements AutoCloseable {
             .collect(Collectors.groupingBy(fetch -> fetch.usable().orElseThrow().partition()))
             .values()
             .forEach(this::offer);
+      } catch (CancellationException e) {
+        LOG.debug("a download is cancelled");
       } catch (Throwable e) {
         fetches.forEach(fetch -> fetch.slot().failed("fetch", e));
       }
@@ -103,22 +106,23 @@ final class Fetches implements AutoCloseable {
     if (replica.isPresent() && (source == Source.PREVIOUS || source == Source.JOURNAL)) {
       replica.get().files().setAside();
     }
+    ShardOpener ofFetch = opener.until(fetch::isCancelled);
     fetch.found(
         switch (source) {
-          case FILES -> opener.joining(collection.get(), shard);
-          case PREVIOUS -> opener.again(collection.get(), shard);
-          case PEERS -> opener.elsewhere(collection.get(), shard);
-          case JOURNAL -> opener.diverged(collection.get(), shard);
+          case FILES -> ofFetch.joining(collection.get(), shard);
+          case PREVIOUS -> ofFetch.again(collection.get(), shard);
+          case PEERS -> ofFetch.elsewhere(collection.get(), shard);
+          case JOURNAL -> ofFetch.diverged(collection.get(), shard);
         });
   }
 
-  /** This takes as long as writing the data did, or longer. */
+  /** Without a checkpoint this takes as long as writing the data did, or longer. */
   private void openFromArchive(List<Fetch> fetches) {
     Optional<WholeJournal> archive = opener.archived();
     for (Fetch fetch : archive.isPresent() ? fetches : List.<Fetch>of()) {
       ShardId shard = fetch.slot().shard();
       collection(fetch)
-          .flatMap(collection -> opener.fromArchive(collection, shard, archive.orElseThrow()))
+          .flatMap(collection -> fromArchive(fetch, collection, archive.orElseThrow()))
           .ifPresent(opened -> {
             fetch.found(opened);
             LOG.warn(
@@ -127,6 +131,19 @@ final class Fetches implements AutoCloseable {
                 shard.collectionId());
           });
     }
+  }
+
+  private Optional<Opened> fromArchive(
+      Fetch fetch, CollectionState collection, WholeJournal whole) {
+    ShardId shard = fetch.slot().shard();
+    // A replica that has differed from the others trusts no checkpoint.
+    Optional<Opened> downloaded =
+        fetch.how().source() == Source.JOURNAL
+            ? Optional.empty()
+            : opener
+                .until(fetch::isCancelled)
+                .downloaded(collection, shard, Optional.of(whole.journal()));
+    return downloaded.or(() -> opener.fromArchive(collection, shard, whole));
   }
 
   private Optional<CollectionState> collection(Fetch fetch) {

@@ -20,6 +20,8 @@ import io.vecraft.storage.node.replica.ShardReplica;
 import io.vecraft.storage.read.ShardId;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -134,7 +136,10 @@ public final class Supervisor implements AutoCloseable {
           });
       compared = Optional.of(now);
     }
-    for (Slot slot : slots.values()) {
+    // After a restore all nodes fetch all shards until these are placed: each begins with others.
+    var shuffled = new ArrayList<>(slots.values());
+    Collections.shuffle(shuffled);
+    for (Slot slot : shuffled) {
       // A replay that is ahead of the catalog may have opened a shard of a later collection.
       if (slot.shard().collectionId() < now.nextId()) {
         tick(slot, place(now, slot));

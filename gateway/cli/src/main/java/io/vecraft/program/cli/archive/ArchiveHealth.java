@@ -80,6 +80,15 @@ public record ArchiveHealth(ObjectNode json) {
       out.line(hasProblem() ? "Archive:" : "Archive: a key with the grant admin shows more");
     }
     out.line("  Lag:        %.1f s", json.path("lag_ms").asLong() / 1e3);
+    if (json.has("checkpoints")) {
+      long shards =
+          json.path("checkpoints")
+              .valueStream()
+              .map(one -> List.of(one.path("collection"), one.path("shard")))
+              .distinct()
+              .count();
+      out.line("  Indexes:    checkpoints of %d %s", shards, shards == 1 ? "shard" : "shards");
+    }
     text(json, PROBLEM).ifPresent(text -> out.line("  Problem:    %s", text));
     text(json, "cleaning_problem").ifPresent(text -> out.line("  Cleaning:   %s", text));
   }

@@ -1,6 +1,7 @@
 package io.vecraft.program.cli.archive;
 
 import io.vecraft.common.CloseStack;
+import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.program.cli.serve.Running;
 import io.vecraft.program.recovery.Past;
 import io.vecraft.program.recovery.ScratchDirectory;
@@ -8,12 +9,18 @@ import io.vecraft.program.rest.RestClient;
 import io.vecraft.program.standalone.AdminKey;
 import io.vecraft.program.standalone.Standalone;
 import io.vecraft.program.standalone.StandaloneConfig;
+import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.ShardPlacement;
+import io.vecraft.storage.node.StorageNode;
+import io.vecraft.storage.read.ShardId;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * A server of a past moment that runs in this process, for a command that reads from it.
@@ -53,6 +60,22 @@ public record PastServer(Standalone server, RestClient api, CloseStack opened)
       opened.close();
       throw e;
     }
+  }
+
+  /** The checksum of the records of each shard that serves, by its description. */
+  Map<String, Long> checksums(long stamp) {
+    StorageNode node = server.nodes().getFirst();
+    var sums = new TreeMap<String, Long>();
+    for (CollectionState collection : node.catalog().collections()) {
+      for (ShardPlacement shard : ShardSplits.serving(collection)) {
+        sums.put(
+            "shard %d of %s".formatted(shard.getShard(), collection.getDefinition().getName()),
+            node.reader(new ShardId(collection.getId(), shard.getShard()))
+                .orElseThrow()
+                .checksum(stamp));
+      }
+    }
+    return sums;
   }
 
   public Instant moment() {

@@ -1,8 +1,12 @@
 package io.vecraft.program.cli.archive;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Suppliers;
+import com.google.common.collect.Maps;
+import io.vecraft.common.CloseStack;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.archive.ArchiveCheck;
+import io.vecraft.journal.archive.CheckpointStore;
 import io.vecraft.journal.archive.ClusterArchive;
 import io.vecraft.journal.archive.RecoverablePoint;
 import io.vecraft.journal.archive.RestorableMoments;
@@ -23,9 +27,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -116,20 +122,28 @@ public final class SnapshotCommand implements Runnable {
         description = "Only show what would be restored, or why it cannot be.")
     boolean dryRun;
 
+    @Option(
+        names = "--rebuild-indexes",
+        description =
+            "Take no checkpoints from the archive: the server builds all indexes from the journal.")
+    boolean rebuildIndexes;
+
     @Override
     public Integer call() {
       Output out = new Output(spec.commandLine().getOut());
-      Past past = source.at(to);
+      Past past = rebuildIndexes ? source.at(to).withoutCheckpoints() : source.at(to);
       if (dryRun) {
         find(past, out).requirePossible(data);
         return ExitCodes.OK;
       }
       try (UnfinishedRestore target = UnfinishedRestore.begin(data)) {
         DatabaseRestore restore = find(past, out);
-        try (Progress progress =
-            Progress.onStandardError("journal records", OptionalLong.of(restore.records()))) {
-          restore.write(target, progress::add);
-        }
+        int copied = write(restore, target);
+        out.line(
+            "Indexes: %d of %d shards begin with an archived checkpoint%s.",
+            copied,
+            restore.shards(),
+            copied < restore.shards() ? "; the others are built after the start" : "");
       }
       // The archive does not show whether the original required keys: it lacks the first one.
       out.line("Settings are not restored: add those of the original, such as --issuers and TLS.");
@@ -138,6 +152,22 @@ public final class SnapshotCommand implements Runnable {
           "Restored. Start it with: vecraft standalone --data %s --archive %s --require-keys",
           ShellWords.quoted(data.toString()), ShellWords.quoted(source.from));
       return ExitCodes.OK;
+    }
+
+    private static int write(DatabaseRestore restore, UnfinishedRestore target) {
+      try (var first = new CloseStack();
+          var second = new CloseStack()) {
+        Progress records =
+            first.add(
+                Progress.onStandardError("journal records", OptionalLong.of(restore.records())));
+        Supplier<Progress> bytes =
+            Suppliers.memoize(() -> {
+              first.close();
+              return second.add(
+                  Progress.onStandardError("bytes of checkpoints", OptionalLong.empty()));
+            });
+        return restore.write(target, records::add, count -> bytes.get().add(count));
+      }
     }
 
     private DatabaseRestore find(Past past, Output out) {
@@ -174,7 +204,8 @@ public final class SnapshotCommand implements Runnable {
         paramLabel = "MOMENT",
         description =
             "Also restore the data of a moment (default: the newest) to temporary files, and count"
-                + " the records.")
+                + " the records. If the archive has checkpoints, compare them with a replay of the"
+                + " journal.")
     Optional<String> restored = Optional.empty();
 
     @Option(
@@ -252,20 +283,69 @@ public final class SnapshotCommand implements Runnable {
             "Every %smoment up to %s can be restored.",
             gaps.isPresent() ? "other " : "", point.instant());
       }
-      if (restored.isPresent()) {
-        restore(new Past(archive, restored.get(), cluster), out);
+      boolean hasCheckpoints = verifyCheckpoints(new CheckpointStore(point::archive), out);
+      if (restored.isEmpty()) {
+        return true;
       }
+      // The newest moment of a running database changes between two restores.
+      var asked = new Past(archive, restored.get(), cluster);
+      long stamp = asked.journal(asked.point()).end();
+      var past = new Past(archive, Long.toString(stamp), cluster);
+      Map<String, Long> replayed;
+      try (PastServer server = PastServer.start(data, past.withoutCheckpoints())) {
+        count(server, out);
+        if (!hasCheckpoints) {
+          return true;
+        }
+        replayed = server.checksums(stamp);
+      }
+      try (PastServer server = PastServer.start(data, past)) {
+        return compare(replayed, server.checksums(stamp), out);
+      }
+    }
+
+    /** Returns whether the archive has any. Their damage loses no data, so it is only a warning. */
+    private boolean verifyCheckpoints(CheckpointStore checkpoints, Output out) {
+      int count = checkpoints.summaries().size();
+      if (count == 0) {
+        return false;
+      }
+      List<String> damage;
+      try (Progress progress =
+          Progress.onStandardError("parts of checkpoints", OptionalLong.empty())) {
+        damage = checkpoints.verify(progress::add);
+      }
+      damage.forEach(line -> spec.commandLine().getErr().println("warning: " + line));
+      out.line(
+          "Checkpoints: %d, %s",
+          count,
+          damage.isEmpty()
+              ? "all intact."
+              : "with damage that makes a restore slower. Delete the damaged objects; the"
+                  + " running database replaces its newest checkpoints.");
       return true;
     }
 
-    private void restore(Past past, Output out) throws IOException {
-      try (PastServer server = PastServer.start(data, past)) {
-        out.line("Restored %s:", server.moment());
-        for (JsonNode collection : server.api().get("/v1/collections").path("collections")) {
-          String name = collection.path("name").asText();
-          long records = new ImportTarget(server.api(), name).count();
-          out.line("  %s: %s", name, TextFormatter.records(records));
-        }
+    private static boolean compare(
+        Map<String, Long> replayed, Map<String, Long> fromCheckpoints, Output out) {
+      if (replayed.equals(fromCheckpoints)) {
+        out.line("A restore with the usable checkpoints has the same checksums as this replay.");
+        return true;
+      }
+      out.line(
+          "A restore with checkpoints differs from this replay in %s. Restore with"
+              + " --rebuild-indexes, and delete the database's folder checkpoints in the archive.",
+          String.join(
+              ", ", Maps.difference(replayed, fromCheckpoints).entriesDiffering().keySet()));
+      return false;
+    }
+
+    private static void count(PastServer server, Output out) {
+      out.line("Restored %s:", server.moment());
+      for (JsonNode collection : server.api().get("/v1/collections").path("collections")) {
+        String name = collection.path("name").asText();
+        long records = new ImportTarget(server.api(), name).count();
+        out.line("  %s: %s", name, TextFormatter.records(records));
       }
     }
   }

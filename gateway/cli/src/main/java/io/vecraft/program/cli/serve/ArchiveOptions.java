@@ -5,6 +5,7 @@ import io.vecraft.program.failure.UsageException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of a process that archives the journal. */
@@ -34,6 +35,8 @@ final class ArchiveOptions {
               + " but for snapshots. 0: nothing is deleted. Default: 604800, 7 days.")
   long windowS = 604_800;
 
+  @Mixin CheckpointOptions checkpoints = new CheckpointOptions();
+
   @Option(
       names = "--archive-credentials",
       paramLabel = "DIR",
@@ -47,7 +50,11 @@ final class ArchiveOptions {
     try {
       return place.map(p ->
           new ArchiveSettings(
-              p, Duration.ofSeconds(intervalS), credentials, Duration.ofSeconds(windowS)));
+              p,
+              Duration.ofSeconds(intervalS),
+              credentials,
+              Duration.ofSeconds(windowS),
+              checkpoints.settings()));
     } catch (IllegalArgumentException e) {
       throw new UsageException(String.valueOf(e.getMessage()));
     }

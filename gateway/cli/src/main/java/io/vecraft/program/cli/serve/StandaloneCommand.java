@@ -112,6 +112,11 @@ public final class StandaloneCommand implements Callable<Integer> {
   Optional<String> archiveCluster = Optional.empty();
 
   @Option(
+      names = "--rebuild-indexes",
+      description = "With --at: replay the whole journal, without the archive's checkpoints.")
+  boolean rebuildIndexes;
+
+  @Option(
       names = "--accept-loss",
       description = "Start although the journal is damaged, without the damaged records.")
   boolean acceptLoss;
@@ -272,6 +277,10 @@ public final class StandaloneCommand implements Callable<Integer> {
   }
 
   private Optional<Past> past() {
+    if (rebuildIndexes && at.isEmpty()) {
+      throw new UsageException(
+          "--rebuild-indexes needs --at; 'vecraft snapshot restore' has it too");
+    }
     if (at.isEmpty()) {
       return Optional.empty();
     }
@@ -279,7 +288,8 @@ public final class StandaloneCommand implements Callable<Integer> {
         archive
             .settings()
             .orElseThrow(() -> new UsageException("--at needs --archive, which has the past"));
-    return Optional.of(new Past(from, at.get(), archiveCluster));
+    var past = new Past(from, at.get(), archiveCluster);
+    return Optional.of(rebuildIndexes ? past.withoutCheckpoints() : past);
   }
 
   /** A server of the past is no server of the data directory: it is not published there. */

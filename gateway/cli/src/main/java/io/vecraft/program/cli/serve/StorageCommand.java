@@ -74,7 +74,7 @@ public final class StorageCommand implements Callable<Integer> {
       paramLabel = "PLACE",
       description =
           "The archive of the cluster, as its journal nodes have it. Shards that no storage node"
-              + " has any more are rebuilt from it.")
+              + " has any more are rebuilt from it, and checkpoints are uploaded to it.")
   Optional<String> archive = Optional.empty();
 
   @Option(
@@ -82,6 +82,28 @@ public final class StorageCommand implements Callable<Integer> {
       paramLabel = "DIR",
       description = "As for 'vecraft journal serve'.")
   Optional<Path> archiveCredentials = Optional.empty();
+
+  @Mixin CheckpointOptions checkpoints = new CheckpointOptions();
+
+  @Option(
+      names = "--restore-from",
+      paramLabel = "PLACE",
+      description =
+          "The archive that the cluster was restored from; shards begin with its checkpoints."
+              + " Default: that of --archive.")
+  Optional<String> restoreFrom = Optional.empty();
+
+  @Option(
+      names = "--restore-credentials",
+      paramLabel = "DIR",
+      description = "As --archive-credentials, for --restore-from.")
+  Optional<Path> restoreCredentials = Optional.empty();
+
+  @Option(
+      names = "--rebuild-indexes",
+      description =
+          "In a restored cluster: replay the whole journal, without the original's checkpoints.")
+  boolean rebuildIndexes;
 
   @Override
   public Integer call() throws InterruptedException {
@@ -95,13 +117,22 @@ public final class StorageCommand implements Callable<Integer> {
 
   private StorageProcess.Settings settings() {
     try {
+      Optional<ArchiveSettings> own =
+          archive.map(place ->
+              new ArchiveSettings(place, ArchiveSettings.INTERVAL_DEFAULT, archiveCredentials)
+                  .with(checkpoints.settings()));
+      Optional<ArchiveSettings> restored =
+          restoreFrom
+              .map(place ->
+                  new ArchiveSettings(place, ArchiveSettings.INTERVAL_DEFAULT, restoreCredentials))
+              .or(() -> own);
       return new StorageProcess.Settings(
           data,
           pool,
           Duration.ofMillis(checkpointIntervalMs),
           CompactionSettings.DEFAULTS.withInterval(Duration.ofMillis(compactionIntervalMs)),
-          archive.map(place ->
-              new ArchiveSettings(place, ArchiveSettings.INTERVAL_DEFAULT, archiveCredentials)),
+          own,
+          restored.filter(_ -> !rebuildIndexes),
           LimitOptions.engine(spec));
     } catch (IllegalArgumentException e) {
       throw new UsageException(Optional.ofNullable(e.getMessage()).orElse("bad setting"));

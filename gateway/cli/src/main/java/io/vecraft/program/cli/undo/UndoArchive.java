@@ -111,7 +111,10 @@ final class UndoArchive implements AutoCloseable {
                         .formatted(collection.name())));
     String name = then.getName();
     Set<String> dropped = droppedSince(collection, then);
-    var past = new Past(place.archive(), Long.toString(stamp), cluster, Optional.of(name));
+    // A checkpoint may be compacted, and then lacks old versions and outcomes.
+    var past =
+        new Past(place.archive(), Long.toString(stamp), cluster, Optional.of(name))
+            .withoutCheckpoints();
     try {
       return new UndoRecords(servers.add(PastServer.start(temporary, past)).api(), name, dropped);
     } catch (IOException e) {

@@ -1,0 +1,222 @@
+package io.vecraft.storage.node.fetch;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.vecraft.common.Deadline;
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.index.memory.StoredFile;
+import io.vecraft.journal.api.CheckpointArchive;
+import io.vecraft.journal.api.JournalApi;
+import io.vecraft.journal.clock.Stamp;
+import io.vecraft.proto.journal.ArchivedCheckpoint;
+import io.vecraft.proto.journal.CheckpointSummary;
+import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.storage.checkpoint.Manifest;
+import io.vecraft.storage.checkpoint.ShardDirectory;
+import io.vecraft.storage.read.ShardId;
+import io.vecraft.storage.shard.format.ShardShape;
+import io.vecraft.storage.shard.read.ShardReads;
+import io.vecraft.storage.shard.state.ShardCut;
+import io.vecraft.storage.shard.state.ShardState;
+import io.vecraft.storage.shard.state.TextPart;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Copies checkpoints from archives into the directories of shards. Safe for concurrent use.
+ *
+ * <p>Invariant: whatever is wrong with an archive or a checkpoint, the result is a verified
+ * checkpoint that the journal continues, or none. The caller then replays the journal.
+ */
+public final class CheckpointDownloads {
+  private static final Logger LOG = LoggerFactory.getLogger(CheckpointDownloads.class);
+
+  /**
+   * A lost shard is looked for every few seconds, and must not download the same damage each time.
+   */
+  private static final long AFTER_DAMAGE_MS = 600_000;
+
+  /** So that an archive that does not respond delays a start once, not once for each shard. */
+  private static final long AFTER_OUTAGE_MS = 10_000;
+
+  private static final int ATTEMPTS = 5;
+
+  private final List<CheckpointArchive> sources;
+  private final String cluster;
+  private final long incarnation;
+  private final Map<CheckpointSummary, Deadline> damaged = new ConcurrentHashMap<>();
+  private final Map<CheckpointArchive, Deadline> away = new ConcurrentHashMap<>();
+
+  private record Candidate(
+      CheckpointArchive source, ArchivedCheckpoint archived, Manifest manifest) {}
+
+  /** For the nodes of a cluster with that identity. */
+  public CheckpointDownloads(List<CheckpointArchive> sources, String cluster, long incarnation) {
+    this.sources = sources;
+    this.cluster = cluster;
+    this.incarnation = incarnation;
+  }
+
+  /** Whether {@link #copy} has something to try. */
+  boolean has(JournalApi journal, CollectionState collection, ShardId shard) {
+    return !candidates(journal, collection, shard).isEmpty();
+  }
+
+  /**
+   * Replaces the files of a shard by its newest archived checkpoint that is of use.
+   *
+   * @param progress gets the bytes of each part; a {@link CancellationException} of it is passed on
+   */
+  public Optional<Manifest> copy(
+      JournalApi journal,
+      CollectionState collection,
+      ShardId shard,
+      ShardDirectory into,
+      LongConsumer progress)
+      throws IOException {
+    ShardDirectory staged = into.staged();
+    for (Candidate candidate : candidates(journal, collection, shard)) {
+      CheckpointSummary summary = candidate.archived().getSummary();
+      try {
+        LOG.info(
+            "downloading the checkpoint of shard {} at {} from the archive: {} bytes",
+            shard,
+            Stamp.instant(summary.getStamp()),
+            summary.getBytes());
+        download(candidate, staged.incoming(), progress);
+        Manifest manifest = staged.takeOver(staged.incoming().path(), candidate.manifest());
+        requireChecksum(collection, staged, manifest, candidate.archived().getChecksum());
+        into.adopt(staged);
+        LOG.info("shard {} continues from an archived checkpoint", shard);
+        return Optional.of(manifest);
+      } catch (CancellationException e) {
+        throw e;
+      } catch (IOException | RuntimeException e) {
+        LOG.warn("an archived checkpoint of shard {} cannot be used: {}", shard, e.getMessage());
+        damaged.put(summary, Deadline.afterMillis(AFTER_DAMAGE_MS));
+      } finally {
+        staged.incoming().discard();
+        staged.discard();
+      }
+    }
+    return Optional.empty();
+  }
+
+  private List<Candidate> candidates(
+      JournalApi journal, CollectionState collection, ShardId shard) {
+    damaged.values().removeIf(Deadline::passed);
+    away.values().removeIf(Deadline::passed);
+    var found = new ArrayList<Candidate>();
+    var points = new ResumePoints(journal);
+    for (int i = 0; i < sources.size(); i++) {
+      CheckpointArchive source = sources.get(i);
+      try {
+        List<ArchivedCheckpoint> listed =
+            away.containsKey(source) ? List.of() : source.list(shard.collectionId(), shard.shard());
+        Map<Integer, Long> condensed = listed.isEmpty() ? Map.of() : condensed(i);
+        listed.stream()
+            .filter(archived -> !damaged.containsKey(archived.getSummary()))
+            .flatMap(archived -> candidate(source, archived, shard).stream())
+            .filter(one -> points.continues(collection, one.manifest(), one.archived(), condensed))
+            .forEach(found::add);
+      } catch (RuntimeException e) {
+        LOG.warn("the archived checkpoints of shard {} cannot be used: {}", shard, e.getMessage());
+        away.put(source, Deadline.afterMillis(AFTER_OUTAGE_MS));
+      }
+    }
+    return found;
+  }
+
+  /** The records after an ancestor's checkpoint may come from its descendant's archive too. */
+  private Map<Integer, Long> condensed(int source) {
+    var last = new HashMap<Integer, Long>();
+    for (CheckpointArchive archive : sources.subList(0, source + 1)) {
+      archive.condensed().forEach((partition, offset) -> last.merge(partition, offset, Math::max));
+    }
+    return last;
+  }
+
+  private Optional<Candidate> candidate(
+      CheckpointArchive source, ArchivedCheckpoint archived, ShardId shard) {
+    try {
+      return Optional.of(Manifest.decode(archived.getLocalManifest().toByteArray()))
+          .filter(manifest -> manifest.shard().equals(shard))
+          .map(manifest -> new Candidate(source, archived, manifest.of(cluster, incarnation)));
+    } catch (IOException e) {
+      LOG.warn("an archived checkpoint of shard {} cannot be read: {}", shard, e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private static void download(Candidate candidate, ShardDirectory into, LongConsumer progress)
+      throws IOException {
+    into.discard();
+    into.create();
+    var parts = new HashMap<String, List<String>>();
+    candidate
+        .archived()
+        .getFilesList()
+        .forEach(file -> parts.put(file.getName(), file.getPartsList()));
+    for (StoredFile file : candidate.manifest().contents().all()) {
+      Path path = into.path().resolve(file.name());
+      if (!into.path().equals(path.getParent())) {
+        throw new IOException(file.name() + " is not the name of a file");
+      }
+      try (OutputStream out = Files.newOutputStream(path)) {
+        for (String part : parts.getOrDefault(file.name(), List.of())) {
+          byte[] content = read(candidate, part);
+          out.write(content);
+          progress.accept(content.length);
+        }
+      }
+    }
+  }
+
+  /** A short outage must not turn a download of minutes into a replay of days. */
+  private static byte[] read(Candidate candidate, String part) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return candidate.source().read(candidate.archived().getSummary(), part);
+      } catch (VecraftException e) {
+        if (e.code() != ErrorCode.UNAVAILABLE || attempt == ATTEMPTS) {
+          throw e;
+        }
+        Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(attempt));
+      }
+    }
+  }
+
+  /** The replicas compared their memories, so this is the first check of what the files hold. */
+  private static void requireChecksum(
+      CollectionState collection, ShardDirectory directory, Manifest manifest, long expected)
+      throws IOException {
+    ShardShape shape = ShardShape.of(collection.getDefinition());
+    // A named vector that was dropped since is not opened, and is missing in the checksum.
+    boolean comparable =
+        shape.vectorDroppedAfter() == 0 || collection.getSchemaStamp() <= manifest.stamp();
+    try (ShardState state =
+        ShardCut.open(
+            manifest.shard(),
+            shape,
+            directory.path(),
+            TextPart.without(manifest.contents()),
+            manifest.stamp())) {
+      if (comparable && new ShardReads(state).checksum(manifest.stamp()) != expected) {
+        throw new IOException("its records differ from the checksum in its manifest");
+      }
+    }
+  }
+}
