@@ -1,5 +1,8 @@
 package io.vecraft.journal.archive;
 
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Lists;
+import com.google.common.collect.MultimapBuilder;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.OperationEffect;
@@ -13,16 +16,15 @@ import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.Operation;
-import io.vecraft.proto.journal.PartitionRole;
 import io.vecraft.proto.journal.Record;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -55,15 +57,6 @@ final class BaseWriter {
    * @param offsets of an object, all of whose records its readers have
    */
   record Limits(int records, int offsets) {}
-
-  /**
-   * What becomes of the objects of a partition. For each of them a set has positions of operations,
-   * counted through all its records.
-   *
-   * @param replaced operations that are left out
-   * @param holding operations that lose their preconditions
-   */
-  private record Plan(List<LogName> objects, List<BitSet> replaced, List<BitSet> holding) {}
 
   /**
    * A writer that has written nothing.
@@ -155,15 +148,15 @@ final class BaseWriter {
     Catalog catalog = ArchivedJournal.catalog(system, made, PortableOperations.WITH_ALL_KEYS);
     // All partitions are planned first: an attempt that is refused every hour must leave no
     // objects.
-    var plans = new TreeMap<Integer, Plan>();
-    coverage.forEach((partition, of) -> {
-      List<LogName> objects = objects(partition, of);
-      if (!objects.isEmpty()) {
-        plans.put(partition, plan(partition, objects, lives, catalog));
-      }
-    });
+    ListMultimap<Integer, PlannedObject> planned = plan(lives, catalog);
     var parts = new TreeMap<Integer, Base.Part>();
-    plans.forEach((partition, plan) -> parts.put(partition, write(partition, plan, catalog)));
+    for (int partition : planned.keySet()) {
+      List<PlannedObject> plan =
+          planned.get(partition).stream().filter(PlannedObject::isCondensed).toList();
+      if (!plan.isEmpty()) {
+        parts.put(partition, write(partition, plan, catalog));
+      }
+    }
     requireInTime(began, "condensing the archive");
     var base =
         new Base(
@@ -193,27 +186,22 @@ final class BaseWriter {
         point.mark().stamp());
   }
 
-  private Plan plan(
-      int partition, List<LogName> objects, Map<Long, CollectionLife> lives, Catalog catalog) {
-    if (Partitions.role(partition) != PartitionRole.DATA) {
-      List<BitSet> none = Collections.nCopies(objects.size(), new BitSet());
-      return new Plan(objects, none, none);
+  private ListMultimap<Integer, PlannedObject> plan(
+      Map<Long, CollectionLife> lives, Catalog catalog) {
+    ListMultimap<Integer, PlannedObject> planned =
+        MultimapBuilder.treeKeys().arrayListValues().build();
+    coverage.forEach((partition, of) ->
+        planned.putAll(partition, PlannedObject.of(of.objects(), objects(partition, of).size())));
+    for (Set<Integer> partitions : LogToCondense.partitionSets(catalog)) {
+      var log = new LogToCondense(partitions, catalog, planned, this::reader);
+      new DecidedConditions(log, moments).decide(limits.records());
+      new ReplacedOperations(log, moments, lives, limits.records()).find();
     }
-    var log =
-        new LogToCondense(
-            reader(partition),
-            objects,
-            reader(Partitions.TRANSACTION),
-            coverage.getOrDefault(Partitions.TRANSACTION, Coverage.NONE).objects());
-    var decided = new DecidedConditions(log, moments, catalog).decide(limits.records());
-    return new Plan(
-        objects,
-        new ReplacedOperations(log, moments, lives, decided, limits.records()).find(),
-        decided.holding());
+    return planned;
   }
 
-  private Base.Part write(int partition, Plan plan, Catalog catalog) {
-    List<LogName> objects = plan.objects();
+  private Base.Part write(int partition, List<PlannedObject> plan, Catalog catalog) {
+    List<LogName> objects = Lists.transform(plan, PlannedObject::name);
     ArchivedPartition reader = reader(partition);
     long first = coverage.getOrDefault(partition, Coverage.NONE).first();
     Coverage of = coverage.getOrDefault(partition, Coverage.NONE);
@@ -238,11 +226,11 @@ final class BaseWriter {
       int position = 0;
       for (Record record : object.records()) {
         if (record.getOffset() >= written.next) {
-          List<Operation> operations = leftOut(record, position, plan.replaced().get(i));
+          List<Operation> operations = leftOut(record, position, plan.get(i).replaced());
           lineage.add(record, operations);
           operations.forEach(
               o -> leftOut.merge(new Base.Shard(o.getCollectionId(), o.getShard()), 1L, Long::sum));
-          written.add(condensed(record, position, plan.replaced().get(i), plan.holding().get(i)));
+          written.add(condensed(record, position, plan.get(i).replaced(), plan.get(i).holding()));
         }
         position += record.getOperationsCount();
       }
