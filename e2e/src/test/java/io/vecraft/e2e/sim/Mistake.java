@@ -57,6 +57,16 @@ enum Mistake {
   SPLIT_FROM_OLD_STATE(Scenario.SPLITS),
   /** A child replays the time before its split without the records of its sibling. */
   SPLIT_WITHOUT_SIBLINGS(Scenario.SPLITS),
+  /** A child is detached while its former head still takes its writes. */
+  DETACH_NOT_SEALED(Scenario.DETACHES),
+  /** The requests of a child are handed over with the keys of its former head. */
+  DETACH_KEEPS_KEYS(Scenario.DETACHES),
+  /** A write that was routed before a detachment passes for the duplicate of one after it. */
+  DUPLICATE_OF_LATER_EPOCH(Scenario.DETACHES),
+  /** A retired parent answers for the time after a child has left its partition. */
+  PARENT_OUTLIVES_DETACHMENT(Scenario.DETACHES),
+  /** A detached child replays the partition of its root. */
+  CHILD_FOLLOWS_ROOT(Scenario.DETACHES),
   /** The state that a repair has fetched is used although the replica has left meanwhile. */
   LATE_FETCH_ACCEPTED(Scenario.REPLICAS),
   /** A repair that has failed is not made again. */
@@ -98,6 +108,7 @@ enum Mistake {
   boolean breaksInvariant() {
     return scenario == Scenario.MOVES
         || scenario == Scenario.SPLITS
+        || scenario == Scenario.DETACHES
         || scenario == Scenario.LEADERS
         || this == LATE_FETCH_ACCEPTED
         || this == FRONTIER_WITHOUT_FEED

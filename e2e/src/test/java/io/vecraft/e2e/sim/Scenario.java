@@ -50,6 +50,11 @@ enum Scenario {
       new Messages(0.02, 0.02, 0.05, 0.05),
       new FaultRates(10, 4, 4, 2, 0, 20, 0, 6, 0),
       new Work(4, 2, 2, 8, 4, 2, 1, 0)),
+  /** The same, and then each child moves alone. */
+  DETACHES(
+      new Messages(0.03, 0.02, 0.15, 0.05),
+      new FaultRates(10, 4, 3, 2, 0, 6, 0, 50, 0),
+      new Work(8, 3, 2, 4, 4, 2, 1, 0)),
   /** Replicas break, leave and return, while their jobs end late or fail. */
   REPLICAS(
       new Messages(0.01, 0.01, 0.05, 0.05),
@@ -151,7 +156,7 @@ enum Scenario {
 
   /** The shards that the collection is created with. */
   int roots() {
-    return this == SPLITS ? 1 : SimCollection.SHARDS;
+    return this == SPLITS || this == DETACHES ? 1 : SimCollection.SHARDS;
   }
 
   /** Whether leaders and readers gather on one machine. */

@@ -24,31 +24,47 @@ final class SimCollection {
   static final int SHARDS = 2;
 
   /** One record id of each shard. */
-  static final List<String> KEYS =
-      IntStream.range(0, SHARDS)
-          .mapToObj(shard ->
-              IntStream.iterate(0, i -> i + 1)
-                  .mapToObj(i -> "k" + i)
-                  .filter(key -> ShardHash.shardOf(key, SHARDS) == shard)
-                  .findFirst()
-                  .orElseThrow())
-          .toList();
+  static final List<String> KEYS = ids("k");
 
   /** Of the one control process that moves shards. */
   static final long CONTROL_EPOCH = 1;
 
-  private final Home[] homes;
+  private final int roots;
+
+  /** By record, as in {@link #KEYS}. */
+  private final Home[] homes = new Home[SHARDS];
 
   SimCollection(int roots) {
-    homes = new Home[roots];
-    Arrays.setAll(homes, shard -> new Home(first(shard), 1));
+    this.roots = roots;
+    Arrays.setAll(homes, shard -> new Home(first(shard % roots), 1, 0));
   }
 
-  /** A partition and the epoch of a shard there. */
-  record Home(int partition, int epoch) {
+  /**
+   * A partition and the epoch of a shard there.
+   *
+   * @param detached as writes name it
+   */
+  record Home(int partition, int epoch, int detached) {
     Home nextEpoch() {
-      return new Home(partition, epoch + 1);
+      return new Home(partition, epoch + 1, detached);
     }
+  }
+
+  /** Where clients take the shards to be now. */
+  List<Home> homes() {
+    return List.of(homes);
+  }
+
+  /** One record id of each shard that begins so. */
+  static List<String> ids(String prefix) {
+    return IntStream.range(0, SHARDS)
+        .mapToObj(shard ->
+            IntStream.iterate(0, i -> i + 1)
+                .mapToObj(i -> prefix + i)
+                .filter(key -> ShardHash.shardOf(key, SHARDS) == shard)
+                .findFirst()
+                .orElseThrow())
+        .toList();
   }
 
   static ShardId shard(String key) {
@@ -56,7 +72,7 @@ final class SimCollection {
   }
 
   int roots() {
-    return homes.length;
+    return roots;
   }
 
   /** The shard that the journal has the writes of a record under. */
@@ -76,7 +92,7 @@ final class SimCollection {
 
   /** Where clients take a record to be. */
   Home home(String key) {
-    return home(root(key));
+    return home(shard(key).shard());
   }
 
   Home home(int shard) {

@@ -127,7 +127,9 @@ final class SimHistory {
     var stamps = new HashSet<Long>();
     for (SimPartition partition : journal.partitions()) {
       for (Record record : partition.records()) {
-        if (!record.getRequestId().isEmpty() && logged.put(record.getRequestId(), record) != null) {
+        if (!record.getRequestId().isEmpty()
+            && !record.getPrincipal().equals(SimBatches.PRINCIPAL)
+            && logged.put(record.getRequestId(), record) != null) {
           throw new IllegalStateException("twice in the log: " + record.getRequestId());
         }
         if (!stamps.add(record.getStamp())) {

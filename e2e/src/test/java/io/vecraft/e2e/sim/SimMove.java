@@ -2,25 +2,27 @@ package io.vecraft.e2e.sim;
 
 import com.google.protobuf.ByteString;
 import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.journal.client.ShardMove;
 import io.vecraft.journal.log.CommittedLog;
 import io.vecraft.journal.log.model.ModelReplica;
 import io.vecraft.journal.log.partition.TransferredRequests;
 import io.vecraft.proto.journal.Append;
 import io.vecraft.proto.journal.AppendResult;
+import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.FindRememberedRequest;
 import io.vecraft.proto.journal.OpenShard;
 import io.vecraft.proto.journal.Operation;
-import io.vecraft.proto.journal.Record;
+import io.vecraft.proto.journal.PlacedBy;
 import io.vecraft.proto.journal.RehomeShard;
 import io.vecraft.proto.journal.RememberRequests;
 import io.vecraft.proto.journal.RememberedRequest;
 import io.vecraft.proto.journal.SealShard;
 import io.vecraft.proto.journal.SettleShard;
 import io.vecraft.proto.journal.WantShardIn;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 /**
  * Brings a shard to the other DATA partition in the steps of the product's {@code ShardMove}, each
@@ -36,8 +38,7 @@ final class SimMove implements SimNetwork.Endpoint {
 
   SimMove(SimWorld world) {
     this.world = world;
-    this.homes = new SimCollection.Home[world.collection().roots()];
-    Arrays.setAll(homes, shard -> world.collection().home(shard));
+    this.homes = world.collection().homes().toArray(SimCollection.Home[]::new);
   }
 
   @Override
@@ -50,38 +51,58 @@ final class SimMove implements SimNetwork.Endpoint {
     return moved;
   }
 
-  /** Begins to move a shard, unless one is on its way. */
-  void start(int shard) {
+  /** Begins to move a root or one of its children, unless a shard is on its way. */
+  void start(int root) {
     if (busy) {
       return;
     }
     busy = true;
-    SimCollection.Home from = homes[shard];
-    int to = SimCollection.other(from.partition());
-    var next = new SimCollection.Home(to, from.epoch() + 1);
+    boolean alone = world.split().detachable().isPresent();
+    int key = alone ? world.loop().random().nextInt(homes.length) : root;
+    int shard = alone ? 1 + key : root;
+    SimCollection.Home from = homes[key];
+    var next =
+        new SimCollection.Home(
+            SimCollection.other(from.partition()), from.epoch() + 1, alone ? shard : 0);
+    int head = from.detached() == 0 ? root : shard;
+    boolean reopens = head != shard && world.mistake() != Mistake.DETACH_NOT_SEALED;
+    homes[key] = next;
+    if (!alone && world.collection().roots() == 1) {
+      homes[1 - key] = next;
+    } else if (reopens && homes[1 - key].detached() == 0) {
+      homes[1 - key] = from.nextEpoch();
+    }
     world
         .network()
         .watch(
             want(shard, next)
-                .thenCompose(wanted -> seal(shard, from))
+                .thenCompose(wanted -> seal(head, from, head == shard || reopens))
                 .thenCompose(sealed ->
                     handOver(shard, from, next, sealed)
                         .thenCompose(told -> rehome(shard, next, sealed)))
                 .thenCompose(rehomed -> {
-                  // Clients hear of it at some time; until then they are sent away.
-                  world
-                      .loop()
-                      .after(
-                          world.loop().between(0, LEARNT_LATE_TICKS),
-                          () -> world.collection().learn(shard, next));
-                  return open(shard, next, rehomed);
+                  announce(List.of(homes));
+                  return reopens
+                      ? open(head, from.nextEpoch(), rehomed)
+                          .thenCompose(_ -> open(shard, next, rehomed))
+                      : open(shard, next, rehomed);
                 })
                 .thenCompose(opened -> settle(shard, next))
                 .thenRun(() -> {
-                  homes[shard] = next;
                   moved++;
                   busy = false;
                 }));
+  }
+
+  /** Clients hear of it at some time; until then they are sent away. */
+  private void announce(List<SimCollection.Home> now) {
+    world
+        .loop()
+        .after(
+            world.loop().between(0, LEARNT_LATE_TICKS),
+            () ->
+                IntStream.range(0, now.size())
+                    .forEach(key -> world.collection().learn(key, now.get(key))));
   }
 
   private CompletableFuture<AppendResult> want(int shard, SimCollection.Home next) {
@@ -94,11 +115,13 @@ final class SimMove implements SimNetwork.Endpoint {
                 WantShardIn.newBuilder()
                     .setCollectionId(SimCollection.ID)
                     .setShard(shard)
-                    .setPartition(next.partition())));
+                    .setPartition(next.partition())
+                    .setPlacedBy(
+                        next.detached() == 0 ? PlacedBy.PLACED_BY_UNSPECIFIED : PlacedBy.HAND)));
   }
 
-  private CompletableFuture<AppendResult> seal(int shard, SimCollection.Home from) {
-    return world.mistake() == Mistake.MOVE_NOT_SEALED
+  private CompletableFuture<AppendResult> seal(int shard, SimCollection.Home from, boolean seals) {
+    return !seals || world.mistake() == Mistake.MOVE_NOT_SEALED
         ? CompletableFuture.completedFuture(AppendResult.getDefaultInstance())
         : append(
             from.partition(),
@@ -125,7 +148,9 @@ final class SimMove implements SimNetwork.Endpoint {
     }
     List<RememberedRequest> requests =
         log.get().read(1, Integer.MAX_VALUE, Long.MAX_VALUE).stream()
-            .flatMap(record -> requests(from, record, shard).stream())
+            .flatMap(record ->
+                TransferredRequests.requests(requestsOf(shard, from, next), record).stream())
+            .distinct()
             .toList();
     return requests.isEmpty()
         ? CompletableFuture.completedFuture(null)
@@ -138,15 +163,18 @@ final class SimMove implements SimNetwork.Endpoint {
             .thenApply(told -> null);
   }
 
-  private static List<RememberedRequest> requests(
-      SimCollection.Home from, Record record, int shard) {
-    return TransferredRequests.requests(
-        FindRememberedRequest.newBuilder()
-            .setPartition(from.partition())
-            .setCollectionId(SimCollection.ID)
-            .setShard(shard)
-            .build(),
-        record);
+  private FindRememberedRequest requestsOf(
+      int shard, SimCollection.Home from, SimCollection.Home next) {
+    var request =
+        FindRememberedRequest.newBuilder().setCollectionId(SimCollection.ID).setShard(shard);
+    if (from.detached() != next.detached()) {
+      CollectionState collection = world.split().detachable().orElseThrow();
+      request = ShardMove.requestsOf(collection, collection.getPlacements(shard));
+    }
+    if (world.mistake() == Mistake.DETACH_KEEPS_KEYS) {
+      request.clearChild();
+    }
+    return request.setPartition(from.partition()).build();
   }
 
   private CompletableFuture<AppendResult> rehome(

@@ -1,6 +1,8 @@
 package io.vecraft.e2e.sim;
 
 import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.journal.catalog.ShardFamilies;
+import io.vecraft.journal.catalog.ShardHash;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.storage.read.ShardId;
@@ -88,7 +90,10 @@ final class SimShard implements MergeTarget, AutoCloseable {
 
   /** May replace the parent by the child. */
   void split() {
-    if (child.isEmpty() && state.isPresent()) {
+    if (child.isEmpty()
+        && state.isPresent()
+        && world.collection().roots() == 1
+        && world.loop().chance(world.scenario() == Scenario.DETACHES ? 0.02 : 0.3)) {
       world.split().fromParent(id, state.get(), merge.frontier()).ifPresent(this::become);
     }
   }
@@ -148,6 +153,14 @@ final class SimShard implements MergeTarget, AutoCloseable {
     state.get().define(shape);
     world.split().learn(collection.get());
     ShardPlacement placement = collection.get().getPlacements(root.shard());
+    if (child.isEmpty()
+        && ShardFamilies.isDivided(collection.get(), placement)
+        && world.mistake() != Mistake.PARENT_OUTLIVES_DETACHMENT) {
+      become(world.split().fromParent(id, state.get(), catalog.stamp()).orElseThrow());
+    }
+    if (child.isPresent() && world.mistake() != Mistake.CHILD_FOLLOWS_ROOT) {
+      placement = ShardHash.placementOf(collection.get(), child.get().part().getHashes());
+    }
     if (placement.getPartition() != merge.dataPartition()) {
       next =
           Optional.of(

@@ -1,8 +1,8 @@
 package io.vecraft.e2e.sim;
 
 import com.google.protobuf.ByteString;
-import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.api.RecordHashes;
+import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.journal.log.CommittedLog;
@@ -13,6 +13,7 @@ import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.FinishSplit;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.RaiseFeatureLevel;
+import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.replay.MergeTarget.Child;
@@ -33,14 +34,15 @@ final class SimSplit {
   private Optional<CollectionState> known = Optional.empty();
 
   private long children;
+  private Optional<CollectionState> finished = Optional.empty();
 
   SimSplit(SimWorld world) {
     this.world = world;
   }
 
-  static Operation level() {
+  static Operation level(int level) {
     return Operation.newBuilder()
-        .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(FeatureLevels.SPLITS))
+        .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(level))
         .build();
   }
 
@@ -58,7 +60,20 @@ final class SimSplit {
             .setControlEpoch(SimCollection.CONTROL_EPOCH);
     later(
         Operation.newBuilder().setBeginSplit(begin),
-        () -> later(Operation.newBuilder().setFinishSplit(finish), () -> {}));
+        () ->
+            later(
+                Operation.newBuilder().setFinishSplit(finish),
+                () -> finished = Optional.of(after(begin))));
+  }
+
+  private CollectionState after(BeginSplit.Builder begin) {
+    var record =
+        Record.newBuilder()
+            .setStamp(1)
+            .addOperations(world.collection().create())
+            .addOperations(SimCollection.control())
+            .addOperations(Operation.newBuilder().setBeginSplit(begin));
+    return Catalog.empty(SimCollection.PARTITIONS).apply(record.build()).requireCollection("c");
   }
 
   private void later(Operation.Builder step, Runnable then) {
@@ -72,7 +87,7 @@ final class SimSplit {
     world
         .loop()
         .after(
-            world.loop().between(1, WAIT_TICKS),
+            world.loop().between(1, world.scenario() == Scenario.DETACHES ? 2 : WAIT_TICKS),
             () ->
                 world
                     .network()
@@ -85,14 +100,19 @@ final class SimSplit {
     }
   }
 
+  /** The collection without its moves, if its children move alone by now. */
+  Optional<CollectionState> detachable() {
+    return finished.filter(_ -> world.scenario() == Scenario.DETACHES);
+  }
+
   /** Children that were made, from a parent or from nothing. */
   long children() {
     return children;
   }
 
-  /** Now and then, the child with one of the two records from a parent that has reached a stamp. */
+  /** The child with one of the two records from a parent that has reached a stamp. */
   Optional<Child> fromParent(ShardId of, ShardState parent, long frontier) {
-    if (known.isEmpty() || !world.loop().chance(0.3)) {
+    if (known.isEmpty()) {
       return Optional.empty();
     }
     ShardPlacement child = placement(of);

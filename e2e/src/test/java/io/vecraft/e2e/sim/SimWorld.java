@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.vecraft.e2e.history.Op;
 import io.vecraft.e2e.history.SerialSearch;
 import io.vecraft.e2e.history.StampRules;
+import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.journal.log.Proposal;
@@ -79,7 +80,12 @@ final class SimWorld implements AutoCloseable {
     appendNow(Partitions.SYSTEM, stamp, collection.create());
     appendNow(Partitions.SYSTEM, stamp, SimCollection.control());
     if (scenario == Scenario.SPLITS) {
-      appendNow(Partitions.SYSTEM, stamp, SimSplit.level());
+      appendNow(Partitions.SYSTEM, stamp, SimSplit.level(FeatureLevels.SPLITS));
+    }
+    if (scenario == Scenario.DETACHES) {
+      SimCollection.PARTITIONS.all().stream()
+          .filter(p -> mistake != Mistake.DUPLICATE_OF_LATER_EPOCH || p != SimCollection.first(0))
+          .forEach(p -> appendNow(p, stamp, SimSplit.level(FeatureLevels.GROWTH)));
     }
     for (int shard = 0; shard < collection.roots(); shard++) {
       appendNow(SimCollection.first(shard), stamp, SimCollection.open(shard, 1));
@@ -95,7 +101,7 @@ final class SimWorld implements AutoCloseable {
   private void appendNow(int number, long stamp, Operation operation) {
     SimPartition partition = journal.partition(number);
     partition.log().settle();
-    String request = "setup-" + operation.getKindCase() + operation.getShard();
+    String request = "setup-" + number + operation.getKindCase() + operation.getShard();
     partition
         .leader()
         .flatMap(partition::replicaOn)
@@ -133,8 +139,14 @@ final class SimWorld implements AutoCloseable {
   /** Runs the clients amid faults, then lets everything heal, and looks at what is left. */
   SimResult run() {
     var faults = new Faults(this);
-    if (scenario == Scenario.SPLITS) {
+    var batches = new SimBatches(this);
+    if (collection.roots() == 1) {
       split.start();
+    }
+    if (scenario == Scenario.DETACHES) {
+      batches.start();
+      // Otherwise most clients would end before the first detachment.
+      loop.run(() -> split.detachable().isPresent(), ENOUGH_TICKS);
     }
     var clients = new ArrayList<SimClient>();
     int count = (int) loop.between(3, 5);
@@ -152,6 +164,9 @@ final class SimWorld implements AutoCloseable {
     }
     List<Op> ops = history.ops(journal, storage.getFirst());
     checkReplicas(end.get());
+    if (scenario == Scenario.DETACHES) {
+      batches.check();
+    }
     if (scenario == Scenario.REPLICAS && !drop()) {
       return SimResult.stuck(this, "a replica outlives its collection");
     }
@@ -240,7 +255,7 @@ final class SimWorld implements AutoCloseable {
       ShardId id = SimCollection.shard(key);
       // One node may have the parent and the other a child, whose checksums differ.
       Function<SimStorage, Object> content =
-          scenario == Scenario.SPLITS ? s -> s.version(id, key, stamp) : s -> s.checksum(id, stamp);
+          collection.roots() == 1 ? s -> s.version(id, key, stamp) : s -> s.checksum(id, stamp);
       if (storage.stream().map(content).distinct().count() > 1) {
         throw new IllegalStateException("replicas of " + id + " differ at " + stamp);
       }

@@ -45,6 +45,7 @@ final class SimWrites {
         Operation.newBuilder()
             .setCollectionId(SimCollection.ID)
             .setShard(collection.root(item.key()))
+            .setDetachedShard(collection.home(item.key()).detached())
             .setShardEpoch(collection.home(item.key()).epoch());
     Precondition precondition = precondition(item.condition(), versions);
     ByteString json = ByteString.copyFromUtf8(SimCollection.json(item.value()));
