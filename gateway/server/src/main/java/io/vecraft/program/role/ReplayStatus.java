@@ -1,6 +1,7 @@
 package io.vecraft.program.role;
 
 import io.vecraft.common.BackgroundLoop;
+import io.vecraft.common.Deadline;
 import io.vecraft.edge.call.Health;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.ReplicaMap;
@@ -11,40 +12,65 @@ import io.vecraft.storage.node.StorageNode;
 import io.vecraft.storage.node.replica.ReplicaRegistry;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
+import io.vecraft.storage.read.StorageNodeView;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Whether a storage node has caught up since it started: every replica that it is to serve has
  * reached a stamp that the clock gave after the start. From then on it counts as caught up; metrics
- * report how far it lags later. Safe for concurrent use.
+ * report how far it lags later.
+ *
+ * <p>It then warms up, as long as other nodes serve all its shards. Its replicas are not current
+ * meanwhile, so reads prefer those nodes. Safe for concurrent use.
  */
 final class ReplayStatus implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReplayStatus.class);
   private static final Duration LOOK_EVERY = Duration.ofMillis(100);
   private static final long ANSWER_SECONDS = 2;
 
+  /** How long after the start a registered node may take to report its replicas. */
+  private static final long HEARING_MS = 1_000;
+
   private final StorageNode storage;
   private final StampClock clock;
+  private final Duration warmUp;
+  private final Supplier<List<StorageNodeView>> others;
+  private final Deadline othersHeard = Deadline.afterMillis(HEARING_MS);
   private final BackgroundLoop loop;
+  private volatile Optional<StorageWarming> warming = Optional.empty();
+  private boolean mayWarm; // of the loop
   private long goal; // of the loop; 0: the clock has not answered
   private volatile Optional<String> problem = Optional.of("the clock has not answered yet");
 
-  private ReplayStatus(StorageNode storage, StampClock clock) {
+  private ReplayStatus(
+      StorageNode storage,
+      StampClock clock,
+      Duration warmUp,
+      Supplier<List<StorageNodeView>> others) {
+    this.warmUp = warmUp;
+    this.others = others;
+    this.mayWarm = warmUp.isPositive();
     this.storage = storage;
     this.clock = clock;
     this.loop = new BackgroundLoop("replay-status", LOOK_EVERY, this::look);
   }
 
-  static ReplayStatus start(StorageNode storage, StampClock clock) {
+  static ReplayStatus start(
+      StorageNode storage,
+      StampClock clock,
+      Duration warmUp,
+      Supplier<List<StorageNodeView>> others) {
     storage.catchUpTo(Long.MAX_VALUE);
-    var status = new ReplayStatus(storage, clock);
+    var status = new ReplayStatus(storage, clock, warmUp, others);
     status.loop.wake();
     status.loop.start();
     return status;
@@ -60,13 +86,32 @@ final class ReplayStatus implements AutoCloseable {
       goal = ask();
     }
     if (goal != 0) {
-      storage.catchUpTo(goal);
-      problem = behind(goal);
+      Optional<String> behind = behind(goal);
+      mayWarm = mayWarm && !isNeeded() && warming.filter(StorageWarming::isOver).isEmpty();
+      if (!mayWarm) {
+        warming.ifPresent(StorageWarming::stop);
+        storage.catchUpTo(goal);
+      } else if (behind.isEmpty() && warming.isEmpty()) {
+        warming = Optional.of(new StorageWarming(storage, warmUp));
+      }
+      problem = mayWarm && behind.isEmpty() ? Optional.of("the node is warming up") : behind;
     }
     if (problem.isEmpty()) {
       LOG.info("every replica has caught up");
       loop.stop();
     }
+  }
+
+  /** Whether one of its shards has no current replica on another node. */
+  private boolean isNeeded() {
+    List<StorageNodeView> nodes = others.get();
+    return othersHeard.passed()
+        && storage.readers().stream()
+            .map(ShardReader::shard)
+            .anyMatch(shard ->
+                nodes.stream()
+                    .flatMap(node -> node.reader(shard).stream())
+                    .noneMatch(ShardReader::isCurrent));
   }
 
   private long ask() throws InterruptedException {
@@ -112,7 +157,10 @@ final class ReplayStatus implements AutoCloseable {
   }
 
   @Override
-  public void close() {
-    loop.interrupt(Duration.ZERO);
+  public void close() throws InterruptedException {
+    loop.interrupt(Duration.ofSeconds(ANSWER_SECONDS));
+    if (warming.isPresent()) {
+      warming.get().close();
+    }
   }
 }

@@ -56,6 +56,7 @@ public final class StorageProcess implements AutoCloseable {
    * @param compaction when old versions are removed
    * @param archive of the cluster's journal
    * @param restored the archive with the checkpoints of the cluster that this one was restored from
+   * @param warmUp how long it may search its own data before it is ready
    * @param limits those that are not at their defaults
    */
   public record Settings(
@@ -65,8 +66,12 @@ public final class StorageProcess implements AutoCloseable {
       CompactionSettings compaction,
       Optional<ArchiveSettings> archive,
       Optional<ArchiveSettings> restored,
+      Duration warmUp,
       Map<EngineLimit, Long> limits) {
     public Settings {
+      if (warmUp.isNegative()) {
+        throw new IllegalArgumentException("--warm-up-s must be at least 0");
+      }
       if (!NodePool.isName(pool)) {
         throw new IllegalArgumentException("--pool " + NodePool.mustBeName(pool));
       }
@@ -138,7 +143,8 @@ public final class StorageProcess implements AutoCloseable {
                 () -> Attempts.once(() -> StorageNode.open(config, journal.journal(), clock))));
     storage.checkpointAtClose();
     // Before the port is open: no reader may take a replica for current until then.
-    ReplayStatus replay = node.add(ReplayStatus.start(storage, clock));
+    ReplayStatus replay =
+        node.add(ReplayStatus.start(storage, clock, settings.warmUp(), others::now));
     var service = new GrpcStorageService(storage, StorageRpcSettings.defaults());
     var placement = new GrpcPlacementService(storage, StorageRpcSettings.defaults());
     InternalServer server = node.serve(List.of(service, placement));

@@ -12,6 +12,7 @@ import io.vecraft.coordinator.read.ReadOptions;
 import io.vecraft.edge.GatewayServer;
 import io.vecraft.journal.api.Tenants;
 import io.vecraft.program.assembly.GatewayAssembly;
+import io.vecraft.program.assembly.StoredWords;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.query.QueryHit;

@@ -105,6 +105,15 @@ public final class StorageCommand implements Callable<Integer> {
           "In a restored cluster: replay the whole journal, without the original's checkpoints.")
   boolean rebuildIndexes;
 
+  @Option(
+      names = "--warm-up-s",
+      paramLabel = "SECONDS",
+      defaultValue = "20",
+      description =
+          "How long it may search its own data before it is ready, while other nodes serve its"
+              + " shards; 0 for none. Default: ${DEFAULT-VALUE}.")
+  int warmUpSeconds;
+
   @Override
   public Integer call() throws InterruptedException {
     ServerLog.install();
@@ -133,6 +142,7 @@ public final class StorageCommand implements Callable<Integer> {
           CompactionSettings.DEFAULTS.withInterval(Duration.ofMillis(compactionIntervalMs)),
           own,
           restored.filter(_ -> !rebuildIndexes),
+          Duration.ofSeconds(warmUpSeconds),
           LimitOptions.engine(spec));
     } catch (IllegalArgumentException e) {
       throw new UsageException(Optional.ofNullable(e.getMessage()).orElse("bad setting"));

@@ -1,4 +1,4 @@
-package io.vecraft.program.standalone;
+package io.vecraft.program.assembly;
 
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.metadata.FieldTexts;
@@ -14,14 +14,14 @@ import java.util.StringJoiner;
 import java.util.regex.Pattern;
 
 /**
- * The words of the first records of a shard, from which the {@link WarmingGateway} makes queries.
+ * The words of the first records of a shard, from which warming makes queries.
  *
  * @param collectionId that they belong to
  * @param records how many the shard had
  * @param words distinct, so that frequent ones are as rare in queries as in those of people
  */
-record StoredWords(long collectionId, long records, List<String> words) {
-  static final StoredWords NONE = new StoredWords(-1, 0, List.of());
+public record StoredWords(long collectionId, long records, List<String> words) {
+  public static final StoredWords NONE = new StoredWords(-1, 0, List.of());
 
   private static final int SAMPLE_BYTES = 64 << 10;
   private static final int QUERY_WORDS_MAX = 4;
@@ -30,7 +30,7 @@ record StoredWords(long collectionId, long records, List<String> words) {
   private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{M}\\p{N}]{1,16}");
 
   /** These words, or new ones if the shard is of another collection or has grown much. */
-  StoredWords renewed(CollectionState collection, ShardReader shard, long recordsNow) {
+  public StoredWords renewed(CollectionState collection, ShardReader shard, long recordsNow) {
     if (collection.getId() == collectionId && recordsNow <= 2 * records) {
       return this;
     }
@@ -48,7 +48,7 @@ record StoredWords(long collectionId, long records, List<String> words) {
   }
 
   /** Some of the words; there must be at least one. */
-  String query(Random random) {
+  public String query(Random random) {
     var query = new StringJoiner(" ");
     for (int i = random.nextInt(QUERY_WORDS_MAX); i >= 0; i--) {
       query.add(words.get(random.nextInt(words.size())));
