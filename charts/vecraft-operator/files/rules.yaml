@@ -29,6 +29,15 @@ groups:
         annotations:
           summary: Storage node {{ $labels.pod }} in {{ $labels.namespace }} is more than a second behind the journal
           description: It is behind by {{ $value | humanizeDuration }}. Strong reads wait for it; give it more CPU, or the collection more shards.
+      - alert: VecraftReplicasDiverged
+        expr: >-
+          max by (namespace, app_kubernetes_io_instance)
+          (vecraft_control_diverged_shards) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Replicas of {{ $value }} shards in {{ $labels.namespace }}/{{ $labels.app_kubernetes_io_instance }} have different records
+          description: Reads may be wrong. The controller's log names the shards and nodes; follow "Replicas that differ" in the runbook.
       - alert: VecraftSearchSlow
         expr: >-
           histogram_quantile(0.99, sum by (namespace, app_kubernetes_io_instance, le)

@@ -32,6 +32,7 @@ public final class Control implements AutoCloseable {
   private final ControlLoop loop;
   private final ShardMoveLoop shards;
   private final ClockOffsets offsets;
+  private final ComparisonLoop comparison;
   private final CloseStack parts;
 
   private Control(
@@ -39,11 +40,13 @@ public final class Control implements AutoCloseable {
       ControlLoop loop,
       ShardMoveLoop shards,
       ClockOffsets offsets,
+      ComparisonLoop comparison,
       CloseStack parts) {
     this.election = election;
     this.loop = loop;
     this.shards = shards;
     this.offsets = offsets;
+    this.comparison = comparison;
     this.parts = parts;
   }
 
@@ -57,6 +60,7 @@ public final class Control implements AutoCloseable {
    * @param maxClockOffset machine clocks further apart than this are warned of, and a journal node
    *     with such a clock is to lead nothing
    * @param retentionInterval between two reports to the journal nodes of what is needed of them
+   * @param comparisonInterval between two comparisons of the replicas of a shard; zero: none
    * @param splitRecords of a shard at which it is split; 0: none is split by itself
    * @param spread whether the children of splits are moved to further partitions
    * @param dataPool of the journal nodes that share the DATA partitions; empty: there are none
@@ -67,14 +71,19 @@ public final class Control implements AutoCloseable {
       Duration interval,
       Duration maxClockOffset,
       Duration retentionInterval,
+      Duration comparisonInterval,
       long splitRecords,
       boolean spread,
       Optional<String> dataPool) {
+    public static final Duration COMPARISON_INTERVAL = Duration.ofDays(1);
     private static final Duration RETENTION_INTERVAL = Duration.ofSeconds(30);
 
     public Settings {
       if (grace.isNegative() || interval.toMillis() < 1 || retentionInterval.toMillis() < 1) {
         throw new IllegalArgumentException("grace is at least 0 and an interval at least 1 ms");
+      }
+      if (comparisonInterval.isNegative()) {
+        throw new IllegalArgumentException("--comparison-interval-s must be at least 0");
       }
       if (splitRecords < 0) {
         throw new IllegalArgumentException("the records of a split are at least 0");
@@ -82,7 +91,7 @@ public final class Control implements AutoCloseable {
       dataPool.ifPresent(DataPool::requireName);
     }
 
-    /** With the usual interval between reports to the journal nodes. */
+    /** With the usual intervals of retention and comparison. */
     public Settings(
         ReplicaPlan.Settings plan,
         Duration grace,
@@ -97,6 +106,7 @@ public final class Control implements AutoCloseable {
           interval,
           maxClockOffset,
           RETENTION_INTERVAL,
+          COMPARISON_INTERVAL,
           splitRecords,
           spread,
           dataPool);
@@ -145,7 +155,11 @@ public final class Control implements AutoCloseable {
         RetentionLoop.start(around, cluster, catalog, loop::epoch, settings.retentionInterval()));
     ShardMoveLoop shards =
         parts.add(ShardMoveLoop.start(around, journal.journal(), catalog, loop, settings));
-    return new Control(election, loop, shards, offsets, parts);
+    var comparison =
+        parts.add(
+            new ComparisonLoop(
+                around, journal.clock(), catalog, loop::epoch, settings.comparisonInterval()));
+    return new Control(election, loop, shards, offsets, comparison, parts);
   }
 
   /** Whether the metadata store answers; without it nobody can lead. */
@@ -171,6 +185,7 @@ public final class Control implements AutoCloseable {
         loop.changes(),
         shards.moved(),
         loop.failures(),
+        comparison.diverged(),
         observed.map(ControlFigures::stages).orElse(Map.of()),
         observed.map(ControlFigures::presences).orElse(Map.of()),
         offsets.seconds());

@@ -12,6 +12,7 @@ import java.util.TreeMap;
  * @param changes of the map of replicas since the start
  * @param shardsMoved shards brought to another partition since the start
  * @param failures passes that failed since the start
+ * @param divergedShards whose replicas differed at their last comparison
  * @param replicas in the map, by stage; empty while another process controls
  * @param storageNodes by whether they are here, away or gone; empty while another process controls
  * @param clockOffsetsSeconds that the machine clocks of the cluster's processes are ahead of the
@@ -22,6 +23,7 @@ public record ControlFigures(
     long changes,
     long shardsMoved,
     long failures,
+    int divergedShards,
     Map<String, Double> replicas,
     Map<String, Double> storageNodes,
     Map<String, Double> clockOffsetsSeconds) {

@@ -3,15 +3,14 @@ package io.vecraft.storage.node;
 import io.vecraft.common.BackgroundLoop;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.storage.read.ReplicaSums;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,9 +27,6 @@ public final class ReplicaComparison implements AutoCloseable {
 
   private final List<StorageNode> nodes;
   private final BackgroundLoop upkeep;
-
-  /** What a node has of a shard at a stamp. */
-  private record Sum(StorageNode node, long checksum) {}
 
   /**
    * @param nodes those whose replicas are compared
@@ -56,46 +52,22 @@ public final class ReplicaComparison implements AutoCloseable {
   }
 
   private int compare(ShardId shard) {
-    List<Sum> sums;
+    ReplicaSums sums;
     try {
       sums = sums(shard);
     } catch (VecraftException e) {
       LOG.debug("shard {} is not compared for now: {}", shard, e.toString());
       return 0;
     }
-    Map<Long, Integer> votes = new HashMap<>();
-    sums.forEach(sum -> votes.merge(sum.checksum(), 1, Integer::sum));
-    if (votes.size() <= 1) {
-      return 0;
-    }
-    Optional<Long> majority =
-        votes.entrySet().stream()
-            .filter(vote -> vote.getValue() * 2 > sums.size())
-            .map(Map.Entry::getKey)
-            .findFirst();
-    int aside = 0;
-    for (Sum sum : sums) {
-      if (majority.isEmpty() || majority.get() != sum.checksum()) {
-        sum.node()
-            .diverged(
-                shard,
-                "its set of records has the checksum %016x, others have %s"
-                    .formatted(sum.checksum(), others(votes, sum.checksum())));
-        aside++;
-      }
-    }
-    return aside;
-  }
-
-  private static List<String> others(Map<Long, Integer> votes, long checksum) {
-    return votes.keySet().stream()
-        .filter(other -> other != checksum)
-        .map("%016x"::formatted)
-        .toList();
+    List<String> suspects = sums.suspects();
+    nodes.stream()
+        .filter(node -> suspects.contains(node.name()))
+        .forEach(node -> node.diverged(shard, "its set of records has the checksum " + sums));
+    return suspects.size();
   }
 
   /** Of all whole replicas, at a stamp that all of them have reached. */
-  private List<Sum> sums(ShardId shard) {
+  private ReplicaSums sums(ShardId shard) {
     Map<StorageNode, ShardReader> whole = new HashMap<>();
     for (StorageNode node : nodes) {
       node.reader(shard)
@@ -103,15 +75,15 @@ public final class ReplicaComparison implements AutoCloseable {
           .ifPresent(reader -> whole.put(node, reader));
     }
     if (whole.size() < 2) {
-      return List.of();
+      return new ReplicaSums(Map.of());
     }
     long stamp = whole.values().stream().mapToLong(ShardReader::frontier).max().orElse(0);
-    List<Sum> sums = new ArrayList<>();
+    Map<String, Long> sums = new HashMap<>();
     for (Map.Entry<StorageNode, ShardReader> each : whole.entrySet()) {
       each.getValue().awaitFrontier(stamp, Deadline.afterMillis(CATCH_UP_MS));
-      sums.add(new Sum(each.getKey(), each.getValue().checksum(stamp)));
+      sums.put(each.getKey().name(), each.getValue().checksum(stamp));
     }
-    return sums;
+    return new ReplicaSums(sums);
   }
 
   @Override

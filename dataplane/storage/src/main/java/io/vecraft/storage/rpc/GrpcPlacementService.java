@@ -6,16 +6,20 @@ import io.grpc.stub.StreamObserver;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.memory.StoredFile;
+import io.vecraft.proto.storage.AtRequest;
 import io.vecraft.proto.storage.CheckpointPart;
 import io.vecraft.proto.storage.CopiedFile;
 import io.vecraft.proto.storage.CopyCheckpointRequest;
 import io.vecraft.proto.storage.JournalNeed;
 import io.vecraft.proto.storage.JournalNeeds;
+import io.vecraft.proto.storage.NumberResponse;
 import io.vecraft.proto.storage.PlacementServiceGrpc;
 import io.vecraft.proto.storage.ReportRequest;
 import io.vecraft.proto.storage.ReportResponse;
 import io.vecraft.storage.checkpoint.OpenCheckpoint;
 import io.vecraft.storage.node.StorageNode;
+import io.vecraft.storage.read.ShardId;
+import io.vecraft.storage.read.ShardReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -77,6 +81,24 @@ public final class GrpcPlacementService extends PlacementServiceGrpc.PlacementSe
     } catch (RuntimeException e) {
       observer.onError(RpcServerCalls.toGrpc(e));
     }
+  }
+
+  @Override
+  public void checksum(AtRequest request, StreamObserver<NumberResponse> observer) {
+    calls.answer(
+        observer,
+        deadline -> {
+          ShardId shard = WireReads.fromWire(request.getShard());
+          ShardReader replica =
+              node.reader(shard)
+                  .orElseThrow(() ->
+                      new VecraftException(
+                          ErrorCode.UNAVAILABLE, "this node serves no replica of " + shard));
+          replica.awaitFrontier(request.getStamp(), deadline);
+          return NumberResponse.newBuilder()
+              .setNumber(replica.checksum(request.getStamp()))
+              .build();
+        });
   }
 
   private JournalNeeds needs() {

@@ -6,18 +6,28 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.common.rpc.HostAndPort;
+import io.vecraft.common.rpc.InternalChannels;
+import io.vecraft.common.rpc.InternalServer;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Record;
+import io.vecraft.proto.storage.AtRequest;
+import io.vecraft.proto.storage.PlacementServiceGrpc;
 import io.vecraft.storage.node.config.StorageConfig;
 import io.vecraft.storage.node.life.JobKind;
 import io.vecraft.storage.node.replica.ShardReplica;
 import io.vecraft.storage.node.supervisor.Job;
+import io.vecraft.storage.read.ReplicaSums;
 import io.vecraft.storage.read.ShardReader;
+import io.vecraft.storage.rpc.GrpcPlacementService;
+import io.vecraft.storage.rpc.StorageRpcSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -120,6 +130,28 @@ class ReplicaComparisonTest {
     assertThat(directory.resolve("node-2/collection-" + collection.getId() + "/shard-0.damaged"))
         .exists();
     assertThat(compare()).isZero();
+  }
+
+  @Test
+  void theControllerGetsChecksumsThatShowWhichReplicaDiffers() {
+    nodes(3);
+    diverge(nodes.get(1));
+    var at = AtRequest.newBuilder().setStamp(journal.barrier());
+    at.getShardBuilder().setCollectionId(collection.getId());
+    var sums = new HashMap<String, Long>();
+    for (StorageNode node : nodes) {
+      var service = new GrpcPlacementService(node, StorageRpcSettings.defaults());
+      try (var server =
+              InternalServer.start(
+                  HostAndPort.of("127.0.0.1:0"), Optional.empty(), List.of(service));
+          var channels = new InternalChannels(Optional.empty())) {
+        var stub =
+            PlacementServiceGrpc.newBlockingStub(
+                channels.to(new HostAndPort("127.0.0.1", server.port())));
+        sums.put(node.name(), stub.checksum(at.build()).getNumber());
+      }
+    }
+    assertThat(new ReplicaSums(sums).suspects()).containsExactly("node-2");
   }
 
   @Test

@@ -21,6 +21,10 @@ final class ControlMetrics {
     metrics.counter(
         "vecraft_control_failures_total", "Passes that failed", () -> control.figures().failures());
     metrics.gauge(
+        "vecraft_control_diverged_shards",
+        "Shards whose replicas had different checksums at their last comparison",
+        () -> control.figures().divergedShards());
+    metrics.gauge(
         "vecraft_control_replicas",
         "Replicas in the map, by stage",
         "stage",

@@ -37,6 +37,11 @@ public final class ControllerMetrics extends Collector {
             "Shards moved to another partition of the journal",
             ControlFigures::shardsMoved),
         counter(all, "failures", "Passes that failed", ControlFigures::failures),
+        gauge(
+            all,
+            "diverged_shards",
+            "Shards whose replicas had different checksums at their last comparison",
+            ControlFigures::divergedShards),
         gauges(all, "replicas", "Replicas in the map, by stage", "stage", ControlFigures::replicas),
         gauges(
             all,

@@ -73,7 +73,14 @@ class ControllerSupervisorsTest {
     @Override
     public ControlFigures figures() {
       return new ControlFigures(
-          leads, 7, 0, 1, Map.of("serving", 6.0), Map.of("here", 3.0), Map.of("journal-0", 0.25));
+          leads,
+          7,
+          0,
+          1,
+          0,
+          Map.of("serving", 6.0),
+          Map.of("here", 3.0),
+          Map.of("journal-0", 0.25));
     }
 
     @Override

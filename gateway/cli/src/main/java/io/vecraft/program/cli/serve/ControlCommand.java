@@ -115,6 +115,14 @@ public final class ControlCommand implements Callable<Integer> {
               + " segments then. Default: ${DEFAULT-VALUE}.")
   int retentionIntervalMs = DEFAULT_RETENTION_INTERVAL_MS;
 
+  @Option(
+      names = "--comparison-interval-s",
+      paramLabel = "SECONDS",
+      description =
+          "How often the checksums of each shard's replicas are compared, which reads all their"
+              + " records; 0 for never. Default: ${DEFAULT-VALUE}.")
+  int comparisonIntervalSeconds = (int) Control.Settings.COMPARISON_INTERVAL.toSeconds();
+
   @Override
   public Integer call() throws InterruptedException {
     ServerLog.install();
@@ -134,6 +142,7 @@ public final class ControlCommand implements Callable<Integer> {
           Duration.ofMillis(intervalMs),
           common.maxClockOffset(),
           Duration.ofMillis(retentionIntervalMs),
+          Duration.ofSeconds(comparisonIntervalSeconds),
           splitRecords,
           spread == Switch.ON,
           dataPool);
