@@ -1,6 +1,7 @@
 package io.vecraft.coordinator.write;
 
 import com.google.protobuf.ByteString;
+import io.vecraft.common.Deadline;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.catalog.Catalog;
@@ -87,7 +88,7 @@ final class ClusterWriter {
   }
 
   long wantShardIn(WriteContext context, String name, int shard, int partition) {
-    Catalog now = cluster.catalogs().refresh();
+    Catalog now = afterSpreading(context, name, shard);
     CollectionState collection = now.requireCollection(name);
     ShardPlacement placed = now.requireShard(collection.getId(), shard);
     ShardHomes.require(now.cluster(), now.partitions(), placed, partition);
@@ -109,5 +110,22 @@ final class ClusterWriter {
         RequestDigest.ofTexts(
             "shard_in", name, Integer.toString(shard), Integer.toString(partition));
     return system.change(context, want, digest);
+  }
+
+  /**
+   * The controller's own move of the shard would be a conflict, so it gets half of the time to end.
+   */
+  private Catalog afterSpreading(WriteContext context, String name, int shard) {
+    var patience = new Deadline(System.nanoTime() + context.deadline().remainingNanos() / 2);
+    for (int attempt = 1; ; attempt++) {
+      Catalog now = cluster.catalogs().refresh();
+      CollectionState collection = now.requireCollection(name);
+      if (patience.passed()
+          || ShardFamilies.family(collection, now.requireShard(collection.getId(), shard))
+              .noneMatch(one -> ShardHomes.isMoving(one) && !ShardFamilies.isPlacedByHand(one))) {
+        return now;
+      }
+      MovedRetry.pause(attempt);
+    }
   }
 }

@@ -6,6 +6,7 @@ import static io.vecraft.coordinator.write.WritesFixture.json;
 import static io.vecraft.coordinator.write.WritesFixture.record;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
@@ -19,12 +20,15 @@ import io.vecraft.proto.journal.AppendBatchRequest;
 import io.vecraft.proto.journal.BeginControl;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.Operation;
+import io.vecraft.proto.journal.PlacedBy;
 import io.vecraft.proto.journal.ShardPlacement;
+import io.vecraft.proto.journal.WantShardIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
@@ -268,5 +272,28 @@ class DetachedWritesTest {
     move(1, home);
     assertThat(List.of(shard(1).getPartition(), shard(2).getPartition()))
         .containsExactly(home, other);
+  }
+
+  @Test
+  void aMoveByHandWaitsForThatOfTheController() throws Exception {
+    f.split(0);
+    f.system(
+        Operation.newBuilder()
+            .setWantShardIn(
+                WantShardIn.newBuilder()
+                    .setCollectionId(collection().getId())
+                    .setShard(1)
+                    .setPartition(other)
+                    .setPlacedBy(PlacedBy.CONTROLLER)));
+    var byHand = new FutureTask<>(() -> want(1, home), true);
+    Thread caller = Thread.ofPlatform().start(byHand);
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> byHand.isDone() || caller.getState() == Thread.State.TIMED_WAITING);
+
+    carry(1, f.cluster.journal);
+
+    byHand.get();
+    assertThat(shard(1).getMovingTo()).isEqualTo(home);
   }
 }

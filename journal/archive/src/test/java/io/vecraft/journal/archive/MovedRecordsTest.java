@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.vecraft.journal.api.OperationEffect;
+import io.vecraft.journal.archive.format.Base;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.catalog.ShardHash;
 import io.vecraft.journal.catalog.ShardSplits;
@@ -14,6 +15,7 @@ import io.vecraft.proto.journal.PlacedBy;
 import io.vecraft.proto.journal.Precondition;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.ShardPlacement;
+import io.vecraft.proto.journal.Upsert;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,7 +26,9 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -198,5 +202,77 @@ class MovedRecordsTest {
       age(List.of(3 + random.nextInt(2)));
       condense();
     }
+  }
+
+  @Test
+  void aFullBackupHasTheRecordsOfBothHomesAndOpensEachHead() {
+    start(new Random(1));
+    IDS.forEach(id -> write(id, OperationEffect.UPSERT, false, false));
+    move(2);
+    IDS.subList(0, IDS.size() / 2).forEach(id -> write(id, OperationEffect.UPSERT, false, false));
+    journal.archive(List.of(archive));
+    RecoverablePoint point = RecoverablePoint.find(archive);
+
+    Base base =
+        new FullBackup(
+                ArchivedJournal.at(point, point.mark().stamp()),
+                archive,
+                point.mark(),
+                100,
+                _ -> {})
+            .write(new ExpectedShards());
+
+    var replayed = new TreeMap<String, List<Long>>();
+    var opened = new ArrayList<List<Integer>>();
+    for (int partition : RandomJournal.PARTITIONS.data()) {
+      for (Record record :
+          archive
+              .read(base.id(), partition, base.parts().get(partition).objects().getLast())
+              .records()) {
+        for (Operation operation : record.getOperationsList()) {
+          apply(operation, record.getStamp(), replayed);
+          if (operation.hasOpenShard() && operation.getCollectionId() == ID) {
+            opened.add(
+                List.of(operation.getShard(), partition, operation.getOpenShard().getEpoch()));
+          }
+        }
+      }
+    }
+    assertThat(replayed).isEqualTo(expected);
+    assertThat(opened)
+        .containsExactlyInAnyOrderElementsOf(
+            Stream.of(0, 1, 2)
+                .map(shard -> journal.shard(ID, shard))
+                .map(head -> List.of(head.getShard(), head.getPartition(), head.getEpoch()))
+                .toList());
+  }
+
+  private final class ExpectedShards implements ShardStates {
+    @Override
+    public State open(long collection, int shard, long stamp, Runnable progress) {
+      return new State() {
+        @Override
+        public long replacedOperations() {
+          return 0;
+        }
+
+        @Override
+        public List<Version> read(int partition, long from, int skip, int bytes, boolean contents) {
+          return expected.keySet().stream()
+              .filter(
+                  id -> collection == ID && ShardHash.shardOf(journal.collection(ID), id) == shard)
+              .map(id ->
+                  new Version(expected.get(id).getLast(), Upsert.newBuilder().setId(id).build()))
+              .filter(
+                  version -> Stamp.slot(version.stamp()) == partition && version.stamp() >= from)
+              .sorted(Comparator.comparingLong(Version::stamp))
+              .skip(skip)
+              .toList();
+        }
+      };
+    }
+
+    @Override
+    public void close() {}
   }
 }

@@ -22,6 +22,9 @@ import picocli.CommandLine.Option;
             + " \"journal grow\": one after the other, until no partition has two more than"
             + " another.")
 final class JournalSpread extends ClientCommand {
+  /** The controller may move shards too, which a further plan makes up for. */
+  private static final int PLANS_MAX = 3;
+
   @Option(names = "--dry-run", description = "Only show what would be moved.")
   boolean dryRun;
 
@@ -43,9 +46,30 @@ final class JournalSpread extends ClientCommand {
 
   @Override
   protected int run(RestClient api, Output out) throws InterruptedException {
-    int partitions = api.get("/v1/journal").path("data_partitions").asInt();
+    List<Integer> partitions =
+        new Partitions(api.get("/v1/journal").path("data_partitions").asInt()).data();
     List<Placed> placed = placed(api);
-    List<Placed> moves = plan(placed, new Partitions(partitions).data());
+    List<Placed> moves = plan(placed, partitions);
+    int moved = 0;
+    for (int plans = 0; !moves.isEmpty(); plans++) {
+      if (plans == PLANS_MAX) {
+        System.err.println(
+            "vecraft: the shards are not spread evenly, because others moved too. Until all"
+                + " processes are upgraded, shards from one split move together: run it again then");
+        return ExitCodes.UNAVAILABLE;
+      }
+      if (!move(api, out, moves)) {
+        return ExitCodes.UNAVAILABLE;
+      }
+      moved += moves.size();
+      moves = dryRun ? List.of() : plan(placed(api), partitions);
+    }
+    out.line("%d of %d shards %s.", moved, placed.size(), dryRun ? "to move" : "moved");
+    return ExitCodes.OK;
+  }
+
+  /** Returns whether all have arrived in time. */
+  private boolean move(RestClient api, Output out, List<Placed> moves) throws InterruptedException {
     for (Placed to : moves) {
       if (!dryRun) {
         JsonNode now =
@@ -54,21 +78,14 @@ final class JournalSpread extends ClientCommand {
           System.err.printf(
               "vecraft: shard %d of %s is still moving to partition %d%n",
               to.shard(), to.collection(), to.partition());
-          return ExitCodes.UNAVAILABLE;
+          return false;
         }
       }
       out.line(
           "shard %d of %s %s partition %d",
           to.shard(), to.collection(), dryRun ? "would go to" : "is in", to.partition());
     }
-    if (!dryRun && !plan(placed(api), new Partitions(partitions).data()).isEmpty()) {
-      System.err.println(
-          "vecraft: the shards are not spread evenly: others have moved meanwhile. Until all"
-              + " processes are upgraded, shards from one split move together. Run it again then");
-      return ExitCodes.UNAVAILABLE;
-    }
-    out.line("%d of %d shards %s.", moves.size(), placed.size(), dryRun ? "to move" : "moved");
-    return ExitCodes.OK;
+    return true;
   }
 
   private static List<Placed> placed(RestClient api) {

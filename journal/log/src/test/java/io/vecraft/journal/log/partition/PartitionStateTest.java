@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.journal.log.Appends;
@@ -478,5 +479,32 @@ final class PartitionStateTest {
     assertThatThrownBy(() -> state.restore(record.toBuilder().setStamp(T).build()))
         .isInstanceOf(IllegalArgumentException.class);
     state.restore(record);
+  }
+
+  @Test
+  void aRetryIsNoDuplicateOfARecordFromAfterItsEpochAlsoAfterARestart() {
+    var settings = PartitionSettings.of(DATA, new Partitions(2), Duration.ofMinutes(1), 1 << 16);
+    var state = new PartitionState(settings);
+    var raise = RaiseFeatureLevel.newBuilder().setLevel(FeatureLevels.GROWTH);
+    var open = OpenShard.newBuilder().setEpoch(2).setHandedOver(true);
+    var entries = new ArrayList<RequestEntry>();
+    for (Append append :
+        List.of(
+            Appends.of("raise", Operation.newBuilder().setRaiseFeatureLevel(raise).build()),
+            Appends.open(1, 0),
+            Appends.write("before", 1, 0),
+            seal(1, 0, 1),
+            Appends.of(
+                "again", Operation.newBuilder().setCollectionId(1).setOpenShard(open).build()),
+            Appends.of(
+                "after", Appends.upsert(1, 0, "a", 4).toBuilder().setShardEpoch(2).build()))) {
+      entries.addAll(PartitionState.requestEntries(DATA, accepted(state.decide(append, T))));
+    }
+
+    for (PartitionState one :
+        List.of(state, PartitionState.restore(settings, state.snapshot(), entries))) {
+      assertThat(one.decide(Appends.write("before", 1, 0), T)).isInstanceOf(Duplicate.class);
+      assertThat(rejected(one.decide(Appends.write("after", 1, 0), T))).isEqualTo(ErrorCode.MOVED);
+    }
   }
 }
