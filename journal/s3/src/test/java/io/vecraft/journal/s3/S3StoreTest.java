@@ -5,16 +5,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import io.vecraft.common.net.FreePorts;
+import io.vecraft.journal.archive.Archive;
+import io.vecraft.journal.archive.CheckpointStore;
 import io.vecraft.journal.archive.store.ObjectStore;
 import io.vecraft.journal.archive.store.ObjectStoreContract;
 import io.vecraft.journal.archive.store.StoreException;
 import io.vecraft.journal.archive.store.StoreException.Kind;
+import io.vecraft.proto.journal.ArchivedCheckpoint;
+import io.vecraft.proto.journal.CheckpointSummary;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URLEncoder;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
@@ -75,6 +81,25 @@ class S3StoreTest extends ObjectStoreContract {
   @Override
   protected ObjectStore empty() {
     return open("backups/place-" + PLACES.incrementAndGet(), server.endpoint().toString());
+  }
+
+  @Test
+  void itKeepsCheckpoints(@TempDir Path directory) throws IOException {
+    byte[] content = {1, 2, 3};
+    try (ObjectStore store = empty();
+        FileChannel file = FileChannel.open(Files.write(directory.resolve("rows"), content))) {
+      store.put("c/c/0000000001/marks/1", content);
+      var checkpoints = new CheckpointStore(() -> Archive.at(store, "test").cluster("c", 1));
+      var summary = CheckpointSummary.newBuilder().setCollectionId(7).setShard(1).build();
+      ArchivedCheckpoint written =
+          checkpoints.write(
+              ArchivedCheckpoint.newBuilder().setSummary(summary).build(),
+              Map.of("rows", file),
+              () -> {});
+      assertThat(checkpoints.summaries()).containsExactly(summary);
+      assertThat(checkpoints.list(7, 1)).containsExactly(written);
+      assertThat(checkpoints.read(summary, written.getFiles(0).getParts(0))).isEqualTo(content);
+    }
   }
 
   @Test

@@ -1,0 +1,173 @@
+#!/usr/bin/env python3
+"""Compares a restore from archived checkpoints with that of another build, which has none.
+
+  restore_time.py LAUNCHER [--vectors N] [--dimension N]
+
+Imports uniform random vectors into a single node with default settings. Its archive is restored
+three times: by this build, by the other one, and by this one with all checkpoints damaged or
+deleted. Each is timed until all vectors are in the graph and a search has answered.
+Prints JSON lines, and ends with 1 if a goal is missed.
+"""
+
+import argparse
+import array
+import contextlib
+import http.client
+import json
+import pathlib
+import random
+import re
+import shutil
+import struct
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Callable, Iterator
+from typing import Any
+
+THIS = pathlib.Path(__file__).resolve().parents[2] / "vecraft"
+DOCS = "/v1/collections/docs"
+PATIENCE_S = 3600
+# A shard at rest is uploaded within two looks of 10 seconds; the rest is for the upload.
+UPLOAD_S = 60
+
+
+def run(*command: object) -> str:
+    return subprocess.check_output(list(map(str, command)), text=True)
+
+
+def call(host: str, method: str, path: str, body: object = None) -> Any:
+    with contextlib.closing(http.client.HTTPConnection(host, timeout=300)) as connection:
+        content = None if body is None else json.dumps(body)
+        connection.request(method, path, content, {"Content-Type": "application/json"})
+        response = connection.getresponse()
+        text = response.read().decode()
+    if response.status >= 300:
+        raise RuntimeError(text)
+    return text if path == "/metrics" else json.loads(text)
+
+
+@contextlib.contextmanager
+def server(launcher: pathlib.Path, data: pathlib.Path, *flags: str) -> Iterator[str]:
+    command = [str(launcher), "standalone", "--port=0", f"--data={data}", *flags]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
+        try:
+            assert process.stdout
+            ready = re.compile(r"ready at http://(\S+)")
+            yield next(found[1] for found in map(ready.search, process.stdout) if found)
+        finally:
+            process.terminate()
+            process.communicate()
+    shutil.rmtree(data)
+
+
+def happens(seconds: float, condition: Callable[[], bool]) -> bool:
+    end = time.monotonic() + seconds
+    while not condition():
+        if time.monotonic() > end:
+            return False
+        time.sleep(0.25)
+    return True
+
+
+def await_graph(host: str, vectors: int) -> None:
+    def is_complete() -> bool:
+        counts = re.findall(r'"(not_)?indexed_vectors": (\d+)', json.dumps(call(host, "GET", DOCS)))
+        return set(counts) == {("", str(vectors)), ("not_", "0")}
+
+    if not happens(PATIENCE_S, is_complete):
+        raise TimeoutError("the graph is not complete")
+
+
+def checksum(host: str) -> str:
+    return str(call(host, "GET", DOCS + "/checksums")["shards"][0]["replicas"][0]["checksum"])
+
+
+def report(**figures: Any) -> dict[str, Any]:
+    print(json.dumps(figures), flush=True)
+    return figures
+
+
+def fill(work: pathlib.Path, vectors: int, dimension: int) -> dict[str, Any]:
+    values = random.Random(1)
+    with (work / "docs.fvecs").open("wb") as file:
+        for _ in range(vectors):
+            file.write(struct.pack("i", dimension))
+            file.write(array.array("f", [values.random() - 0.5 for _ in range(dimension)]))
+    with server(THIS, work / "original", f"--archive={work}/archive") as host:
+
+        def checkpoints() -> Any:
+            return call(host, "GET", "/v1/archive").get("checkpoints", [])
+
+        call(host, "PUT", DOCS, {"dimension": dimension})
+        run(THIS, "import", work / "docs.fvecs", "--collection=docs", f"--endpoint=http://{host}")
+        await_graph(host, vectors)
+        happens(UPLOAD_S, lambda: any(c["indexed_vectors"] == vectors for c in checkpoints()))
+        last = checkpoints()[0]
+        metric = r"(?m)^vecraft_archive_checkpoint_bytes_total (\S+)"
+        uploaded = float(re.findall(metric, call(host, "GET", "/metrics"))[0])
+        return report(
+            step="import",
+            checksum=checksum(host),
+            last_checkpoint_bytes=last["bytes"],
+            uploaded_ratio=uploaded / last["bytes"],
+            left_to_link=vectors - last["indexed_vectors"],
+        )
+
+
+def damage(archive: pathlib.Path) -> None:
+    for parts in archive.rglob("parts"):
+        for part in parts.iterdir():
+            content = bytearray(part.read_bytes())
+            content[0] ^= 1
+            part.write_bytes(content)
+        for older in sorted(parts.parent.glob("[0-9]*"))[:-1]:
+            older.unlink()
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
+    parser.add_argument("launcher", type=pathlib.Path)
+    parser.add_argument("--vectors", type=int, default=1_000_000)
+    parser.add_argument("--dimension", type=int, default=16)
+    options = parser.parse_args()
+    if options.vectors < 10_000:
+        parser.error("a shard with fewer than 10000 vectors gets no archived checkpoint")
+    other_build = options.launcher.absolute()
+    with tempfile.TemporaryDirectory() as directory:
+        work = pathlib.Path(directory)
+        source = f"--from={work}/archive"
+
+        def restore(step: str, launcher: pathlib.Path) -> dict[str, Any]:
+            began = time.monotonic()
+            printed = run(launcher, "snapshot", "restore", source, f"--data={work / step}")
+            with server(launcher, work / step) as host:
+                await_graph(host, options.vectors)
+                query = {"vector": [1] * options.dimension, "k": 10, "consistency_level": "strong"}
+                assert len(call(host, "POST", DOCS + "/vectors/search", query)["results"]) == 10
+                return report(
+                    step=step,
+                    seconds=round(time.monotonic() - began, 1),
+                    checksum=checksum(host),
+                    from_checkpoint="Indexes: 1 of 1" in printed,
+                )
+
+        original = fill(work, options.vectors, options.dimension)
+        run(other_build, "snapshot", "verify", source)
+        this, other = restore("this", THIS), restore("other", other_build)
+        damage(work / "archive")
+        damaged = restore("damaged", THIS)
+    goals = report(
+        quarter_of_the_time=4 * this["seconds"] <= other["seconds"],
+        equal_checksums=len({one["checksum"] for one in (original, this, other, damaged)}) == 1,
+        quarter_linked=this["from_checkpoint"] and 4 * original["left_to_link"] < options.vectors,
+        five_times_uploaded=original["uploaded_ratio"] < 5,
+    )
+    return 0 if all(goals.values()) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
