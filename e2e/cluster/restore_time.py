@@ -73,8 +73,8 @@ def happens(seconds: float, condition: Callable[[], bool]) -> bool:
 
 def await_graph(host: str, vectors: int) -> None:
     def is_complete() -> bool:
-        counts = re.findall(r'"(not_)?indexed_vectors": (\d+)', json.dumps(call(host, "GET", DOCS)))
-        return set(counts) == {("", str(vectors)), ("not_", "0")}
+        shard = call(host, "GET", DOCS)["shard_states"][0]
+        return bool(shard["records"] == vectors and shard["not_indexed_vectors"] == 0)
 
     if not happens(PATIENCE_S, is_complete):
         raise TimeoutError("the graph is not complete")
@@ -145,13 +145,15 @@ def main() -> int:
             began = time.monotonic()
             printed = run(launcher, "snapshot", "restore", source, f"--data={work / step}")
             with server(launcher, work / step) as host:
+                at_start = call(host, "GET", DOCS)["shard_states"][0]["indexed_vectors"]
                 await_graph(host, options.vectors)
                 query = {"vector": [1] * options.dimension, "k": 10, "consistency_level": "strong"}
-                assert len(call(host, "POST", DOCS + "/vectors/search", query)["results"]) == 10
+                assert len(call(host, "POST", DOCS + "/search", query)["results"]) == 10
                 return report(
                     step=step,
                     seconds=round(time.monotonic() - began, 1),
                     checksum=checksum(host),
+                    linked_after_start=max(0, options.vectors - at_start),
                     from_checkpoint="Indexes: 1 of 1" in printed,
                 )
 
@@ -160,10 +162,11 @@ def main() -> int:
         this, other = restore("this", THIS), restore("other", other_build)
         damage(work / "archive")
         damaged = restore("damaged", THIS)
+    linked = max(original["left_to_link"], this["linked_after_start"])
     goals = report(
         quarter_of_the_time=4 * this["seconds"] <= other["seconds"],
         equal_checksums=len({one["checksum"] for one in (original, this, other, damaged)}) == 1,
-        quarter_linked=this["from_checkpoint"] and 4 * original["left_to_link"] < options.vectors,
+        quarter_linked=this["from_checkpoint"] and 4 * linked < options.vectors,
         five_times_uploaded=original["uploaded_ratio"] < 5,
     )
     return 0 if all(goals.values()) else 1

@@ -207,16 +207,21 @@ public record Manifest(
         words[1], vector, Integer.parseInt(words[2]), words[3].equals(OPTIONAL), numbers, files);
   }
 
-  /** The same checkpoint as one of a cluster that was restored with it. */
-  public Manifest of(String otherCluster, long otherIncarnation) {
+  /**
+   * The same checkpoint as one of a cluster that was restored with it. It has refused no read
+   * there.
+   *
+   * @param unchangedSince the logs have no record between this and its stamp
+   */
+  public Manifest of(String otherCluster, long otherIncarnation, long unchangedSince) {
     return new Manifest(
         otherCluster,
         otherIncarnation,
         shard,
         generation,
-        stamp,
+        Math.min(stamp, unchangedSince),
         catalogStamp,
-        safePoint,
+        contents.compacted().stamp(),
         partition,
         offsets,
         contents);

@@ -263,7 +263,7 @@ class CheckpointArchivingTest {
   @Test
   void aNodeOfAClusterStartsBeforeItsDownload() {
     uploader();
-    long stamp = awaitUpload().getSummary().getStamp();
+    long stamp = awaitUpload().getUsableFrom();
     var reads = new AtomicInteger();
     archive.beforeRead =
         () -> {
@@ -297,7 +297,7 @@ class CheckpointArchivingTest {
                 .withArchived(() -> Optional.of(new Uncut(journal.api(), 0))),
             new Reported());
     node.begin();
-    awaitFrom(node, archived.getSummary().getStamp());
+    awaitFrom(node, archived.getUsableFrom());
     assertThat(count(node)).isEqualTo(RECORDS + 2);
   }
 

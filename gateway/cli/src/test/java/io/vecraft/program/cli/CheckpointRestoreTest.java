@@ -150,7 +150,8 @@ class CheckpointRestoreTest {
   void aCheckpointSavesTimeAndItsDamageLosesNothing() throws IOException {
     String early = write(0, 10);
     String before = checksum(api);
-    write(10, RECORDS);
+    String imported = write(10, RECORDS);
+    String whole = checksum(api);
     JsonNode listed = awaitCheckpoint();
     assertThat(listed.path("collection").asText()).isEqualTo("docs");
     assertThat(listed.path("bytes").asLong()).isPositive();
@@ -159,6 +160,7 @@ class CheckpointRestoreTest {
     live.close();
 
     assertRestores("--to=latest", 1, after);
+    assertRestores("--to=" + imported, 1, whole);
     assertRestores("--to=" + early, 0, before);
     assertRestores("--rebuild-indexes", 0, after);
     assertServes(

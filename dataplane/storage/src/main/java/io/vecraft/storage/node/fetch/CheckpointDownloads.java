@@ -154,7 +154,9 @@ public final class CheckpointDownloads {
     try {
       return Optional.of(Manifest.decode(archived.getLocalManifest().toByteArray()))
           .filter(manifest -> manifest.shard().equals(shard))
-          .map(manifest -> new Candidate(source, archived, manifest.of(cluster, incarnation)));
+          .map(manifest ->
+              new Candidate(
+                  source, archived, manifest.of(cluster, incarnation, archived.getUsableFrom())));
     } catch (IOException e) {
       LOG.warn("an archived checkpoint of shard {} cannot be read: {}", shard, e.getMessage());
       return Optional.empty();

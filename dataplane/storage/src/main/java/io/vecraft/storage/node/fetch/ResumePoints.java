@@ -47,6 +47,17 @@ public final class ResumePoints {
         at(Partitions.SYSTEM, manifest.offsets().system()));
   }
 
+  /**
+   * The first timestamp at which the shard was as in a checkpoint. A graph is complete long after
+   * the last write, and must serve the moments in between too.
+   */
+  public static long unchangedSince(Manifest manifest, List<ArchivedCheckpoint.Resume> resumes) {
+    return resumes.stream()
+        .filter(at -> at.getOffset() > 1)
+        .mapToLong(at -> at.getStampBefore() == 0 ? manifest.stamp() : at.getStampBefore())
+        .reduce(manifest.contents().compacted().stamp(), Math::max);
+  }
+
   private ArchivedCheckpoint.Resume at(int partition, long offset) {
     return ArchivedCheckpoint.Resume.newBuilder()
         .setPartition(partition)

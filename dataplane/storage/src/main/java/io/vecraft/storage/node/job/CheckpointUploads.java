@@ -305,6 +305,7 @@ final class CheckpointUploads implements AutoCloseable {
               .collection(shard.collectionId())
               .orElseThrow(CancellationException::new);
       var points = new ResumePoints(journal);
+      List<ArchivedCheckpoint.Resume> resumes = points.of(collection, manifest);
       ArchivedCheckpoint.Builder archived =
           ArchivedCheckpoint.newBuilder()
               .setSummary(
@@ -314,9 +315,10 @@ final class CheckpointUploads implements AutoCloseable {
                       .setStamp(manifest.stamp())
                       .setIndexedVectors(indexed)
                       .setBytes(figures.bytes()))
-              .setUsableFrom(Math.max(manifest.stamp(), lastOutcome()))
+              .setUsableFrom(
+                  Math.max(ResumePoints.unchangedSince(manifest, resumes), lastOutcome()))
               .setLocalManifest(ByteString.copyFrom(manifest.encode()))
-              .addAllResumes(points.of(collection, manifest))
+              .addAllResumes(resumes)
               .setSeriesBytes(last.map(before -> before.seriesAt(replica.frontier())).orElse(0L));
       if (!points.continues(
           collection, manifest, archived.build(), settings.target().condensed())) {
