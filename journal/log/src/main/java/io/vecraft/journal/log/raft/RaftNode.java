@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -63,6 +64,7 @@ public final class RaftNode implements AutoCloseable {
   private final DiskRoom room;
   private final PeerTerms peers;
   private volatile Optional<FollowerWatch> followers = Optional.empty();
+  private volatile Optional<VoteConnections> votes = Optional.empty();
 
   private RaftNode(
       RaftConfig config,
@@ -354,12 +356,20 @@ public final class RaftNode implements AutoCloseable {
           ErrorCode.UNAVAILABLE, "the Raft server does not start: " + e.getMessage());
     }
     followers = Optional.of(new FollowerWatch(logs::values, config.electionTimeoutMax()));
+    votes =
+        Optional.of(new VoteConnections(server, peers, logs::values, config.electionTimeoutMin()));
+  }
+
+  /** The peers that this node can ask for a vote without connecting first. */
+  Set<RaftMember> connected() {
+    return votes.map(VoteConnections::connected).orElse(Set.of());
   }
 
   /** Ends all replicas, each after a checkpoint, and the server. */
   @Override
   public void close() {
     followers.ifPresent(FollowerWatch::close);
+    votes.ifPresent(VoteConnections::close);
     peers.close();
     // Side by side: Ratis takes up to a second for each.
     List<Thread> closing =

@@ -34,6 +34,8 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
  * far again, gives no vote.
  */
 final class VoteGuard implements GrpcServices.Customizer, ServerInterceptor {
+  static final String NOT_OPEN = "the partition is being opened here";
+
   private static final String SERVICE = "ratis.grpc.RaftServerProtocolService";
   private static final String VOTE = SERVICE + "/requestVote";
   private static final Set<String> SERVICES =
@@ -123,7 +125,7 @@ final class VoteGuard implements GrpcServices.Customizer, ServerInterceptor {
       if (!isForSelf(request)) {
         refuse("the replica here is " + self);
       } else if (!isForOpen(request)) {
-        refuse("the partition is being opened here");
+        refuse(NOT_OPEN);
       } else if (message instanceof RequestVoteRequestProto && !mayVote.test(group(request))) {
         refuse("the replica here has less than it has acknowledged once");
       } else if (message instanceof AppendEntriesRequestProto entries) {
