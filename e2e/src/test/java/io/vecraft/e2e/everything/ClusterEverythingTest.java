@@ -24,8 +24,11 @@ class ClusterEverythingTest {
     seeds().run(1, 4);
   }
 
+  /** The seeds with data nodes also have a restore, and none is in the default tier. */
   private Seeds seeds() {
     return new Seeds(
-        directory, "--cluster", (own, seed, dice) -> new Cluster(own, seed % 3 == 0 ? 3 : 1, dice));
+        directory,
+        "--cluster",
+        (own, seed, dice) -> new Cluster(own, seed % 3 == 0 ? 3 : 1, seed % 4 == 0 ? 4 : 0, dice));
   }
 }

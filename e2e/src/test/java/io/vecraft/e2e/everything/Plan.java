@@ -34,6 +34,7 @@ import io.vecraft.e2e.everything.feature.WeakReads;
 import io.vecraft.e2e.everything.maintenance.Archiving;
 import io.vecraft.e2e.everything.maintenance.Compaction;
 import io.vecraft.e2e.everything.maintenance.Damage;
+import io.vecraft.e2e.everything.maintenance.DataNodeDrain;
 import io.vecraft.e2e.everything.maintenance.Kill;
 import io.vecraft.e2e.everything.maintenance.PartitionMove;
 import io.vecraft.e2e.everything.maintenance.Recreation;
@@ -112,6 +113,9 @@ record Plan(
     }
     if (server instanceof Cluster) {
       all.addAll(List.of(new ReplicaMove(), new PartitionMove()));
+    }
+    if (server instanceof Cluster cluster && cluster.hasDataNodes()) {
+      all.add(new DataNodeDrain());
     }
     features.forEach(feature -> all.addAll(feature.maintenance()));
     return all;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vecraft.e2e.cluster.ClusterSetup;
 import io.vecraft.program.local.LocalCluster;
+import io.vecraft.program.local.LocalDataNodes;
 import io.vecraft.program.local.LocalProcess;
 import java.io.IOException;
 import java.net.URI;
@@ -23,11 +24,13 @@ public final class Cluster extends Server {
   private static final int REPLICAS = 2;
 
   private final int journals;
+  private final int dataNodes;
   private final List<LocalCluster> clusters = new CopyOnWriteArrayList<>();
 
-  public Cluster(Path directory, int journals, Random random) {
+  public Cluster(Path directory, int journals, int dataNodes, Random random) {
     super(directory, random);
     this.journals = journals;
+    this.dataNodes = dataNodes;
   }
 
   private LocalCluster cluster() {
@@ -63,6 +66,9 @@ public final class Cluster extends Server {
             .dataPartitions(2)
             .environment(environment)
             .create(directory().resolve(name)));
+    if (hasDataNodes()) {
+      LocalDataNodes.growTo(cluster(), dataNodes);
+    }
     cluster().start();
     for (LocalProcess process : cluster().processes()) {
       cluster().awaitReady(process.name(), TIMEOUT);
@@ -93,6 +99,14 @@ public final class Cluster extends Server {
   @Override
   public boolean hasProcesses() {
     return true;
+  }
+
+  public boolean hasDataNodes() {
+    return dataNodes > 0;
+  }
+
+  public String anyDataNode(Random random) {
+    return LocalDataNodes.names(cluster()).get(random.nextInt(dataNodes));
   }
 
   /** The name of a random process of a role. */
@@ -164,6 +178,6 @@ public final class Cluster extends Server {
 
   @Override
   public String toString() {
-    return "a cluster with %d journal nodes".formatted(journals);
+    return "a cluster with %d journal nodes and %d data nodes".formatted(journals, dataNodes);
   }
 }
