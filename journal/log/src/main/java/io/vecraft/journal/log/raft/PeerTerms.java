@@ -123,7 +123,7 @@ final class PeerTerms implements AutoCloseable {
       var answer = new CompletableFuture<ReplicaTerms>();
       CallOptions options =
           CallOptions.DEFAULT.withDeadlineAfter(
-              config.electionTimeoutMin().toMillis(), TimeUnit.MILLISECONDS);
+              config.electionTimeoutMax().toMillis(), TimeUnit.MILLISECONDS);
       ClientCalls.asyncUnaryCall(
           open.newCall(CONFIRM, options),
           new byte[0],
