@@ -86,8 +86,7 @@ class ClusterSpreadTest {
     Collections.shuffle(roles, random);
     var victims = new HashMap<String, String>();
     STEPS.forEach(step -> victims.put(step, roles.removeLast()));
-    ClusterCalls.send(
-        rest, "POST", "/v1/collections", "{\"name\":\"%s\",\"dimension\":1}".formatted(RETRIED));
+    ClusterCalls.send(rest, "PUT", "/v1/collections/" + RETRIED, "{\"dimension\":1}");
     retryAll(rest);
     COLLECTIONS.forEach(name ->
         ClusterCalls.send(
@@ -101,7 +100,9 @@ class ClusterSpreadTest {
       cluster.signal(control, Signal.STOP);
       try {
         String step = lastStep(rest);
-        if (victims.containsKey(step)) {
+        // A restored node would continue a split, and then have other shards to compare.
+        if (victims.containsKey(step)
+            && (!step.equals(SETTLE) || shards(rest).allMatch(all -> all.size() == PARTITIONS))) {
           if (step.equals(SETTLE)) {
             assertThat(isSpread(rest)).isFalse();
             retryAll(rest);
@@ -123,8 +124,7 @@ class ClusterSpreadTest {
   /** A slice may hold several steps, so some are met only in further detachments. */
   private static void splitFurther(Rest rest) {
     String name = "further-" + shards(rest).count();
-    ClusterCalls.send(
-        rest, "POST", "/v1/collections", "{\"name\":\"%s\",\"dimension\":1}".formatted(name));
+    ClusterCalls.send(rest, "PUT", "/v1/collections/" + name, "{\"dimension\":1}");
     write(rest, name, 0);
     ClusterCalls.send(
         rest, "PATCH", "/v1/collections/" + name, "{\"shards\":%d}".formatted(PARTITIONS));

@@ -224,7 +224,9 @@ class DetachedWritesTest {
     assertThat(create("a")).isEqualTo(first);
     var attempts = new AtomicInteger();
     f.before(
-        _ -> attempts.incrementAndGet() > MovedRetry.ATTEMPTS, () -> carry(1, f.cluster.journal));
+        append ->
+            append.getRequestId().equals("b") && attempts.incrementAndGet() > MovedRetry.ATTEMPTS,
+        () -> carry(1, f.cluster.journal));
 
     assertAppliedOnce("b", create("b"));
   }
