@@ -23,7 +23,8 @@ import java.util.function.Supplier;
  * A running journal that reads the records that were removed from it from its archive.
  *
  * <p>Invariant: what a base condenses is read from the base alone, also where the journal still has
- * the records. An operation that a base leaves out may depend on another one that it leaves out.
+ * the records. An operation that a base leaves out may depend on another one that it leaves out,
+ * also in another partition.
  *
  * <p>Safe for concurrent use.
  */
@@ -64,11 +65,18 @@ public final class ExtendedJournal extends ForwardingJournal implements WholeJou
 
   private static Optional<ExtendedJournal> of(JournalApi journal, RecoverablePoint point) {
     long end = point.mark().stamp();
-    Map<Integer, Coverage> archived = point.log().at(end);
+    Map<Integer, Coverage> archived = new HashMap<>(point.log().at(end));
     var removed = new HashMap<Integer, Removed>();
     for (PartitionStatus status : journal.status().getPartitionsList()) {
       int partition = status.getPartition();
-      Coverage coverage = archived.getOrDefault(partition, Coverage.NONE);
+      // After a gap the newest range lacks the base, which the journal may still continue.
+      Coverage coverage =
+          point.log().ranges(end, partition).stream()
+              .filter(
+                  range -> range.base().isPresent() && range.last() >= status.getFirstOffset() - 1)
+              .findFirst()
+              .orElse(archived.getOrDefault(partition, Coverage.NONE));
+      archived.put(partition, coverage);
       long last = Math.max(coverage.endOfBase(), status.getFirstOffset() - 1);
       // SYSTEM is never cut.
       if (partition != Partitions.SYSTEM && last >= coverage.first() && last <= coverage.last()) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.archive.format.Base;
 import io.vecraft.journal.archive.format.EmptyRecords;
@@ -535,7 +536,7 @@ class ArchiveRetentionTest {
     return records.stream().filter(r -> r.getStamp() >= stamp && !EmptyRecords.isEmpty(r)).toList();
   }
 
-  static List<Record> records(ArchivedJournal journal, int partition) {
+  static List<Record> records(JournalApi journal, int partition) {
     var records = new ArrayList<Record>();
     long last = 0;
     do {

@@ -183,6 +183,31 @@ class MovedRecordsTest {
         .noneMatch(OperationEffect::writesRecord);
   }
 
+  @Test
+  void aGapDoesNotMixACondensedPartitionWithAnOriginalOne() {
+    start(new Random(1));
+    int former = journal.shard(ID, 2).getPartition();
+    IDS.forEach(id -> write(id, OperationEffect.UPSERT, false, false));
+    move(2);
+    IDS.forEach(id -> write(id, OperationEffect.DELETE, false, false));
+    age(RandomJournal.PARTITIONS.data());
+    journal.archive(List.of(archive));
+    var uncut = ArchivedJournal.at(RecoverablePoint.find(archive), journal.stamps().getLast());
+    condense();
+    age(List.of(former));
+    journal.skip(former);
+    age(List.of(former));
+    journal.archive(List.of(archive));
+
+    ExtendedJournal whole = ExtendedJournal.of(uncut, () -> archive).orElseThrow();
+
+    for (int partition : RandomJournal.PARTITIONS.data()) {
+      assertThat(ArchiveRetentionTest.records(whole, partition))
+          .flatMap(Record::getOperationsList)
+          .noneMatch(OperationEffect::writesRecord);
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
   void noRecordIsLostOrRevived(long seed) {
