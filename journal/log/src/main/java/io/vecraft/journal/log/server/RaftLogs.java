@@ -241,27 +241,29 @@ final class RaftLogs implements LogOpener {
             held.of(number).map(PartitionAssignments.Entry::first).orElseGet(replica::members),
             held.floor(number),
             config.limits().tailCacheBytes(),
-            () -> Threads.start("journal-lead-" + number, () -> storeStamp(number)));
+            () -> Threads.start("journal-lead-" + number, () -> beginTerm(number)));
     logs.put(number, opened);
     return opened;
   }
 
   /**
    * A leader that ends may have committed records whose stamps it had not stored yet. The next one
-   * stores them, so that the clock does not stay behind what readers see. It also closes again what
-   * its predecessor had closed in memory, because readers may wait for that.
+   * stores them, so that the clock does not stay behind what readers see.
+   *
+   * <p>It then logs a close at a new stamp. That covers what its predecessor had closed in memory,
+   * and sends the tails at all replicas a message with the new leader.
    */
-  private void storeStamp(int partition) {
+  private void beginTerm(int partition) {
     RaftLog led = logs.get(partition);
     while (led != null && !closed && led.leads()) {
       try {
         clock.store(led.lastStamp()).get();
-        if (closesInMemory) {
-          led.closeInMemory(clock.agreed().get()).get();
-        }
+        long now = clock.ask().get();
+        clock.store(now).get();
+        led.barrier(now).get();
         return;
       } catch (ExecutionException e) {
-        log.debug("partition {}: the last stamp is not stored yet", partition, e);
+        log.debug("partition {}: the first close of the term has failed", partition, e);
       } catch (InterruptedException e) {
         return;
       }

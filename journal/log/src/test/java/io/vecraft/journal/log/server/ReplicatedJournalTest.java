@@ -196,6 +196,38 @@ final class ReplicatedJournalTest {
         });
   }
 
+  /** A client follows the leader that the messages of its tail name. */
+  @Test
+  void theTailOfAnIdlePartitionLearnsOfTheNextLeader() {
+    nodes.values().forEach(node -> node.admin().clusterLevel(FeatureLevels.GROWTH));
+    append(Appends.open(1, 0));
+    String first = leader();
+    var named = new ConcurrentLinkedQueue<String>();
+    nodes
+        .get(first)
+        .tail(
+            TailRequest.newBuilder().setPartition(DATA).setPositionsOnly(true).build(),
+            new TailListener() {
+              @Override
+              public void onRecords(PullResponse batch) {
+                named.add(batch.getLeader());
+              }
+
+              @Override
+              public void onEnd(Throwable cause) {}
+            });
+    await().atMost(Duration.ofSeconds(30)).until(() -> !named.isEmpty());
+    while (leader().equals(first)) {
+      nodes
+          .get(first)
+          .admin()
+          .transferLeadership(DATA, Optional.empty())
+          .exceptionally(_ -> null)
+          .join();
+    }
+    await().atMost(Duration.ofSeconds(30)).until(() -> named.contains(leader()));
+  }
+
   @Test
   void aPartitionIsAddedWhileTheJournalRuns() {
     int added = DATA + 1;
