@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -121,16 +122,18 @@ public final class CheckpointDownloads {
     away.values().removeIf(Deadline::passed);
     var found = new ArrayList<Candidate>();
     var points = new ResumePoints(journal);
-    for (int i = 0; i < sources.size(); i++) {
-      CheckpointArchive source = sources.get(i);
+    for (CheckpointArchive source : sources) {
       try {
         List<ArchivedCheckpoint> listed =
             away.containsKey(source) ? List.of() : source.list(shard.collectionId(), shard.shard());
-        Map<Integer, Long> condensed = listed.isEmpty() ? Map.of() : condensed(i);
+        Map<Integer, Long> condensed =
+            listed.isEmpty() ? Map.of() : retried(() -> condensed(sources.indexOf(source)));
         listed.stream()
             .filter(archived -> !damaged.containsKey(archived.getSummary()))
             .flatMap(archived -> candidate(source, archived, shard).stream())
-            .filter(one -> points.continues(collection, one.manifest(), one.archived(), condensed))
+            .filter(one ->
+                retried(
+                    () -> points.continues(collection, one.manifest(), one.archived(), condensed)))
             .forEach(found::add);
       } catch (RuntimeException e) {
         LOG.warn("the archived checkpoints of shard {} cannot be used: {}", shard, e.getMessage());
@@ -179,7 +182,8 @@ public final class CheckpointDownloads {
       }
       try (OutputStream out = Files.newOutputStream(path)) {
         for (String part : parts.getOrDefault(file.name(), List.of())) {
-          byte[] content = read(candidate, part);
+          byte[] content =
+              retried(() -> candidate.source().read(candidate.archived().getSummary(), part));
           out.write(content);
           progress.accept(content.length);
         }
@@ -188,10 +192,10 @@ public final class CheckpointDownloads {
   }
 
   /** A short outage must not turn a download of minutes into a replay of days. */
-  private static byte[] read(Candidate candidate, String part) {
+  private static <T> T retried(Supplier<T> call) {
     for (int attempt = 1; ; attempt++) {
       try {
-        return candidate.source().read(candidate.archived().getSummary(), part);
+        return call.get();
       } catch (VecraftException e) {
         if (e.code() != ErrorCode.UNAVAILABLE || attempt == ATTEMPTS) {
           throw e;
