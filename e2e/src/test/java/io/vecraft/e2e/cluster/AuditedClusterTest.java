@@ -55,8 +55,6 @@ class AuditedClusterTest {
   }
 
   private static void live(LocalCluster cluster, Rest rest) throws IOException {
-    send(rest, "PUT", DOCS, "{\"dimension\":2}");
-    send(rest, "POST", DOCS + "/vectors", "{\"vectors\":[{\"id\":\"a\",\"vector\":[1,2]}]}");
     String key =
         send(rest, "POST", "/v1/keys", "{\"name\":\"a\",\"grants\":[\"write:docs\"]}")
             .path("id")
@@ -67,6 +65,10 @@ class AuditedClusterTest {
     assertThat(released.has("audit")).isFalse();
     assertThat(released.at("/partitions/0/feature_level").asInt())
         .isBetween(FeatureLevels.FIRST, FeatureLevels.ACCESS - 1);
+    send(rest, "PUT", DOCS, "{\"dimension\":2}");
+    send(rest, "POST", DOCS + "/vectors", "{\"vectors\":[{\"id\":\"a\",\"vector\":[1,2]}]}");
+    assertThat(send(rest, "GET", "/v1/journal", "").at("/partitions/0/feature_level").asInt())
+        .isEqualTo(FeatureLevels.GROWTH);
     send(rest, "PATCH", DOCS, "{\"audit\":\"results\"}");
     read(rest, "before");
 
