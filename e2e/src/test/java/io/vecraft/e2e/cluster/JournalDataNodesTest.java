@@ -75,6 +75,8 @@ class JournalDataNodesTest {
         .atMost(ClusterSetup.TIMEOUT)
         .pollInterval(Duration.ofSeconds(1))
         .until(() -> rest.get("/v1/cluster").body().at("/leaving/0/replicas_left").asInt(-1) == 0);
+    // A node without partitions is known too.
+    rest.send("PUT", "/v1/nodes/" + nodes.get(1) + "/drain", "", "{}").ok();
     cluster.signal(nodes.get(1), Signal.KILL);
     awaitEven(rest, nodes.subList(2, NODES));
     assertThat(partition(rest, BY_HAND).path("replicas"))

@@ -40,6 +40,7 @@ import io.vecraft.edge.rest.DirectPath;
 import io.vecraft.edge.rest.RestInterface;
 import io.vecraft.edge.rest.RestService;
 import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.journal.catalog.store.ClusterRegistry;
 import io.vecraft.journal.clock.Stamp;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -200,7 +201,12 @@ public final class GatewayServer implements AutoCloseable {
             parts.collections(), query, parts.embeddings(), catalog, parts.nodes(), checks),
         new Journals(parts.lineage(), parts.collections(), catalog, keys, inFlight),
         new Cluster(parts.lineage(), parts.nodes(), parts.clock(), catalog),
-        new Nodes(parts.collections(), catalog, parts.nodes(), parts.lineage()),
+        new Nodes(
+            parts.collections(),
+            catalog,
+            parts.nodes(),
+            parts.lineage(),
+            parts.store().map(ClusterRegistry::new)),
         new Archives(parts.archive(), parts.lineage()),
         new Health(readiness),
         parts.metrics(),

@@ -8,6 +8,8 @@ import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.journal.catalog.PartitionHomes;
 import io.vecraft.journal.catalog.ReplicaMap;
+import io.vecraft.journal.catalog.store.ClusterRegistry;
+import io.vecraft.journal.catalog.store.MetaStoreException;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.LeavingNode;
 import io.vecraft.proto.journal.PartitionStatus;
@@ -19,6 +21,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -36,12 +39,15 @@ public final class Nodes {
   private final Supplier<Catalog> catalog;
   private final Supplier<? extends List<? extends StorageNodeView>> storage;
   private final Lineage lineage;
+  private final Optional<ClusterRegistry> registry;
 
   public Nodes(
       CollectionAdmin admin,
       Supplier<Catalog> catalog,
       Supplier<? extends List<? extends StorageNodeView>> storage,
-      Lineage lineage) {
+      Lineage lineage,
+      Optional<ClusterRegistry> registry) {
+    this.registry = registry;
     this.admin = admin;
     this.catalog = catalog;
     this.storage = storage;
@@ -111,7 +117,7 @@ public final class Nodes {
     Catalog known = catalog.get();
     boolean stores = storesIn(known, node);
     boolean keeps = partitions(known, lineage.status().getPartitionsList(), node) > 0;
-    if (!stores && !keeps) {
+    if (!stores && !keeps && !isJournalOfAPool(node)) {
       throw new VecraftException(ErrorCode.NOT_FOUND, "no node " + node + " is known", "node");
     }
     if (stores && keeps) {
@@ -141,6 +147,19 @@ public final class Nodes {
           "node");
     }
     return node;
+  }
+
+  /** An empty data node must be drained too, or it would get the replicas of the others. */
+  private boolean isJournalOfAPool(String node) {
+    try {
+      return registry.stream()
+          .flatMap(all -> all.nodes("journal").stream())
+          .anyMatch(one -> one.getName().equals(node) && !one.getPool().isEmpty());
+    } catch (MetaStoreException e) {
+      throw new VecraftException(
+          ErrorCode.UNAVAILABLE,
+          "the metadata store does not answer, and no replica is on a node " + node);
+    }
   }
 
   private boolean storesIn(Catalog known, String node) {
