@@ -20,6 +20,7 @@ import running
 
 CLOCK_GROUP = ("journal-1", "journal-2", "journal-3")
 PATIENCE_S = 240
+ATTEMPTS = 3
 
 
 @dataclasses.dataclass
@@ -81,11 +82,14 @@ class Cluster:
         if time.monotonic() > getattr(own, "fresh_until", 0):
             own.connection = self._connect("gateway-1")
         headers = {"Content-Type": "application/json", "X-Request-Id": str(uuid.uuid4())}
-        own.connection.request(
-            method, "/v1" + path, None if body is None else json.dumps(body), headers
-        )
-        response = own.connection.getresponse()
-        answer = response.read()
+        content = None if body is None else json.dumps(body)
+        for _ in range(ATTEMPTS):
+            own.connection.request(method, "/v1" + path, content, headers)
+            response = own.connection.getresponse()
+            answer = response.read()
+            if response.status != http.HTTPStatus.SERVICE_UNAVAILABLE:
+                break
+            print(f"repeating {method} {path}: {answer!r}", flush=True)
         own.fresh_until = time.monotonic() + 5
         if response.status >= 300:
             raise RuntimeError(f"{method} {path}: {response.status} {answer}")
