@@ -309,6 +309,7 @@ public final class ClusterReconciler implements Reconciler<VecraftCluster> {
                       .run(
                           resource,
                           planned.stream().mapToInt(set -> set.plan().replicas()).sum(),
+                          pools,
                           OwnedObjects.byName(context, JournalPartition.class))));
       for (JournalPool pool : pools.left()) {
         StatefulSet set = Objects.requireNonNull(sets.get(names.of(pool)));

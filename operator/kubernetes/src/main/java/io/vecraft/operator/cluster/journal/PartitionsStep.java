@@ -8,6 +8,7 @@ import io.vecraft.crd.partition.JournalPartitionSpec;
 import io.vecraft.crd.partition.PartitionRole;
 import io.vecraft.operator.apply.Applier;
 import io.vecraft.operator.cluster.layout.ClusterNames;
+import io.vecraft.operator.cluster.layout.JournalPool;
 import io.vecraft.operator.control.ControlledPartitions;
 import io.vecraft.operator.engine.Gateway;
 import io.vecraft.operator.engine.GatewayException;
@@ -19,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Adds missing partitions to the journal, and creates a resource for each open one. The gateways
- * are called only while partitions are missing.
+ * are called only while partitions are missing, or there are data nodes.
  */
 public final class PartitionsStep {
   /** Partitions of every cluster that are not for data: Transaction and System. */
@@ -46,14 +47,19 @@ public final class PartitionsStep {
    * @return what the step waits for; empty when no partition is missing
    */
   public Optional<String> run(
-      VecraftCluster cluster, int storageNodes, Map<String, JournalPartition> known) {
+      VecraftCluster cluster,
+      int storageNodes,
+      JournalPools pools,
+      Map<String, JournalPartition> known) {
     int wanted = cluster.getSpec().journal().dataPartitions();
     int expected =
         ControlledPartitions.atLeast(
             storageNodes,
             cluster.getSpec().journal().replicas(),
             cluster.getSpec().journal().dataNodeCount());
-    if (known.size() >= Math.max(wanted, expected) + OTHERS) {
+    // There may have been more data nodes, and a partition leaves them only by its resource.
+    if (!pools.parts().contains(JournalPool.DATA)
+        && known.size() >= Math.max(wanted, expected) + OTHERS) {
       return Optional.empty();
     }
     JsonNode journal;
