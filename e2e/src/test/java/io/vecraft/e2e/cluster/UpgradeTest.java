@@ -215,13 +215,13 @@ class UpgradeTest {
   }
 
   private void olderProcessCannotJoin(String name) throws IOException {
+    // A journal node stops at the first raise in its log; the others get the present level.
+    int level = name.startsWith("journal") ? FeatureLevels.SPELLINGS : FeatureLevels.SUPPORTED;
     install(release);
     assertThatThrownBy(() -> restart(name))
         .hasMessageStartingWith(name + " has ended")
         .message()
-        .containsAnyOf(
-            "is at feature level " + FeatureLevels.SUPPORTED,
-            "an entry of a kind that is not known here");
+        .containsAnyOf("is at feature level " + level, "an entry of a kind that is not known here");
     install(Program.command(HEAP));
     restart(name);
     try (Rest rest = newGateway()) {
