@@ -29,6 +29,8 @@ import io.vecraft.proto.journal.Upsert;
  *   <tr><td>7</td><td>text fields of a later revision of the analysis; more forms of times</td></tr>
  *   <tr><td>8</td><td>partitions that are closed without a log entry; children of a split in a partition
  *       other than their root's</td></tr>
+ *   <tr><td>9</td><td>passages, a standby embedding; spellings, synonyms, a reranker; erasures, quotas,
+ *       an encrypted archive</td></tr>
  * </table>
  */
 public final class FeatureLevels {
@@ -48,8 +50,10 @@ public final class FeatureLevels {
 
   public static final int GROWTH = 8;
 
+  public static final int DOCUMENTS = 9;
+
   /** The highest level that this program knows. */
-  public static final int SUPPORTED = GROWTH;
+  public static final int SUPPORTED = DOCUMENTS;
 
   /** Of what is declared and has no meaning yet: an upsert's expiry, encryption at rest. */
   private static final int LATER = SUPPORTED + 1;
