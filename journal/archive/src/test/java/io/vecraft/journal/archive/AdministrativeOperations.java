@@ -10,8 +10,10 @@ import io.vecraft.proto.journal.Credential;
 import io.vecraft.proto.journal.DeleteIdentity;
 import io.vecraft.proto.journal.DeleteRole;
 import io.vecraft.proto.journal.DropCollection;
+import io.vecraft.proto.journal.Erase;
 import io.vecraft.proto.journal.ExpectAccess;
 import io.vecraft.proto.journal.FenceCollection;
+import io.vecraft.proto.journal.FinishErasure;
 import io.vecraft.proto.journal.FinishSplit;
 import io.vecraft.proto.journal.Identity;
 import io.vecraft.proto.journal.JournalGroup;
@@ -30,6 +32,7 @@ import io.vecraft.proto.journal.RehomeShard;
 import io.vecraft.proto.journal.RememberRequests;
 import io.vecraft.proto.journal.ReplicaPlacement;
 import io.vecraft.proto.journal.ReplicaStage;
+import io.vecraft.proto.journal.ReportErasure;
 import io.vecraft.proto.journal.RevokeCredential;
 import io.vecraft.proto.journal.RevokeKey;
 import io.vecraft.proto.journal.Role;
@@ -180,6 +183,12 @@ final class AdministrativeOperations {
     journal.append(to, List.of(shard.setFenceCollection(FenceCollection.newBuilder()).build()));
     journal.system(
         operation().setDropCollection(DropCollection.newBuilder().setCollectionId(collection)));
+    journal.system(
+        operation()
+            .setErase(
+                Erase.newBuilder().setId("e").setCollectionId(collection).addIds("unwritten")));
+    journal.system(operation().setReportErasure(ReportErasure.newBuilder().setId("e")));
+    journal.system(operation().setFinishErasure(FinishErasure.newBuilder().setId("e")));
   }
 
   private static Operation.Builder operation() {

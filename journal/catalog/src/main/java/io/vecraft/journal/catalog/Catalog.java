@@ -15,6 +15,7 @@ import io.vecraft.proto.journal.ClusterState;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.CreateCollection;
+import io.vecraft.proto.journal.Erase;
 import io.vecraft.proto.journal.FinishSplit;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.PlaceReplicas;
@@ -46,6 +47,7 @@ public final class Catalog {
   private final CollectionIndex index;
   private final AccessState access;
   private final ClusterState cluster;
+  private final Erasures erasures;
 
   private Catalog(
       Partitions made,
@@ -60,6 +62,7 @@ public final class Catalog {
     this.index = index;
     this.access = access;
     this.cluster = cluster;
+    this.erasures = Erasures.of(cluster.getErasuresList());
     assert !index.hasIdFrom(nextId) : "collection id " + nextId + " would be used again";
   }
 
@@ -146,6 +149,10 @@ public final class Catalog {
       case SETTLE_SHARD -> settleShard(operation.getSettleShard());
       case BEGIN_SPLIT -> beginSplit(operation.getBeginSplit(), at);
       case FINISH_SPLIT -> finishSplit(operation.getFinishSplit(), at);
+      case ERASE -> erase(operation.getErase(), at);
+      case REPORT_ERASURE -> with(ErasureChanges.report(cluster, operation.getReportErasure(), at));
+      case FINISH_ERASURE ->
+          with(ErasureChanges.finish(cluster, operation.getFinishErasure().getId()));
       case BEGIN_AUDIT -> with(cluster.toBuilder().setAudited(true).build());
       case RAISE_FEATURE_LEVEL -> raise(operation.getRaiseFeatureLevel().getLevel());
       default -> this;
@@ -190,6 +197,14 @@ public final class Catalog {
   private Catalog drop(long id) {
     require(id);
     return new Catalog(made, stamp, nextId, index.without(id), access, cluster);
+  }
+
+  private Catalog erase(Erase erase, long at) {
+    return with(ErasureChanges.begin(this, erase, at))
+        .with(
+            collection(erase.getCollectionId()).stream()
+                .map(state -> state.toBuilder().setErasureStamp(at).build())
+                .toList());
   }
 
   private Catalog changeAliases(ChangeAliases change, long at) {
@@ -383,5 +398,10 @@ public final class Catalog {
   /** Roles, identities and keys. */
   public AccessState access() {
     return access;
+  }
+
+  /** The erasures that are not finished. */
+  public Erasures erasures() {
+    return erasures;
   }
 }

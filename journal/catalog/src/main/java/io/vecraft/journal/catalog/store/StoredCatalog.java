@@ -1,5 +1,6 @@
 package io.vecraft.journal.catalog.store;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.vecraft.journal.catalog.AccessState;
 import io.vecraft.journal.catalog.Catalog;
@@ -9,6 +10,7 @@ import io.vecraft.proto.journal.AccessSnapshot;
 import io.vecraft.proto.journal.ApiKey;
 import io.vecraft.proto.journal.ClusterState;
 import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.PendingErasure;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,8 +24,9 @@ import java.util.TreeMap;
  * The catalog as entries of a {@link MetaStore}.
  *
  * <p>Keys: {@code collections/ID}, {@code keys/ID}, {@code access/...} (each a part of one {@link
- * AccessSnapshot}), {@code system/cluster} (protobuf), {@code system/position} (next offset, stamp,
- * next collection id, control epoch; four 64-bit numbers).
+ * AccessSnapshot}), {@code system/cluster} (protobuf), {@code erasures/...} (its erasures, in
+ * pieces that fit an entry), {@code system/position} (next offset, stamp, next collection id,
+ * control epoch; four 64-bit numbers).
  *
  * <p>Invariant: while the position names an offset, the other entries are the catalog of exactly
  * the records below it. A change that fits into one transaction is made in one, together with the
@@ -39,6 +42,7 @@ final class StoredCatalog {
   static final String COLLECTIONS = "collections/";
   static final String KEYS = "keys/";
   static final String ACCESS = "access/";
+  static final String ERASURES = "erasures/";
   private static final int TRIES = 4;
 
   private final MetaStore store;
@@ -73,6 +77,7 @@ final class StoredCatalog {
     var keys = new ArrayList<ApiKey>();
     var access = AccessSnapshot.newBuilder();
     var cluster = ClusterState.newBuilder();
+    var erasures = new TreeMap<String, ByteString>();
     try {
       Optional<Entry> state = store.get(CLUSTER);
       if (state.isPresent()) {
@@ -91,6 +96,10 @@ final class StoredCatalog {
         known.put(e.key(), e.value());
         access.mergeFrom(e.value());
       }
+      for (Entry e : store.list(ERASURES)) {
+        known.put(e.key(), e.value());
+        erasures.put(e.key(), ByteString.copyFrom(e.value()));
+      }
     } catch (InvalidProtocolBufferException e) {
       throw new MetaStoreException("the projection in the metadata store cannot be read", e);
     }
@@ -106,6 +115,9 @@ final class StoredCatalog {
     // Written before there was control: none has begun.
     cluster.setControlEpoch(numbers.hasRemaining() ? numbers.getLong() : 0);
     knownOffset = next;
+    if (next != 0) {
+      addErasures(ByteString.copyFrom(erasures.values()), cluster);
+    }
     return next == 0
         ? Optional.empty()
         : Optional.of(
@@ -204,11 +216,40 @@ final class StoredCatalog {
     catalog.keys().forEach(k -> entries.put(KEYS + k.getId(), k.toByteArray()));
     accessParts(catalog.access())
         .forEach((key, part) -> entries.put(ACCESS + key, part.build().toByteArray()));
-    ClusterState cluster = catalog.cluster().toBuilder().clearControlEpoch().build();
+    putErasures(catalog, entries);
+    ClusterState cluster =
+        catalog.cluster().toBuilder().clearControlEpoch().clearErasures().build();
     if (cluster.getSerializedSize() > 0) {
       entries.put(CLUSTER, cluster.toByteArray());
     }
     return entries;
+  }
+
+  /** In the order of their keys, the pieces add up to one message with all erasures. */
+  private static void putErasures(Catalog catalog, Map<String, byte[]> entries) {
+    int pieceBytes = MetaStore.MAX_VALUE_BYTES / 2;
+    var byRecord = new TreeMap<Long, ClusterState.Builder>();
+    for (PendingErasure erasure : catalog.erasures().all()) {
+      byRecord
+          .computeIfAbsent(erasure.getStamp(), _ -> ClusterState.newBuilder())
+          .addErasures(erasure);
+    }
+    byRecord.forEach((stamp, erasures) -> {
+      byte[] bytes = erasures.build().toByteArray();
+      for (int at = 0; at < bytes.length; at += pieceBytes) {
+        entries.put(
+            "%s%016x/%08x".formatted(ERASURES, stamp, at),
+            Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + pieceBytes)));
+      }
+    });
+  }
+
+  private static void addErasures(ByteString pieces, ClusterState.Builder cluster) {
+    try {
+      cluster.mergeFrom(pieces);
+    } catch (InvalidProtocolBufferException e) {
+      throw new MetaStoreException("the erasures in the metadata store cannot be read", e);
+    }
   }
 
   private static Map<String, AccessSnapshot.Builder> accessParts(AccessState access) {

@@ -395,6 +395,9 @@ public final class PartitionState {
           WANT_SHARD_IN,
           BEGIN_SPLIT,
           FINISH_SPLIT,
+          ERASE,
+          REPORT_ERASURE,
+          FINISH_ERASURE,
           REHOME_SHARD,
           SETTLE_SHARD ->
           role == PartitionRole.SYSTEM;
