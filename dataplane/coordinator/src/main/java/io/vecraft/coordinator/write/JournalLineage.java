@@ -248,7 +248,8 @@ public final class JournalLineage implements Lineage {
 
   static boolean isInternal(Operation operation) {
     return switch (operation.getKindCase()) {
-      case OPEN_SHARD,
+      case EMBED,
+          OPEN_SHARD,
           FENCE_COLLECTION,
           RAISE_FEATURE_LEVEL,
           TRANSACTION_OUTCOME,

@@ -116,6 +116,7 @@ final class OperationTable {
       case UPSERT -> Optional.of(o.getUpsert().getId());
       case PATCH -> Optional.of(o.getPatch().getId());
       case DELETE -> Optional.of(o.getDelete().getId());
+      case EMBED -> Optional.of(o.getEmbed().getId());
       default -> Optional.empty();
     };
   }

@@ -241,7 +241,7 @@ public final class Changes {
   }
 
   private void add(int partition, Record record, Operation operation) {
-    if (!writesRecord(operation)) {
+    if (!writesRecord(operation) || operation.hasEmbed()) {
       return;
     }
     String id = OperationEffect.id(operation);

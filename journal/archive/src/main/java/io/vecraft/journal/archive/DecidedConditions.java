@@ -78,7 +78,7 @@ final class DecidedConditions {
 
   private static void forget(Record transaction, RecordStamps versions) {
     for (Operation operation : transaction.getOperationsList()) {
-      if (writesRecord(operation) && versions.takes(Key.of(operation))) {
+      if (writesRecord(operation) && !operation.hasEmbed() && versions.takes(Key.of(operation))) {
         versions.put(Key.of(operation), unknownAfter(transaction), 0);
       }
     }
@@ -102,8 +102,8 @@ final class DecidedConditions {
     if (conditional && version < 0) {
       if (!operation.getDelete().getVersionRead()
           || operation.getDelete().getPrecondition().getIfVersion() != -version) {
-        // An undecided delete makes no version: the last write stays the only one that can be read.
-        if (!operation.hasDelete()) {
+        // These two make no version: the last write stays the only one that can be read.
+        if (!operation.hasDelete() && !operation.hasEmbed()) {
           versions.put(key, unknownAfter(record), 0);
         }
         return;
@@ -119,6 +119,7 @@ final class DecidedConditions {
     switch (OperationEffect.of(operation).change()) {
       case REPLACES -> versions.put(key, record.getStamp(), 0);
       case DELETES -> versions.remove(key);
+      case ATTACHES -> {}
       default -> versions.put(key, unknownAfter(record), 0);
     }
     if (conditional && OperationEffect.replacesRecord(operation)) {

@@ -83,6 +83,7 @@ final class LineageWriter {
             .build();
       }
       case DELETE -> stripped.setDelete(operation.getDelete()).build();
+      case EMBED -> stripped.setEmbed(operation.getEmbed().toBuilder().clearValue()).build();
       // Of the other kinds only the outcomes of transactions become lineage.
       case NONE -> stripped.setTransactionOutcome(operation.getTransactionOutcome()).build();
     };

@@ -59,6 +59,7 @@ record PortableOperations(Optional<RestoredAccess> access, boolean pausesExpiry)
       case UPSERT,
           PATCH,
           DELETE,
+          EMBED,
           TRANSACTION_OUTCOME,
           CREATE_COLLECTION,
           ALTER_COLLECTION,

@@ -16,6 +16,7 @@ import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.CreateCollection;
 import io.vecraft.proto.journal.Delete;
 import io.vecraft.proto.journal.DropCollection;
+import io.vecraft.proto.journal.Embed;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Patch;
@@ -327,6 +328,16 @@ final class RandomJournal implements AutoCloseable {
           .getDeleteBuilder()
           .setVersionRead(true)
           .setPrecondition(Precondition.newBuilder().setIfVersion(version));
+    }
+    if (operation.hasPatch() && !read.isEmpty() && sweeps.nextInt(3) == 0) {
+      operation.setEmbed(
+          Embed.newBuilder()
+              .setId(id)
+              .setIfVersion(read.get(Math.max(0, read.size() - 1 - sweeps.nextInt(3) / 2)))
+              .setValue(
+                  NamedVector.newBuilder()
+                      .setName("image")
+                      .setDense(number(collection.getId() % 4 == 1 ? sweeps.nextInt(1, 99) : 0))));
     }
     return placed(operation);
   }

@@ -164,6 +164,7 @@ public final class FeatureLevels {
               : NONE;
       case UPSERT -> ofFields(operation.getUpsert());
       case PATCH -> ofFields(operation.getPatch());
+      case EMBED -> new Need(DOCUMENTS, "a standby embedding", "");
       case DELETE ->
           operation.getDelete().getVersionRead()
               ? new Need(SEARCH, "a delete of a version that was read", "")

@@ -66,6 +66,7 @@ public final class OmittedTransactions {
                       .setPrecondition(write.getPatch().getPrecondition()))
               .build();
       case DELETE -> kept.setDelete(write.getDelete()).build();
+      case EMBED -> kept.setEmbed(write.getEmbed().toBuilder().clearValue()).build();
       case NONE -> write;
     };
   }

@@ -17,6 +17,7 @@ public enum OperationEffect {
   UPSERT(Change.REPLACES, /* needsRecord= */ false),
   PATCH(Change.UPDATES, /* needsRecord= */ true),
   DELETE(Change.DELETES, /* needsRecord= */ false),
+  EMBED(Change.ATTACHES, /* needsRecord= */ true),
   /** The operation writes no record. */
   NONE(Change.NOTHING, /* needsRecord= */ false);
 
@@ -30,6 +31,8 @@ public enum OperationEffect {
      * result that is too large.
      */
     UPDATES,
+    /** The record keeps its version, and gains a vector. */
+    ATTACHES,
     NOTHING
   }
 
@@ -54,6 +57,7 @@ public enum OperationEffect {
       case UPSERT -> UPSERT;
       case PATCH -> PATCH;
       case DELETE -> DELETE;
+      case EMBED -> EMBED;
       case TRANSACTION_OUTCOME,
           CREATE_COLLECTION,
           ALTER_COLLECTION,
@@ -109,7 +113,7 @@ public enum OperationEffect {
   public static boolean replacesRecord(Operation operation) {
     return switch (of(operation).change) {
       case REPLACES, DELETES -> true;
-      case UPDATES, NOTHING -> false;
+      case UPDATES, ATTACHES, NOTHING -> false;
     };
   }
 
@@ -119,6 +123,7 @@ public enum OperationEffect {
       case UPSERT -> operation.getUpsert().getId();
       case PATCH -> operation.getPatch().getId();
       case DELETE -> operation.getDelete().getId();
+      case EMBED -> operation.getEmbed().getId();
       case NONE -> "";
     };
   }
@@ -129,6 +134,7 @@ public enum OperationEffect {
       case UPSERT -> operation.getUpsert().getIdBytes();
       case PATCH -> operation.getPatch().getIdBytes();
       case DELETE -> operation.getDelete().getIdBytes();
+      case EMBED -> operation.getEmbed().getIdBytes();
       case NONE -> ByteString.EMPTY;
     };
   }
@@ -138,11 +144,13 @@ public enum OperationEffect {
       case UPSERT -> operation.getUpsert().getPrecondition();
       case PATCH -> operation.getPatch().getPrecondition();
       case DELETE -> operation.getDelete().getPrecondition();
+      case EMBED ->
+          Precondition.newBuilder().setIfVersion(operation.getEmbed().getIfVersion()).build();
       case NONE -> Precondition.getDefaultInstance();
     };
   }
 
-  /** The same operation without its precondition. */
+  /** The same operation without its precondition; an {@code Embed} always names its version. */
   public static Operation withoutPrecondition(Operation operation) {
     Operation.Builder changed = operation.toBuilder();
     return switch (of(operation)) {
@@ -153,7 +161,7 @@ public enum OperationEffect {
           changed
               .setDelete(operation.getDelete().toBuilder().clearPrecondition().clearVersionRead())
               .build();
-      case NONE -> operation;
+      case EMBED, NONE -> operation;
     };
   }
 

@@ -8,6 +8,8 @@ import io.vecraft.storage.read.OperationOutcome;
  * codes are on disk.
  */
 public enum RowKind {
+  /** Carries a vector for the version that it names as its previous row; it is in no chain. */
+  EMBEDDED(0, false, "", OperationOutcome.Kind.UPDATED),
   /** An upsert of an id that had no record. */
   CREATED(1, true, "upsert", OperationOutcome.Kind.CREATED),
   /** An upsert over a record. */
@@ -43,7 +45,7 @@ public enum RowKind {
     this.outcome = outcome;
   }
 
-  /** The code on disk, 1 to 7. */
+  /** The code on disk, 0 to 7. */
   public int code() {
     return code;
   }
@@ -64,7 +66,7 @@ public enum RowKind {
 
   /** The kind of a code, {@code IllegalStateException} for another number. */
   public static RowKind of(int code) {
-    RowKind kind = code > 0 && code < BY_CODE.length ? BY_CODE[code] : null;
+    RowKind kind = code >= 0 && code < BY_CODE.length ? BY_CODE[code] : null;
     if (kind == null) {
       throw new IllegalStateException("row kind " + code);
     }

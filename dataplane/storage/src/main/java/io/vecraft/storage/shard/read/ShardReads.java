@@ -195,7 +195,7 @@ public final class ShardReads {
         skipped++;
         continue;
       }
-      RecordView record = view(row, page.include());
+      RecordView record = view(row, page.include(), stamp);
       found.add(record);
       bytes += VIEW_BYTES + record.id().length() + record.metadata().length + record.vectorBytes();
     }
@@ -318,13 +318,13 @@ public final class ShardReads {
     long sum = 0;
     int end = rows.firstAbove(stamp);
     for (int row = 0; row < end; row++) {
-      sum += rows.visible(row, stamp) ? hash(row) : 0;
+      sum += rows.visible(row, stamp) ? hash(row, stamp) : 0;
     }
     return sum;
   }
 
   /** What the version of a row adds to a checksum. */
-  public long hash(int row) {
+  public long hash(int row, long stamp) {
     PayloadLog.Version version = payloads.version(rows.payload(row));
     Hasher hasher =
         Hashing.murmur3_128()
@@ -339,13 +339,17 @@ public final class ShardReads {
         hasher.putInt(Float.floatToRawIntBits(number));
       }
     }
-    for (NamedVector named : state.named().read(row)) {
+    for (NamedVector named : state.named().read(row, stamp)) {
       hasher.putInt(named.getSerializedSize()).putBytes(named.toByteArray());
     }
     return hasher.hash().asLong();
   }
 
   public RecordView view(int row, Include include) {
+    return view(row, include, Stamp.INFINITY);
+  }
+
+  private RecordView view(int row, Include include, long stamp) {
     PayloadLog.Version version = payloads.version(rows.payload(row));
     boolean vector = include.vector() && rows.ordinal(row) != NONE;
     return new RecordView(
@@ -353,7 +357,7 @@ public final class ShardReads {
         rows.begin(row),
         include.metadata() ? version.metadata() : NO_BYTES,
         vector ? vectors.read(rows.ordinal(row)) : NO_VECTOR,
-        include.vector() ? state.named().read(row) : List.of());
+        include.vector() ? state.named().read(row, stamp) : List.of());
   }
 
   /** The row of a record at a stamp, or {@link VersionTable#NONE}. */

@@ -1,7 +1,9 @@
 package io.vecraft.storage.shard.state;
 
+import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.storage.shard.format.Compacted;
 import io.vecraft.storage.shard.format.RowKind;
+import java.util.List;
 
 /**
  * Appends rows of one state to another that has no readers yet. Besides the replay, this is the
@@ -40,6 +42,13 @@ public final class RowCopier {
     PayloadLog.Version version = from.payloads().version(rows.payload(row));
     long payload = to.payloads().append(context(row), version.id(), version.metadata());
     int operation = rows.operation(row);
+    // What was attached above the horizon is attached again when its own row is copied.
+    List<NamedVector> values = from.named().read(row, horizon);
+    if (kind == RowKind.EMBEDDED) {
+      int target = rows.previous(row) == NONE ? NONE : to.ids().find(version.id());
+      to.named().attach(rows.begin(row), payload, operation, target, values);
+      return;
+    }
     if (!kind.effective()) {
       to.rows().append(rows.begin(row), payload, NONE, NONE, operation, kind);
       return;
@@ -47,7 +56,7 @@ public final class RowCopier {
     // Rows of a record are copied in their order: its newest here is the one before this, if kept.
     int before = to.ids().find(version.id());
     int ordinal = ordinal(row, before);
-    to.named().assign(rows.begin(row), before, from.named().read(row), /* keepOthers= */ false);
+    to.named().assign(rows.begin(row), before, values, /* keepOthers= */ false);
     int copied =
         rows.begin(row) > horizon
             ? to.rows().append(rows.begin(row), payload, before, ordinal, operation, kind)

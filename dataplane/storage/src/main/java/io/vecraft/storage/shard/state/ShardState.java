@@ -319,6 +319,13 @@ public final class ShardState implements AutoCloseable {
           without(position, recordId, RowKind.NOT_FOUND);
         }
       }
+      case EMBED ->
+          named.attach(
+              recordStamp,
+              payloads.append(context, recordId, PayloadLog.EMPTY),
+              position,
+              exists ? newest : NONE,
+              List.of(operation.getEmbed().getValue()));
       case NONE -> throw new IllegalArgumentException("operation " + operation.getKindCase());
       // With this case the compiler demands one for every effect.
       case null -> throw new AssertionError();

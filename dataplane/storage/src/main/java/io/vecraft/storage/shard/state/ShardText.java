@@ -328,7 +328,7 @@ public final class ShardText implements AutoCloseable {
 
     @Override
     public byte[] ended(int row) {
-      int previous = versions.previous(row);
+      int previous = versions.kind(row).effective() ? versions.previous(row) : VersionTable.NONE;
       return previous < 0 ? PayloadLog.EMPTY : added(previous);
     }
   }

@@ -4,6 +4,7 @@ import io.vecraft.index.memory.ChunkEditor;
 import io.vecraft.index.memory.RowFormat;
 import io.vecraft.index.memory.RowStore;
 import io.vecraft.index.memory.StoredFile;
+import io.vecraft.storage.shard.format.RowKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,6 +24,7 @@ public final class SlotTable implements RowOrdinals, AutoCloseable {
   private static final int STEP = 1024;
 
   private final RowStore store;
+  private final Carriers carriers = new Carriers();
 
   /** Written once, before {@link #end} leaves 0. */
   private int first;
@@ -55,6 +57,24 @@ public final class SlotTable implements RowOrdinals, AutoCloseable {
 
   /** The slot of a row, which may be {@link VersionTable#NONE}. */
   public long slot(int row) {
+    long own = ownSlot(row);
+    return own != NONE ? own : ownSlot(carriers.of(row));
+  }
+
+  Carriers carriers() {
+    return carriers;
+  }
+
+  /** Finds the {@link #carriers} of a table that was opened. */
+  void findCarriers(VersionTable rows) {
+    for (int row = first; row < end; row++) {
+      if (rows.kind(row) == RowKind.EMBEDDED && ownSlot(row) != NONE) {
+        carriers.set(rows.previous(row), row);
+      }
+    }
+  }
+
+  private long ownSlot(int row) {
     return row >= end || row < first ? NONE : store.getLong((long) row - first, 0);
   }
 
@@ -101,11 +121,12 @@ public final class SlotTable implements RowOrdinals, AutoCloseable {
   }
 
   long offHeapBytes() {
-    return store.offHeapBytes();
+    return store.offHeapBytes() + carriers.offHeapBytes();
   }
 
   @Override
   public void close() {
+    carriers.close();
     store.close();
   }
 }

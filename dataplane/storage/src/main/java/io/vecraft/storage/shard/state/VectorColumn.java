@@ -18,6 +18,7 @@ public record VectorColumn(String name, VectorShape shape, SlotTable slots, Name
     implements AutoCloseable {
   private static final String FIRST = "first";
   private static final String END = "end";
+  private static final String CARRIED = "carried";
 
   static VectorColumn create(String name, VectorShape shape, ShardShape shard, VersionTable rows) {
     SlotTable slots = SlotTable.create();
@@ -49,6 +50,9 @@ public record VectorColumn(String name, VectorShape shape, SlotTable slots, Name
     SlotTable slots =
         SlotTable.open(directory, part.files(), (int) part.number(FIRST), (int) part.number(END));
     opened.add(slots);
+    if (part.numbers().containsKey(CARRIED)) {
+      slots.findCarriers(rows);
+    }
     NamedValues values =
         switch (shape.kind()) {
           case DENSE -> DenseValues.open(name, shard.with(shape), rows, slots, directory, contents);
@@ -82,6 +86,9 @@ public record VectorColumn(String name, VectorShape shape, SlotTable slots, Name
     Map<String, Long> numbers = new HashMap<>(shape.numbers());
     numbers.put(FIRST, (long) slots.first());
     numbers.put(END, (long) end);
+    if (!slots.carriers().isEmpty()) {
+      numbers.put(CARRIED, 1L);
+    }
     NamedValues.Cut rest = values.cut(name, rows);
     return (directory, generation) -> {
       List<Part> parts = new ArrayList<>();

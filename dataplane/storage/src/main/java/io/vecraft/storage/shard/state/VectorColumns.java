@@ -5,6 +5,7 @@ import io.vecraft.proto.journal.VectorDefinition;
 import io.vecraft.storage.read.NamedVectors;
 import io.vecraft.storage.read.VectorKind;
 import io.vecraft.storage.shard.format.Part;
+import io.vecraft.storage.shard.format.RowKind;
 import io.vecraft.storage.shard.format.ShardContents;
 import io.vecraft.storage.shard.format.ShardShape;
 import io.vecraft.storage.shard.format.VectorShape;
@@ -189,6 +190,49 @@ public final class VectorColumns implements AutoCloseable {
       SlotTable slots = all.get(i).slots();
       all.get(i).values().index(row, slots.slot(row), slots.slot(previous));
     }
+  }
+
+  /**
+   * Appends a row that gives a version those of the values that it lacks.
+   *
+   * @param version its row, or none
+   */
+  void attach(long stamp, long payload, int operation, int version, List<NamedVector> given) {
+    int carrier = rows.size();
+    var filled = new ArrayList<VectorColumn>(1);
+    for (VectorColumn column : columns) {
+      if (version != VersionTable.NONE
+          && stamp > column.shape().since()
+          && column.slots().slot(version) == SlotTable.NONE) {
+        long slot =
+            NamedVectors.find(given, column.name())
+                .map(value -> column.values().store(value, SlotTable.NONE))
+                .orElse(SlotTable.NONE);
+        if (slot != SlotTable.NONE) {
+          column.slots().set(carrier, slot, 1);
+          filled.add(column);
+        }
+      }
+    }
+    rows.append(stamp, payload, version, VersionTable.NONE, operation, RowKind.EMBEDDED);
+    for (VectorColumn column : filled) {
+      column.slots().carriers().set(version, carrier);
+      column.values().index(version, column.slots().slot(carrier), SlotTable.NONE);
+    }
+  }
+
+  /** The values of a row without those that were attached after a timestamp. */
+  public List<NamedVector> read(int row, long stamp) {
+    var values = new ArrayList<NamedVector>(0);
+    for (VectorColumn column : columns) {
+      // In this order, because a value may be attached in between.
+      Optional<NamedVector> value = column.read(row);
+      int carrier = column.slots().carriers().of(row);
+      if (carrier == VersionTable.NONE || rows.begin(carrier) <= stamp) {
+        value.ifPresent(values::add);
+      }
+    }
+    return values;
   }
 
   /** The values of a row, by name. */

@@ -75,7 +75,8 @@ public final class TenantReads {
   }
 
   public long checksum() {
-    return rows.orElseThrow().visible().stream().mapToLong(new ShardReads(state)::hash).sum();
+    var reads = new ShardReads(state);
+    return rows.orElseThrow().visible().stream().mapToLong(row -> reads.hash(row, asOf)).sum();
   }
 
   private MatchingRows matching(Optional<Filter> filter) {
