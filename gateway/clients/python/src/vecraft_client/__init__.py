@@ -59,6 +59,7 @@ if TYPE_CHECKING:
     from .audit import AuditEvent
     from .batch import DeleteMatching, IfMatches, Matched, PatchMatching, WriteBatchResult
     from .caller import AccessDecision, Caller, Right
+    from .evaluation import Evaluation
 else:
     #: The modules that a search does not need, with their names. Each takes milliseconds to import.
     _LATE = {
@@ -68,6 +69,7 @@ else:
         "audit": ("AuditEvent",),
         "batch": ("DeleteMatching", "IfMatches", "Matched", "PatchMatching", "WriteBatchResult"),
         "caller": ("AccessDecision", "Caller", "Right"),
+        "evaluation": ("Evaluation",),
     }
 
     def __getattr__(name: str) -> Any:
@@ -103,6 +105,7 @@ __all__ = [
     "Delete",
     "DeleteMatching",
     "DeleteResult",
+    "Evaluation",
     "Facet",
     "FacetValue",
     "Identity",

@@ -5,7 +5,7 @@ from __future__ import annotations
 import importlib
 from typing import TYPE_CHECKING, Any
 
-__all__ = ["Module", "access", "audit", "batch", "batches", "caller", "httpx", "uploads"]
+__all__ = ["Module", "access", "audit", "batch", "batches", "caller", "evaluation", "httpx", "uploads"]
 
 
 class Module:
@@ -23,12 +23,13 @@ if TYPE_CHECKING:
 
     from . import _batches as batches
     from . import _upload as uploads
-    from . import access, audit, batch, caller
+    from . import access, audit, batch, caller, evaluation
 else:
     httpx = Module("httpx")
     access = Module(".access")
     audit = Module(".audit")
     batch = Module(".batch")
     caller = Module(".caller")
+    evaluation = Module(".evaluation")
     batches = Module("._batches")
     uploads = Module("._upload")

@@ -58,12 +58,14 @@ def analyze(collection: str, text: str, field: str | None, language: str | None)
     )
 
 
-def _call(collection: str, body: Json, parse: Callable[[Answer], T]) -> Call[T]:
+def _call(
+    collection: str, body: Json, parse: Callable[[Answer], T], route: str = "/query"
+) -> Call[T]:
     # The level is a header, which a session fills in.
     level = body.pop("consistency_level", None)
     return Call(
         "POST",
-        _collection(collection) + "/query",
+        _collection(collection) + route,
         parse,
         body=_values.encode(body),
         level=level,

@@ -15,6 +15,7 @@ from ._connect import connect
 if TYPE_CHECKING:
     from vecraft_client import (
         Analysis,
+        Evaluation,
         Facet,
         Passage,
         Record,
@@ -36,6 +37,7 @@ __all__ = [
     "Analysis",
     "Collection",
     "Database",
+    "Evaluation",
     "Facet",
     "HitLists",
     "Hits",

@@ -20,11 +20,11 @@ from vecraft_client import (
     WriteResult,
     models,
 )
-from vecraft_client._lazy import batch, uploads
+from vecraft_client._lazy import batch, evaluation, uploads
 from vecraft_client._queries import is_texts
 from vecraft_client._sync import Operations
 from vecraft_client._values import filter_of, moment_of, refused
-from vecraft_client.options import CollectionChanges, QueryOptions, SearchOptions, Unpack, lists
+from vecraft_client.options import CollectionChanges, QueryOptions, ReadOptions, SearchOptions, Unpack, lists
 
 from . import _files
 from ._answers import HitLists, Hits, Records, Scroll
@@ -289,6 +289,26 @@ class Collection:
         if isinstance(query, (str, Mapping)):
             return Hits.of(self._client.query(self.name, query, k=k, **options))  # type: ignore[arg-type]
         return HitLists(map(Hits.of, self._client.query_many(self.name, query, k=k, **options)))
+
+    @lists(ReadOptions)
+    def evaluate(
+        self,
+        queries: Iterable[Any] | None = None,
+        *,
+        variants: Iterable[Mapping[str, Any]] | None = None,
+        k: int = 10,
+        **options: Unpack[ReadOptions],
+    ) -> evaluation.Evaluation:
+        """Measures how well searches rank, all at one timestamp.
+
+        A query is a text, a vector, or a dictionary with options of a search. With ``relevant``,
+        which is a list of ids or their grades, the measure is nDCG. Without, it is the recall
+        against an exact search; without queries, for 100 stored vectors.
+
+        A variant has a ``name`` and options that replace those of the queries. The others are
+        compared with the first.
+        """
+        return self._client.evaluate(self.name, queries, variants=variants, k=k, **options)
 
     def analyze(
         self, text: str, *, field: str | None = None, language: str | None = None

@@ -79,7 +79,7 @@ public record ConsistencyInfo(
   }
 
   /** Of a read in several parts: that of the first, with the shards of the part that had fewest. */
-  ConsistencyInfo withShardsOf(ConsistencyInfo leastWhole) {
+  public ConsistencyInfo withShardsOf(ConsistencyInfo leastWhole) {
     return new ConsistencyInfo(
         levelRequested,
         levelAchieved,

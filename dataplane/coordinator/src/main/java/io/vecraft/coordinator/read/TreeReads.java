@@ -160,7 +160,9 @@ final class TreeReads {
   private Found cachedOr(
       QuerySpec request, ReadPlan plan, Optional<long[]> known, Supplier<Found> run) {
     // Several trees would evict what single ones repeat.
-    if (!cache.enabled() || request.trees().size() != 1) {
+    if (!cache.enabled()
+        || request.trees().size() != 1
+        || request.trees().getFirst().getUncached()) {
       return run.get();
     }
     Optional<ResultCache.Key> key = known.flatMap(applied -> key(request, plan, applied));

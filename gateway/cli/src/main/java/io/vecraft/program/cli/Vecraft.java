@@ -89,6 +89,7 @@ public final class Vecraft implements Runnable {
           ExportCommand.class,
           SearchCommand.class,
           AnalyzeCommand.class,
+          EvaluateCommand.class,
           GetCommand.class,
           PatchCommand.class,
           DeleteCommand.class,

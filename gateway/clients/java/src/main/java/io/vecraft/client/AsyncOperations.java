@@ -152,6 +152,14 @@ public final class AsyncOperations {
     return Call.read(post(collection, "/query", query.body(), level), level, parse);
   }
 
+  /** See {@link Operations#evaluate}. */
+  public CompletableFuture<EvaluationResult> evaluate(String collection, Evaluation evaluation) {
+    Consistency level = evaluation.consistency();
+    return send(() ->
+        Call.read(
+            post(collection, "/evaluate", evaluation.body(), level), level, EvaluationResult::of));
+  }
+
   /** See {@link Operations#analyze}. */
   public CompletableFuture<Analysis> analyze(String collection, String text) {
     return analyzed(collection, Map.of("text", text));

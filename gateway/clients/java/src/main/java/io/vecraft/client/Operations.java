@@ -100,6 +100,11 @@ public abstract class Operations {
     return await(async.analyze(collection, text));
   }
 
+  /** Measures the recall of the index, or how well variants of a search rank labelled queries. */
+  public EvaluationResult evaluate(String collection, Evaluation evaluation) {
+    return await(async.evaluate(collection, evaluation));
+  }
+
   /** The terms that one text field makes of a text. */
   public Analysis analyzeField(String collection, String field, String text) {
     return await(async.analyzeField(collection, field, text));

@@ -74,6 +74,11 @@ public final class Search extends PageOptions<Search> {
     return new Search(Optional.of(id), Map.of(), Consistency.DEFAULT);
   }
 
+  /** Options without a query, for {@link Evaluation#variant}. */
+  public static Search options() {
+    return of(Map.of());
+  }
+
   /** The number of results, 1 to 10,000; 10 without it. */
   public Search k(int results) {
     return with("k", results);

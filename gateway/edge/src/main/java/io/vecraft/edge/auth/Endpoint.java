@@ -40,6 +40,7 @@ public enum Endpoint {
       "vecraft.v1.VectorSearchService/Search",
       "vecraft.v1.VectorSearchService/SearchMany",
       "vecraft.v1.QueryService/Query",
+      "vecraft.v1.QueryService/Evaluate",
       "vecraft.v1.QueryService/Analyze"),
   GET_RECORDS(RECORDS_READ, COLLECTION, "vecraft.v1.RecordService/Get"),
   SCROLL(RECORDS_READ, COLLECTION, "vecraft.v1.RecordService/Scroll"),

@@ -137,6 +137,7 @@ public record DefinitionField(String group, Field<CollectionParams> row, FieldDe
       case INT -> Math.toIntExact(number.longValue());
       case LONG -> number.longValue();
       case FLOAT -> number.floatValue();
+      case DOUBLE -> number.doubleValue();
       default -> throw new IllegalStateException(field.getFullName() + " cannot hold " + value);
     };
   }

@@ -19,6 +19,11 @@ public final class SearchParams {
   Optional<String> text = Optional.empty();
   Optional<Filter> filter = Optional.empty();
   Optional<NamedVector> sparseOrMulti = Optional.empty();
+
+  /** The vector of the text, if an evaluation has made it beforehand. */
+  Optional<float[]> embedded = Optional.empty();
+
+  boolean uncached;
   String mode = "";
   int k = Checks.DEFAULT_K;
   Optional<Float> scoreThreshold = Optional.empty();

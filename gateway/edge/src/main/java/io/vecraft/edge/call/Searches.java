@@ -30,6 +30,15 @@ public final class Searches {
     return new Queries(reads, texts, limits);
   }
 
+  Evaluations evaluations(BatchLimits limits) {
+    return new Evaluations(this, reads, texts, limits);
+  }
+
+  /** Runs one of the searches of a call that was checked. Blocks. */
+  Pages run(Call call, QueryProcessor query, SearchParams params) {
+    return new Prepared(call, query, params).run();
+  }
+
   Catalog newestCatalog() {
     return reads.newestCatalog();
   }
@@ -41,9 +50,9 @@ public final class Searches {
     private final SearchParams params;
     private Optional<Pages> answered = Optional.empty();
 
-    private Prepared(Call call, SearchParams params) {
+    private Prepared(Call call, QueryProcessor query, SearchParams params) {
       this.call = call;
-      this.query = reads.of(call);
+      this.query = query;
       this.params = params;
     }
 
@@ -114,6 +123,9 @@ public final class Searches {
     }
 
     private float[] embedded() {
+      if (params.embedded.isPresent()) {
+        return params.embedded.get();
+      }
       if (params.hasBlankText()) {
         throw Checks.invalid("the text is empty", "text");
       }
@@ -135,6 +147,6 @@ public final class Searches {
       throw new VecraftException(ErrorCode.INVALID_ARGUMENT, "vector or text is needed", "vector");
     }
     call.permit().check(params.collection);
-    return new Prepared(call, params);
+    return new Prepared(call, reads.of(call), params);
   }
 }

@@ -29,6 +29,10 @@ public record Services(
     return searches.batches(new BatchLimits(calls, checks));
   }
 
+  public Evaluations evaluations() {
+    return searches.evaluations(new BatchLimits(calls, checks));
+  }
+
   public Queries queries() {
     return searches.queries(new BatchLimits(calls, checks));
   }

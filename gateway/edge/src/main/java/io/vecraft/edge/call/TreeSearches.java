@@ -60,7 +60,7 @@ final class TreeSearches {
     QueryTree.Builder shared =
         options.toBuilder().setK(search.k).setInclude(search.include().message());
     // The first page is that of the plain search, whatever else is asked about it.
-    shared.setShortFirstPage(byDefaultVector);
+    shared.setShortFirstPage(byDefaultVector).setUncached(search.uncached);
     search.filter.ifPresent(filter -> shared.setFilter(WireFilters.toWire(filter)));
     this.page = shared.build();
   }

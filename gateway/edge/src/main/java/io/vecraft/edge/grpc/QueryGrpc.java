@@ -18,6 +18,8 @@ import io.vecraft.edge.call.ReadParams;
 import io.vecraft.edge.call.Services;
 import io.vecraft.proto.api.AnalyzeRequest;
 import io.vecraft.proto.api.AnalyzeResponse;
+import io.vecraft.proto.api.EvaluateRequest;
+import io.vecraft.proto.api.EvaluateResponse;
 import io.vecraft.proto.api.QueryRequest;
 import io.vecraft.proto.api.QueryResponse;
 import io.vecraft.proto.api.QueryServiceGrpc;
@@ -102,6 +104,11 @@ final class QueryGrpc extends QueryServiceGrpc.QueryServiceImplBase {
             .analyses()
             .analyze(call.call(), collection, given.text(), given.field(), given.language());
     return fill(AnalyzeResponse.newBuilder(), TERMS, terms).build();
+  }
+
+  @Override
+  public void evaluate(EvaluateRequest request, StreamObserver<EvaluateResponse> out) {
+    runner.read(out, call -> new EvaluateGrpc(convert, services).evaluate(call, request));
   }
 
   private Bodies bodies() {

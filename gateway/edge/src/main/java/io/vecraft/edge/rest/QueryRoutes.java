@@ -4,19 +4,23 @@ import com.linecorp.armeria.common.HttpMethod;
 import io.vecraft.edge.auth.Endpoint;
 import io.vecraft.edge.body.AnalyzeBody;
 import io.vecraft.edge.body.Bodies;
+import io.vecraft.edge.body.EvaluateBody;
 import io.vecraft.edge.body.TreeBody;
 import io.vecraft.edge.call.Analyses;
+import io.vecraft.edge.call.Evaluation;
+import io.vecraft.edge.call.EvaluationParams;
 import io.vecraft.edge.call.Pages;
 import io.vecraft.edge.call.Queries;
 import io.vecraft.edge.call.QueryParams;
 import io.vecraft.edge.call.ReadParams;
 import io.vecraft.edge.call.Services;
 import io.vecraft.edge.json.JsonOut;
+import io.vecraft.edge.response.EvaluationResponse;
 import io.vecraft.edge.response.ReadResponses;
 import java.util.List;
 import java.util.Optional;
 
-/** Query trees, and the terms of a text. */
+/** Query trees, evaluations, and the terms of a text. */
 final class QueryRoutes {
   private final Bodies bodies;
   private final Services services;
@@ -40,7 +44,12 @@ final class QueryRoutes {
             HttpMethod.POST,
             "/v1/collections/{collection}/analyze",
             Endpoint.SEARCH,
-            this::analyze));
+            this::analyze),
+        Route.of(
+            HttpMethod.POST,
+            "/v1/collections/{collection}/evaluate",
+            Endpoint.SEARCH,
+            this::evaluate));
   }
 
   private Route.Prepared query(Exchange x, byte[] body) {
@@ -88,5 +97,14 @@ final class QueryRoutes {
             .analyses()
             .analyze(x.call(), collection, request.text(), request.field(), request.language());
     return Answer.json(200, ReadResponses.TERMS, terms);
+  }
+
+  private Answer evaluate(Exchange x, byte[] body) {
+    String collection = services.checks().collection(x.parameter(0), "collection");
+    EvaluationParams params = EvaluateBody.read(bodies, body);
+    x.read(params.read);
+    Evaluation result = services.evaluations().run(x.call(), collection, params);
+    return writers.read(
+        new JsonOut(), EvaluationResponse.TABLE, result, result.consistency(), result.warnings());
   }
 }

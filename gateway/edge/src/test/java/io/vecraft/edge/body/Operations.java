@@ -4,6 +4,7 @@ import io.vecraft.edge.response.ArchiveResponses;
 import io.vecraft.edge.response.CallerResponses;
 import io.vecraft.edge.response.ClusterResponses;
 import io.vecraft.edge.response.CollectionResponses;
+import io.vecraft.edge.response.EvaluationResponse;
 import io.vecraft.edge.response.IdentityResponses;
 import io.vecraft.edge.response.JournalResponses;
 import io.vecraft.edge.response.KeyResponses;
@@ -112,6 +113,12 @@ final class Operations {
     add("POST .../analyze", "analyze", "Show the terms of a text")
         .takes(AnalyzeBody.Parts.TABLE)
         .returns(200, ReadResponses.TERMS);
+    add(
+            "POST .../evaluate",
+            "evaluate",
+            "Measure recall, or how well variants rank labelled queries")
+        .takes(EvaluateBody.TABLE)
+        .returns(200, EvaluationResponse.TABLE);
     add("POST .../vectors", "upsert", "Write records")
         .takes(RecordBody.Parts.BATCH)
         .returns(200, WriteResponses.UPSERTED);

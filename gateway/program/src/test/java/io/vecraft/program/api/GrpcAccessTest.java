@@ -60,6 +60,7 @@ class GrpcAccessTest {
           requests("Search", FIRST + "vector: [1, 2]"),
           requests("SearchMany", "search {" + FIRST + "} vectors: 'AAAABBBB'"),
           requests("Query", FIRST + "queries {}"),
+          requests("Evaluate", FIRST),
           requests("Analyze", FIRST + "text: 'a'"),
           requests("Insert", FIRST + "record {vector: [1, 2]}"),
           requests("Upsert", FIRST + "records {vector: [1, 2]}"),

@@ -45,6 +45,7 @@ class RestAccessTest {
           bodies("POST " + COLLECTION + "/search", "{'vector':[1,2]}"),
           bodies("POST " + COLLECTION + "/search/batch", "{'vectors':[[1,2],[2,1]]}"),
           bodies("POST " + COLLECTION + "/query", "{}", "{'queries':[{},{}]}"),
+          bodies("POST " + COLLECTION + "/evaluate", "{}"),
           bodies("POST " + COLLECTION + "/analyze", "{'text':'a'}"),
           bodies("PUT " + COLLECTION, "{'dimension':2}"),
           bodies("PATCH " + COLLECTION, "{'time_travel_window_s':60}"),

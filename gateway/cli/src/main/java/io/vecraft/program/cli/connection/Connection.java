@@ -83,6 +83,14 @@ public final class Connection {
     return open(login(), Duration.ofSeconds(2));
   }
 
+  /** Waits this long for an answer, unless {@code --timeout} is given. */
+  public Connection waitingByDefault(int seconds) {
+    if (!isTyped("--timeout")) {
+      timeoutSeconds = Math.max(timeoutSeconds, seconds);
+    }
+    return this;
+  }
+
   /** Takes this address in place of {@code --endpoint}. */
   public Connection at(URI server) {
     endpoint = server;
