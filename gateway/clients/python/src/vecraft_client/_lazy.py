@@ -5,7 +5,17 @@ from __future__ import annotations
 import importlib
 from typing import TYPE_CHECKING, Any
 
-__all__ = ["Module", "access", "audit", "batch", "batches", "caller", "evaluation", "httpx", "uploads"]
+__all__ = [
+    "Module",
+    "access",
+    "audit",
+    "batch",
+    "batches",
+    "caller",
+    "evaluation",
+    "httpx",
+    "uploads",
+]
 
 
 class Module:

@@ -19,7 +19,7 @@ from ._call import Call
 from ._copies import Origins
 from ._embedding import Embedding
 from ._endpoint import endpoint_of, no_connection
-from ._lazy import audit, batch, batches, caller, httpx
+from ._lazy import audit, batch, batches, caller, evaluation, httpx
 from ._many import SearchMany, SearchManyResponse
 from ._proxy import proxy_for
 from ._queries import Queries, are_several, may_be_several
@@ -40,6 +40,7 @@ from .options import (
     CollectionChanges,
     CollectionOptions,
     QueryOptions,
+    ReadOptions,
     SearchOptions,
     Unpack,
     lists,
@@ -173,6 +174,27 @@ class Operations(AccessOperations):
     ) -> list[models.SearchResponse]:
         """Runs up to 100 query trees in one request; all see the same state of the collection."""
         return self._run(_trees.query_many(collection, queries, k, options))
+
+    @lists(ReadOptions)
+    def evaluate(
+        self,
+        collection: str,
+        queries: Iterable[Mapping[str, Any] | str | Vector] | None = None,
+        *,
+        variants: Iterable[Mapping[str, Any]] | None = None,
+        k: int = 10,
+        **options: Unpack[ReadOptions],
+    ) -> evaluation.Evaluation:
+        """Measures how well searches rank, all at one timestamp.
+
+        A query is a text, a vector, or a dictionary with options of a search. With ``relevant``,
+        which is a list of ids or their grades, the measure is nDCG. Without, it is the recall
+        against an exact search; without queries, for 100 stored vectors.
+
+        A variant has a ``name`` and options that replace those of the queries. The others are
+        compared with the first.
+        """
+        return self._run(evaluation.call(collection, queries, variants, k, options))
 
     def analyze(
         self, collection: str, text: str, *, field: str | None = None, language: str | None = None

@@ -24,7 +24,14 @@ from vecraft_client._lazy import batch, evaluation, uploads
 from vecraft_client._queries import is_texts
 from vecraft_client._sync import Operations
 from vecraft_client._values import filter_of, moment_of, refused
-from vecraft_client.options import CollectionChanges, QueryOptions, ReadOptions, SearchOptions, Unpack, lists
+from vecraft_client.options import (
+    CollectionChanges,
+    QueryOptions,
+    ReadOptions,
+    SearchOptions,
+    Unpack,
+    lists,
+)
 
 from . import _files
 from ._answers import HitLists, Hits, Records, Scroll

@@ -13,7 +13,6 @@ from __future__ import annotations
 
 import http.client
 import json
-import math
 import pathlib
 import sys
 from collections.abc import Callable, Iterator, Sequence
@@ -27,6 +26,8 @@ Json = dict[str, Any]
 
 #: As the upload of the Python client has them.
 TEXTS_PER_REQUEST, REQUESTS_AT_ONCE = 128, 4
+#: An evaluation takes up to 1,000, but a large model may not embed so many within its time.
+QUERIES_PER_REQUEST = 250
 SPEED_TEXTS = 256
 PYTHON_BATCHES = (1, 8, 32)
 
@@ -59,17 +60,16 @@ class LabelledSet:
         if not self.queries or not any(self.documents.values()):
             sys.exit(f"{folder} has no documents, or no query with a relevant one")
 
-    def ndcg(self, rankings: Sequence[Sequence[str]]) -> float:
-        """The mean over the queries. The gain is the grade, as in trec_eval."""
-        return sum(
-            gain([self.grades[query].get(id, 0) for id in ids])
-            / gain(sorted(self.grades[query].values())[::-1])
-            for query, ids in zip(self.queries, rankings, strict=True)
-        ) / len(self.queries)
-
-
-def gain(grades: Sequence[int]) -> float:
-    return sum(grade / math.log2(rank + 2) for rank, grade in enumerate(grades[:K]))
+    def ndcg(self, server: Server, variant: Json, collection: str = "set") -> float:
+        """The mean over the queries, for options of a search or for the `rankings` of a peer."""
+        queries = [{"text": text, "relevant": self.grades[id]} for id, text in self.queries.items()]
+        values: list[float] = []
+        for at in range(0, len(queries), QUERIES_PER_REQUEST):
+            part = slice(at, at + QUERIES_PER_REQUEST)
+            own = {"rankings": variant["rankings"][part]} if "rankings" in variant else variant
+            body = {"k": K, "queries": queries[part], "variants": [own]}
+            values += server.call("POST", f"{collection}/evaluate", body)["variants"][0]["values"]
+        return sum(values) / len(values)
 
 
 def lines_of(file: pathlib.Path) -> Iterator[tuple[int, str]]:
@@ -149,13 +149,7 @@ def rank(directory: str, port: str, model: str) -> Figures:
     figures = {}
     for mode in ("text", "vector", "hybrid"):
         progress(f"Searching in the mode {mode}")
-        answers = (
-            server.call("POST", "set/search", {"text": text, "mode": mode, "k": K})
-            for text in labelled.queries.values()
-        )
-        figures[mode] = labelled.ndcg(
-            [[hit["id"] for hit in answer["results"]] for answer in answers]
-        )
+        figures[mode] = labelled.ndcg(server, {"mode": mode})
     for warning in sorted(server.warnings):
         progress(f"warning: {warning}")
     return figures
@@ -191,7 +185,7 @@ def peer(directory: str, port: str, folder: str) -> Figures:
             strict=True,
         )
     ]
-    return {"version": lancedb.__version__, "hybrid": labelled.ndcg(rankings)}
+    return {"version": lancedb.__version__, "hybrid": labelled.ndcg(server, {"rankings": rankings})}
 
 
 def speed(directory: str, port: str, folder: str) -> Figures:

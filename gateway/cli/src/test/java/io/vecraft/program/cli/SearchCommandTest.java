@@ -10,8 +10,11 @@ import io.vecraft.program.standalone.StandaloneConfig;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -44,9 +47,13 @@ class SearchCommandTest {
 
   /** The exit code, a line end, and what the search prints. */
   private static String search(String... arguments) {
+    return run("search", arguments);
+  }
+
+  private static String run(String command, String... arguments) {
     var printed = new StringWriter();
     var out = new PrintWriter(printed, true);
-    Stream<String> base = Stream.of("search", "shop", "--level=strong", "--endpoint=" + endpoint);
+    Stream<String> base = Stream.of(command, "shop", "--level=strong", "--endpoint=" + endpoint);
     String[] all = Stream.concat(base, Stream.of(arguments)).toArray(String[]::new);
     int code = Vecraft.commandLine().setOut(out).setErr(out).execute(all);
     return code + "\n" + printed;
@@ -84,5 +91,43 @@ class SearchCommandTest {
     assertThat(search("red", "--query={}")).startsWith("2\n").contains("--query excludes TEXT");
     assertThat(search("--query=" + directory.resolve("none.json"))).contains("none.json");
     assertThat(search("--query={\"fuse\": [{}]}")).contains("query.fuse[0]");
+  }
+
+  @Test
+  void anEvaluationFailsBelowItsThreshold() throws IOException {
+    assertThat(run("evaluate", "--at-least=1"))
+        .startsWith("0\n")
+        .contains("RECALL@10", "2 queries");
+    String lines =
+        "\uFEFF{\"id\": 1, \"text\": \"coat\", \"relevant\": [\"b\"]}\r\n\r\n{\"text\": \"größe\", \"relevant\": [7]}";
+    for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+      String file = Files.writeString(directory.resolve("labels.jsonl"), lines, charset).toString();
+      assertThat(run("evaluate", file, "--at-least=0.5"))
+          .startsWith("0\n")
+          .contains("0.500", "größe", "1 of the relevant ids");
+      assertThat(
+              run(
+                  "evaluate",
+                  file,
+                  "--at-least=0.5",
+                  "--variants=[{}, {\"name\": \"cheap\", \"filters\": \"price < 100\"}]"))
+          .startsWith("1\n")
+          .contains("variant cheap has a mean of 0.0");
+    }
+    Path broken = Files.writeString(directory.resolve("broken.jsonl"), lines + "\nboots");
+    assertThat(run("evaluate", broken.toString()))
+        .doesNotStartWith("0")
+        .contains("broken.jsonl, line 4");
+  }
+
+  @Test
+  void anEvaluationReadsTheFormOfBeir(@TempDir Path set) throws IOException {
+    Files.writeString(
+        set.resolve("queries.jsonl"),
+        "{\"_id\": \"1\", \"text\": \"red\", \"metadata\": {}}\n{\"_id\": \"2\", \"text\": \"x\"}");
+    Files.writeString(set.resolve("qrels.tsv"), "query-id\tcorpus-id\tscore\n1\tb\t1\n2\ta\t0\n");
+    assertThat(run("evaluate", set.toString())).contains("0.631", "1 query");
+    Files.writeString(set.resolve("qrels.tsv"), "3\tb\t1\n");
+    assertThat(run("evaluate", set.toString())).doesNotStartWith("0").contains("names the query 3");
   }
 }

@@ -32,6 +32,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -278,7 +279,7 @@ final class EvaluationRun {
     search.read.asOf(consistency.asOf());
     search.read.allowPartial(params.read.options(call).allowPartial());
     search.uncached = true;
-    search.embedded = search.text.map(embedded::get);
+    search.embedded = search.text.flatMap(text -> Optional.ofNullable(embedded.get(text)));
     // A stored vector finds its own record, which is left out.
     search.k(sample.isEmpty() ? params.k : params.k + 1);
     if (!sample.isEmpty()) {

@@ -447,4 +447,18 @@ class RoleFiltersTest {
     check(send(ana, route, "{'operation':'search'}"), 400, "invalid_argument", "collection");
     check(send(ana, route, "{'operation':'peek'}"), 400, "invalid_argument", "operation");
   }
+
+  @Test
+  void anEvaluationKnowsOnlyTheVisibleRecords() {
+    for (String collection : COLLECTIONS) {
+      String route = "POST " + collection + "/evaluate";
+      String labelled = "{'k':200,'queries':[{'vector':[1,0,1],'relevant':['r0','r2']}]}";
+      assertThat(ok(admin, route, labelled).path("unknown_ids").asInt()).isZero();
+      JsonNode seen = ok(ana, route, labelled);
+      assertThat(seen.path("unknown_ids").asInt()).isOne();
+      assertThat(seen.at("/variants/0/worst/0/missed")).map(JsonNode::asText).containsExactly("r2");
+      assertThat(ok(ana, route, "{'variants':[{},{'using':'terms'}]}").path("sample"))
+          .containsExactlyInAnyOrderElementsOf(seen.at("/variants/0/worst/0/ids"));
+    }
+  }
 }

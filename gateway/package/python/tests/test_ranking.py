@@ -1,0 +1,28 @@
+"""Evaluations and boosts, as a notebook uses them."""
+
+from __future__ import annotations
+
+import numpy as np
+import pandas as pd
+import pytest
+from vecraft_client import InvalidArgumentError
+
+import vecraft
+
+
+def test_queries_are_vectors_dictionaries_or_a_table(docs: vecraft.Collection) -> None:
+    vectors = np.eye(4, dtype=np.float32)
+    docs.upsert([{"id": i, "vector": v, "year": 2020 + i} for i, v in enumerate(vectors)])
+    assert sorted(docs.evaluate().sample) == list("0123")
+    assert docs.evaluate(vectors[:2])["default"].values == [1, 1]
+
+    table = pd.DataFrame({"vector": list(vectors[:3]), "relevant": [0, {1: np.int64(2)}, {2, 9}]})
+    variants = [{"name": "all"}, {"name": "new", "filters": "year > 2020"}]
+    result = docs.evaluate(table, variants=variants, k=1)
+    assert [variant.values for variant in result.variants] == [[1, 1, 1], [0, 1, 1]]
+    assert result["new"].worst[0].missed == ["0"]
+    assert "new      0.667   -0.333 +/- 0.653" in str(result)
+    assert "1 of the relevant ids" in str(result)
+
+    with pytest.raises(InvalidArgumentError, match="not a list"):
+        docs.evaluate("queries.jsonl")
