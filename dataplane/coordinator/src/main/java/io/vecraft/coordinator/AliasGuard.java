@@ -3,6 +3,7 @@ package io.vecraft.coordinator;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.journal.api.Embedding;
 import io.vecraft.proto.journal.CollectionState;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -14,12 +15,15 @@ import java.util.Optional;
  * own catalog, and a name may stand for another collection by the time the request is routed.
  *
  * @param granted what the caller may use as the tenant of the request; empty if it may use all
- * @param embeddings by name, the embedding settings with which the request was prepared
+ * @param embeddings by name, the {@link Embedding#key} with which the request was prepared
  * @param pinned by name, the only collection that it may stand for; for a write whose names need
  *     different permissions
  */
 public record AliasGuard(
     Optional<List<Allowance>> granted, Map<String, String> embeddings, Map<String, String> pinned) {
+  private static final String OTHER_EMBEDDING =
+      " has just moved to a collection with another embedding; try again";
+
   /** Accepts every collection. */
   public static final AliasGuard NONE = new AliasGuard(Optional.empty(), Map.of());
 
@@ -58,10 +62,14 @@ public record AliasGuard(
 
   /** The error of a request that was prepared with an embedding which its name no longer has. */
   public static VecraftException otherEmbedding(String name) {
-    return new VecraftException(
-        ErrorCode.UNAVAILABLE,
-        "the name %s has just moved to a collection with another embedding; try again"
-            .formatted(name));
+    return new VecraftException(ErrorCode.UNAVAILABLE, "the name " + name + OTHER_EMBEDDING);
+  }
+
+  /**
+   * Whether a message has {@link #otherEmbedding} as its cause; the results of items have no code.
+   */
+  public static boolean isOtherEmbedding(String message) {
+    return message.contains(OTHER_EMBEDDING);
   }
 
   /** The filter of the caller's roles in a collection; empty if it may read every record. */
@@ -102,6 +110,6 @@ public record AliasGuard(
 
   private boolean embedsAlike(String name, CollectionState found) {
     String expected = embeddings.get(name);
-    return expected == null || expected.equals(found.getDefinition().getEmbeddingJson());
+    return expected == null || expected.equals(Embedding.key(found.getDefinition()));
   }
 }

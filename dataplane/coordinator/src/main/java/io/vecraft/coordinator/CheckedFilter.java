@@ -11,6 +11,7 @@ import io.vecraft.index.filter.FieldType;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.index.filter.FilterException;
 import io.vecraft.index.filter.TypedFilter;
+import io.vecraft.journal.api.Embedding;
 import io.vecraft.journal.api.TextFields;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
@@ -127,8 +128,8 @@ public record CheckedFilter(
     }
 
     @Override
-    public void checkVector(String name) {
-      if (!name.isEmpty() && !definition.containsVectors(name)) {
+    public String storedVector(String name) {
+      if (!name.isEmpty() && !Embedding.storedVectors(definition).containsKey(name)) {
         throw new FilterException(
             "collection %s has no vector named \"%s\"; its named vectors are %s"
                 .formatted(
@@ -137,6 +138,7 @@ public record CheckedFilter(
                     new TreeSet<>(definition.getVectorsMap().keySet())),
             "");
       }
+      return Embedding.storedName(name, definition);
     }
   }
 }

@@ -4,8 +4,10 @@ import com.google.protobuf.ByteString;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.vector.Metric;
+import io.vecraft.journal.api.Embedding;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.proto.journal.PassageVector;
 import io.vecraft.proto.journal.SparseVector;
 import io.vecraft.proto.journal.VectorDefinition;
 import io.vecraft.storage.read.CollectionMetric;
@@ -15,6 +17,7 @@ import io.vecraft.storage.rpc.WireBytes;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** What holds for every vector that is written or searched for. */
 public final class VectorChecks {
@@ -43,17 +46,36 @@ public final class VectorChecks {
    * @param field path of the vector in the request
    */
   public static void check(float[] vector, CollectionDefinition collection, String field) {
-    if (collection.getDimension() == 0) {
-      throw unknown(NamedVectors.DEFAULT, collection, field);
-    }
-    if (vector.length != collection.getDimension()) {
+    VectorDefinition serving = definition(NamedVectors.DEFAULT, collection, field);
+    if (vector.length != serving.getDimension()) {
       throw new VecraftException(
           ErrorCode.DIMENSION_MISMATCH,
           "vector has %d dimensions, collection %s has %d"
-              .formatted(vector.length, collection.getName(), collection.getDimension()),
+              .formatted(vector.length, collection.getName(), serving.getDimension()),
           field);
     }
-    checkNorm(vector, CollectionMetric.of(collection), collection.getAllowZeroVectors(), field);
+    checkNorm(vector, CollectionMetric.of(serving), collection.getAllowZeroVectors(), field);
+  }
+
+  /** Checks the vectors of a value of one of the collection's embeddings, which may have none. */
+  public static void checkEmbedded(
+      NamedVector value, CollectionDefinition collection, String field) {
+    VectorDefinition definition =
+        Embedding.all(collection).stream()
+            .filter(one -> one.name().equals(value.getName()))
+            .findFirst()
+            .orElseThrow(() -> AliasGuard.otherEmbedding(collection.getName()))
+            .vector();
+    Stream.concat(
+            Stream.of(value.getDense()).filter(row -> !row.isEmpty()),
+            value.getPassagesList().stream().map(PassageVector::getVector))
+        .forEach(row ->
+            checkRow(
+                row,
+                NamedVector.getDefaultInstance(),
+                definition,
+                collection.getAllowZeroVectors(),
+                field));
   }
 
   /**
@@ -63,11 +85,8 @@ public final class VectorChecks {
    */
   public static VectorDefinition definition(
       String name, CollectionDefinition collection, String field) {
-    if (name.isEmpty() && collection.getDimension() != 0) {
-      return VectorDefinition.newBuilder()
-          .setDimension(collection.getDimension())
-          .setMetric(collection.getMetric())
-          .build();
+    if (name.isEmpty() && (collection.getDimension() != 0 || collection.hasEmbeddingColumn())) {
+      return Embedding.serving(collection).vector();
     }
     if (name.isEmpty() || !collection.containsVectors(name)) {
       throw unknown(name, collection, field);
@@ -118,6 +137,7 @@ public final class VectorChecks {
         }
       }
       case MULTI -> checkRows(vector, definition, allowZero, field);
+      case PASSAGES -> throw new IllegalStateException("no definition lists a column");
       case SPARSE -> {
         return vector.toBuilder().setSparse(sorted(vector.getSparse(), field)).build();
       }
@@ -131,7 +151,7 @@ public final class VectorChecks {
 
   private static String form(VectorKind kind) {
     return switch (kind) {
-      case DENSE -> "an array of numbers";
+      case DENSE, PASSAGES -> "an array of numbers";
       case SPARSE -> "an object with indices and values";
       case MULTI -> "an array of one or more arrays of numbers";
     };

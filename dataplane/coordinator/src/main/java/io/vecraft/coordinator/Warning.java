@@ -49,6 +49,9 @@ public record Warning(String code, String field, String message, Optional<Record
   /** No record has a value in a field that the request names. */
   public static final String FIELD_MISSING = "field_missing";
 
+  /** A query asks for passages in a collection without them. */
+  public static final String NO_PASSAGES = "no_passages";
+
   /** A long query ranks by only some of its terms. */
   public static final String TERMS_LEFT_OUT = "terms_left_out";
 

@@ -357,7 +357,7 @@ final class Trees {
   private static boolean isExact(PrefetchQuery stage, VectorDefinition vector) {
     return switch (VectorKind.of(vector)) {
       case DENSE -> stage.getParams().getExact();
-      case MULTI -> true;
+      case MULTI, PASSAGES -> true;
       case SPARSE -> false;
     };
   }

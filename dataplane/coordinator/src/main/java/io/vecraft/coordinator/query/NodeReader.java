@@ -4,6 +4,7 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.CheckedFilter;
 import io.vecraft.coordinator.VectorChecks;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.journal.api.Embedding;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.VectorDefinition;
@@ -332,6 +333,7 @@ final class NodeReader {
             from.scoresBy(using) ? Optional.of(CollectionMetric.of(vector)) : Optional.empty(),
             isPage ? request.getOffset() + request.getK() : own.candidates(),
             mmr.getRaw());
-    return new MmrNode(own, from, using, diversity, tree.rounds());
+    return new MmrNode(
+        own, from, Embedding.storedName(using, definition), diversity, tree.rounds());
   }
 }

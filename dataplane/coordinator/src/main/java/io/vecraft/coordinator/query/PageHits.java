@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.ServedRecords;
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.index.metadata.Projection;
@@ -37,6 +38,8 @@ final class PageHits {
   private final Optional<Highlights> highlights;
   private final Optional<QueryVector> distanceTo;
   private final List<Source> sources;
+  private final CollectionDefinition collection;
+  private final Optional<HitPassages> passages;
   private final List<Row> rows = new ArrayList<>();
   private final Map<String, Float> distances = new HashMap<>();
   private final Map<String, StoredRecord> records = new HashMap<>();
@@ -82,6 +85,11 @@ final class PageHits {
     if (distanceTo.filter(vector -> vector.kind() != VectorKind.DENSE).isPresent()) {
       throw place.at("using").invalid("only a dense vector has distances");
     }
+    this.collection = collection;
+    this.passages =
+        request.hasPassages() || collection.hasEmbeddingColumn()
+            ? HitPassages.of(request, texts(), collection, place.at("passages"), tree)
+            : Optional.empty();
   }
 
   private List<TextSearch> texts() {
@@ -100,9 +108,11 @@ final class PageHits {
    */
   void beginsSource(boolean nearest) {
     // Programs rely on such pages of any size, as on those of a read by ids.
-    onlyLargeCount = nearest && fields.isEmpty() && highlights.isEmpty();
+    onlyLargeCount = nearest && fields.isEmpty() && highlights.isEmpty() && passages.isEmpty();
     readsAhead =
-        distanceTo.isEmpty() && (rounds.hasOneShard() || (onlyLargeCount && rounds.areRemote()));
+        distanceTo.isEmpty()
+            && passages.isEmpty()
+            && (rounds.hasOneShard() || (onlyLargeCount && rounds.areRemote()));
     if (readsAhead) {
       tree.afterRanking(() -> rounds.fetchRanked(fetchTask(), records));
     }
@@ -123,7 +133,11 @@ final class PageHits {
       distinct.add(row.hit().id());
     }
     List<String> ids = List.copyOf(distinct);
-    rounds.fetch(ids, fetchTask(), records::putAll);
+    if (passages.isPresent()) {
+      passages.get().addTo(fetchTask(), task -> rounds.fetch(ids, task, records::putAll));
+    } else {
+      rounds.fetch(ids, fetchTask(), records::putAll);
+    }
     // Words that are ordered by a field have not been scored yet.
     if (!ids.isEmpty() && !sources.isEmpty() && Float.isNaN(rows.getFirst().hit().score())) {
       Optional<Filter> page = Optional.of(new Filter.Ids(ids));
@@ -200,7 +214,10 @@ final class PageHits {
           "record %s was found by one replica and is missing in another; repeat the query"
               .formatted(id));
     }
-    var hit = QueryHit.newBuilder().setRecord(record);
+    var hit =
+        QueryHit.newBuilder()
+            .setRecord(
+                request.getInclude().getVector() ? ServedRecords.of(record, collection) : record);
     for (SourceScore score : scored.scores()) {
       hit.addScores(score);
     }

@@ -60,5 +60,8 @@ public final class QueryLimits {
   /** Of the records that one call reads, and of its answer. */
   public static final int ANSWER_BYTES_MAX = AnswerSize.BYTES_MAX;
 
+  /** Passages of its text that a hit shows. */
+  public static final int HIT_PASSAGES_MAX = 20;
+
   private QueryLimits() {}
 }

@@ -5,6 +5,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.VectorChecks;
 import io.vecraft.index.vector.Metric;
+import io.vecraft.journal.api.Embedding;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.VectorDefinition;
@@ -57,6 +58,11 @@ final class QueryVector {
     this.collection = collection;
     this.place = place;
     this.tree = tree;
+    tree.vectors().add(this);
+  }
+
+  private String storedName() {
+    return Embedding.storedName(name, collection);
   }
 
   /** Checks the arguments of a {@code nearest}, which stand at that place. */
@@ -223,7 +229,7 @@ final class QueryVector {
     tree.rounds()
         .fetch(
             ids(),
-            fetching(name),
+            fetching(storedName()),
             records -> {
               if (isOneVector()) {
                 weigh(combined(records), remembered);
@@ -235,7 +241,7 @@ final class QueryVector {
 
   private void weighEach(Map<String, StoredRecord> records, Consumer<VectorQuery> then) {
     var all = Examples.newBuilder().setSummed(strategy == Recommend.Strategy.SUM_SCORES);
-    var named = VectorQuery.newBuilder().setVector(NamedVector.newBuilder().setName(name));
+    var named = VectorQuery.newBuilder().setVector(NamedVector.newBuilder().setName(storedName()));
     // The answers come in the order in which they were asked for.
     Consumer<VectorQuery> add =
         query -> {
@@ -300,14 +306,18 @@ final class QueryVector {
               "collection %s has no record %s".formatted(collection.getName(), example.id()));
     }
     String missing = name.isEmpty() ? "default vector" : "vector " + name;
-    return in(record, name)
+    return in(record, storedName())
         .orElseThrow(
             () -> example.place().invalid("record %s has no %s".formatted(example.id(), missing)));
   }
 
   /** Adds the statistics of all shards to a vector that is weighted by them. */
   private void weigh(NamedVector vector, Consumer<VectorQuery> then) {
-    VectorQuery query = VectorQuery.newBuilder().setVector(vector).build();
+    NamedVector stored =
+        vector.getName().equals(storedName())
+            ? vector
+            : vector.toBuilder().setName(storedName()).build();
+    VectorQuery query = VectorQuery.newBuilder().setVector(stored).build();
     if (!definition.getWeighting().equals("idf") || tree.rounds().hasOneShard()) {
       then.accept(query);
       return;

@@ -21,6 +21,7 @@ final class TreeState {
   private final Set<String> examples = new HashSet<>();
   private final List<Warning> warnings = new ArrayList<>();
   private final Set<NamedField> fields = new LinkedHashSet<>();
+  private final List<QueryVector> vectors = new ArrayList<>();
   private final List<String> strategies = new ArrayList<>();
   private Runnable afterRanking = () -> {};
   private boolean exact = true;
@@ -37,6 +38,11 @@ final class TreeState {
   /** The ids of the records that the query compares with. No source returns them. */
   Set<String> examples() {
     return examples;
+  }
+
+  /** What the nodes compare records with, in the order in which they were read. */
+  List<QueryVector> vectors() {
+    return vectors;
   }
 
   List<Warning> warnings() {

@@ -4,6 +4,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.CheckedFilter;
 import io.vecraft.coordinator.ClusterAccess;
+import io.vecraft.coordinator.ServedRecords;
 import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.read.ReadPlanner.ShardChoice;
 import io.vecraft.journal.catalog.ShardHash;
@@ -130,7 +131,7 @@ public final class QueryCoordinator implements QueryProcessor, AutoCloseable {
       }
     }
     return new GetAnswer(
-        records,
+        ServedRecords.of(records, plan.collection().getDefinition()),
         missing,
         ConsistencyInfo.of(
             plan, request.options(), parts.indexVersion(), parts.parts().size(), false),

@@ -3,6 +3,7 @@ package io.vecraft.coordinator.read;
 import io.vecraft.common.Deadline;
 import io.vecraft.coordinator.CheckedFilter;
 import io.vecraft.coordinator.ClusterAccess;
+import io.vecraft.coordinator.ServedRecords;
 import io.vecraft.coordinator.read.ReadPlanner.ShardChoice;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.proto.journal.CollectionState;
@@ -187,7 +188,7 @@ final class ScrollExecutor implements AutoCloseable {
     long indexVersion = reads.indexVersion(plan, request.options().deadline());
     int shards = plan.targets().size();
     return new ScrollAnswer(
-        records,
+        ServedRecords.of(records, plan.collection().getDefinition()),
         cursor,
         ConsistencyInfo.of(plan, request.options(), indexVersion, shards, false),
         plan.warningsAnd(checked.warnings()));

@@ -36,6 +36,7 @@ final class ShortReads {
   static boolean isShort(ReadPlan plan, QuerySpec query) {
     // The filter of a role may make a search scan, as that of a request may.
     if (plan.isRemote()
+        || plan.collection().getDefinition().hasEmbeddingColumn()
         || query.trees().size() != 1
         || query.options().aliases().filterIn(plan.collection()).isPresent()) {
       return false;

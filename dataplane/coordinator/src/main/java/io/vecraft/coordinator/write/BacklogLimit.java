@@ -3,6 +3,7 @@ package io.vecraft.coordinator.write;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.ClusterAccess;
+import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Upsert;
 import io.vecraft.storage.read.ShardId;
@@ -47,7 +48,12 @@ final class BacklogLimit {
    */
   private void awaitGraphs(WriteContext context, List<Operation> operations) {
     List<Operation> vectors = operations.stream().filter(BacklogLimit::hasVector).toList();
-    if (vectors.size() < IMPORT_VECTORS_MIN) {
+    int passages =
+        vectors.stream()
+            .flatMap(o -> o.getUpsert().getNamedVectorsList().stream())
+            .mapToInt(NamedVector::getPassagesCount)
+            .sum();
+    if (Math.max(vectors.size(), passages) < IMPORT_VECTORS_MIN) {
       return;
     }
     long until = System.nanoTime() + context.deadline().remainingNanos() / 4;

@@ -68,6 +68,8 @@ record Creation(
           ClientRules.match(given.getIndexesMap(), present.getIndexesMap());
       case CollectionDefinition.ANNOTATIONS_FIELD_NUMBER ->
           ClientRules.match(given.getAnnotationsMap(), present.getAnnotationsMap());
+      // It follows from the embedding, which is compared.
+      case CollectionDefinition.EMBEDDING_COLUMN_FIELD_NUMBER -> true;
       case TTL_FIELD_NUMBER -> SearchRules.ttlMatches(given, present);
       // To released programs compact, which is stored as no value, is the default written out.
       case LAYOUT_FIELD_NUMBER ->

@@ -43,6 +43,9 @@ final class DefinitionRules {
       d.setMetric("cosine");
     }
     oneOf("metric", d.getMetric(), METRICS);
+    if (d.hasEmbeddingColumn() && d.getEmbeddingColumn().getMetric().isEmpty()) {
+      d.getEmbeddingColumnBuilder().setMetric(d.getMetric());
+    }
     if (d.getShards() == 0) {
       d.setShards(1);
     }

@@ -14,12 +14,14 @@ import io.vecraft.coordinator.write.Appender.Outcome;
 import io.vecraft.coordinator.write.PatchedRecords.Match;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.index.metadata.MetadataEdit;
+import io.vecraft.journal.api.Embedding;
 import io.vecraft.journal.api.RecordHashes;
 import io.vecraft.journal.catalog.ShardHash;
 import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.Append;
 import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.EmbeddingColumn;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Patch;
@@ -64,6 +66,9 @@ final class FilterWriter {
 
   /** Patches of a text in one record: their records are read whole. */
   static final int TEXT_CHUNK = 50;
+
+  /** The length of a short passage. */
+  private static final int PASSAGE_CHARS = 256;
 
   private final ClusterAccess cluster;
   private final Appender appender;
@@ -231,7 +236,11 @@ final class FilterWriter {
       capacity.check(context, samples);
       return Math.clamp(
           CHUNK_BYTES
-              / Math.max(1, patch.change().metadata().length + namesBytes(sample.getPatch())),
+              / Math.max(
+                  1,
+                  patch.change().metadata().length
+                      + namesBytes(sample.getPatch())
+                      + passageBytes(collection, item)),
           1,
           embeds(patch) ? TEXT_CHUNK : CHUNK);
     }
@@ -431,6 +440,19 @@ final class FilterWriter {
   /** Whether a patch may need a vector to be made of its text, or leave one without its text. */
   static boolean embeds(CollectionState collection, WriteItem.Patch patch) {
     return !collection.getDefinition().getEmbeddingJson().isEmpty() && patch.touchesText();
+  }
+
+  /** An estimate of the vectors of a patch's text in passages, by which patches are divided. */
+  static long passageBytes(CollectionState collection, WriteItem.Patch patch) {
+    long dimensions =
+        Embedding.all(collection.getDefinition()).stream()
+            .map(Embedding::column)
+            .filter(EmbeddingColumn::getPassages)
+            .mapToLong(EmbeddingColumn::getDimension)
+            .sum();
+    return dimensions == 0
+        ? 0
+        : dimensions * Float.BYTES * (patch.text().orElse("").length() / PASSAGE_CHARS);
   }
 
   /** Refuses a patch by filter that gives records a vector. */

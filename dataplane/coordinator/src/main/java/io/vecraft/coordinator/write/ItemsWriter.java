@@ -253,7 +253,9 @@ record ItemsWriter(
         int text = 0;
         if (item.getValue() instanceof WriteItem.Patch patch) {
           Seen record = seen.get(patch.id());
-          own = Operations.bytes(Operations.of(collection, context.tenant(), patch));
+          own =
+              Operations.bytes(Operations.of(collection, context.tenant(), patch))
+                  + FilterWriter.passageBytes(collection, patch);
           stored = record == null ? 0 : record.bytes() + dense + own;
           text = FilterWriter.embeds(collection, patch) ? 1 : 0;
         }

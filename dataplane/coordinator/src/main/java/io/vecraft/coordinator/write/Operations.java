@@ -41,8 +41,7 @@ final class Operations {
                 .setId(id)
                 .setVector(vector(u.vector()))
                 .addAllNamedVectors(u.vectors())
-                .setMetadata(ByteString.copyFrom(u.metadata()))
-                .setText(u.text());
+                .setMetadata(ByteString.copyFrom(u.metadata()));
         if (u.condition().conditional()) {
           upsert.setPrecondition(u.condition().toProto());
         }

@@ -3,6 +3,7 @@ package io.vecraft.coordinator.write;
 import com.google.common.collect.Lists;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.Embedding;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.storage.read.Include;
@@ -51,7 +52,7 @@ final class PatchedRecords {
 
   /** What has to be read of a record to know its {@link #bytes}. */
   static Include sized(CollectionDefinition definition) {
-    return definition.getVectorsCount() > 0 ? Include.ALL : Include.METADATA;
+    return Embedding.storedVectors(definition).isEmpty() ? Include.METADATA : Include.ALL;
   }
 
   /** The size of a record without its default vector. */

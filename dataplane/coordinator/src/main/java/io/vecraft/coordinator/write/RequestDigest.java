@@ -74,7 +74,7 @@ final class RequestDigest {
     }
     switch (item) {
       case WriteItem.Upsert u -> {
-        vectors(u.vectors());
+        vectors(NamedVectors.listed(u.vectors()));
         hasher.putByte((byte) 1);
         text(u.id());
         if (u.text().isEmpty()) {
@@ -88,7 +88,7 @@ final class RequestDigest {
       }
       case WriteItem.Patch p -> {
         edit(p.edit());
-        vectors(p.vectors());
+        vectors(NamedVectors.listed(p.vectors()));
         hasher.putByte((byte) 2);
         text(p.id());
         bytes(p.metadata());

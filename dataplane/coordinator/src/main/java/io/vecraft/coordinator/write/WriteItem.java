@@ -2,8 +2,10 @@ package io.vecraft.coordinator.write;
 
 import io.vecraft.index.metadata.MetadataEdit;
 import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.storage.rpc.WireBytes;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** One item of a write. */
 public sealed interface WriteItem {
@@ -51,6 +53,20 @@ public sealed interface WriteItem {
       return new Upsert(id, made, metadata, text, condition, vectors, given);
     }
 
+    /** The same record with the value of one of its collection's embeddings. */
+    public Upsert with(NamedVector value) {
+      return value.getName().isEmpty()
+          ? withVector(WireBytes.floats(value.getDense()))
+          : new Upsert(
+              id,
+              vector,
+              metadata,
+              text,
+              condition,
+              Stream.concat(vectors.stream(), Stream.of(value)).toList(),
+              given);
+    }
+
     /** A record without named vectors. */
     public Upsert(String id, float[] vector, byte[] metadata, String text, Condition condition) {
       this(id, vector, metadata, text, condition, List.of());
@@ -82,6 +98,11 @@ public sealed interface WriteItem {
     /** The same change for another record or under another condition. */
     public Patch of(String otherId, Condition other) {
       return new Patch(otherId, metadata, other, vectors, edit);
+    }
+
+    /** The same change with other vectors. */
+    public Patch withVectors(List<NamedVector> others) {
+      return new Patch(id, metadata, condition, others, edit);
     }
 
     /** The text that it gives its record. */

@@ -1,5 +1,6 @@
 package io.vecraft.coordinator.write;
 
+import com.google.protobuf.ByteString;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.VectorChecks;
@@ -9,16 +10,19 @@ import io.vecraft.index.metadata.MetadataException;
 import io.vecraft.index.metadata.MetadataJson;
 import io.vecraft.index.metadata.MetadataPath;
 import io.vecraft.index.metadata.SchemaValidator;
+import io.vecraft.journal.api.Embedding;
 import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.api.FeatureLevels.Need;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.storage.read.NamedVectors;
 import io.vecraft.storage.read.VectorKind;
+import io.vecraft.storage.rpc.WireBytes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -87,7 +91,7 @@ final class WriteValidation {
   WriteItem checked(WriteItem item, String field) {
     return switch (item) {
       case WriteItem.Upsert u -> {
-        if (u.vector().length > 0) {
+        if (u.vector().length > 0 && !Embedding.hasColumns(definition)) {
           VectorChecks.check(u.vector(), definition, field + ".vector");
         }
         List<NamedVector> vectors = ofRecord(u.vectors(), field);
@@ -97,14 +101,21 @@ final class WriteValidation {
                 u.text(),
                 schema,
                 metadataBytesMax);
-        yield new WriteItem.Upsert(u.id(), u.vector(), metadata, u.text(), u.condition(), vectors);
+        var checked =
+            new WriteItem.Upsert(u.id(), u.vector(), metadata, u.text(), u.condition(), vectors);
+        yield u.vector().length > 0 && Embedding.hasColumns(definition)
+            ? placed(checked, field)
+            : checked;
       }
       case WriteItem.Patch p ->
           new WriteItem.Patch(
               p.id(), changes(p, field), p.condition(), vectors(p.vectors(), field), p.edit());
       case WriteItem.Pinned p -> {
         byte[] changes = changes(p.asked(), field);
-        List<NamedVector> vectors = vectors(p.asked().vectors(), field);
+        List<NamedVector> vectors =
+            vectors(
+                (p.written() instanceof WriteItem.Patch written ? written : p.asked()).vectors(),
+                field);
         yield switch (p.written()) {
           case WriteItem.Upsert u -> {
             VectorChecks.check(u.vector(), definition, field + ".metadata.text");
@@ -125,6 +136,39 @@ final class WriteValidation {
     };
   }
 
+  /** The record with its default vector checked, and where {@link #inColumns} puts it. */
+  private WriteItem.Upsert placed(WriteItem.Upsert u, String field) {
+    var given = new ArrayList<>(u.vectors());
+    given.add(NamedVector.newBuilder().setDense(WireBytes.of(u.vector())).build());
+    List<NamedVector> all = vectors(given, field);
+    float[] vector =
+        NamedVectors.find(all, NamedVectors.DEFAULT).isPresent() ? u.vector() : new float[0];
+    return new WriteItem.Upsert(
+        u.id(), vector, u.metadata(), u.text(), u.condition(), NamedVectors.named(all));
+  }
+
+  /**
+   * A caller's default vector belongs to the serving embedding, and its removal concerns all. An
+   * item that names the serving column was prepared by the gateway, and stays as it is.
+   */
+  private List<NamedVector> inColumns(List<NamedVector> given, String field) {
+    Optional<NamedVector> own = NamedVectors.find(given, NamedVectors.DEFAULT);
+    Embedding serving = Embedding.serving(definition);
+    if (own.isEmpty()
+        || (serving.isColumn() && NamedVectors.find(given, serving.name()).isPresent())) {
+      return given;
+    }
+    var placed = new ArrayList<>(NamedVectors.named(given));
+    if (VectorKind.of(own.get()).isPresent()) {
+      placed.add(
+          serving.own(VectorChecks.checked(own.get(), definition, field + ".vector").getDense()));
+    } else {
+      placed.removeIf(vector -> Embedding.namesColumn(vector.getName()));
+      Embedding.all(definition).forEach(one -> placed.add(one.own(ByteString.EMPTY)));
+    }
+    return placed;
+  }
+
   private List<NamedVector> ofRecord(List<NamedVector> given, String field) {
     if (given.isEmpty()) {
       return given;
@@ -140,14 +184,18 @@ final class WriteValidation {
 
   private List<NamedVector> vectors(List<NamedVector> given, String field) {
     var checked = new ArrayList<NamedVector>(given.size());
-    for (NamedVector vector : NamedVectors.sorted(given)) {
+    boolean columns = Embedding.hasColumns(definition);
+    for (NamedVector vector : NamedVectors.sorted(columns ? inColumns(given, field) : given)) {
       String name = vector.getName();
       String path = field + (name.isEmpty() ? ".vector" : ".vectors." + name);
       if (!checked.isEmpty() && checked.getLast().getName().equals(name)) {
         throw new VecraftException(
             ErrorCode.INVALID_ARGUMENT, "the vector appears more than once in the record", path);
       }
-      if (VectorKind.of(vector).isPresent()) {
+      if (Embedding.namesColumn(name) || (columns && name.isEmpty())) {
+        VectorChecks.checkEmbedded(vector, definition, field + ".vector");
+        checked.add(vector);
+      } else if (VectorKind.of(vector).isPresent()) {
         checked.add(VectorChecks.checked(vector, definition, path));
       } else {
         var _ = VectorChecks.definition(name, definition, path);

@@ -19,9 +19,11 @@ public interface Declarations {
   }
 
   /**
-   * Checks the name of a vector.
+   * The name under which records have a vector.
    *
    * @throws FilterException when the collection has no such vector
    */
-  default void checkVector(String name) {}
+  default String storedVector(String name) {
+    return name;
+  }
 }

@@ -89,10 +89,7 @@ public record TypedFilter(Filter filter, List<String> remarks) {
           yield geo;
         }
         case Filter.ElemMatch match -> elemMatch(match);
-        case Filter.HasVector vector -> {
-          declarations.checkVector(vector.name());
-          yield vector;
-        }
+        case Filter.HasVector(String name) -> new Filter.HasVector(declarations.storedVector(name));
         case Filter.Null isNull -> isNull;
         case Filter.Size size -> size;
         case Filter.Ids ids -> ids;

@@ -1,5 +1,6 @@
 package io.vecraft.storage.read;
 
+import io.vecraft.journal.api.Embedding;
 import io.vecraft.proto.journal.NamedVector;
 import java.util.Comparator;
 import java.util.List;
@@ -39,5 +40,12 @@ public final class NamedVectors {
   /** The vectors without the default one. */
   public static List<NamedVector> named(List<NamedVector> vectors) {
     return vectors.stream().filter(vector -> !vector.getName().equals(DEFAULT)).toList();
+  }
+
+  /** The vectors without the columns of embeddings. */
+  public static List<NamedVector> listed(List<NamedVector> vectors) {
+    return vectors.isEmpty()
+        ? vectors
+        : vectors.stream().filter(vector -> !Embedding.namesColumn(vector.getName())).toList();
   }
 }

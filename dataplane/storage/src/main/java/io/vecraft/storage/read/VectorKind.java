@@ -1,5 +1,6 @@
 package io.vecraft.storage.read;
 
+import io.vecraft.journal.api.Embedding;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.VectorDefinition;
 import java.util.Locale;
@@ -12,7 +13,9 @@ public enum VectorKind {
   /** Numbers at some of 2^32 indices. */
   SPARSE,
   /** Any number of dense rows. */
-  MULTI;
+  MULTI,
+  /** A dense vector for each passage of a text; only the column of an embedding has this kind. */
+  PASSAGES;
 
   /** The kind that a definition names; one that only a later release knows is refused. */
   public static VectorKind of(VectorDefinition definition) {
@@ -28,6 +31,7 @@ public enum VectorKind {
       case "dense", "" -> Optional.of(DENSE);
       case "sparse" -> Optional.of(SPARSE);
       case "multi" -> Optional.of(MULTI);
+      case Embedding.KIND -> Optional.of(PASSAGES);
       default -> Optional.empty();
     };
   }
@@ -39,6 +43,9 @@ public enum VectorKind {
     }
     if (vector.hasSparse()) {
       return Optional.of(SPARSE);
+    }
+    if (vector.getPassagesCount() > 0) {
+      return Optional.of(PASSAGES);
     }
     return vector.getMultiCount() > 0 ? Optional.of(MULTI) : Optional.empty();
   }

@@ -41,6 +41,7 @@ public final class WireReads {
         .setMetadata(WireBytes.of(record.metadata()))
         .setVector(WireBytes.of(record.vector()))
         .addAllVectors(record.vectors())
+        .addAllEmbeddings(record.embeddings())
         .build();
   }
 
@@ -50,7 +51,8 @@ public final class WireReads {
         record.getVersion(),
         WireBytes.bytes(record.getMetadata()),
         WireBytes.floats(record.getVector()),
-        record.getVectorsList());
+        record.getVectorsList(),
+        record.getEmbeddingsList());
   }
 
   /** The records in their order. */

@@ -6,6 +6,7 @@ import io.vecraft.coordinator.AliasGuard;
 import io.vecraft.coordinator.Allowance;
 import io.vecraft.coordinator.Warning;
 import io.vecraft.edge.auth.Decision.Extent;
+import io.vecraft.journal.api.Embedding;
 import io.vecraft.journal.api.Tenants;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
@@ -295,8 +296,8 @@ public final class Permit {
   }
 
   /**
-   * Holds later reads and writes of the call to a collection with these embedding settings. A name
-   * may stand for another collection by then: after a swap, or a drop and a creation.
+   * Holds later reads and writes of the call to a collection with this {@link Embedding#key}. A
+   * name may stand for another collection by then: after a swap, or a drop and a creation.
    *
    * @throws VecraftException {@code unavailable} if the call has relied on other settings
    */
@@ -308,6 +309,27 @@ public final class Permit {
     } else if (!before.equals(settings)) {
       throw AliasGuard.otherEmbedding(name);
     }
+  }
+
+  /**
+   * Lets the call begin again with the present embeddings of the collections that it was checked
+   * for.
+   *
+   * @return whether any has changed
+   */
+  public synchronized boolean followEmbeddings(Catalog newest) {
+    var now = new HashMap<>(embeddings);
+    for (String name : embeddings.keySet()) {
+      newest
+          .resolve(name)
+          .filter(state ->
+              passed.stream().anyMatch(check -> check.id().equals(Optional.of(state.getId()))))
+          .ifPresent(state -> now.put(name, Embedding.key(state.getDefinition())));
+    }
+    boolean changed = !now.equals(embeddings);
+    embeddings = Map.copyOf(now);
+    scope = null;
+    return changed;
   }
 
   /** The grant that allows the call in a collection, which it may have reached by a moved alias. */
@@ -425,7 +447,7 @@ public final class Permit {
       throw refusal(need, decision, found);
     }
     if (!own.equals(name) && endpoint.mayEmbed()) {
-      remember(name, found.orElseThrow().getEmbeddingJson());
+      remember(name, Embedding.key(found.orElseThrow()));
     }
     tenant = decision.tenant();
     passed.add(new Passed(need, decision, state.map(CollectionState::getId)));

@@ -172,6 +172,11 @@ public final class PageFields {
               (tree, highlight) -> highlight.ifPresent(tree::setHighlight),
               "Adds the passages in which the words occur")
           .field(
+              "passages",
+              whole(0, QueryLimits.HIT_PASSAGES_MAX).documentedDefault(1),
+              QueryTree.Builder::setPassages,
+              "The best passages that each result shows, if the collection's embedding has passages")
+          .field(
               "total",
               Types.BOOL,
               QueryTree.Builder::setTotal,

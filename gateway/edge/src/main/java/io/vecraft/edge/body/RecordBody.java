@@ -18,6 +18,7 @@ import io.vecraft.edge.limits.Limit;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.index.metadata.MetadataEdit;
 import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.proto.journal.PassageVector;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -75,6 +76,11 @@ public final class RecordBody {
                 VectorValues.BY_NAME,
                 (p, v) -> p.vectors = Optional.of(v),
                 "Its named vectors")
+            .field(
+                "passages",
+                VectorValues.PASSAGES,
+                (p, v) -> p.passages = v,
+                "The passages of its text as they were read, which spares embedding it")
             .field(
                 "text",
                 STRING,
@@ -211,6 +217,7 @@ public final class RecordBody {
     private Optional<List<NamedVector>> vectors = Optional.empty();
     private Optional<String> text = Optional.empty();
     private byte[] metadata = new byte[0];
+    private List<PassageVector> passages = List.of();
     private boolean replace;
     private Optional<String> at = Optional.empty();
     private List<String> remove = List.of();
@@ -230,7 +237,8 @@ public final class RecordBody {
           vectors,
           text,
           metadata,
-          checks.condition(ifAbsent, ifPresent, ifVersion, path));
+          checks.condition(ifAbsent, ifPresent, ifVersion, path),
+          passages);
     }
 
     WriteItem.Patch patch(Checks checks, String path) {

@@ -10,6 +10,7 @@ import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.json.Fields;
 import io.vecraft.edge.json.JsonIn;
 import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.proto.journal.PassageVector;
 import io.vecraft.proto.journal.SparseVector;
 import io.vecraft.storage.rpc.WireBytes;
 import java.util.ArrayList;
@@ -50,6 +51,34 @@ final class VectorValues {
               in.isNull()
                   ? NamedVector.getDefaultInstance()
                   : NamedVector.newBuilder().setDense(WireBytes.of(bodies.vector(in))).build());
+
+  private static final int PASSAGES_MAX = 1 << 20;
+
+  private static final Table<PassageVector.Builder> PASSAGE =
+      new Table<PassageVector.Builder>("WrittenPassage")
+          .field(
+              "start",
+              Types.whole(0, Integer.MAX_VALUE),
+              PassageVector.Builder::setStart,
+              "In code points of the text")
+          .needs("start")
+          .field(
+              "end", Types.whole(1, Integer.MAX_VALUE), PassageVector.Builder::setEnd, "Exclusive")
+          .needs("end")
+          .field(
+              "vector",
+              Types.VECTOR,
+              (p, v) -> p.setVector(WireBytes.of(v)),
+              "Of that part of the text")
+          .needs("vector");
+
+  static final Type<List<PassageVector>> PASSAGES =
+      Shapes.list(
+          Type.of(
+              ref(PASSAGE),
+              (in, bodies) -> PASSAGE.read(in, bodies, PassageVector.newBuilder()).build()),
+          PASSAGES_MAX,
+          "passages");
 
   private VectorValues() {}
 

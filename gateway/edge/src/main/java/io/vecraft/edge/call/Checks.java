@@ -12,6 +12,7 @@ import io.vecraft.index.filter.FilterParser;
 import io.vecraft.index.metadata.MetadataEdit;
 import io.vecraft.index.metadata.MetadataPath;
 import io.vecraft.journal.api.CollectionNames;
+import io.vecraft.journal.api.Embedding;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -56,6 +57,9 @@ public final class Checks {
   public String vectorName(String name, int count, String field) {
     if (name.isEmpty()) {
       throw invalid("a name is empty; the default vector belongs in the field vector", field);
+    }
+    if (Embedding.namesColumn(name)) {
+      throw invalid("the name of a vector has no control characters", field);
     }
     if (count > CollectionAdmin.VECTORS_MAX) {
       throw new VecraftException(

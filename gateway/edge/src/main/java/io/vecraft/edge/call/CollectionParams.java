@@ -8,6 +8,7 @@ import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.write.CollectionAdmin;
 import io.vecraft.coordinator.write.CollectionAdmin.Alteration;
 import io.vecraft.edge.embedding.EmbeddingProviders;
+import io.vecraft.edge.embedding.PassageSettings;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.proto.journal.CollectionDefinition;
@@ -160,10 +161,11 @@ public final class CollectionParams {
     if (dimension != 0) {
       embedding = withDimension(embeddings, embedding, dimension);
     }
-    return definition
-        .setEmbeddingJson(embedding)
-        .setDimension(impliedDimension(embeddings, embedding, dimension))
-        .build();
+    int implied = impliedDimension(embeddings, embedding, dimension);
+    if (PassageSettings.in(embedding).isPresent()) {
+      definition.getEmbeddingColumnBuilder().setNumber(1).setDimension(implied).setPassages(true);
+    }
+    return definition.setEmbeddingJson(embedding).setDimension(implied).build();
   }
 
   private static String withDimension(EmbeddingProviders embeddings, String json, int dimension) {

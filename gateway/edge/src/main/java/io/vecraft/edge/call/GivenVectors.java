@@ -30,11 +30,11 @@ import java.util.function.IntFunction;
  * </ul>
  */
 final class GivenVectors {
-  private static final String FOREIGN =
+  static final String FOREIGN =
       "the vector is not the one that the collection's embedding makes of the text, so a search by"
           + " meaning may miss the record. Unless that is intended, write the records without their"
           + " vectors. Others may be affected too";
-  private static final String UNCHECKED =
+  static final String UNCHECKED =
       "the vector is stored as given, and could not be compared with the text: ";
 
   /** The part of a call's time that one comparison may take; the write needs the rest. */
@@ -150,7 +150,7 @@ final class GivenVectors {
     }
   }
 
-  private static Call briefly(Call call) {
+  static Call briefly(Call call) {
     return call.until(
         new Deadline(System.nanoTime() + call.deadline().remainingNanos() / TIME_PART));
   }

@@ -29,6 +29,7 @@ public final class Queries {
           "order_by",
           "group_by",
           "highlight",
+          "passages",
           "from_id",
           "numeric_ids");
 

@@ -2,6 +2,8 @@ package io.vecraft.edge.call;
 
 import io.vecraft.coordinator.write.Condition;
 import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.proto.journal.PassageVector;
+import io.vecraft.storage.rpc.WireBytes;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,6 +16,7 @@ import java.util.Optional;
  * @param vectors the named ones; an empty list differs from an omitted field
  * @param metadata a JSON object in UTF-8; empty for none
  * @param condition what must hold
+ * @param passages of its text, as they were read; the vector is that of the first
  */
 public record RecordParams(
     String path,
@@ -22,4 +25,26 @@ public record RecordParams(
     Optional<List<NamedVector>> vectors,
     Optional<String> text,
     byte[] metadata,
-    Condition condition) {}
+    Condition condition,
+    List<PassageVector> passages) {
+  /** A client that has read a record and changed its vector means that vector, not the passages. */
+  public RecordParams {
+    if (!passages.isEmpty()) {
+      float[] first = WireBytes.floats(passages.getFirst().getVector());
+      vector = vector.or(() -> Optional.of(first));
+      passages = StoredTexts.isCopy(vector.orElseThrow(), first) ? passages : List.of();
+    }
+  }
+
+  /** A record without passages. */
+  public RecordParams(
+      String path,
+      String id,
+      Optional<float[]> vector,
+      Optional<List<NamedVector>> vectors,
+      Optional<String> text,
+      byte[] metadata,
+      Condition condition) {
+    this(path, id, vector, vectors, text, metadata, condition, List.of());
+  }
+}

@@ -63,8 +63,9 @@ final class StoredTexts {
   /** The same for any number and size of records, in as many reads as that takes. */
   void readEach(Call call, String collection, List<String> ids, Consumer<RecordView> then) {
     for (List<String> some : Lists.partition(ids, IDS_PER_READ)) {
+      Collection<RecordView> found = List.of();
       try {
-        read(call, collection, some).values().forEach(then);
+        found = read(call, collection, some).values();
       } catch (VecraftException e) {
         if (e.code() != ErrorCode.LIMIT_EXCEEDED || some.size() == 1) {
           throw e;
@@ -72,6 +73,7 @@ final class StoredTexts {
         readEach(call, collection, some.subList(0, some.size() / 2), then);
         readEach(call, collection, some.subList(some.size() / 2, some.size()), then);
       }
+      found.forEach(then);
     }
   }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.AliasGuard;
 import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.Read;
@@ -12,8 +13,10 @@ import io.vecraft.edge.embedding.EmbeddingProvider;
 import io.vecraft.edge.embedding.EmbeddingProvider.Embedded;
 import io.vecraft.edge.embedding.EmbeddingProvider.Purpose;
 import io.vecraft.edge.embedding.EmbeddingProviders;
+import io.vecraft.edge.embedding.PassageSplitter;
 import io.vecraft.edge.limits.Gate;
 import io.vecraft.edge.model.EmbeddingWork;
+import io.vecraft.journal.api.Embedding;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.proto.journal.CollectionDefinition;
 import java.util.List;
@@ -58,13 +61,39 @@ public final class TextEmbedder {
     return !settings(call, collection).isEmpty();
   }
 
-  /** The same as far as this process knows the collection. It never waits. */
+  /**
+   * The same without relying on it; false for a missing collection, for which it asks the journal.
+   */
   boolean isKnownToEmbed(String collection) {
     return catalog
         .get()
         .resolve(collection)
+        .or(() -> newest.get().resolve(collection))
         .filter(state -> !state.getDefinition().getEmbeddingJson().isEmpty())
         .isPresent();
+  }
+
+  /** Runs a request, and again if the embeddings of its collection have changed meanwhile. */
+  <T> T preparing(Call call, Supplier<T> request) {
+    while (true) {
+      try {
+        return request.get();
+      } catch (VecraftException e) {
+        if (!isOutdated(call, e.reason())) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /** Whether such a change has caused the failure with this message; the call then follows it. */
+  boolean isOutdated(Call call, String message) {
+    return AliasGuard.isOtherEmbedding(message) && call.permit().followEmbeddings(newest.get());
+  }
+
+  /** See {@link EmbeddingProviders#splitter}. */
+  PassageSplitter splitter(Call call, Embedding embedding) {
+    return providers.splitter(embedding.json(), call.deadline());
   }
 
   /** See {@link EmbeddingProvider#comparedMax}. */
@@ -80,11 +109,23 @@ public final class TextEmbedder {
    */
   float[][] embedDocuments(
       Call call, String collection, List<String> texts, IntFunction<List<Subject>> records) {
+    return texts.isEmpty()
+        ? new float[0][]
+        : embedDocuments(call, collection, settings(call, collection), texts, records);
+  }
+
+  /** The same with the settings of any embedding of the collection. */
+  float[][] embedDocuments(
+      Call call,
+      String collection,
+      String settings,
+      List<String> texts,
+      IntFunction<List<Subject>> records) {
     if (texts.isEmpty()) {
       return new float[0][];
     }
     String field = records.apply(0).stream().findFirst().map(Subject::field).orElse("text");
-    Embedded made = embed(call, collection, texts, Purpose.DOCUMENT, field);
+    Embedded made = embed(call, collection, settings, texts, Purpose.DOCUMENT, field);
     made.cut()
         .ifPresent(cut ->
             cut.positions().stream()
@@ -111,7 +152,8 @@ public final class TextEmbedder {
   /** The same for texts that stand in different fields. */
   float[][] embedQueries(
       Call call, String collection, List<String> texts, IntFunction<String> field) {
-    Embedded made = embed(call, collection, texts, Purpose.QUERY, field.apply(0));
+    Embedded made =
+        embed(call, collection, settings(call, collection), texts, Purpose.QUERY, field.apply(0));
     made.cut()
         .ifPresent(cut -> {
           int first = cut.positions().getFirst();
@@ -132,8 +174,12 @@ public final class TextEmbedder {
   }
 
   private Embedded embed(
-      Call call, String collection, List<String> texts, Purpose purpose, String field) {
-    String settings = settings(call, collection);
+      Call call,
+      String collection,
+      String settings,
+      List<String> texts,
+      Purpose purpose,
+      String field) {
     EmbeddingProvider provider = provider(collection, settings, field);
     boolean counted = provider.mayWait(purpose);
     boolean kept = counted && purpose == Purpose.DOCUMENT;
@@ -147,7 +193,7 @@ public final class TextEmbedder {
       return made;
     } catch (VecraftException e) {
       boolean late = e.code() == ErrorCode.EMBEDDING_UNAVAILABLE;
-      throw kept && late && unfinished.hasAdvanced(call.requestId()) ? e.withProgress() : e;
+      throw kept && late ? e.withEmbedded(unfinished.advance(call.requestId())) : e;
     }
   }
 
@@ -163,9 +209,14 @@ public final class TextEmbedder {
   }
 
   private String settings(Call call, String collection) {
-    String settings = definition(collection).getEmbeddingJson();
-    call.permit().relyOnEmbedding(collection, settings);
-    return settings;
+    return reliedOn(call, collection).getEmbeddingJson();
+  }
+
+  /** The definition, on whose embeddings the call relies from here on. */
+  CollectionDefinition reliedOn(Call call, String collection) {
+    CollectionDefinition definition = definition(collection);
+    call.permit().relyOnEmbedding(collection, Embedding.key(definition));
+    return definition;
   }
 
   /** The definition that says what can be done with a text. May block. */

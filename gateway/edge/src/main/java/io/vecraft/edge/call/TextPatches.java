@@ -8,6 +8,7 @@ import io.vecraft.edge.call.StoredTexts.Pair;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.index.metadata.MetadataException;
 import io.vecraft.index.metadata.MetadataJson;
+import io.vecraft.journal.api.Embedding;
 import io.vecraft.storage.read.NamedVectors;
 import io.vecraft.storage.read.RecordView;
 import java.nio.ByteOrder;
@@ -28,16 +29,16 @@ import java.util.stream.IntStream;
  * concurrent use.
  */
 final class TextPatches {
-  private static final String KEPT =
+  static final String KEPT =
       "the vector stays, because the collection's embedding did not make it of the stored text. To"
           + " embed the text, upsert the record without a vector";
-  private static final String WITHOUT =
+  static final String WITHOUT =
       "the record still has no vector. To embed its text, upsert the record";
-  private static final String ORPHANED =
+  static final String ORPHANED =
       "the text is removed and the vector stays; \"vector\": null in a patch removes it too";
 
   /** No record has this version. */
-  private static final long NEVER = 1;
+  static final long NEVER = 1;
 
   private final StoredTexts stored;
   private final TextEmbedder texts;
@@ -64,6 +65,11 @@ final class TextPatches {
    */
   List<WriteItem> prepare(
       Call call, String collection, List<WriteItem.Patch> patches, FieldAt field) {
+    if (patches.stream().anyMatch(patch -> patch.touchesText() || vectorOf(patch).isPresent())
+        && texts.isKnownToEmbed(collection)
+        && texts.reliedOn(call, collection).hasEmbeddingColumn()) {
+      return inColumn(call, collection, patches, field);
+    }
     // A patch that removes the default vector needs none made of its text.
     List<Integer> concerned =
         IntStream.range(0, patches.size())
@@ -107,6 +113,29 @@ final class TextPatches {
     return items;
   }
 
+  private List<WriteItem> inColumn(
+      Call call, String collection, List<WriteItem.Patch> patches, FieldAt field) {
+    Embedding serving = Embedding.serving(texts.reliedOn(call, collection));
+    var column =
+        new ColumnPatches(
+            call, serving, new PassageEmbedder(texts, checks, call, collection, serving), patches);
+    Map<String, List<Integer>> positions = column.concerned();
+    stored.readEach(
+        call,
+        collection,
+        List.copyOf(positions.keySet()),
+        record -> {
+          for (int i : positions.getOrDefault(record.id(), List.of())) {
+            column.plan(
+                i,
+                record,
+                merged(record, patches.get(i)),
+                new Subject(record.id(), field.of(i) + ".text"));
+          }
+        });
+    return column.embed();
+  }
+
   /** Names a field by the position of its patch. */
   @FunctionalInterface
   interface FieldAt {
@@ -134,7 +163,7 @@ final class TextPatches {
   }
 
   /** The default vector that a patch brings; it has no numbers if the patch removes it. */
-  private static Optional<float[]> vectorOf(WriteItem.Patch patch) {
+  static Optional<float[]> vectorOf(WriteItem.Patch patch) {
     return NamedVectors.find(patch.vectors(), NamedVectors.DEFAULT)
         .map(named -> {
           FloatBuffer numbers =

@@ -53,11 +53,11 @@ final class UnfinishedWork {
         .work();
   }
 
-  /** Whether any work of a request has got vectors since this was last asked. */
-  boolean hasAdvanced(String requestId) {
-    boolean advanced = false;
+  /** How many vectors the work of a request has got since this was last asked. */
+  int advance(String requestId) {
+    int advanced = 0;
     for (Entry entry : kept.asMap().values()) {
-      advanced |= entry.requestId().equals(requestId) && entry.work().hasAdvanced();
+      advanced += entry.requestId().equals(requestId) ? entry.work().advance() : 0;
     }
     return advanced;
   }

@@ -2,11 +2,13 @@ package io.vecraft.edge.call;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.Read;
 import io.vecraft.coordinator.write.RecordText;
 import io.vecraft.coordinator.write.WriteItem;
 import io.vecraft.edge.call.CallWarnings.Subject;
+import io.vecraft.journal.api.Embedding;
 import io.vecraft.journal.api.TextFields;
 import io.vecraft.proto.journal.CollectionDefinition;
 import java.util.ArrayList;
@@ -40,10 +42,12 @@ final class Upserts {
   private final QueryProcessor query;
   private final Checks checks;
   private final GivenVectors given;
+  private final StoredTexts stored;
 
   Upserts(TextEmbedder texts, QueryProcessor query, StoredTexts stored, Checks checks) {
     this.given = new GivenVectors(stored, texts);
     this.query = query;
+    this.stored = stored;
     this.texts = texts;
     this.checks = checks;
   }
@@ -69,7 +73,12 @@ final class Upserts {
       }
       upserts.add(upsert);
     }
-    if (texts.isKnownToEmbed(collection)) {
+    boolean embeds = texts.isKnownToEmbed(collection);
+    if (embeds && texts.reliedOn(call, collection).hasEmbeddingColumn()) {
+      return new ColumnUpserts(texts, stored, checks, call, collection).of(records, upserts, path);
+    }
+    warnOfPassages(call, records);
+    if (embeds) {
       given
           .outdated(call, collection, upserts, path)
           .forEach((i, text) ->
@@ -92,6 +101,18 @@ final class Upserts {
     return upserts;
   }
 
+  private static void warnOfPassages(Call call, List<RecordParams> records) {
+    for (RecordParams record : records) {
+      if (record.passages().size() > 1) {
+        call.warnings()
+            .add(
+                Warning.NO_PASSAGES,
+                new Subject(record.id(), Checks.under(record.path(), "passages")),
+                "the collection has no embedding with passages, so only the vector of the first is stored");
+      }
+    }
+  }
+
   private CollectionDefinition definition(
       Call call, String collection, List<RecordParams> records) {
     try {
@@ -104,7 +125,7 @@ final class Upserts {
           refuses
               ? query.read(new Read.Describe(collection, call.deadline())).state().getDefinition()
               : known;
-      call.permit().relyOnEmbedding(collection, used.getEmbeddingJson());
+      call.permit().relyOnEmbedding(collection, Embedding.key(used));
       return used;
     } catch (VecraftException e) {
       if (e.code() == ErrorCode.COLLECTION_NOT_FOUND

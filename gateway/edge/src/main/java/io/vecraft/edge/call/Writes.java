@@ -2,6 +2,7 @@ package io.vecraft.edge.call;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.AliasGuard;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.write.Ack;
 import io.vecraft.coordinator.write.Batch;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -98,10 +100,16 @@ public final class Writes {
           "the batch has %d operations, allowed are %d".formatted(changes.size(), CHANGES_MAX),
           "operations");
     }
+    return embedder.preparing(call, () -> applied(call, collection, changes, ack, stopAtMissing));
+  }
+
+  private BatchAnswer applied(
+      Call call, String collection, List<Change> changes, Ack ack, boolean stopAtMissing) {
     var operations = new ArrayList<Batch.Operation>(changes.size());
     for (Change change : changes) {
       operations.add(operation(call, collection, change, operations.size()));
     }
+    relyOnEmbeddings(call, collection);
     var batch = new Batch(operations, texts(call), ack, stopAtMissing);
     return embedder.succeeded(call, writes.batch(call.writeContext(), collection, batch));
   }
@@ -136,6 +144,13 @@ public final class Writes {
     };
   }
 
+  /** The write path has patches prepared only after it has got the call's guard. */
+  private void relyOnEmbeddings(Call call, String collection) {
+    if (embedder.isKnownToEmbed(collection)) {
+      var _ = embedder.reliedOn(call, collection);
+    }
+  }
+
   private FilterPatch.Texts texts(Call call) {
     return (name, items) -> patches.prepare(call, name, items, i -> "metadata");
   }
@@ -145,8 +160,7 @@ public final class Writes {
     call.permit().check(collection);
     WriteAnswer answer;
     try {
-      List<WriteItem.Upsert> items = upserts.of(call, collection, List.of(params), _ -> "");
-      answer = writes.upsert(call.writeContext(), collection, items, ack);
+      answer = upsert(call, collection, List.of(params), _ -> "", ack);
     } catch (VecraftException e) {
       throw withoutArray(e);
     }
@@ -155,12 +169,41 @@ public final class Writes {
 
   public WriteAnswer batch(Call call, String collection, List<RecordParams> batch, Ack ack) {
     call.permit().check(collection);
-    List<WriteItem.Upsert> items = upserts.of(call, collection, batch, i -> "vectors[" + i + "]");
-    return embedder.succeeded(call, writes.upsert(call.writeContext(), collection, items, ack));
+    return embedder.succeeded(
+        call, upsert(call, collection, batch, i -> "vectors[" + i + "]", ack));
+  }
+
+  /**
+   * A change of the embeddings may refuse some of the records; the journal knows the others again.
+   */
+  private WriteAnswer upsert(
+      Call call, String collection, List<RecordParams> records, IntFunction<String> path, Ack ack) {
+    Supplier<WriteAnswer> write =
+        () -> {
+          List<WriteItem.Upsert> items = upserts.of(call, collection, records, path);
+          return writes.upsert(call.writeContext(), collection, items, ack);
+        };
+    WriteAnswer answer = embedder.preparing(call, write);
+    while (answer.results().stream()
+        .map(ItemResult::message)
+        .filter(AliasGuard::isOtherEmbedding)
+        .limit(1)
+        .anyMatch(message -> embedder.isOutdated(call, message))) {
+      try {
+        answer = embedder.preparing(call, write);
+      } catch (VecraftException e) {
+        break; // The error would hide the records that are written.
+      }
+    }
+    return answer;
   }
 
   public Single patch(Call call, String collection, WriteItem.Patch item, Ack ack) {
     call.permit().check(collection);
+    return embedder.preparing(call, () -> patched(call, collection, item, ack));
+  }
+
+  private Single patched(Call call, String collection, WriteItem.Patch item, Ack ack) {
     try {
       for (int attempt = 0; ; attempt++) {
         WriteItem prepared =
@@ -222,10 +265,13 @@ public final class Writes {
   public FilterAnswer patchByFilter(
       Call call, String collection, Filter filter, WriteItem.Patch change, Ack ack) {
     call.permit().checkByFilter(collection);
+    relyOnEmbeddings(call, collection);
     var patch = new FilterPatch(filter, change, texts(call));
     try {
       return embedder.succeeded(
-          call, writes.patchByFilter(call.writeContext(), collection, patch, ack));
+          call,
+          embedder.preparing(
+              call, () -> writes.patchByFilter(call.writeContext(), collection, patch, ack)));
     } catch (VecraftException e) {
       throw withoutArray(e);
     }
@@ -233,6 +279,10 @@ public final class Writes {
 
   public WriteAnswer transaction(Call call, List<Step> steps, Ack ack) {
     call.permit().checkSteps(steps.stream().map(Writes::need).toList());
+    return embedder.preparing(call, () -> committed(call, steps, ack));
+  }
+
+  private WriteAnswer committed(Call call, List<Step> steps, Ack ack) {
     Map<Integer, WriteItem> records = upserts(call, steps);
     for (int attempt = 0; ; attempt++) {
       List<TransactionOperation> operations = operations(call, steps, records);

@@ -3,6 +3,7 @@ package io.vecraft.edge.embedding;
 import io.vecraft.common.Deadline;
 import io.vecraft.coordinator.Warning;
 import io.vecraft.edge.model.EmbeddingWork;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
@@ -43,6 +44,14 @@ public interface EmbeddingProvider {
     static Optional<Cut> of(List<Integer> positions, String message) {
       return positions.isEmpty() ? Optional.empty() : Optional.of(new Cut(positions, message));
     }
+  }
+
+  /**
+   * Splits into passages of so many tokens. Without a tokenizer, four bytes of UTF-8 count as one.
+   */
+  default PassageSplitter splitter(int tokens, Deadline deadline) {
+    return new PassageSplitter(
+        text -> Math.ceilDiv(text.getBytes(StandardCharsets.UTF_8).length, 4), tokens, tokens);
   }
 
   /** Whether a call may wait long: for another service, or behind other calls. */

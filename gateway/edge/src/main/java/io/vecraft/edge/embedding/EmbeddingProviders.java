@@ -42,13 +42,21 @@ public final class EmbeddingProviders {
   public record Completed(String json, Optional<String> metric, List<Warning> warnings) {}
 
   /**
-   * Adds to the settings of a local model what its files say; others stay as they are. Blocks while
-   * the model is loaded.
+   * Adds to the settings of a local model what its files say, and writes {@code passages} out.
+   * Blocks while the model is loaded.
    *
    * @param presentJson the settings of the collection of that name; empty if there are none
    * @throws io.vecraft.common.error.VecraftException with the field
    */
   public Completed complete(String embeddingJson, String presentJson, Deadline deadline) {
+    Completed model = completeModel(embeddingJson, presentJson, deadline);
+    return new Completed(
+        PassageSettings.complete(model.json(), embeddingJson, presentJson),
+        model.metric(),
+        model.warnings());
+  }
+
+  private Completed completeModel(String embeddingJson, String presentJson, Deadline deadline) {
     if (!isLocal(embeddingJson)) {
       return new Completed(embeddingJson, Optional.empty(), List.of());
     }
@@ -117,6 +125,14 @@ public final class EmbeddingProviders {
       providers.clear();
     }
     return Optional.of(providers.computeIfAbsent(embeddingJson, this::make));
+  }
+
+  /** How the embedding with these settings splits texts. Blocks while its model is loaded. */
+  public PassageSplitter splitter(String embeddingJson, Deadline deadline) {
+    return PassageSettings.in(embeddingJson)
+        .map(
+            passages -> provider(embeddingJson).orElseThrow().splitter(passages.tokens(), deadline))
+        .orElse(PassageSplitter.NONE);
   }
 
   private EmbeddingProvider make(String embeddingJson) {

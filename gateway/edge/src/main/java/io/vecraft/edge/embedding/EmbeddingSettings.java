@@ -42,13 +42,21 @@ sealed interface EmbeddingSettings
     String provider = Reader.text(node, "provider");
     return switch (provider) {
       case "hashing" -> {
-        Reader.known(node, Set.of("provider", "dimension"));
+        Reader.known(node, Set.of("provider", "dimension", PassageSettings.FIELD));
         yield new Hashing(
             node.has("dimension") ? Reader.dimension(node) : HashingEmbedder.DIMENSION_DEFAULT);
       }
       case "openai" -> {
         Reader.known(
-            node, Set.of("provider", "url", "model", "dimension", "api_key_ref", "send_dimension"));
+            node,
+            Set.of(
+                "provider",
+                "url",
+                "model",
+                "dimension",
+                "api_key_ref",
+                "send_dimension",
+                PassageSettings.FIELD));
         yield new OpenAi(
             Reader.url(node, policy),
             Reader.text(node, "model"),
@@ -75,7 +83,7 @@ sealed interface EmbeddingSettings
             && dimension == HashingEmbedder.DIMENSION_DEFAULT;
     return node.has("dimension") || implied
         ? json
-        : ((ObjectNode) node).put("dimension", dimension).toString();
+        : PassageSettings.last(((ObjectNode) node).put("dimension", dimension)).toString();
   }
 
   /** Reads single settings. */

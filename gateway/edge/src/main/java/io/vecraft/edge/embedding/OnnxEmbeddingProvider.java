@@ -26,6 +26,14 @@ record OnnxEmbeddingProvider(OnnxSettings settings, LocalModels models)
   }
 
   @Override
+  public PassageSplitter splitter(int tokens, Deadline deadline) {
+    SentenceModel model = models.get(settings.defined(), deadline);
+    int most = settings.options().maxTokens();
+    return new PassageSplitter(
+        text -> model.tokensOf(text, settings.options()), Math.min(tokens, most), most);
+  }
+
+  @Override
   public boolean mayWait(Purpose purpose) {
     return purpose == Purpose.DOCUMENT;
   }
@@ -57,6 +65,8 @@ record OnnxEmbeddingProvider(OnnxSettings settings, LocalModels models)
             settings.options().maxTokens(),
             query ? "query" : "text",
             settings.options().rare().keepEnd() ? "end" : "beginning",
-            query ? "" : "; the text is stored whole. Split long texts into passages");
+            query
+                ? ""
+                : "; the text is stored whole. An embedding with \"passages\": true finds all of it");
   }
 }

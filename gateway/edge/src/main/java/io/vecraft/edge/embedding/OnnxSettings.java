@@ -37,7 +37,8 @@ record OnnxSettings(
           "do_lower_case",
           "include_prompt",
           "truncation_side",
-          "truncate_dim");
+          "truncate_dim",
+          PassageSettings.FIELD);
 
   /** Reads settings that are complete. */
   static OnnxSettings read(JsonNode node) {

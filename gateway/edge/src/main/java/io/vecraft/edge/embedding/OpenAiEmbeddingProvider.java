@@ -245,7 +245,9 @@ final class OpenAiEmbeddingProvider implements EmbeddingProvider {
         .formatted(
             settings.model(),
             query ? "query" : "text",
-            query ? "" : "; the text is stored whole. Split long texts into passages");
+            query
+                ? ""
+                : "; the text is stored whole. An embedding with \"passages\": true finds all of it");
   }
 
   /**

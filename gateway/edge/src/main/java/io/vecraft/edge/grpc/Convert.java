@@ -188,7 +188,8 @@ final class Convert {
             record.getIfAbsent(),
             record.getIfPresent(),
             stamp(record.getIfVersion(), Checks.under(path, "if_version")),
-            path));
+            path),
+        VectorMessages.passages(record.getPassagesList(), checks, path));
   }
 
   /** Metadata in either form; empty where there is none. */
@@ -234,6 +235,7 @@ final class Convert {
         record.addVector(value);
       }
       record.putAllVectors(VectorMessages.of(view.vectors()));
+      view.passages().forEach(passage -> record.addPassages(VectorMessages.passage(passage)));
     }
     return record.build();
   }

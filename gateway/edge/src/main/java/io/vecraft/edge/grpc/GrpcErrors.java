@@ -37,6 +37,9 @@ final class GrpcErrors {
             .setDomain(DOMAIN)
             .putMetadata("request_id", requestId);
     e.field().ifPresent(field -> info.putMetadata("field", field));
+    if (e.embedded() > 0) {
+      info.putMetadata("embedded", Integer.toString(e.embedded()));
+    }
     com.google.rpc.Status.Builder status =
         com.google.rpc.Status.newBuilder()
             .setCode(Status.Code.valueOf(code.grpcStatus()).value())

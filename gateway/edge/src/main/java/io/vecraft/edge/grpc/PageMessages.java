@@ -5,6 +5,7 @@ import io.vecraft.edge.call.Pages;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.api.FacetResult;
 import io.vecraft.proto.api.FieldValue;
+import io.vecraft.proto.api.HitPassage;
 import io.vecraft.proto.api.Passage;
 import io.vecraft.proto.api.ScoredVector;
 import io.vecraft.proto.api.Total;
@@ -12,6 +13,7 @@ import io.vecraft.proto.query.QueryHit;
 import io.vecraft.proto.query.QueryPage;
 import io.vecraft.proto.storage.FacetCounts;
 import io.vecraft.proto.storage.FilterValue;
+import io.vecraft.proto.storage.FoundPassage;
 import io.vecraft.proto.storage.StoredRecord;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
@@ -70,6 +72,7 @@ final class PageMessages {
       hit.getScoresList().forEach(score -> scored.putScores(score.getSource(), score.getScore()));
     }
     hit.getHighlightsList().forEach(passage -> scored.addHighlights(passage(passage)));
+    hit.getRecord().getPassagesList().forEach(passage -> scored.addPassages(passage(passage)));
     if (hit.hasGroup()) {
       scored.setGroup(value(hit.getGroup()));
     }
@@ -89,6 +92,22 @@ final class PageMessages {
       passage.addRangesBuilder().setStart(found.getRanges(i)).setEnd(found.getRanges(i + 1));
     }
     return found.hasElement() ? passage.setElement(found.getElement()) : passage;
+  }
+
+  private static HitPassage.Builder passage(FoundPassage found) {
+    var passage =
+        HitPassage.newBuilder()
+            .setText(found.getText())
+            .setStart(found.getStart())
+            .setEnd(found.getEnd())
+            .setLine(found.getLine());
+    for (int i = 0; i < found.getRangesCount(); i += 2) {
+      passage.addRangesBuilder().setStart(found.getRanges(i)).setEnd(found.getRanges(i + 1));
+    }
+    if (found.getPage() > 0) {
+      passage.setPage(found.getPage());
+    }
+    return found.hasScore() ? passage.setScore(found.getScore()) : passage;
   }
 
   static Map<String, FacetResult> facets(QueryPage page) {

@@ -149,6 +149,7 @@ final class SearchGrpc extends VectorSearchServiceGrpc.VectorSearchServiceImplBa
 
   private static boolean hasPageField(SearchRequest request) {
     return request.hasOffset()
+        || request.hasPassages()
         || request.getFieldsCount() > 0
         || request.getFacetsCount() > 0
         || request.getOrderByCount() > 0

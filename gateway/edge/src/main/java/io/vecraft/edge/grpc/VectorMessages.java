@@ -6,9 +6,11 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.proto.api.DenseVector;
+import io.vecraft.proto.api.RecordPassage;
 import io.vecraft.proto.api.SparseVector;
 import io.vecraft.proto.api.VectorValue;
 import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.proto.journal.PassageVector;
 import io.vecraft.storage.rpc.WireBytes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -70,6 +72,32 @@ final class VectorMessages {
       vectors.add(read(vector, checks, Checks.under(path, "vector")));
     }
     return vectors;
+  }
+
+  /** The field {@code passages} of the record at {@code path}. */
+  static List<PassageVector> passages(List<RecordPassage> given, Checks checks, String path) {
+    var passages = new ArrayList<PassageVector>();
+    for (RecordPassage one : given) {
+      float[] vector =
+          checks.vector(
+              Convert.floats(one.getVectorCount(), one::getVector),
+              Checks.under(path, "passages[" + passages.size() + "].vector"));
+      passages.add(
+          PassageVector.newBuilder()
+              .setStart(one.getStart())
+              .setEnd(one.getEnd())
+              .setVector(WireBytes.of(vector))
+              .build());
+    }
+    return passages;
+  }
+
+  static RecordPassage passage(PassageVector stored) {
+    return RecordPassage.newBuilder()
+        .setStart(stored.getStart())
+        .setEnd(stored.getEnd())
+        .addAllVector(Floats.asList(WireBytes.floats(stored.getVector())))
+        .build();
   }
 
   private static ByteString row(DenseVector row, Checks checks, String path) {

@@ -24,6 +24,12 @@ public enum Limit implements ConfigurableLimit {
   METADATA_BYTES(
       "max-metadata-bytes", 1L << 20, 2, 16L << 20, "bytes of the metadata of one record"),
   TEXT_BYTES("max-text-bytes", 1L << 20, 1, 16L << 20, "bytes of a text to embed"),
+  PASSAGE_BYTES(
+      "max-passage-bytes",
+      64L << 20,
+      1_024,
+      1L << 30,
+      "bytes of the records of one write with the vectors of their passages; in a cluster the default is 16 MiB"),
   FILTER_BYTES("max-filter-bytes", 1L << 20, 16, 16L << 20, "bytes of a filter"),
   JSON_DEPTH("max-json-depth", 64, 8, 1_000, "nesting of a JSON body"),
   TIMEOUT_MS("max-timeout-ms", 300_000, 1, 3_600_000, "milliseconds that a request may ask for"),

@@ -56,10 +56,10 @@ public final class EmbeddingWork {
     return IntStream.range(0, size()).filter(this::isOpen).boxed().toList();
   }
 
-  /** Whether vectors were added since this was last asked. */
-  public boolean hasAdvanced() {
+  /** How many vectors were added since this was last asked. */
+  public int advance() {
     int done = size() - open().size();
-    return reported.getAndSet(done) < done;
+    return Math.max(0, done - reported.getAndSet(done));
   }
 
   /** Copies of all vectors; no text may be open. */

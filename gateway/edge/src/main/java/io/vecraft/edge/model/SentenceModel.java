@@ -194,6 +194,16 @@ public final class SentenceModel {
     throw !query && threads.batches().get() > batchesBefore ? late.withProgress() : late;
   }
 
+  /** The tokens of a document, with its prefix and the special ones. */
+  public int tokensOf(String text, ModelOptions options) {
+    try {
+      return whileOpen(
+          () -> tokenizer.ids(cleaned(options.documentPrefix() + text, options)).length);
+    } catch (ModelException e) {
+      throw LocalModels.error(name, e);
+    }
+  }
+
   private List<Runnable> tokenizing(
       List<String> texts, String prefix, ModelOptions options, Tokenizer.Tokens[] into) {
     var parts = new ArrayList<Runnable>();

@@ -82,7 +82,8 @@ final class Tokenizer implements AutoCloseable {
     }
   }
 
-  private long[] ids(String text) {
+  /** All tokens of a text, with the special ones. */
+  long[] ids(String text) {
     long encoding = LIB.encode(handle, text, true);
     long[] ids = LIB.getTokenIds(encoding);
     LIB.deleteEncoding(encoding);

@@ -10,13 +10,14 @@ import static io.vecraft.edge.response.Formats.list;
 import static io.vecraft.edge.response.Formats.object;
 
 import io.vecraft.edge.call.Journals;
+import io.vecraft.journal.api.Embedding;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.proto.journal.AliasAction;
-import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Precondition;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.TransactionOutcome;
+import io.vecraft.storage.read.NamedVectors;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -39,7 +40,7 @@ final class OperationTable {
   private static final ResponseTable<Operation> OF_RECORD =
       new ResponseTable<Operation>()
           .optional("id", TEXT, OperationTable::id)
-          .field("dimension", COUNT, o -> o.getUpsert().getVector().size() / Float.BYTES)
+          .field("dimension", COUNT, OperationTable::dimension)
           .when(Operation::hasUpsert)
           .optional("metadata", METADATA, OperationTable::metadata)
           .ifAny("replace", BOOL, o -> o.getPatch().getReplace())
@@ -47,14 +48,10 @@ final class OperationTable {
           .ifAny("remove", TEXTS, o -> o.getPatch().getRemoveList())
           .ifAny(
               "vectors",
-              list(TEXT.from(NamedVector::getName))
-                  .about(
-                      "The named vectors that it writes; in a patch the default vector has the empty"
-                          + " name"),
-              o ->
-                  o.hasPatch()
-                      ? o.getPatch().getVectorsList()
-                      : o.getUpsert().getNamedVectorsList())
+              TEXTS.about(
+                  "The named vectors that it writes; in a patch the default vector has the empty"
+                      + " name"),
+              OperationTable::vectors)
           .ifAny("if_absent", BOOL, o -> precondition(o).hasIfAbsent())
           .ifAny("if_version", STAMP, o -> precondition(o).getIfVersion())
           .ifAny("if_present", BOOL, o -> precondition(o).hasIfPresent());
@@ -109,6 +106,27 @@ final class OperationTable {
 
   static List<Named> of(Record record, Journals names) {
     return record.getOperationsList().stream().map(o -> new Named(o, names.collection(o))).toList();
+  }
+
+  private static int dimension(Operation o) {
+    return o.getUpsert().getNamedVectorsList().stream()
+            .filter(value -> value.getPassagesCount() > 0)
+            .findFirst()
+            .map(Embedding::firstVector)
+            .orElse(o.getUpsert().getVector())
+            .size()
+        / Float.BYTES;
+  }
+
+  /** To clients, the columns of embeddings are the default vector. */
+  private static List<String> vectors(Operation o) {
+    return (o.hasPatch()
+            ? o.getPatch().getVectorsList()
+            : NamedVectors.listed(o.getUpsert().getNamedVectorsList()))
+        .stream()
+            .map(value -> Embedding.namesColumn(value.getName()) ? "" : value.getName())
+            .distinct()
+            .toList();
   }
 
   private static Optional<String> id(Operation o) {

@@ -18,10 +18,12 @@ import io.vecraft.edge.call.Analyses;
 import io.vecraft.edge.json.JsonOut;
 import io.vecraft.index.text.Token;
 import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.proto.journal.PassageVector;
 import io.vecraft.proto.storage.TenantCounts;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
 import io.vecraft.storage.read.VersionView;
+import io.vecraft.storage.rpc.WireBytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -63,11 +65,19 @@ public final class ReadResponses {
   private static final Format<List<NamedVector>> NAMED_VECTORS =
       Format.of(Schemas.ref("NamedVectors"), VectorJson::byName);
 
+  private static final ResponseTable<PassageVector> PASSAGE =
+      new ResponseTable<PassageVector>("StoredPassage")
+          .about("A part of the text; offsets count code points, and the end is exclusive")
+          .field("start", COUNT, PassageVector::getStart)
+          .field("end", COUNT, PassageVector::getEnd)
+          .field("vector", VECTOR, passage -> WireBytes.floats(passage.getVector()));
+
   private static final ResponseTable<RecordView> VECTORS =
       new ResponseTable<RecordView>()
           .field("vector", VECTOR, RecordView::vector)
           .when(record -> record.vector().length > 0)
-          .ifAny("vectors", NAMED_VECTORS, RecordView::vectors);
+          .ifAny("vectors", NAMED_VECTORS, RecordView::vectors)
+          .ifAny("passages", list(PASSAGE), RecordView::passages);
 
   private static final ResponseTable<Shown> RECORD =
       new ResponseTable<Shown>("StoredRecord")
@@ -177,7 +187,10 @@ public final class ReadResponses {
   public static JsonOut buffer(List<RecordView> records) {
     long size = ANSWER_BYTES;
     for (RecordView record : records) {
-      size += RECORD_BYTES + record.metadata().length + (long) FLOAT_CHARS * record.vector().length;
+      size +=
+          RECORD_BYTES
+              + record.metadata().length
+              + (long) FLOAT_CHARS * record.vector().length * (1 + record.passages().size());
     }
     return new JsonOut(Math.toIntExact(size));
   }

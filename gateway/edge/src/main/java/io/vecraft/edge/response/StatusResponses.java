@@ -43,6 +43,10 @@ public final class StatusResponses {
                   "Present if texts were embedded before the time ran out: repeat the request, which"
                       + " continues there"),
               f -> f.error.hasProgress())
+          .ifAny(
+              "embedded",
+              Formats.COUNT.about("The passages, or whole texts, that this attempt has embedded"),
+              f -> f.error.embedded())
           .field("request_id", REQUEST_ID, Failed::requestId);
 
   public static final ResponseTable<Failed> ERROR =

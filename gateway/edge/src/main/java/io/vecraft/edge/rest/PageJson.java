@@ -12,6 +12,7 @@ import io.vecraft.proto.query.QueryPage;
 import io.vecraft.proto.query.SourceScore;
 import io.vecraft.proto.storage.FacetCounts;
 import io.vecraft.proto.storage.FilterValue;
+import io.vecraft.proto.storage.FoundPassage;
 import io.vecraft.proto.storage.StoredRecord;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.WireFilters;
@@ -82,6 +83,9 @@ final class PageJson {
       if (hit.getHighlightsCount() > 0) {
         highlights(out.name("highlights"), hit);
       }
+      if (record.getPassagesCount() > 0) {
+        passages(out.name("passages"), record);
+      }
       if (include.vector()) {
         if (!record.getVector().isEmpty()) {
           out.floats("vector", WireBytes.floats(record.getVector()));
@@ -124,6 +128,9 @@ final class PageJson {
     }
     if (hits.stream().anyMatch(hit -> hit.getHighlightsCount() > 0)) {
       column(out, "highlights", hits, hit -> highlights(out, hit));
+    }
+    if (hits.stream().anyMatch(hit -> hit.getRecord().getPassagesCount() > 0)) {
+      column(out, "passages", hits, hit -> passages(out, hit.getRecord()));
     }
     if (include.vector()) {
       column(out, "vectors", hits, hit -> vector(out, hit.getRecord()));
@@ -192,15 +199,40 @@ final class PageJson {
   }
 
   private static void passage(JsonOut out, Passage passage) {
-    out.object().text("text", passage.getText()).array("ranges");
-    for (int i = 0; i < passage.getRangesCount(); i += 2) {
-      out.array().number(passage.getRanges(i)).number(passage.getRanges(i + 1)).endArray();
-    }
-    out.endArray().number("start", passage.getStart());
+    ranges(out.object().text("text", passage.getText()), passage.getRangesList());
+    out.number("start", passage.getStart());
     if (passage.hasElement()) {
       out.number("element", passage.getElement());
     }
     out.endObject();
+  }
+
+  private static void ranges(JsonOut out, List<Integer> offsets) {
+    out.array("ranges");
+    for (int i = 0; i < offsets.size(); i += 2) {
+      out.array()
+          .number(offsets.get(i).longValue())
+          .number(offsets.get(i + 1).longValue())
+          .endArray();
+    }
+    out.endArray();
+  }
+
+  private static void passages(JsonOut out, StoredRecord record) {
+    out.array();
+    for (FoundPassage passage : record.getPassagesList()) {
+      out.object().text("text", passage.getText()).number("start", passage.getStart());
+      out.number("end", passage.getEnd()).number("line", passage.getLine());
+      if (passage.getPage() > 0) {
+        out.number("page", passage.getPage());
+      }
+      ranges(out, passage.getRangesList());
+      if (passage.hasScore()) {
+        out.number("score", passage.getScore());
+      }
+      out.endObject();
+    }
+    out.endArray();
   }
 
   private static void facets(JsonOut out, QueryPage page) {

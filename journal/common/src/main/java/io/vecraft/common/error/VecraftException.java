@@ -16,23 +16,30 @@ public final class VecraftException extends RuntimeException {
   private final String field;
   private final long sessionStamp;
   private final boolean progress;
+  private final int embedded;
 
   public VecraftException(ErrorCode code, String message) {
     this(code, message, "");
   }
 
   public VecraftException(ErrorCode code, String message, String field) {
-    this(code, message, field, 0, false);
+    this(code, message, field, 0, false, 0);
   }
 
   private VecraftException(
-      ErrorCode code, String message, String field, long sessionStamp, boolean progress) {
+      ErrorCode code,
+      String message,
+      String field,
+      long sessionStamp,
+      boolean progress,
+      int embedded) {
     super(message, null, false, false);
     this.code = code;
     this.reason = message;
     this.field = field;
     this.sessionStamp = sessionStamp;
     this.progress = progress;
+    this.embedded = embedded;
   }
 
   public ErrorCode code() {
@@ -66,12 +73,12 @@ public final class VecraftException extends RuntimeException {
 
   /** The same error about another field. */
   public VecraftException about(String otherField) {
-    return new VecraftException(code, reason, otherField, sessionStamp, progress);
+    return new VecraftException(code, reason, otherField, sessionStamp, progress, embedded);
   }
 
   /** The same error, which tells of the data at that stamp. */
   public VecraftException inSession(long stamp) {
-    return new VecraftException(code, reason, field, stamp, progress);
+    return new VecraftException(code, reason, field, stamp, progress, embedded);
   }
 
   /** Whether the request has come nearer to its end, so that a client should keep repeating it. */
@@ -81,7 +88,17 @@ public final class VecraftException extends RuntimeException {
 
   /** The same error, which {@link #hasProgress}. */
   public VecraftException withProgress() {
-    return new VecraftException(code, reason, field, sessionStamp, true);
+    return new VecraftException(code, reason, field, sessionStamp, true, embedded);
+  }
+
+  /** The passages, or whole texts, that were embedded since the request's previous attempt. */
+  public int embedded() {
+    return embedded;
+  }
+
+  /** The same error after so many were {@link #embedded}, which is progress. */
+  public VecraftException withEmbedded(int count) {
+    return new VecraftException(code, reason, field, sessionStamp, progress || count > 0, count);
   }
 
   @Override

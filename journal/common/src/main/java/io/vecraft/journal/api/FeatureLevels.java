@@ -174,6 +174,9 @@ public final class FeatureLevels {
   }
 
   private static Need ofFields(CollectionDefinition definition) {
+    if (definition.hasEmbeddingColumn()) {
+      return new Need(DOCUMENTS, "an embedding with passages", "embedding.passages");
+    }
     if (definition.getTextFieldsCount() > 0 && TextFields.revision(definition) > 1) {
       return TEXT_REVISION;
     }

@@ -24,7 +24,9 @@ public final class TextFields {
    * program does, so such a program keeps its scores.
    */
   public static boolean areImplied(CollectionDefinition definition) {
-    return definition.getDimension() == 0 || hasLocalModel(definition);
+    return definition.getDimension() == 0
+        || hasLocalModel(definition)
+        || definition.getEmbeddingColumn().getPassages();
   }
 
   /** The revision of the analysis by which a collection reads words, in any field. */

@@ -29,6 +29,7 @@ public record ShardContents(Compacted compacted, List<Part> parts) {
   public static final String METADATA = "metadata";
   public static final String SLOTS = "slots";
   public static final String VALUES = "values";
+  public static final String SPANS = "spans";
   public static final String POSTINGS = "postings";
   public static final String ENDED = "ended";
   public static final String TEXT = "text";
@@ -64,7 +65,21 @@ public record ShardContents(Compacted compacted, List<Part> parts) {
 
   /** The same for the parts of a named vector. */
   private static final Map<String, Integer> NAMED_VERSIONS =
-      Map.of(SLOTS, 1, NEWEST, 1, VECTORS, VECTORS_WITH_RQ4, VALUES, 1, POSTINGS, 1, ENDED, 1);
+      Map.of(
+          SLOTS,
+          1,
+          NEWEST,
+          1,
+          VECTORS,
+          VECTORS_WITH_RQ4,
+          VALUES,
+          1,
+          POSTINGS,
+          1,
+          ENDED,
+          1,
+          SPANS,
+          1);
 
   public ShardContents {
     parts = List.copyOf(parts);

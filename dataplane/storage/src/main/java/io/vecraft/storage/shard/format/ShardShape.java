@@ -6,6 +6,7 @@ import io.vecraft.index.vector.Metric;
 import io.vecraft.index.vector.Quantization;
 import io.vecraft.index.vector.VectorIndexConfig;
 import io.vecraft.journal.api.AutoLayout;
+import io.vecraft.journal.api.Embedding;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.TextField;
 import io.vecraft.proto.journal.VectorDefinition;
@@ -70,7 +71,7 @@ public record ShardShape(
             definition.getLayout().equals("fast") ? Layout.FAST : Layout.COMPACT),
         MetadataSchema.of(fields),
         automatic,
-        definition.getVectorsMap(),
+        Embedding.storedVectors(definition),
         definition.getTextFieldsMap(),
         MetadataSchema.of(definition.getIndexesMap()),
         definition.getVectorDroppedAfter());

@@ -140,7 +140,8 @@ public final class ShardSearch {
 
   private Found filtered(VectorIndex index, Narrowing narrowing) {
     int end = rows.firstAbove(stamp);
-    if (tenant.isPresent() && SearchPlanner.scanTenant(tenant.get().records(), task.getEf())) {
+    if (tenant.isPresent()
+        && SearchPlanner.scanTenant(vectorsOf(tenant.get().records()), task.getEf())) {
       return scanMatching(index, narrowing, end, 0);
     }
     long possible = narrowing.possibleCount(end);
@@ -155,8 +156,14 @@ public final class ShardSearch {
           narrowing.exact()
               ? (double) possible / Math.max(1, end)
               : SearchPlanner.sampledShare(end, possible, row -> accepts(narrowing, row));
+      possible = vectorsOf(possible);
     }
     return filtered(index, narrowing, end, possible, share);
+  }
+
+  /** About how many vectors so many records have. */
+  private int vectorsOf(long records) {
+    return (int) (records * vectors.perRecord());
   }
 
   private Found filtered(
@@ -313,7 +320,11 @@ public final class ShardSearch {
     private final int end;
     private final PeekableIntIterator possible;
     private int uncovered;
-    private int ahead = NONE;
+
+    /** The ordinals of the current row that are left. */
+    private int ahead;
+
+    private int aheadEnd;
 
     Matching(Narrowing narrowing, int end) {
       this.narrowing = narrowing;
@@ -324,7 +335,7 @@ public final class ShardSearch {
 
     @Override
     public boolean hasNext() {
-      while (ahead == NONE) {
+      while (ahead == aheadEnd) {
         int row;
         if (possible.hasNext()) {
           row = possible.next();
@@ -336,6 +347,7 @@ public final class ShardSearch {
         look();
         if (row < end && vectors.ordinal(row) != NONE && accepts(narrowing, row)) {
           ahead = vectors.ordinal(row);
+          aheadEnd = ahead + vectors.count(row);
         }
       }
       return true;
@@ -346,9 +358,7 @@ public final class ShardSearch {
       if (!hasNext()) {
         throw new NoSuchElementException();
       }
-      int ordinal = ahead;
-      ahead = NONE;
-      return ordinal;
+      return ahead++;
     }
   }
 }

@@ -10,11 +10,13 @@ import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.shard.format.Compacted;
 import io.vecraft.storage.shard.format.RowKind;
 import io.vecraft.storage.shard.read.ShardReads;
+import io.vecraft.storage.shard.state.PassageValues;
 import io.vecraft.storage.shard.state.RowCopier;
 import io.vecraft.storage.shard.state.ShardState;
 import io.vecraft.storage.shard.state.ShardVectors;
 import io.vecraft.storage.shard.state.VersionTable;
 import java.nio.charset.StandardCharsets;
+import java.util.BitSet;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -151,9 +153,17 @@ public final class ShardCompaction implements AutoCloseable {
    *
    * @param share part of what the shard holds that must be removable; outcomes that are kept do not
    *     count
-   * @param rowsMin so many rows must be removable
+   * @param rowsMin so many rows, or passages, must be removable
    */
   public static boolean isDue(ShardState state, Horizon horizon, double share, int rowsMin) {
+    for (PassageValues column : state.named().passages()) {
+      int size = column.vectors().size();
+      double least = Math.max(rowsMin, share * size);
+      if (size - column.current() >= least
+          && size - keptVectors(state, column.vectors(), horizon) >= least) {
+        return true;
+      }
+    }
     // Cheap first: what cannot be removed are the records that there are.
     if (state.size() - state.records() < rowsMin) {
       return false;
@@ -170,6 +180,24 @@ public final class ShardCompaction implements AutoCloseable {
       }
     }
     return removable >= Math.max(rowsMin, share * (state.size() - outcomes));
+  }
+
+  /** The vectors that a copy has; versions that share theirs count once. */
+  private static long keptVectors(ShardState state, ShardVectors graph, Horizon horizon) {
+    VersionTable rows = state.rows();
+    int end = rows.firstAbove(horizon.versions());
+    var seen = new BitSet();
+    long kept = 0;
+    for (int row = 0; row < rows.size(); row++) {
+      int first = graph.ordinal(row);
+      if (first != VersionTable.NONE
+          && !seen.get(first)
+          && (row >= end || rows.visible(row, horizon.versions()))) {
+        seen.set(first);
+        kept += graph.count(row);
+      }
+    }
+    return kept;
   }
 
   /** Whether no version ends after one timestamp and up to another. */
@@ -189,7 +217,9 @@ public final class ShardCompaction implements AutoCloseable {
     long bytes = kept * (values / Math.max(1, rows.size()) + ROW_BYTES);
     bytes += ShardState.residentPayloads(state.mainGraph().config(), payloads);
     for (ShardVectors graph : state.graphs()) {
-      long vectors = Math.min(graph.size(), kept);
+      boolean ofPassages =
+          state.named().passages().stream().anyMatch(column -> column.vectors() == graph);
+      long vectors = ofPassages ? keptVectors(state, graph, horizon) : Math.min(graph.size(), kept);
       // The codes of the copy can be cached in the room that those of the original have left.
       bytes += graph.config().residentBytes(vectors) - vectors * graph.releasedCodeBytes();
     }

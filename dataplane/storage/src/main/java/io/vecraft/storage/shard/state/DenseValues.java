@@ -16,7 +16,7 @@ public record DenseValues(ShardVectors vectors) implements NamedValues {
       String name,
       ShardShape shape,
       VersionTable rows,
-      SlotTable slots,
+      RowOrdinals slots,
       Path directory,
       ShardContents contents)
       throws IOException {

@@ -8,7 +8,7 @@ import java.util.List;
 
 /** The values of one named vector, by slot, and their index. One thread writes, any number read. */
 public sealed interface NamedValues extends AutoCloseable
-    permits DenseValues, SparseValues, MultiValues {
+    permits DenseValues, SparseValues, MultiValues, PassageValues {
   /**
    * Stores a value and returns its slot. What does not fit the definition, which the gateway keeps
    * out, counts as none, on every replica alike.

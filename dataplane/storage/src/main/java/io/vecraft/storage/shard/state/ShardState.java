@@ -7,6 +7,7 @@ import io.vecraft.index.metadata.MetadataIndex;
 import io.vecraft.index.metadata.MetadataJson;
 import io.vecraft.index.vector.Quantization;
 import io.vecraft.index.vector.VectorIndexConfig;
+import io.vecraft.journal.api.Embedding;
 import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.api.OperationEffect.Verdict;
 import io.vecraft.proto.journal.CollectionDefinition;
@@ -16,6 +17,7 @@ import io.vecraft.proto.journal.Patch;
 import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.TransactionOutcome;
 import io.vecraft.proto.journal.Upsert;
+import io.vecraft.proto.journal.VectorDefinition;
 import io.vecraft.storage.read.NamedVectors;
 import io.vecraft.storage.read.PatchEdits;
 import io.vecraft.storage.read.ShardId;
@@ -25,6 +27,7 @@ import io.vecraft.storage.shard.format.ShardShape;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -158,8 +161,9 @@ public final class ShardState implements AutoCloseable {
    * with an older definition than the one at the place where its replay continues.
    */
   public void defineVectors(CollectionDefinition definition) {
-    if (definition.getVectorsCount() > named.size() || definition.getVectorDroppedAfter() != 0) {
-      named.defineNames(definition.getVectorsMap(), definition.getVectorDroppedAfter(), shape);
+    Map<String, VectorDefinition> stored = Embedding.storedVectors(definition);
+    if (stored.size() > named.size() || definition.getVectorDroppedAfter() != 0) {
+      named.defineNames(stored, definition.getVectorDroppedAfter(), shape);
     }
   }
 
@@ -516,7 +520,10 @@ public final class ShardState implements AutoCloseable {
   public long bytesPerRow() {
     long dense = 0;
     for (ShardVectors graph : graphs()) {
-      dense += graph.size() == 0 ? 0 : graph.config().dimension() * (long) Float.BYTES;
+      dense +=
+          Math.ceilDiv(graph.size(), Math.max(1, rows.size()))
+              * (long) graph.config().dimension()
+              * Float.BYTES;
     }
     return dense + (payloads.size() + named.bytes()) / Math.max(1, rows.size());
   }

@@ -260,8 +260,9 @@ public final class ShardVectors implements AutoCloseable {
     int row = newest.getInt(ordinal, 0) - 1;
     VarHandle.acquireFence();
     while (row != NONE && rows.begin(row) > stamp) {
+      int first = ordinals.ordinal(row);
       row = rows.previous(row);
-      if (row != NONE && ordinals.ordinal(row) != ordinal) {
+      if (row != NONE && ordinals.ordinal(row) != first) {
         return NONE;
       }
     }
@@ -284,15 +285,26 @@ public final class ShardVectors implements AutoCloseable {
     };
   }
 
-  /** The vector of a row, or none. */
+  /** The vector of a row, or none; of passages the first. */
   public int ordinal(int row) {
     return ordinals.ordinal(row);
   }
 
-  /** At most so many records that are visible at {@code stamp} have a vector. */
+  /** How many vectors a row has, from its {@link #ordinal} on. */
+  public int count(int row) {
+    int first = ordinal(row);
+    return first == NONE ? 0 : ordinals.count(first);
+  }
+
+  /** About how many vectors a record has, if it has any. */
+  public double perRecord() {
+    return ordinals.perRecord();
+  }
+
+  /** At most so many vectors are visible at {@code stamp}. */
   public int visibleAtMost(long stamp) {
     int end = rows.firstAbove(stamp);
-    return end == 0 ? 0 : Math.min(size(), ordinals.live(end - 1));
+    return end == 0 ? 0 : Math.min(size(), ordinals.vectorsAtMost(end - 1));
   }
 
   /** Vectors stored. */
@@ -400,7 +412,7 @@ public final class ShardVectors implements AutoCloseable {
             int then = now;
             while (then >= rowCount) {
               int before = rows.previous(then);
-              boolean same = before != NONE && ordinals.ordinal(before) == first + i;
+              boolean same = before != NONE && ordinals.ordinal(before) == ordinals.ordinal(then);
               then = same ? before : NONE;
             }
             copy.set(layout, i * Integer.BYTES, then + 1);

@@ -27,6 +27,7 @@ public record VectorColumn(String name, VectorShape shape, SlotTable slots, Name
           case DENSE ->
               new DenseValues(ShardVectors.create(shard.with(shape).vectors(), rows, slots));
           case SPARSE -> SparseValues.create();
+          case PASSAGES -> PassageValues.create(shard.with(shape), rows, slots);
           case MULTI -> new MultiValues(shape.dimension(), ValueLog.create());
         };
     return new VectorColumn(name, shape, slots, values);
@@ -57,6 +58,8 @@ public record VectorColumn(String name, VectorShape shape, SlotTable slots, Name
         switch (shape.kind()) {
           case DENSE -> DenseValues.open(name, shard.with(shape), rows, slots, directory, contents);
           case SPARSE -> SparseValues.open(name, directory, contents, opened);
+          case PASSAGES ->
+              PassageValues.open(name, shard.with(shape), rows, slots, directory, contents, opened);
           case MULTI ->
               new MultiValues(shape.dimension(), ValueLog.open(name, directory, contents));
         };
@@ -64,9 +67,13 @@ public record VectorColumn(String name, VectorShape shape, SlotTable slots, Name
     return new VectorColumn(name, shape, slots, values);
   }
 
-  /** The graph of a dense vector. */
+  /** The graph of a dense vector or of passages. */
   Optional<ShardVectors> graph() {
-    return values instanceof DenseValues dense ? Optional.of(dense.vectors()) : Optional.empty();
+    return switch (values) {
+      case DenseValues dense -> Optional.of(dense.vectors());
+      case PassageValues passages -> Optional.of(passages.vectors());
+      case SparseValues _, MultiValues _ -> Optional.empty();
+    };
   }
 
   /** The value of a row. */

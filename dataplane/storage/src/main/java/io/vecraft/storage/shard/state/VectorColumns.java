@@ -150,6 +150,15 @@ public final class VectorColumns implements AutoCloseable {
     return Optional.empty();
   }
 
+  /** The columns of embeddings. */
+  public List<PassageValues> passages() {
+    return columns.stream()
+        .map(VectorColumn::values)
+        .filter(PassageValues.class::isInstance)
+        .map(PassageValues.class::cast)
+        .toList();
+  }
+
   /** The graphs of the dense ones, by name. */
   List<ShardVectors> graphs() {
     return columns.stream().flatMap(column -> column.graph().stream()).toList();

@@ -4,9 +4,11 @@ import com.google.common.collect.Lists;
 import com.google.protobuf.UnsafeByteOperations;
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.metadata.Projection;
+import io.vecraft.journal.api.Embedding;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.storage.FetchTask;
 import io.vecraft.proto.storage.FetchedRecords;
+import io.vecraft.proto.storage.PassageChoice;
 import io.vecraft.proto.storage.StoredRecord;
 import io.vecraft.storage.read.AnswerSize;
 import io.vecraft.storage.read.Include;
@@ -18,15 +20,23 @@ import io.vecraft.storage.shard.state.VersionTable;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 
 /** Reads the records that one round of a query asks for, up to the {@link AnswerSize}. */
 final class FetchTasks {
   private final ShardReads reads;
   private final long asOf;
   private final WorkLimit limit;
+  private final Function<PassageChoice, Optional<BestPassages>> passages;
   private long bytes;
 
-  FetchTasks(ShardReads reads, long asOf, WorkLimit limit) {
+  FetchTasks(
+      ShardReads reads,
+      long asOf,
+      WorkLimit limit,
+      Function<PassageChoice, Optional<BestPassages>> passages) {
+    this.passages = passages;
     this.limit = limit;
     this.reads = reads;
     this.asOf = asOf;
@@ -46,6 +56,8 @@ final class FetchTasks {
             Lists.transform(task.getFieldsList(), path -> new FieldPath(path.getKeysList())));
     var found = FetchedRecords.newBuilder();
     var large = new LargeRecords();
+    Optional<BestPassages> best =
+        task.hasPassages() ? passages.apply(task.getPassages()) : Optional.empty();
     // One record at a time, because the whole list might not fit into the heap.
     for (int row : rows) {
       if (row == VersionTable.NONE) {
@@ -54,6 +66,10 @@ final class FetchTasks {
       RecordView view = reads.view(row, include);
       limit.spend((view.metadata().length + view.vectorBytes()) / WorkLimit.RECORD_BYTES);
       StoredRecord record = record(view, task, fields);
+      if (best.isPresent()) {
+        limit.requireNone();
+        record = record.toBuilder().addAllPassages(best.get().in(row)).build();
+      }
       if (task.getOnlyLargeCount()) {
         large.admit(view, "k");
       } else {
@@ -76,7 +92,14 @@ final class FetchTasks {
     }
     for (NamedVector vector : view.vectors()) {
       if (!task.hasOnlyVector() || vector.getName().equals(task.getOnlyVector())) {
-        record.addVectors(vector);
+        // A query needs one vector of a record, and a hit shows one.
+        record.addVectors(
+            vector.getPassagesCount() == 0
+                ? vector
+                : vector.toBuilder()
+                    .clearPassages()
+                    .setDense(Embedding.firstVector(vector))
+                    .build());
       }
     }
     return record.build();

@@ -33,6 +33,7 @@ import io.vecraft.storage.shard.read.ShardSearch;
 import io.vecraft.storage.shard.read.TenantRows;
 import io.vecraft.storage.shard.state.DenseValues;
 import io.vecraft.storage.shard.state.MultiValues;
+import io.vecraft.storage.shard.state.PassageValues;
 import io.vecraft.storage.shard.state.ShardState;
 import io.vecraft.storage.shard.state.ShardVectors;
 import io.vecraft.storage.shard.state.SparseValues;
@@ -137,6 +138,8 @@ final class VectorTasks {
     }
     return switch (column.get().values()) {
       case DenseValues dense -> nearestDense(dense.vectors(), task, filter);
+      case PassageValues passages ->
+          search(passages, task.getQuery()).nearest(task, tenant, filter, asOf);
       case SparseValues sparse ->
           nearestSparse(
               column.get(), sparse, query(column.get(), task.getQuery()), task.getLimit(), filter);
@@ -183,6 +186,7 @@ final class VectorTasks {
     VectorColumn column = state.named().find(name).orElseThrow();
     return switch (column.values()) {
       case DenseValues dense -> compareAll(dense.vectors(), query, rows, rows.length);
+      case PassageValues passages -> search(passages, query).compare(rows, rows.length);
       case SparseValues sparse -> {
         int[] indices = sparse(query).indices();
         IntPredicate overlaps = row -> sparse.entries(column.slots().slot(row)).overlaps(indices);
@@ -192,6 +196,11 @@ final class VectorTasks {
       case MultiValues multi ->
           scored(rows, each(maxSim(column, multi, query, VectorTasks::score)), rows.length);
     };
+  }
+
+  private PassageSearch search(PassageValues column, VectorQuery query) {
+    work.requireNone();
+    return new PassageSearch(state, column, query, deadline);
   }
 
   /** Compares every record that passes the filter and has the vector. */
@@ -222,6 +231,7 @@ final class VectorTasks {
     VectorColumn column = state.named().find(name).orElseThrow(() -> unfit(query));
     return switch (column.values()) {
       case DenseValues dense -> similarities(dense.vectors(), query);
+      case PassageValues passages -> search(passages, query).similarities();
       case SparseValues sparse -> each(dot(column, sparse, query));
       case MultiValues multi -> each(maxSim(column, multi, query, Similarity::of));
     };
@@ -359,7 +369,7 @@ final class VectorTasks {
     return CollectionMetric.inRange(vectors.config().metric(), hits.distances()[index]);
   }
 
-  private static float score(Metric metric, float distance) {
+  static float score(Metric metric, float distance) {
     return finite(CollectionMetric.score(metric, CollectionMetric.inRange(metric, distance)));
   }
 
@@ -455,7 +465,7 @@ final class VectorTasks {
     return narrowing.isPresent() ? narrowing.get()::matches : _ -> true;
   }
 
-  private static float[] dense(ShardVectors vectors, VectorQuery task) {
+  static float[] dense(ShardVectors vectors, VectorQuery task) {
     ByteString bytes = task.getVector().getDense();
     float[] query = Floats.of(bytes);
     if (bytes.size() != vectors.config().dimension() * Float.BYTES || !Floats.areFinite(query)) {

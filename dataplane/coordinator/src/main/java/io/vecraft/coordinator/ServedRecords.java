@@ -1,0 +1,50 @@
+package io.vecraft.coordinator;
+
+import com.google.protobuf.ByteString;
+import io.vecraft.journal.api.Embedding;
+import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.storage.StoredRecord;
+import io.vecraft.storage.read.NamedVectors;
+import io.vecraft.storage.read.RecordView;
+import io.vecraft.storage.rpc.WireReads;
+import java.util.List;
+
+/**
+ * The records of shards as clients see them: the default vector is that of the serving embedding,
+ * and no column is among the named vectors.
+ */
+public final class ServedRecords {
+  private ServedRecords() {}
+
+  public static List<RecordView> of(List<RecordView> records, CollectionDefinition collection) {
+    return collection.getEmbeddingJson().isEmpty()
+        ? records
+        : records.stream().map(record -> of(record, collection)).toList();
+  }
+
+  public static RecordView of(RecordView record, CollectionDefinition collection) {
+    return record.vectors().isEmpty() && !Embedding.hasColumns(collection)
+        ? record
+        : WireReads.fromWire(of(WireReads.toWire(record), collection));
+  }
+
+  public static StoredRecord of(StoredRecord record, CollectionDefinition collection) {
+    if (collection.getEmbeddingJson().isEmpty()) {
+      return record;
+    }
+    // A replica may have a column that this definition has not, or no longer.
+    StoredRecord.Builder served =
+        record.toBuilder()
+            .clearVectors()
+            .addAllVectors(NamedVectors.listed(record.getVectorsList()));
+    if (Embedding.hasColumns(collection)) {
+      for (Embedding one : Embedding.all(collection)) {
+        served.addEmbeddings(
+            NamedVectors.find(record.getVectorsList(), one.name())
+                .orElseGet(() -> one.own(one.isColumn() ? ByteString.EMPTY : record.getVector())));
+      }
+      served.setVector(Embedding.firstVector(served.getEmbeddings(0)));
+    }
+    return served.build();
+  }
+}

@@ -1,0 +1,62 @@
+package io.vecraft.coordinator.query;
+
+import io.vecraft.coordinator.Warning;
+import io.vecraft.journal.api.Embedding;
+import io.vecraft.journal.api.TextFields;
+import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.proto.journal.TextField;
+import io.vecraft.proto.query.QueryTree;
+import io.vecraft.proto.storage.FetchTask;
+import io.vecraft.proto.storage.PassageChoice;
+import io.vecraft.storage.read.NamedVectors;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The option {@code passages} of a tree: by which vector and words the shards choose them. */
+record HitPassages(PassageChoice choice, Optional<QueryVector> vector) {
+  /** Checks the option once all nodes are read; empty if the hits get no passages. */
+  static Optional<HitPassages> of(
+      QueryTree request,
+      List<TextSearch> texts,
+      CollectionDefinition collection,
+      Place place,
+      TreeState tree) {
+    int asked = place.atMost(request.getPassages(), QueryLimits.HIT_PASSAGES_MAX, "passages");
+    if (!collection.getEmbeddingColumn().getPassages()) {
+      if (asked > 0) {
+        tree.warn(
+            Warning.NO_PASSAGES,
+            place,
+            "collection %s has no embedding with passages, so its hits have none"
+                .formatted(collection.getName()));
+      }
+      return Optional.empty();
+    }
+    Optional<QueryVector> vector =
+        tree.vectors().stream().filter(one -> one.scoresBy(NamedVectors.DEFAULT)).findFirst();
+    int limit = request.hasPassages() || (vector.isEmpty() && texts.isEmpty()) ? asked : 1;
+    var choice =
+        PassageChoice.newBuilder()
+            .setLimit(limit)
+            .setVector(NamedVector.newBuilder().setName(Embedding.serving(collection).name()))
+            .setAnalysis(
+                collection.getTextFieldsOrDefault(
+                    TextFields.DEFAULT,
+                    TextField.newBuilder().setRevision(TextFields.revision(collection)).build()));
+    texts.forEach(text -> choice.addWords(text.words()));
+    return limit == 0 ? Optional.empty() : Optional.of(new HitPassages(choice.build(), vector));
+  }
+
+  /** Hands over the task with the choice, after the rounds that the vector needs. */
+  void addTo(FetchTask task, Consumer<FetchTask> then) {
+    FetchTask.Builder with = task.toBuilder().setPassages(choice);
+    vector.ifPresentOrElse(
+        known ->
+            known.resolve(query ->
+                then.accept(
+                    with.setPassages(choice.toBuilder().setVector(query.getVector())).build())),
+        () -> then.accept(with.build()));
+  }
+}

@@ -1,0 +1,130 @@
+package io.vecraft.storage.shard.state;
+
+import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.proto.journal.PassageVector;
+import io.vecraft.storage.shard.format.Floats;
+import io.vecraft.storage.shard.format.ShardContents;
+import io.vecraft.storage.shard.format.ShardShape;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * The column of an embedding. The passages of a record are consecutive vectors of one graph, which
+ * all point to the record's row. A slot is the ordinal of the first.
+ *
+ * <p>Invariant: a passage has the same ordinal in the graph and among the spans.
+ */
+public final class PassageValues implements NamedValues {
+  private final DenseValues graph;
+  private final PassageSpans spans;
+
+  private PassageValues(DenseValues graph, PassageSpans spans) {
+    this.graph = graph;
+    this.spans = spans;
+  }
+
+  static PassageValues create(ShardShape shape, VersionTable rows, SlotTable slots) {
+    PassageSpans spans = PassageSpans.create(slots);
+    return new PassageValues(
+        new DenseValues(ShardVectors.create(shape.vectors(), rows, spans)), spans);
+  }
+
+  static PassageValues open(
+      String name,
+      ShardShape shape,
+      VersionTable rows,
+      SlotTable slots,
+      Path directory,
+      ShardContents contents,
+      List<AutoCloseable> opened)
+      throws IOException {
+    PassageSpans spans =
+        PassageSpans.open(contents.require(ShardContents.SPANS, name), slots, directory);
+    opened.add(spans);
+    return new PassageValues(
+        DenseValues.open(name, shape, rows, spans, directory, contents), spans);
+  }
+
+  public ShardVectors vectors() {
+    return graph.vectors();
+  }
+
+  /** The passages of the newest versions of all records. */
+  public long current() {
+    return spans.current();
+  }
+
+  /** The passages of a slot without their vectors; none for no slot. */
+  public List<PassageVector> spans(long slot) {
+    return ordinals(slot).mapToObj(ordinal -> spans.read(ordinal).build()).toList();
+  }
+
+  private IntStream ordinals(long slot) {
+    int first = (int) slot;
+    return IntStream.range(first, first + spans.count(first));
+  }
+
+  @Override
+  public long store(NamedVector vector, long before) {
+    List<PassageVector> passages = vector.getPassagesList();
+    int dimension = vectors().config().dimension();
+    if (passages.isEmpty()
+        || !passages.stream().allMatch(p -> Floats.fit(p.getVector(), dimension))) {
+      return SlotTable.NONE;
+    }
+    if (spans.count((int) before) == passages.size()
+        && ordinals(before).allMatch(at -> passage(at).equals(passages.get(at - (int) before)))) {
+      return before;
+    }
+    int first = spans.append(passages);
+    passages.forEach(passage -> vectors().store(Floats.of(passage.getVector())));
+    assert vectors().size() == spans.size()
+        : vectors().size() + " vectors for " + spans.size() + " spans";
+    return first;
+  }
+
+  private PassageVector passage(int ordinal) {
+    return spans.read(ordinal).setVector(Floats.bytes(vectors().read(ordinal))).build();
+  }
+
+  @Override
+  public NamedVector.Builder read(long slot) {
+    return NamedVector.newBuilder().addAllPassages(ordinals(slot).mapToObj(this::passage).toList());
+  }
+
+  @Override
+  public void index(int row, long slot, long before) {
+    ordinals(slot).forEach(ordinal -> vectors().point(ordinal, row));
+    spans.replaced(before, slot);
+  }
+
+  @Override
+  public Cut cut(String name, int rows) {
+    Cut ofGraph = graph.cut(name, rows);
+    Cut ofSpans = spans.cut(name);
+    return (directory, generation) -> {
+      var parts = new ArrayList<>(ofGraph.write(directory, generation));
+      parts.addAll(ofSpans.write(directory, generation));
+      return parts;
+    };
+  }
+
+  @Override
+  public long bytes() {
+    return (long) spans.size() * PassageSpans.ROW_BYTES;
+  }
+
+  @Override
+  public long offHeapBytes() {
+    return graph.offHeapBytes() + spans.offHeapBytes();
+  }
+
+  @Override
+  public void close() {
+    graph.close();
+    spans.close();
+  }
+}

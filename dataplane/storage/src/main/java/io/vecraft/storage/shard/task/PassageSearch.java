@@ -1,0 +1,139 @@
+package io.vecraft.storage.shard.task;
+
+import io.vecraft.common.Deadline;
+import io.vecraft.index.filter.Filter;
+import io.vecraft.index.vector.IntIterator;
+import io.vecraft.index.vector.Metric;
+import io.vecraft.index.vector.OrdinalFilter;
+import io.vecraft.index.vector.SearchResult;
+import io.vecraft.index.vector.VectorIndex;
+import io.vecraft.proto.storage.NearestTask;
+import io.vecraft.proto.storage.RankedIds;
+import io.vecraft.proto.storage.VectorQuery;
+import io.vecraft.storage.read.CollectionMetric;
+import io.vecraft.storage.read.Similarity;
+import io.vecraft.storage.shard.read.MatchingRows;
+import io.vecraft.storage.shard.read.ShardSearch;
+import io.vecraft.storage.shard.read.TenantRows;
+import io.vecraft.storage.shard.state.PassageValues;
+import io.vecraft.storage.shard.state.ShardState;
+import io.vecraft.storage.shard.state.ShardVectors;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.function.IntUnaryOperator;
+
+/** Ranks the records of a column by their nearest passage. Used by one thread. */
+final class PassageSearch {
+  /** The passages that are first looked for, for each record; and how much a search grows. */
+  private static final int FACTOR = 4;
+
+  private static final int BATCH = 1024;
+
+  private final ShardState state;
+  private final ShardVectors vectors;
+  private final Metric metric;
+  private final float[] query;
+  private final Deadline deadline;
+
+  PassageSearch(ShardState state, PassageValues column, VectorQuery query, Deadline deadline) {
+    this.state = state;
+    this.vectors = column.vectors();
+    this.metric = vectors.config().metric();
+    this.query = VectorTasks.dense(vectors, query);
+    this.deadline = deadline;
+  }
+
+  /** Looks for ever more passages, until they are of enough records and no tie is cut. */
+  RankedIds nearest(
+      NearestTask task, Optional<TenantRows> tenant, Optional<Filter> filter, long asOf) {
+    int limit = task.getLimit();
+    int first = limit * (int) Math.min(FACTOR, Math.ceil(vectors.perRecord())) + 1;
+    long visited = 0;
+    for (int k = first; k < VectorIndex.K_MAX; k *= FACTOR) {
+      // Estimates would be of passages, and the coordinator counts records.
+      NearestTask wider = task.toBuilder().setLimit(k).clearEstimatesSuffice().build();
+      ShardSearch.Found found =
+          new ShardSearch(state, tenant, vectors, wider, query, asOf, deadline).find(filter, k);
+      visited += found.visited();
+      var best = new BestRows(state, limit);
+      if (addRecords(found.result(), asOf, best) || found.result().size() < k) {
+        return best.ranked(found.exact(), visited).setStrategy(found.strategy()).build();
+      }
+      if (found.exact()) {
+        break; // Each further scan would cost as much as comparing all records.
+      }
+    }
+    return compare(
+        new MatchingRows(state, tenant, filter, asOf, deadline)
+            .all().stream().filter(row -> vectors.count(row) > 0).toArray(),
+        limit);
+  }
+
+  /** Returns whether a passage was found that is worse than the last record that counts. */
+  private boolean addRecords(SearchResult hits, long asOf, BestRows best) {
+    IntUnaryOperator visibleRows = vectors.visibleRows(asOf);
+    var seen = new HashSet<Integer>();
+    float last = Float.NEGATIVE_INFINITY;
+    for (int i = 0; i < hits.size(); i++) {
+      float distance = CollectionMetric.inRange(metric, hits.distances()[i]);
+      if (seen.size() >= best.limit() && distance > last) {
+        return true;
+      }
+      int row = visibleRows.applyAsInt(hits.ordinals()[i]);
+      if (seen.add(row)) {
+        best.add(row, score(distance), distance);
+      }
+      last = distance;
+    }
+    return false;
+  }
+
+  /** Compares every passage of rows that have some. */
+  RankedIds compare(int[] rows, int limit) {
+    var best = new BestRows(state, limit);
+    long visited = 0;
+    for (int row : rows) {
+      float distance = distance(row);
+      best.add(row, score(distance), distance);
+      visited += vectors.count(row);
+    }
+    return best.ranked(true, visited).setStrategy(ShardSearch.SCAN).build();
+  }
+
+  RowScores similarities() {
+    return rows ->
+        Arrays.stream(rows).mapToDouble(row -> Similarity.of(metric, distance(row))).toArray();
+  }
+
+  private float distance(int row) {
+    return CollectionMetric.inRange(
+        metric, scan(vectors.ordinal(row), vectors.count(row), 1).distances()[0]);
+  }
+
+  /** The score of each passage of a row. */
+  float[] scores(int row) {
+    int first = vectors.ordinal(row);
+    float[] scores = new float[vectors.count(row)];
+    for (int from = 0; from < scores.length; from += BATCH) {
+      int count = Math.min(BATCH, scores.length - from);
+      SearchResult hits = scan(first + from, count, count);
+      for (int i = 0; i < hits.size(); i++) {
+        scores[hits.ordinals()[i] - first] = score(hits.distances()[i]);
+      }
+    }
+    return scores;
+  }
+
+  private SearchResult scan(int first, int count, int k) {
+    deadline.check("comparing passages");
+    return vectors
+        .index()
+        .orElseThrow()
+        .scan(query, k, IntIterator.range(first, first + count), OrdinalFilter.ALL);
+  }
+
+  private float score(float distance) {
+    return VectorTasks.score(metric, distance);
+  }
+}

@@ -1,0 +1,137 @@
+package io.vecraft.edge.call;
+
+import com.google.protobuf.ByteString;
+import io.vecraft.coordinator.write.Condition;
+import io.vecraft.coordinator.write.WriteItem;
+import io.vecraft.edge.call.CallWarnings.Subject;
+import io.vecraft.journal.api.Embedding;
+import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.storage.read.NamedVectors;
+import io.vecraft.storage.read.RecordView;
+import io.vecraft.storage.rpc.WireBytes;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What {@link TextPatches} does while a column serves. For one use.
+ *
+ * <p>Invariant: a patch that may change a text either sets the record's value in the column, or
+ * holds only for a version whose value needs no change. So no passage outlives its text.
+ */
+final class ColumnPatches {
+  private static final String REMOVED =
+      "the text is removed, and its passages with it, so no search by vector finds the record";
+
+  private final Call call;
+  private final Embedding embedding;
+  private final PassageEmbedder embedder;
+  private final List<WriteItem.Patch> patches;
+  private final List<WriteItem> items;
+
+  ColumnPatches(
+      Call call, Embedding embedding, PassageEmbedder embedder, List<WriteItem.Patch> patches) {
+    this.call = call;
+    this.embedding = embedding;
+    this.embedder = embedder;
+    this.patches = patches;
+    this.items = new ArrayList<>(patches);
+  }
+
+  /**
+   * The positions, by id, of the patches that depend on their records. Each is pinned until it is
+   * planned.
+   */
+  Map<String, List<Integer>> concerned() {
+    var positions = new LinkedHashMap<String, List<Integer>>();
+    for (int i = 0; i < patches.size(); i++) {
+      WriteItem.Patch patch = patches.get(i);
+      embedder.count(patch.id(), patch.metadata(), patch.vectors());
+      if (TextPatches.vectorOf(patch)
+          .map(vector -> vector.length > 0)
+          .orElseGet(patch::touchesText)) {
+        positions.computeIfAbsent(patch.id(), _ -> new ArrayList<>()).add(i);
+        pin(i, TextPatches.NEVER, patch.vectors());
+      }
+    }
+    return positions;
+  }
+
+  /**
+   * Decides on a patch of an existing record; {@code merged} is empty if the patch does not fit it.
+   */
+  void plan(int position, RecordView record, Optional<byte[]> merged, Subject subject) {
+    WriteItem.Patch patch = patches.get(position);
+    if (patch.condition() instanceof Condition.IfVersion(long wanted)
+        && wanted != record.version()) {
+      return;
+    }
+    NamedVector before = embedder.valueOf(record);
+    Optional<float[]> vector = TextPatches.vectorOf(patch);
+    if (merged.isEmpty()) {
+      // It is refused, unless the record shrinks meanwhile. A pinned one would be tried forever.
+      items.set(
+          position,
+          vector.isPresent()
+              ? patch
+              : patch.withVectors(with(patch, embedding.own(ByteString.EMPTY))));
+      return;
+    }
+    if (vector.isPresent() && !StoredTexts.isCopy(vector.get(), record.vector())) {
+      pin(position, record.version(), with(patch, embedding.own(WireBytes.of(vector.get()))));
+      return;
+    }
+    pin(position, record.version(), NamedVectors.named(patch.vectors()));
+    Optional<String> old = StoredTexts.textIn(record.metadata());
+    Optional<String> text = StoredTexts.textIn(merged.get());
+    boolean hasVector = record.vector().length > 0;
+    if (text.equals(old)) {
+      return;
+    }
+    if (text.isPresent() && (Embedding.isOfText(before) || (!hasVector && old.isEmpty()))) {
+      embedder.add(position, text.get(), before, subject);
+    } else if (Embedding.isOfText(before) && embedding.column().getPassages()) {
+      set(position, embedding.own(ByteString.EMPTY));
+      call.warnings().add(Upserts.NO_VECTOR, subject, REMOVED);
+    } else if (hasVector) {
+      if (Embedding.isOfText(before)) {
+        set(position, embedding.own(Embedding.firstVector(before)));
+      }
+      call.warnings()
+          .add(
+              StoredTexts.VECTOR_MISMATCH,
+              subject,
+              text.isPresent() ? TextPatches.KEPT : TextPatches.ORPHANED);
+    } else if (text.isPresent()) {
+      call.warnings().add(Upserts.NO_VECTOR, subject, TextPatches.WITHOUT);
+    }
+  }
+
+  /** What to write, in the order of the patches. Blocks. */
+  List<WriteItem> embed() {
+    embedder.embed().forEach(this::set);
+    return items;
+  }
+
+  private void pin(int position, long version, List<NamedVector> vectors) {
+    write(position, Condition.ifVersion(version), vectors);
+  }
+
+  private void set(int position, NamedVector value) {
+    write(position, items.get(position).condition(), with(patches.get(position), value));
+  }
+
+  private void write(int position, Condition condition, List<NamedVector> vectors) {
+    WriteItem.Patch patch = patches.get(position);
+    items.set(
+        position,
+        new WriteItem.Pinned(patch, patch.of(patch.id(), condition).withVectors(vectors)));
+  }
+
+  private static List<NamedVector> with(WriteItem.Patch patch, NamedVector value) {
+    return Stream.concat(NamedVectors.named(patch.vectors()).stream(), Stream.of(value)).toList();
+  }
+}
