@@ -66,7 +66,9 @@ final class ReplicaProgress {
       boolean linking = isNew && replica.getGraphOverloaded() && linked.contains(model);
       var contents =
           new Contents(
-              replica.getRecords(),
+
+              // Each passage counts as a record, but no split divides those of one record.
+              Math.max(replica.getRecords(), replica.getRecords() > 1 ? replica.getPassages() : 0),
               replica.getOneTenant(),
               Integer.toUnsignedLong(replica.getTenantCut()));
       replicas.put(

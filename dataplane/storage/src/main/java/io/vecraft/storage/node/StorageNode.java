@@ -258,6 +258,11 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
     return registry.find(shard).map(ShardReplica::tenantSpread).orElse(TenantSpread.UNKNOWN);
   }
 
+  /** See {@link ShardReplica#passages}. */
+  public long passages(ShardId shard) {
+    return registry.find(shard).map(ShardReplica::passages).orElse(0L);
+  }
+
   /** What the replicas take and what the node has for them. */
   public NodeSizes sizes() {
     return NodeSizes.of(registry.all(), config.resources().get());

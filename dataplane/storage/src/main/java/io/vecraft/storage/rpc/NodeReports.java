@@ -37,7 +37,8 @@ public final class NodeReports {
             .setGraphOverloaded(replica.isGraphOverloaded())
             .setOneTenant(tenants.oneTenant())
             .setTenantCut((int) tenants.cut())
-            .setRecords(stats.records());
+            .setRecords(stats.records())
+            .setPassages(node.passages(replica.shard()));
     stats.damage().ifPresent(report::setDamage);
     Optional.ofNullable(sizes.replicas().get(replica.shard()))
         .ifPresent(size -> report.setSize(wire(size)));

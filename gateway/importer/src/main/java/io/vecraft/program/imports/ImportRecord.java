@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param text what the server embeds, or keeps as the field {@code text}
  * @param metadataJson a JSON object in UTF-8, {@code {}} when there is none; not copied
  * @param vectorsJson a JSON object of its named vectors; an empty one says that it has no vector
+ * @param passagesJson a JSON array of the passages of its text, as an export has them
  */
 public record ImportRecord(
     Place place,
@@ -20,7 +21,20 @@ public record ImportRecord(
     Optional<float[]> vector,
     Optional<String> text,
     byte[] metadataJson,
-    Optional<String> vectorsJson) {
+    Optional<String> vectorsJson,
+    Optional<String> passagesJson) {
+  /** A record without passages. */
+  public ImportRecord(
+      Place place,
+      String id,
+      boolean isNumbered,
+      Optional<float[]> vector,
+      Optional<String> text,
+      byte[] metadataJson,
+      Optional<String> vectorsJson) {
+    this(place, id, isNumbered, vector, text, metadataJson, vectorsJson, Optional.empty());
+  }
+
   /** A record without named vectors. */
   public ImportRecord(
       Place place,
@@ -34,6 +48,6 @@ public record ImportRecord(
 
   /** The same with other metadata. */
   public ImportRecord withMetadata(byte[] json) {
-    return new ImportRecord(place, id, isNumbered, vector, text, json, vectorsJson);
+    return new ImportRecord(place, id, isNumbered, vector, text, json, vectorsJson, passagesJson);
   }
 }

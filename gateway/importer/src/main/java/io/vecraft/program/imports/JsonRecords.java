@@ -22,7 +22,7 @@ import java.util.TreeSet;
 final class JsonRecords {
   private static final List<String> METADATA = List.of("metadata", "payload");
   private static final Set<String> EXPORTED =
-      Set.of("id", "version", "vector", TargetShape.VECTORS, "metadata");
+      Set.of("id", "version", "vector", TargetShape.VECTORS, "passages", "metadata");
 
   private final ImportOptions options;
   private final Times times;
@@ -180,7 +180,8 @@ final class JsonRecords {
         Optional.ofNullable(object.get("vector")).map(json -> vector(json, where)),
         Optional.empty(),
         object.path("metadata").toString().getBytes(StandardCharsets.UTF_8),
-        Optional.ofNullable(object.get(TargetShape.VECTORS)).map(JsonNode::toString));
+        Optional.ofNullable(object.get(TargetShape.VECTORS)).map(JsonNode::toString),
+        Optional.ofNullable(object.get("passages")).map(JsonNode::toString));
   }
 
   /** Whether {@code vecraft export} wrote the object: its version is not metadata then. */

@@ -21,6 +21,7 @@ import io.vecraft.storage.replay.PartitionMerge;
 import io.vecraft.storage.replay.PartitionReplay;
 import io.vecraft.storage.shard.read.TenantSpread;
 import io.vecraft.storage.shard.rewrite.Horizon;
+import io.vecraft.storage.shard.state.PassageValues;
 import io.vecraft.storage.shard.state.ShardState;
 import io.vecraft.storage.shard.state.ShardVectors;
 import java.util.List;
@@ -412,6 +413,17 @@ public final class ShardReplica extends ReplicaReads {
     return collection().getDefinition().getTenancy() && refusal().isEmpty()
         ? use(lease -> TenantSpread.of(lease.state()))
         : TenantSpread.UNKNOWN;
+  }
+
+  /** The passages of its records, in the embedding that has the most. */
+  public long passages() {
+    return refusal().isPresent()
+        ? 0
+        : use(lease ->
+            lease.state().named().passages().stream()
+                .mapToLong(PassageValues::current)
+                .max()
+                .orElse(0));
   }
 
   @Override

@@ -73,7 +73,7 @@ public final class GatewayCommand implements Callable<Integer> {
                 edge.embeddingUrls,
                 edge.embeddingKeys,
                 models,
-                LimitOptions.edge(spec),
+                LimitOptions.edgeOfCluster(spec),
                 drainMs,
                 audit.settings()));
     Running running =

@@ -18,6 +18,8 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /** A flag for every limit, so that none is forgotten. */
 public final class LimitOptions {
+  private static final long CLUSTER_RECORD_BYTES = 16 << 20;
+
   private LimitOptions() {}
 
   /** Adds the flags of these limits to a command. */
@@ -40,6 +42,13 @@ public final class LimitOptions {
   /** The limits of the edge as the command line sets them. */
   public static Limits edge(CommandSpec spec) {
     return Limits.defaults().with(changes(spec, Limit.class));
+  }
+
+  /** The same in a cluster, whose journal takes smaller records. */
+  public static Limits edgeOfCluster(CommandSpec spec) {
+    return Limits.defaults()
+        .with(Limit.PASSAGE_BYTES, CLUSTER_RECORD_BYTES)
+        .with(changes(spec, Limit.class));
   }
 
   /** The other limits that the command line sets. */

@@ -34,10 +34,11 @@ record UndoRecords(RestClient api, String collection, Set<String> dropped) {
    * @param version 0 if it does not exist
    * @param vector as JSON; empty if it has none
    * @param vectors the named ones, as JSON
+   * @param passages as JSON; empty if it has none
    * @param metadata as JSON
    */
-  record State(long version, String vector, String vectors, String metadata) {
-    static final State ABSENT = new State(0, "", "{}", "{}");
+  record State(long version, String vector, String vectors, String passages, String metadata) {
+    static final State ABSENT = new State(0, "", "{}", "", "{}");
 
     boolean exists() {
       return version != 0;
@@ -67,7 +68,9 @@ record UndoRecords(RestClient api, String collection, Set<String> dropped) {
           expiry
               .never(state.metadata().getBytes(StandardCharsets.UTF_8))
               .map(json -> new String(json, StandardCharsets.UTF_8))
-              .map(json -> new State(state.version(), state.vector(), state.vectors(), json))
+              .map(json ->
+                  new State(
+                      state.version(), state.vector(), state.vectors(), state.passages(), json))
               .orElse(state));
       return new States(changed);
     }
@@ -142,6 +145,7 @@ record UndoRecords(RestClient api, String collection, Set<String> dropped) {
             Long.parseLong(fields.getOrDefault("version", "")),
             fields.getOrDefault("vector", ""),
             fields.getOrDefault("vectors", "{}"),
+            fields.getOrDefault("passages", ""),
             fields.getOrDefault("metadata", "{}")));
   }
 

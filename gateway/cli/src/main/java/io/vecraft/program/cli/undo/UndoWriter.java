@@ -109,6 +109,9 @@ final class UndoWriter {
       if (!before.vector().isEmpty()) {
         record.putRawValue("vector", new RawValue(before.vector()));
       }
+      if (!before.passages().isEmpty()) {
+        record.putRawValue("passages", new RawValue(before.passages()));
+      }
       // Servers of earlier releases refuse the field.
       if (before.vector().isEmpty() || !before.vectors().equals("{}")) {
         record.putRawValue("vectors", new RawValue(before.vectors()));

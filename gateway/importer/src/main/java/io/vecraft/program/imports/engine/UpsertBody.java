@@ -66,6 +66,10 @@ final class UpsertBody {
         json.writeFieldName("vectors");
         json.writeRawValue(record.vectorsJson().get());
       }
+      if (record.passagesJson().isPresent()) {
+        json.writeFieldName("passages");
+        json.writeRawValue(record.passagesJson().get());
+      }
       json.writeFieldName("metadata");
       json.writeRawValue(new String(record.metadataJson(), StandardCharsets.UTF_8));
       json.writeEndObject();
