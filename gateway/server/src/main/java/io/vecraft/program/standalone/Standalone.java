@@ -209,7 +209,13 @@ public final class Standalone implements AutoCloseable {
         config.embeddingUrls(),
         config.embeddingKeys(),
         config.models(),
-        config.limits(),
+        config
+            .limits()
+            .with(
+                Limit.PASSAGE_BYTES,
+                Math.min(
+                    config.limits().get(Limit.PASSAGE_BYTES),
+                    EngineConfigs.value(config.engineLimits(), EngineLimit.APPEND_BYTES))),
         0,
         config.past().isPresent() ? AuditSettings.READ_ONLY : config.audit());
   }
