@@ -121,6 +121,6 @@ class PassageSplitterTest {
   @Test
   void theFirstRevisionKeepsItsCuts() {
     assertThat(split(String.join("", sentences()), 256).stream().limit(8).map(String::length))
-        .containsExactly(0);
+        .containsExactly(925, 532, 938, 832, 784, 895, 549, 569);
   }
 }
