@@ -52,6 +52,8 @@ class SearchManyResponse(Sequence[list[SearchResult]]):
     facets: list[dict[str, Facet]] = field(default_factory=list)
     #: That of each query, with ``total=True``.
     totals: list[Total] = field(default_factory=list)
+    #: For each query, the words that were taken for typos, with their corrections.
+    corrections: list[dict[str, str]] = field(default_factory=list)
 
     def __len__(self) -> int:
         return len(self.results)
@@ -123,6 +125,7 @@ def _of_batch(answer: Answer, queries: int) -> SearchManyResponse:
         ResponseWarning.list_of(body),
         [facets_of(row) for row in body["results"] if "facets" in row],
         [total for row in body["results"] if (total := total_of(row))],
+        [row.get("corrections", {}) for row in body["results"]],
     )
 
 
@@ -136,6 +139,7 @@ def _of_single(answer: Answer) -> SearchManyResponse:
         one.warnings,
         [one.facets] if one.facets else [],
         [one.total] if one.total else [],
+        [one.corrections],
     )
 
 
@@ -267,4 +271,5 @@ class SearchMany:
             list(dict.fromkeys(warning for part in parts for warning in part.warnings)),
             [facets for part in parts for facets in part.facets],
             [total for part in parts for total in part.totals],
+            [words for part in parts for words in part.corrections],
         )

@@ -320,6 +320,8 @@ class SearchResponse:
     next_id: str | None = None
     #: With ``total=True``: how many records were found.
     total: Total | None = None
+    #: The words that were taken for typos, each with its correction.
+    corrections: dict[str, str] = field(default_factory=dict)
 
     @classmethod
     def from_json(cls, body: Json, token: str | None) -> SearchResponse:
@@ -334,6 +336,7 @@ class SearchResponse:
                 "facets": facets_of(body),
                 "next_id": body.get("next_id"),
                 "total": total_of(body),
+                "corrections": body.get("corrections", {}),
             },
         )
 
@@ -357,6 +360,7 @@ class SearchResponse:
             lines.append(f"  ... {len(self.results) - _ROWS} more")
         lines += [f"  {_show.line(name)}: {facet}" for name, facet in self.facets.items()]
         lines += [f"  total: {self.total}"] if self.total else []
+        lines += [f"  corrected: {word} -> {other}" for word, other in self.corrections.items()]
         return "\n".join(lines + [f"  warning: {w.message}" for w in self.warnings])
 
 
@@ -603,6 +607,11 @@ class Collection:
             records=int(body.get("records", 0)),
             raw=body,
         )
+
+    @property
+    def synonyms(self) -> list[list[str]]:
+        """The lists of words or phrases that find each other."""
+        return [list(rule) for rule in self.raw.get("synonyms", [])]
 
     @property
     def text_fields(self) -> Json:

@@ -125,6 +125,12 @@ class SearchOptions(QueryOptions, total=False):
     """The share of the words in the score of a hybrid search, 0 to 1; the vector has the rest."""
     match: Annotated[Literal["any", "all"] | None, text_of]
     """Which of the words a record must have to be found by them."""
+    typos: Annotated[bool | None, json_of]
+    """Whether missing or rare words are corrected; without it, in a search by words alone."""
+    prefix: Annotated[bool, _flag]
+    """The last word may be incomplete, as while it is typed."""
+    synonyms: Annotated[Sequence[Sequence[str]] | None, json_of]
+    """Replaces the synonyms of the collection; ``[]`` for none."""
     candidates: Annotated[int | None, whole]
     """How many records the words and the vector each pass on."""
     using: Annotated[str | None, text_of]
@@ -161,6 +167,8 @@ class CollectionChanges(TypedDict, total=False):
 
     Without it, a new collection with a local model or without a dimension gets the field ``text``.
     """
+    synonyms: Annotated[Sequence[Sequence[str]] | None, json_of]
+    """Words or phrases that find each other: ``[["tv", "television"]]``. A change replaces all."""
     text_revision: Annotated[int | None, whole]
     """The rules by which texts are split into terms; a new collection gets the newest, 2."""
     vectors: Annotated[Mapping[str, Any] | None, metadata_of]

@@ -92,6 +92,8 @@ class Hits(_Rows[SearchResult]):
     next_id: str | None = None
     #: With ``total=True``: how many records were found. ``response.total`` has their scope.
     total: int | None = None
+    #: The words that were taken for typos, each with its correction.
+    corrections: Mapping[str, str] = MappingProxyType({})
 
     @classmethod
     def of(cls, response: SearchResponse) -> Hits:
@@ -99,6 +101,7 @@ class Hits(_Rows[SearchResult]):
         hits = cls(response.results)
         hits.response = response
         hits.facets = response.facets
+        hits.corrections = response.corrections
         hits.next_id = response.next_id
         hits.total = response.total.records if response.total else None
         return hits
@@ -119,7 +122,8 @@ class Hits(_Rows[SearchResult]):
         return columns
 
     def _repr_html_(self) -> str:
-        lines = (html.escape(f"{name}: {facet}") for name, facet in self.facets.items())
+        lines = [html.escape(f"{name}: {facet}") for name, facet in self.facets.items()]
+        lines += [html.escape(f"corrected: {a} -> {b}") for a, b in self.corrections.items()]
         return super()._repr_html_() + "".join(f"<p>{line}</p>" for line in lines)
 
     def __repr__(self) -> str:
@@ -144,6 +148,8 @@ class HitLists(list[Hits]):
             hits.facets = facets
         for hits, total in zip(lists, response.totals, strict=False):
             hits.total = total.records
+        for hits, words in zip(lists, response.corrections, strict=False):
+            hits.corrections = words
         return lists
 
     def to_pandas(self) -> pandas.DataFrame:

@@ -9,6 +9,7 @@ import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.ValidationRule;
 import io.vecraft.crd.cluster.StorageSpec;
 import io.vecraft.crd.common.DeletionPolicy;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param audit what the audit log records; absent: {@code access}
  * @param tenancy whether each record belongs to a tenant; cannot be changed
  * @param textRevision of the analysis of words; absent: the collection keeps its own
+ * @param synonyms lists of words or phrases that find each other
  */
 @ValidationRule(
     value = "self.cluster == oldSelf.cluster",
@@ -144,7 +146,9 @@ public record CollectionSpec(
         @JsonPropertyDescription(
             "The rules by which texts are split into terms. When absent, a new collection gets the"
                 + " newest, and an existing one keeps its own.")
-        @Nullable Integer textRevision) {
+        @Nullable Integer textRevision,
+    @JsonPropertyDescription("Lists of words or phrases that find each other in searches.")
+        List<List<String>> synonyms) {
   private static final long WINDOW_S = 3_600;
 
   public CollectionSpec(
@@ -164,7 +168,8 @@ public record CollectionSpec(
       @Nullable ExpirySpec ttl,
       @Nullable AuditLevel audit,
       @Nullable Boolean tenancy,
-      @Nullable Integer textRevision) {
+      @Nullable Integer textRevision,
+      @Nullable List<List<String>> synonyms) {
     this.cluster = cluster;
     this.name = name;
     this.vector = vector;
@@ -183,6 +188,7 @@ public record CollectionSpec(
     this.audit = audit;
     this.tenancy = tenancy;
     this.textRevision = textRevision;
+    this.synonyms = synonyms == null ? List.of() : List.copyOf(synonyms);
   }
 
   /** A collection without text fields, named vectors and expiry. */
@@ -210,6 +216,7 @@ public record CollectionSpec(
         index,
         timeTravelWindowSeconds,
         deletionPolicy,
+        null,
         null,
         null,
         null,

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param weight multiplies its part of a score; absent: 1
  * @param language of its stems and stop words; absent: english
+ * @param spellings for typos and prefixes; absent: a new field has them, an existing one stays
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record TextFieldSpec(
@@ -19,4 +20,12 @@ public record TextFieldSpec(
         @JsonPropertyDescription("Multiplies the field's part of a score; 1 when absent.")
         @Nullable Double weight,
     @JsonPropertyDescription("Language of stems and stop words, or none; english when absent.")
-        @Nullable String language) {}
+        @Nullable String language,
+    @JsonPropertyDescription(
+            "Keeps what typos and prefixes need. When absent, a new field does, and an existing one"
+                + " stays as it is.")
+        @Nullable Boolean spellings) {
+  public TextFieldSpec(@Nullable Double weight, @Nullable String language) {
+    this(weight, language, null);
+  }
+}

@@ -12,6 +12,7 @@ import io.vecraft.e2e.everything.feature.Expiry;
 import io.vecraft.e2e.everything.feature.Facets;
 import io.vecraft.e2e.everything.feature.FilterWrites;
 import io.vecraft.e2e.everything.feature.Filters;
+import io.vecraft.e2e.everything.feature.ForgivingWords;
 import io.vecraft.e2e.everything.feature.Groups;
 import io.vecraft.e2e.everything.feature.Highlights;
 import io.vecraft.e2e.everything.feature.Histories;
@@ -74,6 +75,7 @@ record Plan(
         new HybridSearches(),
         new SearchBatches(),
         new Highlights(),
+        new ForgivingWords(),
         new Examples(),
         new Rescoring(),
         new Diversity(),

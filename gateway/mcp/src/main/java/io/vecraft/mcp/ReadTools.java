@@ -26,6 +26,7 @@ final class ReadTools {
     ObjectNode found;
     if (call.has("text") || call.has("vector")) {
       body.setAll(call.body("text", "vector", "mode", "match", "using", "highlight"));
+      body.setAll(call.body("typos", "prefix", "synonyms"));
       found = call.post("/search", body, RESULTS);
     } else {
       found = list(call, body);
@@ -34,14 +35,14 @@ final class ReadTools {
       ((ObjectNode) hit).remove(List.of("scores", "distance", "version"));
     }
     found.set("as_of", moment(found));
-    found.retain(RESULTS, "matches", "facets", "as_of", "warnings");
+    found.retain(RESULTS, "matches", "corrections", "facets", "as_of", "warnings");
     int offset = call.argument("offset").asInt(0);
     return ToolAnswer.of(found, RESULTS, n -> "repeat with offset " + (offset + n));
   }
 
   /** The records that pass the filter, and their number at the same moment. */
   private static ObjectNode list(ToolCall call, ObjectNode body) {
-    for (String argument : List.of("mode", "match", "using")) {
+    for (String argument : List.of("mode", "match", "typos", "prefix", "synonyms", "using")) {
       if (call.has(argument)) {
         throw Checks.invalid("it needs a text or a vector to search for", argument);
       }

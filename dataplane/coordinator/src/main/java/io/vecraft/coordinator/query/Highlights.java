@@ -1,5 +1,6 @@
 package io.vecraft.coordinator.query;
 
+import com.google.common.base.Suppliers;
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.metadata.FieldTexts;
 import io.vecraft.index.text.Analysis;
@@ -12,10 +13,12 @@ import io.vecraft.proto.query.Passage;
 import io.vecraft.proto.storage.TextQuery;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** The {@code highlight} of a tree: which terms are marked in which fields. */
 final class Highlights {
-  private record Field(String name, FieldPath path, Highlighter highlighter) {}
+  /** The highlighter is made on first use, when the corrections are known. */
+  private record Field(String name, FieldPath path, Supplier<Highlighter> highlighter) {}
 
   private final List<Field> fields = new ArrayList<>();
 
@@ -48,14 +51,25 @@ final class Highlights {
               declared != null
                   ? declared
                   : TextField.newBuilder().setRevision(TextFields.revision(collection)).build());
-      var highlighter =
-          new Highlighter(
-              analysis,
-              words(name, texts),
-              passages == 0 ? QueryLimits.PASSAGES_DEFAULT : passages,
-              length == 0 ? QueryLimits.PASSAGE_LENGTH_DEFAULT : length);
+      Supplier<Highlighter> highlighter =
+          Suppliers.memoize(() ->
+              highlighter(
+                  analysis,
+                  words(name, texts),
+                  passages == 0 ? QueryLimits.PASSAGES_DEFAULT : passages,
+                  length == 0 ? QueryLimits.PASSAGE_LENGTH_DEFAULT : length));
       fields.add(new Field(name, path, highlighter));
     }
+  }
+
+  private static Highlighter highlighter(
+      Analysis analysis, List<Wording> words, int passages, int length) {
+    return new Highlighter(
+        analysis,
+        words.stream().flatMap(own -> own.in(analysis).texts().stream()).toList(),
+        words.stream().flatMap(own -> own.in(analysis).groups().stream()).toList(),
+        passages,
+        length);
   }
 
   private static List<String> searched(List<TextSearch> texts) {
@@ -67,9 +81,9 @@ final class Highlights {
   }
 
   /** The words that were searched in the field; in one that was not searched, all words. */
-  private static List<String> words(String name, List<TextSearch> texts) {
+  private static List<Wording> words(String name, List<TextSearch> texts) {
     List<TextSearch> own = texts.stream().filter(t -> searched(List.of(t)).contains(name)).toList();
-    return (own.isEmpty() ? texts : own).stream().map(TextSearch::words).toList();
+    return (own.isEmpty() ? texts : own).stream().map(TextSearch::wording).toList();
   }
 
   /** The fields that {@link #of} reads. */
@@ -82,7 +96,7 @@ final class Highlights {
     var passages = new ArrayList<Passage>();
     for (Field field : fields) {
       FieldTexts texts = FieldTexts.of(metadata, field.path());
-      for (Highlighter.Passage found : field.highlighter().passages(texts.texts())) {
+      for (Highlighter.Passage found : field.highlighter().get().passages(texts.texts())) {
         var passage =
             Passage.newBuilder()
                 .setField(field.name())

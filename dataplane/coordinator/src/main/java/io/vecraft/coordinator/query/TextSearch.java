@@ -6,6 +6,7 @@ import static io.vecraft.coordinator.query.QueryLimits.WORDS_LENGTH_MAX;
 import com.google.common.net.PercentEscaper;
 import io.vecraft.coordinator.Warning;
 import io.vecraft.index.text.Analysis;
+import io.vecraft.index.text.QueryWords;
 import io.vecraft.index.text.RankingTerms;
 import io.vecraft.index.text.Words;
 import io.vecraft.proto.journal.CollectionDefinition;
@@ -28,16 +29,49 @@ import java.util.function.Consumer;
 
 /** The search of a {@code text} node: BM25 with the statistics of all shards. */
 final class TextSearch implements Source.Search {
+  /** A longer text is pasted rather than typed, and its records rarely score alike. */
+  private static final int TYPED_LENGTH_MAX = 256;
+
   private final String words;
-  private final TextQuery query;
+  private final boolean matchAll;
+  private final Place text;
   private final TreeState tree;
+  private final Wording wording;
+
+  /** They have a fixed order, because a sum of floats depends on it. */
+  private final SortedMap<String, TextField> fields;
+
+  private TextQuery query;
+  private boolean mayHaveTypos;
   private Optional<TextStatistics> statistics = Optional.empty();
 
   /** Checks and analyses the node at that place. */
   TextSearch(TextSource source, CollectionDefinition collection, Place node, TreeState tree) {
-    this.words = words(source, node.at("text"), tree);
-    this.query = query(source, words, collection, node, tree);
+    this.text = node.at("text");
+    this.words = words(source, text, tree);
+    this.matchAll = source.getMatchAll();
     this.tree = tree;
+    this.fields = fields(source, collection, node);
+    this.wording = new Wording(words, source, collection);
+    this.mayHaveTypos = source.getTypos() || source.getTyposIfPossible();
+    for (Map.Entry<String, TextField> field : fields.entrySet()) {
+      if (!field.getValue().getSpellings()) {
+        refuseWithoutSpellings(source, field.getKey(), collection, node);
+        mayHaveTypos = false;
+      }
+    }
+    this.query = analysed();
+  }
+
+  private static void refuseWithoutSpellings(
+      TextSource source, String field, CollectionDefinition collection, Place node) {
+    if (source.getTypos() || source.getPrefix()) {
+      throw node.at(source.getTypos() ? "typos" : "prefix")
+          .invalid(
+              ("the text field %s has no spellings; add them with PATCH %s and the body"
+                      + " {\"text_fields\": {\"%s\": {\"spellings\": true}}}, which rebuilds the text index")
+                  .formatted(field, path(collection), field));
+    }
   }
 
   /** Of too long a text its two ends, unless all words are required. */
@@ -59,43 +93,38 @@ final class TextSearch implements Source.Search {
         + words.substring(words.length() - WORDS_LENGTH_MAX / 2);
   }
 
-  private static TextQuery query(
-      TextSource source,
-      String words,
-      CollectionDefinition collection,
-      Place node,
-      TreeState tree) {
-    Place text = node.at("text");
-    if (collection.getTextFieldsCount() == 0) {
-      throw text.invalid(
-          ("collection %s has no text fields; add them with PATCH %s and a body such"
-                  + " as {\"text_fields\": {\"text\": {}}}, which indexes the stored records")
-              .formatted(collection.getName(), path(collection)));
-    }
-    var query = TextQuery.newBuilder();
+  private TextQuery analysed() {
+    var built = TextQuery.newBuilder();
     var terms = new HashMap<Analysis, List<String>>();
-    // Fields have a fixed order, because a sum of floats depends on it.
-    for (Map.Entry<String, TextField> field : fields(source, collection, node).entrySet()) {
-      List<String> own =
-          terms.computeIfAbsent(
-              analysis(field.getValue()), by -> terms(by, words, source.getMatchAll(), text, tree));
-      query
-          .addFieldsBuilder()
-          .setField(field.getKey())
-          .setDefinition(field.getValue())
-          .addAllTerms(own);
+    fields.forEach((name, definition) -> {
+      Analysis analysis = analysis(definition);
+      TextQuery.Field.Builder field =
+          built.addFieldsBuilder().setField(name).setDefinition(definition);
+      field.addAllTerms(terms.computeIfAbsent(analysis, this::terms));
+      wording.in(analysis).groups().forEach(group -> field.addGroups(Wording.message(group)));
+      if (definition.getSpellings() && words.length() <= TYPED_LENGTH_MAX) {
+        built.setTyped(words);
+      }
+    });
+    if (matchAll) {
+      built.setAllOf(words);
+      wording.corrections().forEach((word, other) -> built.putCorrections(word.start(), other));
     }
-    if (source.getMatchAll()) {
-      query.setAllOf(words);
-    }
-    return query.build();
+    return built.build();
   }
 
-  private static List<String> terms(
-      Analysis analysis, String words, boolean all, Place text, TreeState tree) {
-    RankingTerms ranking = analysis.rankingTerms(words, TERMS_MAX);
+  private List<String> terms(Analysis analysis) {
+    QueryWords own = wording.in(analysis);
+    if (own.leavesOutSynonyms()) {
+      tree.warn(
+          Warning.TERMS_LEFT_OUT,
+          text,
+          "only the first %d words with synonyms are searched with them; shorten the text"
+              .formatted(QueryWords.SYNONYMS_MAX));
+    }
+    RankingTerms ranking = own.terms(TERMS_MAX);
     if (ranking.leftOut() > 0) {
-      if (all) {
+      if (matchAll) {
         // Leaving out a required word would match records that lack it.
         int required = analysis.words(words, Words.Match.ALL).size();
         text.atMost(required, TERMS_MAX, "the number of different words that must all match");
@@ -111,6 +140,13 @@ final class TextSearch implements Source.Search {
 
   private static SortedMap<String, TextField> fields(
       TextSource source, CollectionDefinition collection, Place node) {
+    if (collection.getTextFieldsCount() == 0) {
+      throw node.at("text")
+          .invalid(
+              ("collection %s has no text fields; add them with PATCH %s and a body such"
+                      + " as {\"text_fields\": {\"text\": {}}}, which indexes the stored records")
+                  .formatted(collection.getName(), path(collection)));
+    }
     var all = new TreeMap<>(collection.getTextFieldsMap());
     if (source.getFieldsCount() == 0) {
       return all;
@@ -152,6 +188,11 @@ final class TextSearch implements Source.Search {
     return words;
   }
 
+  Wording wording() {
+    return wording;
+  }
+
+  /** It has the corrections after {@link #correct} or the first {@link #ask}. */
   TextQuery query() {
     return query;
   }
@@ -162,25 +203,71 @@ final class TextSearch implements Source.Search {
         query.hasAllOf()
             || query.getFieldsList().stream()
                 .allMatch(field -> analysis(field.getDefinition()).ranksByOneWord(words));
-    return exact ? Fusion.Extent.ALL_EXACT : Fusion.Extent.ALL;
+    // A correction is a guess, and must not lift its few records as an exact word does.
+    return exact && wording.corrections().isEmpty() ? Fusion.Extent.ALL_EXACT : Fusion.Extent.ALL;
   }
 
   @Override
   public void ask(int limit, Optional<FilterNode> filter, Consumer<List<TaskResult>> then) {
     Rounds rounds = tree.rounds();
+    Runnable again = () -> ask(limit, filter, then);
     if (statistics.isEmpty() && !rounds.hasOneShard()) {
-      rounds.askAll(
-          ShardTask.newBuilder().setTextStatistics(query),
-          results -> {
-            statistics = Optional.of(sum(results));
-            ask(limit, filter, then);
-          });
+      count(again);
       return;
     }
-    var task = TextTask.newBuilder().setQuery(query).setLimit(limit);
+    // Most queries have no typo, so one shard searches at once, and again only after a correction.
+    var task =
+        TextTask.newBuilder().setQuery(query).setLimit(limit).setReportsStatistics(mayHaveTypos);
     statistics.ifPresent(task::setStatistics);
     filter.ifPresent(task::setFilter);
-    tree.rank(rounds.forAll(ShardTask.newBuilder().setText(task)), then);
+    tree.rank(
+        rounds.forAll(ShardTask.newBuilder().setText(task)),
+        results ->
+            decideTypos(
+                results.getFirst().getRanked().getTextStatistics(),
+                again,
+                () -> then.accept(results)));
+  }
+
+  /** Decides on typos ahead of the search, for tasks that take the {@link #query}. */
+  void correct(Runnable then) {
+    if (mayHaveTypos) {
+      count(then);
+    } else {
+      then.run();
+    }
+  }
+
+  private void count(Runnable then) {
+    tree.rounds()
+        .askAll(
+            ShardTask.newBuilder().setTextStatistics(query),
+            results -> {
+              statistics = Optional.of(sum(results));
+              decideTypos(statistics.get(), then, then);
+            });
+  }
+
+  private void decideTypos(TextStatistics counted, Runnable ifCorrected, Runnable otherwise) {
+    if (!mayHaveTypos) {
+      otherwise.run();
+      return;
+    }
+    mayHaveTypos = false;
+    new Typos(wording, query, counted)
+        .find(
+            tree.rounds(),
+            corrections -> {
+              if (corrections.isEmpty()) {
+                otherwise.run();
+                return;
+              }
+              corrections.forEach(wording::correct);
+              corrections.forEach((word, spelling) -> tree.corrected(word.typed(), spelling));
+              query = analysed();
+              statistics = Optional.empty();
+              ifCorrected.run();
+            });
   }
 
   private static TextStatistics sum(List<TaskResult> shards) {

@@ -140,6 +140,17 @@ final class TreeRun {
    * @param alone whether the call has no other tree
    */
   void start(boolean alone) {
+    // Counts and orders of all matches must see the corrected words too.
+    if (sources.size() == 1
+        && sources.getFirst().search() instanceof TextSearch text
+        && (isSorted() || facets.countsMatches())) {
+      text.correct(() -> search(alone));
+    } else {
+      search(alone);
+    }
+  }
+
+  private void search(boolean alone) {
     facets.countFilter(filter);
     Optional<SortedListing> matches = allMatches();
     // One more record names the next page.

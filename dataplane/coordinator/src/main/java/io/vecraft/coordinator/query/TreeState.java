@@ -9,8 +9,10 @@ import io.vecraft.proto.storage.ShardTask;
 import io.vecraft.proto.storage.TaskResult;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -23,6 +25,7 @@ final class TreeState {
   private final Set<NamedField> fields = new LinkedHashSet<>();
   private final List<QueryVector> vectors = new ArrayList<>();
   private final List<String> strategies = new ArrayList<>();
+  private final Map<String, String> corrections = new LinkedHashMap<>();
   private Runnable afterRanking = () -> {};
   private boolean exact = true;
   private long visited;
@@ -79,6 +82,11 @@ final class TreeState {
     afterRanking = ask;
   }
 
+  /** Notes a typo for the answer. */
+  void corrected(String typed, String spelling) {
+    corrections.putIfAbsent(typed, spelling);
+  }
+
   /** Counts a search of vectors. */
   void searched(RankedIds result) {
     exact &= result.getExact();
@@ -89,6 +97,10 @@ final class TreeState {
   }
 
   QueryPage.Builder newPage() {
-    return QueryPage.newBuilder().setExact(exact).setVisited(visited).addAllStrategies(strategies);
+    return QueryPage.newBuilder()
+        .setExact(exact)
+        .setVisited(visited)
+        .addAllStrategies(strategies)
+        .putAllCorrections(corrections);
   }
 }

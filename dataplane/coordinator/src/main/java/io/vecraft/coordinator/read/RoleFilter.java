@@ -55,13 +55,18 @@ final class RoleFilter {
     return filter.map(f -> WireFilters.toWire(f).toByteString()).orElse(ByteString.EMPTY);
   }
 
-  /** Strategy and work depend on the hidden records, so they are not reported. */
+  /** Strategy, work and corrections depend on the hidden records, so they are not reported. */
   List<QueryPage> shown(List<QueryPage> pages) {
     return filter.isEmpty()
         ? pages
         : pages.stream()
             .map(page ->
-                page.toBuilder().clearVisited().clearStrategies().addStrategies("hidden").build())
+                page.toBuilder()
+                    .clearCorrections()
+                    .clearVisited()
+                    .clearStrategies()
+                    .addStrategies("hidden")
+                    .build())
             .toList();
   }
 
@@ -135,7 +140,7 @@ final class RoleFilter {
       }
       // These take no filter, so their results are cut.
       case FETCH, VALUES -> task;
-      case TEXT_STATISTICS, SPARSE_STATISTICS, KIND_NOT_SET -> task;
+      case TEXT_STATISTICS, SPELLINGS, SPARSE_STATISTICS, KIND_NOT_SET -> task;
       case TENANTS, DELETES ->
           throw new IllegalArgumentException("no query lists tenants or deletes");
     };

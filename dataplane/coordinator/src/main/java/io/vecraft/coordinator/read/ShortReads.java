@@ -63,7 +63,8 @@ final class ShortReads {
     long candidates = Math.max(candidatesAbove, node.getCandidates());
     return switch (node.getKindCase()) {
       case TEXT -> {
-        wordsLength += node.getText().getWords().length();
+        wordsLength +=
+            node.getText().getWords().length() + node.getText().getSynonyms().getSerializedSize();
         yield wordsLength <= WORDS_LENGTH_MAX;
       }
       case NEAREST -> {

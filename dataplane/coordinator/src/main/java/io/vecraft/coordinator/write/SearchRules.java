@@ -169,7 +169,8 @@ final class SearchRules {
   }
 
   private static boolean matches(TextField given, TextField stored) {
-    return stored(stored.toBuilder().mergeFrom(given)).equals(stored);
+    TextField explicit = stored.toBuilder().setSpellings(stored.getSpellings()).build();
+    return stored(explicit.toBuilder().mergeFrom(given)).equals(explicit);
   }
 
   private static boolean matches(VectorDefinition given, VectorDefinition stored) {

@@ -6,6 +6,7 @@ import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.api.TextFields;
 import io.vecraft.proto.journal.CollectionDefinition;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,15 +27,23 @@ final class TextRevisions {
     this.levels = levels;
   }
 
-  /** The definition of a collection that does not exist yet, with its revision. */
+  /** The definition of a collection that does not exist yet, with its revision and spellings. */
   CollectionDefinition ofNew(WriteContext context, CollectionDefinition complete) {
-    return complete.getTextRevision() == 0
-        ? orFirst(context, TextFields.withRevision(complete, Analysis.REVISION))
-        : named(context, complete);
+    CollectionDefinition revised =
+        complete.getTextRevision() == 0
+            ? orFirst(context, TextFields.withRevision(complete, Analysis.REVISION))
+            : named(context, complete);
+    return SpellingDefaults.apply(revised, Set.of(), levels, context);
   }
 
   /** The definition after a change. */
   CollectionDefinition ofChanged(
+      WriteContext context, CollectionDefinition old, Alteration alteration) {
+    Set<String> stored = old.getTextFieldsMap().keySet();
+    return SpellingDefaults.apply(revised(context, old, alteration), stored, levels, context);
+  }
+
+  private CollectionDefinition revised(
       WriteContext context, CollectionDefinition old, Alteration alteration) {
     CollectionDefinition changed = DefinitionRules.altered(old, alteration);
     if (alteration.values().getTextRevision() != 0) {

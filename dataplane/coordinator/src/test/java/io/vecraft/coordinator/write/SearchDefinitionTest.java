@@ -396,7 +396,7 @@ class SearchDefinitionTest {
       assertRefused(
           ErrorCode.CONFLICT, older, () -> create(cluster, "7", "name: 'new' text_revision: 2"));
 
-      cluster.levels = NodeLevels.ONE_PROCESS;
+      cluster.levels = (level, _) -> level > FeatureLevels.SPELLINGS ? List.of(older) : List.of();
       assertThat(create(cluster, "3", "name: 'old'")).as("a retry").isEqualTo(1);
       assertThat(create(cluster, "8", "name: 'old' text_revision: 1")).isEqualTo(1);
       String german = "text_fields {key: 'text' value {language: 'german'}}";
@@ -413,6 +413,31 @@ class SearchDefinitionTest {
       assertThat(alter(cluster, "13", "old", "text_revision: 2")).isEqualTo(2);
       assertThat(create(cluster, "3", "name: 'old'")).as("a retry").isEqualTo(2);
       assertThat(create(cluster, "14", "name: 'new'")).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void spellingsAreADefaultOfNewFieldsThatWaitsForAllProcesses(@TempDir Path directory) {
+    try (RealCluster cluster = cluster(directory)) {
+      String older = "query node q1 supports level 8";
+      cluster.levels = (level, _) -> level > FeatureLevels.GROWTH ? List.of(older) : List.of();
+      create(cluster, "1", "name: 'old'");
+      String spelt = "text_fields {key: 'text' value {spellings: true}}";
+      for (String change : List.of(spelt, "synonyms {rules {words: ['a', 'b']}}")) {
+        assertRefused(ErrorCode.CONFLICT, older, () -> alter(cluster, "2", "old", change));
+      }
+      alter(cluster, "3", "old", spelt.replace("true", "false"));
+
+      cluster.levels = NodeLevels.ONE_PROCESS;
+      alter(cluster, "4", "old", "text_fields {key: 'text' value {weight: 2}}");
+      assertThat(levels(cluster)).containsOnly(7);
+      alter(cluster, "5", "old", TITLE);
+
+      var stored =
+          cluster.admin.create(request("6"), parsed("name: 'old'")).state().getDefinition();
+      assertThat(stored.getTextFieldsOrThrow("text").hasSpellings()).isFalse();
+      assertThat(stored.getTextFieldsOrThrow("title").getSpellings()).isTrue();
+      assertThat(levels(cluster)).containsOnly(FeatureLevels.DOCUMENTS);
     }
   }
 

@@ -109,7 +109,11 @@ public final class Analysis {
   }
 
   List<Piece> rankingPieces(String words) {
-    List<Piece> pieces = queryPieces(words);
+    return rankingPieces(queryPieces(words));
+  }
+
+  /** Those of the {@link #queryPieces} that rank. */
+  List<Piece> rankingPieces(List<Piece> pieces) {
     List<Piece> ranking = new ArrayList<>(pieces.size());
     for (int i = 0; i < pieces.size(); i++) {
       Piece piece = pieces.get(i);

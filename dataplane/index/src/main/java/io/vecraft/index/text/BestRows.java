@@ -24,6 +24,7 @@ final class BestRows {
 
   private final int limit;
   private final TextSearch.Records records;
+  private final Exactness exactness;
   private final Runnable check;
 
   /** The bits of a score, which is never negative, above those of its row; the worst is on top. */
@@ -40,9 +41,10 @@ final class BestRows {
   private long visited;
   private int tested;
 
-  BestRows(int limit, TextSearch.Records records, Runnable check) {
+  BestRows(int limit, TextSearch.Records records, Exactness exactness, Runnable check) {
     this.limit = limit;
     this.records = records;
+    this.exactness = exactness;
     this.check = check;
   }
 
@@ -64,7 +66,7 @@ final class BestRows {
       check.run();
     }
     if (records.accepts(row)) {
-      add(row, score);
+      add(row, exactness.rounded(score));
     }
   }
 
@@ -115,6 +117,7 @@ final class BestRows {
     System.arraycopy(ties, 0, rows, fromHeap, tieCount);
     Arrays.fill(scores, fromHeap, rows.length, cut);
     byte[][] ids = records.ids(rows);
+    exactness.mark(rows, scores);
     List<TextSearch.Hit> hits = new ArrayList<>(rows.length);
     for (int i = 0; i < rows.length; i++) {
       hits.add(new TextSearch.Hit(rows[i], ids[i], scores[i]));

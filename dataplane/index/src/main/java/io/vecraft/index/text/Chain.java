@@ -16,6 +16,12 @@ sealed interface Chain permits FilterChain, WordChain {
   /** The current term; valid until the visitor returns. */
   CharSequence term();
 
+  /**
+   * The word of the current term, folded but not stemmed. Empty for a further stem of the same
+   * word, and for characters and pairs.
+   */
+  String spelling();
+
   int position();
 
   /** As {@link Piece#length()}. Pairs overlap, so the next one is at the next position. */

@@ -8,7 +8,8 @@ import java.util.List;
  *
  * @param documents records that have a token in the field
  * @param tokens tokens in the field of all records
- * @param frequencies for each term of a query, the records that have it in the field
+ * @param frequencies for each term of a query and then each group, the records that have it in the
+ *     field
  */
 public record FieldStatistics(long documents, long tokens, List<Long> frequencies) {
   static final FieldStatistics EMPTY = new FieldStatistics(0, 0, List.of());

@@ -105,6 +105,12 @@ final class FilterChain implements Chain {
   }
 
   @Override
+  public String spelling() {
+    boolean unspaced = kind == Piece.Kind.CHARACTER || kind == Piece.Kind.PAIR;
+    return unspaced ? "" : Folding.of(stops.unstemmed.toString());
+  }
+
+  @Override
   public int position() {
     return position;
   }
@@ -118,6 +124,7 @@ final class FilterChain implements Chain {
   public Piece piece() {
     return new Piece(
         term.toString(),
+        spelling(),
         position,
         length(),
         offset.startOffset(),
@@ -153,6 +160,7 @@ final class FilterChain implements Chain {
   private static final class StopMarker extends TokenFilter {
     private final CharTermAttribute term = addAttribute(CharTermAttribute.class);
     private final CharArraySet words;
+    private final StringBuilder unstemmed = new StringBuilder();
     private boolean stop;
 
     StopMarker(TokenStream input, CharArraySet words) {
@@ -165,6 +173,8 @@ final class FilterChain implements Chain {
       if (!input.incrementToken()) {
         return false;
       }
+      unstemmed.setLength(0);
+      unstemmed.append(term.buffer(), 0, term.length());
       stop = words.contains(term.buffer(), 0, term.length());
       return true;
     }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Finds the passages of a field that show why it matched. The best passage has the most different
@@ -61,6 +62,7 @@ public final class Highlighter {
   /** Pairs of sounds in longer words of the query, which are marked only next to other terms. */
   private final Set<String> syllables = new HashSet<>();
 
+  private final List<TermGroup> groups;
   private final int passagesMax;
   private final int length;
 
@@ -70,6 +72,17 @@ public final class Highlighter {
    * @param length the most code points of a passage, unless one match is longer
    */
   public Highlighter(Analysis analysis, List<String> queries, int passagesMax, int length) {
+    this(analysis, queries, List.of(), passagesMax, length);
+  }
+
+  /** The same, with their synonyms and completions. */
+  public Highlighter(
+      Analysis analysis,
+      List<String> queries,
+      List<TermGroup> groups,
+      int passagesMax,
+      int length) {
+    this.groups = groups;
     this.analysis = analysis;
     this.passagesMax = passagesMax;
     this.length = length;
@@ -115,8 +128,10 @@ public final class Highlighter {
   /** The passages of a field with these texts, the best first; none without a match. */
   public List<Passage> passages(List<String> texts) {
     var windows = new PriorityQueue<Window>(BEST_FIRST);
+    List<List<Piece>> pieces = texts.stream().map(analysis::pieces).toList();
+    Predicate<Piece> grouped = inGroups(pieces);
     for (int element = 0; element < texts.size(); element++) {
-      List<Match> matches = matches(texts.get(element));
+      List<Match> matches = matches(texts.get(element), pieces.get(element), grouped);
       if (!matches.isEmpty()) {
         int[] text = texts.get(element).codePoints().toArray();
         best(new Span(element, text, 0, text.length, matches)).ifPresent(windows::add);
@@ -133,12 +148,32 @@ public final class Highlighter {
     return passages;
   }
 
-  private List<Match> matches(String text) {
-    List<Piece> all = analysis.pieces(text);
+  /** A synonym of several words is marked if the field has them all, but for its stop words. */
+  private Predicate<Piece> inGroups(List<List<Piece>> field) {
+    if (groups.isEmpty()) {
+      return _ -> false;
+    }
+    Set<String> present = new HashSet<>();
+    field.forEach(text -> text.forEach(piece -> present.add(piece.term())));
+    Set<String> single = new HashSet<>();
+    Set<String> several = new HashSet<>();
+    groups.stream()
+        .flatMap(group -> group.members().stream())
+        .filter(present::containsAll)
+        .forEach(member -> (member.size() == 1 ? single : several).addAll(member));
+    return piece ->
+        single.contains(piece.term())
+            || (several.contains(piece.term()) && !piece.stop())
+            || groups.stream().anyMatch(group -> group.isCompletedBy(piece.spelling()));
+  }
+
+  private List<Match> matches(String text, List<Piece> all, Predicate<Piece> grouped) {
     List<Piece> tokens = new ArrayList<>();
     for (int i = 0; i < all.size(); i++) {
       String term = all.get(i).term();
-      if (terms.contains(term) || (characters.contains(term) && !isInPair(all, i))) {
+      if (terms.contains(term)
+          || grouped.test(all.get(i))
+          || (characters.contains(term) && !isInPair(all, i))) {
         tokens.add(all.get(i));
       }
     }

@@ -2,10 +2,19 @@ package io.vecraft.index.text;
 
 import io.vecraft.index.filter.FieldPath;
 
-/** A field of the metadata whose strings are indexed, and how they are analysed. */
-public record IndexedField(FieldPath path, Analysis analysis) {
+/**
+ * A field of the metadata whose strings are indexed, and how they are analysed.
+ *
+ * @param spellings whether its words are also indexed before stemming
+ */
+public record IndexedField(FieldPath path, Analysis analysis, boolean spellings) {
+  public IndexedField(FieldPath path, Analysis analysis) {
+    this(path, analysis, false);
+  }
+
+  /** Checkpoints store this text, and an index is rebuilt if it differs. */
   @Override
   public String toString() {
-    return path + " (" + analysis + ")";
+    return path + " (" + analysis + (spellings ? ", spellings)" : ")");
   }
 }

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The documents that have the steps of a {@link Clause} in their order. */
 final class OrderQuery extends Query {
+  private static final int[] NOWHERE = {};
+
   private final String field;
   private final Clause clause;
   private final Query candidates;
@@ -83,9 +85,33 @@ final class OrderQuery extends Query {
     return Objects.hash(field, clause);
   }
 
+  /** Moves postings forwards to a document; null if they lack it. */
+  static @Nullable PostingsEnum at(@Nullable PostingsEnum term, int document) {
+    if (term == null) {
+      return null;
+    }
+    int found =
+        term.docID() < document ? TextView.unchecked(() -> term.advance(document)) : term.docID();
+    return found == document ? term : null;
+  }
+
+  /** The {@link Clause.Places} of a term in the document at which its postings stand. */
+  static int[] places(@Nullable PostingsEnum term) {
+    if (term == null) {
+      return NOWHERE;
+    }
+    return TextView.unchecked(() -> {
+      int[] places = new int[2 * term.freq()];
+      for (int i = 0; i < places.length; i += 2) {
+        places[i] = term.nextPosition();
+        places[i + 1] = places[i] + TokenBuffer.length(term.getPayload());
+      }
+      return places;
+    });
+  }
+
   /** Tests ascending documents of a segment. */
   private final class Positions extends TwoPhaseIterator {
-    private static final int[] NOWHERE = {};
 
     private final Map<String, PostingsEnum> postings = new HashMap<>();
 
@@ -101,26 +127,12 @@ final class OrderQuery extends Query {
     public boolean matches() {
       // A long phrase in a long text takes as long as many ordinary rows.
       check.run();
-      return clause.isInOrder(term -> TextView.unchecked(() -> places(postings.get(term))));
+      return clause.isInOrder(term -> places(at(postings.get(term), approximation.docID())));
     }
 
     @Override
     public float matchCost() {
       return clause.steps().size();
-    }
-
-    private int[] places(@Nullable PostingsEnum term) throws IOException {
-      int document = approximation.docID();
-      if (term == null
-          || (term.docID() < document ? term.advance(document) : term.docID()) != document) {
-        return NOWHERE;
-      }
-      int[] places = new int[2 * term.freq()];
-      for (int i = 0; i < places.length; i += 2) {
-        places[i] = term.nextPosition();
-        places[i + 1] = places[i] + TokenBuffer.length(term.getPayload());
-      }
-      return places;
     }
   }
 }

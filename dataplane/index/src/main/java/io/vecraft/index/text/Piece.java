@@ -3,10 +3,19 @@ package io.vecraft.index.text;
 /**
  * A token with what matching and ranking need to know about it.
  *
+ * @param spelling as {@link Chain#spelling()}
  * @param length positions up to the token that follows it in a phrase
  * @param stop whether it is a stop word of the language
  */
-record Piece(String term, int position, int length, int start, int end, Kind kind, boolean stop) {
+record Piece(
+    String term,
+    String spelling,
+    int position,
+    int length,
+    int start,
+    int end,
+    Kind kind,
+    boolean stop) {
   enum Kind {
     /** A word, which may be an identifier that has parts. */
     WORD,
@@ -21,7 +30,12 @@ record Piece(String term, int position, int length, int start, int end, Kind kin
   }
 
   Piece withStop(boolean isStop) {
-    return new Piece(term, position, length, start, end, kind, isStop);
+    return new Piece(term, spelling, position, length, start, end, kind, isStop);
+  }
+
+  /** Whether it stands for the whole of a word, as a second stem does and a part does not. */
+  boolean isFormOf(Piece word) {
+    return position == word.position && length == word.length;
   }
 
   /** Whether it belongs to a script that is written without spaces. */

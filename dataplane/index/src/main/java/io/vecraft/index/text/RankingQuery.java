@@ -1,6 +1,7 @@
 package io.vecraft.index.text;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -8,13 +9,26 @@ import java.util.Optional;
  *
  * @param allOf words that a record must have as well, each in any of the fields; stop words are not
  *     required
+ * @param corrections by the offset of one of those words, another that a record may have instead
+ * @param typed the words for {@link Exactness}; may be empty
  */
-public record RankingQuery(List<Terms> fields, Optional<String> allOf) {
+public record RankingQuery(
+    List<Terms> fields, Optional<String> allOf, Map<Integer, String> corrections, String typed) {
+  public RankingQuery(List<Terms> fields, Optional<String> allOf) {
+    this(fields, allOf, Map.of(), "");
+  }
+
   /**
    * The terms of one field.
    *
    * @param weight multiplies the scores of the field; above 0
    * @param terms a repeated term weighs that much more
+   * @param groups each counts as one more term
    */
-  public record Terms(IndexedField field, float weight, List<String> terms) {}
+  public record Terms(
+      IndexedField field, float weight, List<String> terms, List<TermGroup> groups) {
+    public Terms(IndexedField field, float weight, List<String> terms) {
+      this(field, weight, terms, List.of());
+    }
+  }
 }

@@ -8,6 +8,7 @@ import org.apache.lucene.document.FieldType;
 import org.apache.lucene.document.NumericDocValuesField;
 import org.apache.lucene.index.IndexOptions;
 import org.apache.lucene.index.IndexableField;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the document of each row, in their order; see {@link FieldNames}. Used by one thread at a
@@ -15,6 +16,7 @@ import org.apache.lucene.index.IndexableField;
  */
 final class RowDocuments {
   private static final FieldType TERMS = type(IndexOptions.DOCS_AND_FREQS_AND_POSITIONS, false);
+  private static final FieldType SPELLINGS = type(IndexOptions.DOCS_AND_FREQS, true);
   private static final FieldType ENDED = type(IndexOptions.DOCS, true);
 
   private final FieldWalker walker;
@@ -26,7 +28,7 @@ final class RowDocuments {
   RowDocuments(List<IndexedField> fields, List<FieldStatistics> sums) {
     walker = new FieldWalker(fields.stream().map(IndexedField::path).toList());
     for (int slot = 0; slot < fields.size(); slot++) {
-      slots.add(new Slot(fields.get(slot).analysis(), FieldNames.of(slot), sums.get(slot)));
+      slots.add(new Slot(fields.get(slot), FieldNames.of(slot), sums.get(slot)));
     }
   }
 
@@ -65,26 +67,31 @@ final class RowDocuments {
     private final FieldNames names;
     private final TokenBuffer added = new TokenBuffer();
     private final TokenBuffer changed = new TokenBuffer();
+    private final @Nullable TokenBuffer spellings;
     private long documents;
     private long tokens;
 
-    Slot(Analysis analysis, FieldNames names, FieldStatistics sums) {
-      this.analysis = analysis;
+    Slot(IndexedField field, FieldNames names, FieldStatistics sums) {
+      this.analysis = field.analysis();
+      this.spellings = field.spellings() ? new TokenBuffer() : null;
       this.names = names;
       this.documents = sums.documents();
       this.tokens = sums.tokens();
     }
 
     void addTo(List<IndexableField> document, List<String> addedTexts, List<String> endedTexts) {
-      added.fill(analysis, addedTexts);
+      added.fill(analysis, addedTexts, spellings);
       TokenBuffer ended = added;
       if (!endedTexts.equals(addedTexts)) {
         ended = changed;
-        ended.fill(analysis, endedTexts);
+        ended.fill(analysis, endedTexts, null);
       }
       if (added.size() > 0) {
         document.add(new Field(names.terms(), added, TERMS));
         documents++;
+      }
+      if (spellings != null && spellings.size() > 0) {
+        document.add(new Field(names.spellings(), spellings, SPELLINGS));
       }
       if (ended.size() > 0) {
         document.add(new Field(names.ended(), ended, ENDED));

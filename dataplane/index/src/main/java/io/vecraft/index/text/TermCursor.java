@@ -1,6 +1,7 @@
 package io.vecraft.index.text;
 
 import java.io.IOException;
+import java.util.Objects;
 import org.apache.lucene.index.ImpactsEnum;
 import org.apache.lucene.index.PostingsEnum;
 import org.apache.lucene.index.TermState;
@@ -34,7 +35,9 @@ final class TermCursor {
     }
   }
 
-  private final Entry entry;
+  /** Null for a group, whose postings are open from the start. */
+  private final @Nullable Entry entry;
+
   private final SimScorer scorer;
   private final byte[] norms;
   private final float scoreMax;
@@ -48,6 +51,14 @@ final class TermCursor {
     // Each of the other documents has the term at least once.
     long frequencyMax = entry.occurrences() - entry.documents() + 1;
     this.scoreMax = scorer.score((float) frequencyMax, norms.shortest());
+  }
+
+  TermCursor(MergedPostings group, SimScorer scorer, Norms norms) {
+    this.entry = null;
+    this.postings = group.open();
+    this.scorer = scorer;
+    this.norms = norms.byDocument();
+    this.scoreMax = scorer.score((float) group.frequencyMax(), norms.shortest());
   }
 
   /** No document of the segment scores more by this term. */
@@ -96,12 +107,12 @@ final class TermCursor {
 
   private PostingsEnum postings() throws IOException {
     if (postings == null) {
-      postings = open();
+      postings = open(Objects.requireNonNull(entry));
     }
     return postings;
   }
 
-  private PostingsEnum open() throws IOException {
+  private PostingsEnum open(Entry entry) throws IOException {
     TermsEnum dictionary = entry.dictionary();
     dictionary.seekExact(entry.term(), entry.state());
     if (entry.documents() < SKIPPING_DOCUMENTS_MIN) {

@@ -8,6 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.lucene.index.DocValues;
 import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.index.NumericDocValues;
@@ -66,13 +68,14 @@ public final class TextSearch {
   private final Runnable check;
   private final List<Field> fields = new ArrayList<>();
 
-  TextSearch(TextView view, RankingQuery query, Runnable check) throws IOException {
+  TextSearch(TextView view, RankingQuery query, Supplier<VisibleRows> visible, Runnable check)
+      throws IOException {
     this.view = view;
     this.query = query;
     this.check = check;
     for (RankingQuery.Terms terms : query.fields()) {
       check.run();
-      fields.add(new Field(terms));
+      fields.add(new Field(terms, visible));
     }
   }
 
@@ -110,6 +113,7 @@ public final class TextSearch {
     List<Query> terms = new ArrayList<>();
     for (Field field : fields) {
       field.distinct.forEach(term -> terms.add(new TermQuery(new Term(field.names.terms(), term))));
+      terms.addAll(field.groups);
     }
     Query any = WordQueries.join(terms, Occur.SHOULD);
     Query all =
@@ -123,7 +127,8 @@ public final class TextSearch {
         .map(words -> {
           Map<String, Analysis> analyses = new LinkedHashMap<>();
           fields.forEach(f -> analyses.put(f.names.terms(), f.terms.field().analysis()));
-          return WordQueries.allInAnyField(analyses, words, check);
+          List<MergedGroup> groups = fields.stream().flatMap(f -> f.groups.stream()).toList();
+          return WordQueries.allInAnyField(analyses, words, query.corrections(), groups, check);
         });
   }
 
@@ -139,7 +144,7 @@ public final class TextSearch {
     if (limit == 0) {
       return new Hits(List.of(), 0);
     }
-    var best = new BestRows(limit, records, check);
+    var best = new BestRows(limit, records, new Exactness(query, view, check), check);
     return TextView.unchecked(() -> {
       for (int i = 0; i < fields.size(); i++) {
         fields.get(i).scoreWith(statistics.get(i));
@@ -171,6 +176,7 @@ public final class TextSearch {
     final RankingQuery.Terms terms;
     final FieldNames names;
     final List<BytesRef> distinct = new ArrayList<>();
+    final List<MergedGroup> groups = new ArrayList<>();
 
     /** For each term of the query, its place in {@link #distinct}. */
     final int[] places;
@@ -180,10 +186,10 @@ public final class TextSearch {
     /** By segment, then by distinct term; null where the segment lacks it. */
     final TermCursor.@Nullable Entry[] entries;
 
-    /** By distinct term; null if no visible record has it. */
+    /** By distinct term, then by group; null if no visible record has it. */
     final @Nullable SimScorer[] scorers;
 
-    Field(RankingQuery.Terms terms) throws IOException {
+    Field(RankingQuery.Terms terms, Supplier<VisibleRows> visible) throws IOException {
       this.terms = terms;
       this.names = view.names(terms.field());
       this.places = new int[terms.terms().size()];
@@ -194,7 +200,10 @@ public final class TextSearch {
           distinct.add(new BytesRef(terms.terms().get(i)));
         }
       }
-      this.scorers = new SimScorer[distinct.size()];
+      for (TermGroup group : terms.groups()) {
+        groups.add(new MergedGroup(group, names, view, visible.get()));
+      }
+      this.scorers = new SimScorer[distinct.size() + groups.size()];
       this.entries = new TermCursor.Entry[view.reader().leaves().size() * distinct.size()];
       this.added =
           TermCounts.rowsWith(view.reader(), names.terms(), distinct, view.end(), this::found);
@@ -213,6 +222,7 @@ public final class TextSearch {
       for (int term : places) {
         frequencies.add(added[term] - ended[term]);
       }
+      groups.forEach(group -> frequencies.add(group.records()));
       return new FieldStatistics(sums.documents(), sums.tokens(), frequencies);
     }
 
@@ -234,7 +244,12 @@ public final class TextSearch {
         counts.add(SubsetCounts.rowsWith(view, new Term(names.terms(), term), visible));
       }
       return new FieldStatistics(
-          documents, tokens, Arrays.stream(places).mapToObj(counts::get).toList());
+          documents,
+          tokens,
+          Stream.concat(
+                  Arrays.stream(places).mapToObj(counts::get),
+                  groups.stream().map(MergedGroup::records))
+              .toList());
     }
 
     void scoreWith(FieldStatistics given) {
@@ -247,27 +262,38 @@ public final class TextSearch {
       for (int i = 0; i < frequencies.length; i++) {
         // Only ended versions have a term whose frequency is 0.
         boolean occurs = frequencies[i] > 0 && added[i] > 0;
-        scorers[i] = occurs ? scorer(i, repetitions[i], frequencies[i], given) : null;
+        scorers[i] = occurs ? scorer(repetitions[i], frequencies[i], given) : null;
+      }
+      for (int i = 0; i < groups.size(); i++) {
+        long frequency = given.frequencies().get(places.length + i);
+        scorers[distinct.size() + i] = frequency > 0 ? scorer(1, frequency, given) : null;
       }
     }
 
     /** Scores with the statistics of the visible records instead of Lucene's own. */
-    private SimScorer scorer(int term, int repetitions, long frequency, FieldStatistics given) {
+    private SimScorer scorer(int repetitions, long frequency, FieldStatistics given) {
       long documents = given.documents();
       return BM25.scorer(
           terms.weight() * repetitions,
           new CollectionStatistics(names.terms(), documents, documents, given.tokens(), documents),
-          new TermStatistics(distinct.get(term), frequency, frequency));
+          new TermStatistics(new BytesRef(), frequency, frequency));
     }
 
     void addCursors(LeafReaderContext leaf, List<TermCursor> cursors) {
       Norms norms = null;
-      for (int term = 0; term < scorers.length; term++) {
-        TermCursor.Entry entry = entries[leaf.ord * scorers.length + term];
+      for (int term = 0; term < distinct.size(); term++) {
+        TermCursor.Entry entry = entries[leaf.ord * distinct.size() + term];
         SimScorer scorer = scorers[term];
         if (entry != null && scorer != null) {
           norms = norms == null ? view.norms(leaf, names) : norms;
           cursors.add(new TermCursor(entry, scorer, norms));
+        }
+      }
+      for (int i = 0; i < groups.size(); i++) {
+        MergedPostings postings = groups.get(i).in(leaf);
+        SimScorer scorer = scorers[distinct.size() + i];
+        if (postings.size() > 0 && scorer != null) {
+          cursors.add(new TermCursor(postings, scorer, view.norms(leaf, names)));
         }
       }
     }

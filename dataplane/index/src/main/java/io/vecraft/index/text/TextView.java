@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.FieldInfo;
 import org.apache.lucene.index.LeafReaderContext;
@@ -63,7 +64,12 @@ public final class TextView implements AutoCloseable {
 
   /** Looks up the terms of a query; valid while this is open. */
   public TextSearch search(RankingQuery query, Runnable check) {
-    return unchecked(() -> new TextSearch(this, query, check));
+    return search(query, () -> VisibleRows.ALL, check);
+  }
+
+  /** The same for a query with groups, whose postings it merges. */
+  public TextSearch search(RankingQuery query, Supplier<VisibleRows> visible, Runnable check) {
+    return unchecked(() -> new TextSearch(this, query, visible, check));
   }
 
   /**

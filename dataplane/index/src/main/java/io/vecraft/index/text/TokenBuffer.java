@@ -45,12 +45,23 @@ final class TokenBuffer extends TokenStream {
         : (payload.bytes[payload.offset] & 0xFF) << 8 | (payload.bytes[payload.offset + 1] & 0xFF);
   }
 
-  void fill(Analysis analysis, List<String> texts) {
+  /** Takes the terms of the texts; a second buffer gets their spellings from the same pass. */
+  void fill(Analysis analysis, List<String> texts, @Nullable TokenBuffer spellings) {
     size = 0;
+    if (spellings != null) {
+      spellings.size = 0;
+    }
     for (String text : texts) {
       // One position stays empty, so that no phrase spans two elements of an array.
       firstPosition = size == 0 ? 0 : position(size - 1) + 2;
-      analysis.analyse(text, this::add);
+      analysis.analyse(
+          text,
+          chain -> {
+            add(chain.term(), firstPosition + chain.position(), chain.length());
+            if (spellings != null) {
+              spellings.addSpelling(chain.spelling());
+            }
+          });
     }
   }
 
@@ -58,14 +69,19 @@ final class TokenBuffer extends TokenStream {
     return size;
   }
 
-  private void add(Chain chain) {
-    CharSequence text = chain.term();
+  private void addSpelling(String spelling) {
+    if (!spelling.isEmpty()) {
+      add(spelling, size, 1);
+    }
+  }
+
+  private void add(CharSequence text, int position, int length) {
     int start = start(size);
     bytes = ArrayUtil.grow(bytes, start + UnicodeUtil.maxUTF8Length(text.length()));
     tokens = ArrayUtil.grow(tokens, (size + 1) * INTS);
     tokens[size * INTS] = UnicodeUtil.UTF16toUTF8(text, 0, text.length(), bytes, start);
-    tokens[size * INTS + 1] = firstPosition + chain.position();
-    tokens[size * INTS + 2] = chain.length();
+    tokens[size * INTS + 1] = position;
+    tokens[size * INTS + 2] = length;
     size++;
   }
 

@@ -40,6 +40,7 @@ final class WordChain implements Chain {
 
   // The current token; its offsets are those of the spelling.
   private String term = "";
+  private String unstemmed = "";
   private Kind kind = Kind.WORD;
   private int position;
   private int length;
@@ -214,14 +215,14 @@ final class WordChain implements Chain {
     // Turkish has another lower case of I.
     boolean plain = Spelling.isAscii(word) && language != Language.TURKISH;
     String own = plain || folded.equals(word) ? common : rules.stem(word);
-    emit(own, following);
+    emit(own, folded, following);
     if (!own.equals(common)) {
-      emit(common, following);
+      emit(common, "", following);
     }
     if (isPluralAcronym(word)) {
       String singular = rules.stem(folded.substring(0, folded.length() - 1));
       if (!singular.equals(own) && !singular.equals(common)) {
-        emit(singular, following);
+        emit(singular, "", following);
       }
     }
   }
@@ -337,7 +338,12 @@ final class WordChain implements Chain {
    * @param following the kind of the next term
    */
   private void emit(String value, Kind following) {
+    emit(value, kind == Kind.CHARACTER || kind == Kind.PAIR ? "" : value, following);
+  }
+
+  private void emit(String value, String word, Kind following) {
     term = value;
+    unstemmed = word;
     visitor.token(this);
     kind = following;
   }
@@ -345,6 +351,11 @@ final class WordChain implements Chain {
   @Override
   public CharSequence term() {
     return term;
+  }
+
+  @Override
+  public String spelling() {
+    return unstemmed;
   }
 
   @Override
@@ -362,6 +373,13 @@ final class WordChain implements Chain {
     boolean stop =
         (kind == Kind.WORD || kind == Kind.PART) && rules.isStop(text.substring(start, end));
     return new Piece(
-        term, position, length, spelling.sourceStart(start), spelling.sourceEnd(end), kind, stop);
+        term,
+        unstemmed,
+        position,
+        length,
+        spelling.sourceStart(start),
+        spelling.sourceEnd(end),
+        kind,
+        stop);
   }
 }

@@ -43,8 +43,15 @@ final class WordQueries {
    * one field is not required in the others either, unless no other word remains.
    *
    * @param fields by their names in Lucene
+   * @param corrections by the offset of a word, another that serves as well
+   * @param groups each serves for the words that it covers
    */
-  static Query allInAnyField(Map<String, Analysis> fields, String words, Runnable check) {
+  static Query allInAnyField(
+      Map<String, Analysis> fields,
+      String words,
+      Map<Integer, String> corrections,
+      List<MergedGroup> groups,
+      Runnable check) {
     // Languages count positions differently, so their words are aligned by offsets.
     List<NavigableMap<Integer, Word>> byField = new ArrayList<>();
     fields.forEach((field, analysis) -> byField.add(words(field, analysis, words, check)));
@@ -60,6 +67,17 @@ final class WordQueries {
           stop |= word.getValue().stop();
         }
       }
+      for (Word other : wordsInFields(fields, corrections.getOrDefault(offset, ""), check)) {
+        anyField.add(other.query());
+        stop |= other.stop();
+      }
+      for (MergedGroup merged : groups) {
+        if (merged.group().covers(offset)) {
+          anyField.add(merged);
+          // "the" may become "theory".
+          stop &= merged.group().prefix().isEmpty();
+        }
+      }
       all.add(join(anyField, Occur.SHOULD));
       if (!stop) {
         withoutStopWords.add(all.getLast());
@@ -68,6 +86,15 @@ final class WordQueries {
     return join(
         (withoutStopWords.isEmpty() ? all : withoutStopWords).stream().distinct().toList(),
         Occur.FILTER);
+  }
+
+  private static List<Word> wordsInFields(
+      Map<String, Analysis> fields, String text, Runnable check) {
+    List<Word> all = new ArrayList<>();
+    if (!text.isEmpty()) {
+      fields.forEach((field, analysis) -> all.addAll(words(field, analysis, text, check).values()));
+    }
+    return all;
   }
 
   /** What a field must have for the characters of the words from some offset up to {@code end}. */

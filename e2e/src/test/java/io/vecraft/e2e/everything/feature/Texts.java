@@ -40,6 +40,11 @@ public final class Texts implements Feature {
           "京都",
           "Häuser",
           "running",
+          "car",
+          "card",
+          "cart",
+          "carpet",
+          "waterproof",
           "Wi-Fi",
           "C++",
           "3.10.1");
@@ -105,17 +110,27 @@ public final class Texts implements Feature {
     Ranking.query(client, Rest.object().put("text", words), view -> scores(view, words));
   }
 
+  static WordsModel model(View view) {
+    return new WordsModel(FIELDS, texts(view));
+  }
+
+  private static Map<String, Map<String, List<String>>> texts(View view) {
+    return Maps.transformValues(
+        view.records(),
+        record ->
+            Maps.toMap(
+                FIELDS.keySet(),
+                field -> Filter.values(record, field).map(JsonNode::asText).toList()));
+  }
+
   static Map<String, Double> scores(View view, String words) {
-    Map<String, Map<String, List<String>>> texts =
-        Maps.transformValues(
-            view.records(),
-            record ->
-                Maps.toMap(
-                    FIELDS.keySet(),
-                    field -> Filter.values(record, field).map(JsonNode::asText).toList()));
-    try (var fresh = new FreshLucene(FIELDS, texts)) {
+    WordsModel model = model(view);
+    try (var fresh = new FreshLucene(FIELDS, texts(view))) {
       return fresh.search(TextShards.query(FIELDS, words)).stream()
-          .collect(Collectors.toMap(FreshLucene.Hit::id, hit -> (double) hit.score()));
+          .collect(
+              Collectors.toMap(
+                  FreshLucene.Hit::id,
+                  hit -> (double) model.withExactness(hit.id(), hit.score(), words)));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -157,6 +157,9 @@ final class CollectionCommand implements Runnable {
         description = "The rules by which texts are split into terms: 1, or the newer 2.")
     Optional<Integer> textRevision = Optional.empty();
 
+    @Option(names = "--synonyms", paramLabel = "JSON", description = WordOptions.SYNONYMS)
+    Optional<String> synonyms = Optional.empty();
+
     @Option(names = "--vectors", paramLabel = "JSON", description = DefinitionText.VECTORS)
     Optional<String> vectors = Optional.empty();
 
@@ -202,6 +205,7 @@ final class CollectionCommand implements Runnable {
       pool.ifPresent(name -> body.put("pool", name));
       audit.ifPresent(level -> body.put("audit", level));
       textFields.ifPresent(text -> body.set("text_fields", DefinitionText.textFields(text)));
+      synonyms.ifPresent(text -> body.set("synonyms", WordOptions.synonyms(text)));
       textRevision.ifPresent(revision -> body.put("text_revision", revision));
       vectors.ifPresent(text -> body.set("vectors", DefinitionText.vectors(text)));
       ttl.ifPresent(text -> body.set("ttl", DefinitionText.ttl(text)));

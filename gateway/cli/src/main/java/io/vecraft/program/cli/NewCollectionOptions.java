@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
  * fields that can be added to its schema.
  */
 final class NewCollectionOptions implements WantedCollection {
-  private static final Set<String> OMITTED = Set.of("english", "dense", "none");
+  private static final Set<String> OMITTED = Set.of("english", "dense", "none", "true");
 
   @Option(
       names = "--dimension",

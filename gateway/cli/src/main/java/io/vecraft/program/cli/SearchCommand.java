@@ -103,6 +103,8 @@ final class SearchCommand extends RecordsCommand {
       description = "Which of the words a record needs: ${COMPLETION-CANDIDATES}. Default: any.")
   Optional<Match> match = Optional.empty();
 
+  @Mixin WordOptions words = new WordOptions();
+
   @Option(
       names = "--candidates",
       paramLabel = "N",
@@ -190,6 +192,7 @@ final class SearchCommand extends RecordsCommand {
     mode.ifPresent(m -> body.put("mode", m.toString()));
     textWeight.ifPresent(share -> body.put("text_weight", share));
     match.ifPresent(m -> body.put("match", m.toString()));
+    words.addTo(body);
     candidates.ifPresent(n -> body.put("candidates", n));
     using.ifPresent(name -> body.put("using", name));
     if (exact) {
@@ -210,6 +213,7 @@ final class SearchCommand extends RecordsCommand {
           "--query excludes TEXT, --vector, --like, --mode, --text-weight, --match, --candidates,"
               + " --using, --exact, --ef and --score-threshold; the nodes of the tree have these");
     }
+    words.refuseWithTree();
     ObjectNode body = TreeArgument.body(argument);
     return commandLine().getParseResult().hasMatchedOption("-k") ? body.put("k", k) : body;
   }
@@ -291,7 +295,7 @@ final class SearchCommand extends RecordsCommand {
         : RestClient.JSON.getNodeFactory().textNode(text);
   }
 
-  private static JsonNode json(String text, String option) {
+  static JsonNode json(String text, String option) {
     try {
       return RestClient.JSON.readTree(text);
     } catch (JsonProcessingException e) {

@@ -52,14 +52,24 @@ class CollectionFieldsTest {
   /** Samples of the fields whose schema does not suggest one. */
   private static final Map<String, String> SAMPLES =
       Map.of(
-          "schema", "{\"year\":\"integer\"}",
-          "text_fields", "{\"title\":{\"weight\":2,\"language\":\"german\"}}",
-          "text_revision", "1",
-          "vectors", "{\"image\":{\"kind\":\"multi\",\"dimension\":2,\"metric\":\"dot\"}}",
-          "indexes", "{\"city\":\"keyword\"}",
-          "annotations", "{\"team\":\"a=b, c\"}",
-          "ttl", "{\"field\":\"end\",\"default_s\":60,\"paused\":true}",
-          "embedding", "{\"provider\":\"hashing\",\"dimension\":3}");
+          "schema",
+          "{\"year\":\"integer\"}",
+          "text_fields",
+          "{\"title\":{\"weight\":2,\"language\":\"german\"}}",
+          "text_revision",
+          "1",
+          "synonyms",
+          "[[\"nyc\",\"new york\"]]",
+          "vectors",
+          "{\"image\":{\"kind\":\"multi\",\"dimension\":2,\"metric\":\"dot\"}}",
+          "indexes",
+          "{\"city\":\"keyword\"}",
+          "annotations",
+          "{\"team\":\"a=b, c\"}",
+          "ttl",
+          "{\"field\":\"end\",\"default_s\":60,\"paused\":true}",
+          "embedding",
+          "{\"provider\":\"hashing\",\"dimension\":3}");
 
   @TempDir static Path directory;
   private static Standalone server;
@@ -421,7 +431,12 @@ class CollectionFieldsTest {
   }
 
   private static <B extends Message.Builder> B merged(JsonNode json, B builder) throws IOException {
-    JsonFormat.parser().merge(json.toString(), builder);
+    ObjectNode message = json.deepCopy();
+    if (json.has("synonyms")) {
+      var rules = message.putObject("synonyms").putArray("rules");
+      json.get("synonyms").forEach(words -> rules.addObject().set("words", words));
+    }
+    JsonFormat.parser().merge(message.toString(), builder);
     return builder;
   }
 

@@ -3,6 +3,7 @@ package io.vecraft.program.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vecraft.client.CollectionSpec;
+import io.vecraft.client.Search;
 import io.vecraft.client.Upsert;
 import io.vecraft.client.VecraftClient;
 import io.vecraft.program.standalone.Standalone;
@@ -67,6 +68,21 @@ class SearchCommandTest {
             "a, text: 😀 **red** shoes",
             "price (matches): 90 [1], 120 [1]");
     assertThat(search("red", "--order-by=-price", "--offset=1")).contains("shoes", "1 result,");
+  }
+
+  @Test
+  void wordsAreForgivenHereAndInTheJavaClient() {
+    assertThat(search("shoos")).contains("1 result,", "corrected: shoos -> shoes");
+    assertThat(search("shoos", "--typos=false")).contains("No results.");
+    assertThat(search("sh", "--prefix")).contains("1 result,");
+    assertThat(search("parka", "--synonyms=[[\"parka\",\"coat\"]]")).contains("1 result,");
+    assertThat(search("parka", "--synonyms=parka,coat")).startsWith("2").contains("a JSON list");
+    try (VecraftClient client = VecraftClient.builder().endpoint(endpoint).build()) {
+      assertThat(client.search("shop", Search.text("shoos")).corrections())
+          .containsEntry("shoos", "shoes");
+      assertThat(client.searchMany("shop", Search.texts(List.of("red", "caot"))).corrections(1))
+          .containsEntry("caot", "coat");
+    }
   }
 
   @Test

@@ -65,7 +65,13 @@ final class JavaCalls {
   /** Nodes contain nodes, so their methods cannot be combined as those of other builders are. */
   private static List<QueryNode> nodes() {
     String text = Recorder.TEXT;
-    QueryNode words = QueryNode.text(text).inFields(text).matchAll();
+    QueryNode words =
+        QueryNode.text(text)
+            .inFields(text)
+            .matchAll()
+            .typos(true)
+            .prefix()
+            .synonyms(List.of(List.of(text, text)));
     List<QueryNode> nearest =
         Stream.of(
                 QueryNode.nearest(SPARSE),

@@ -112,8 +112,10 @@ class ParityTest {
       samples.add("{\"sample\":{}}");
     } else if (option.longestName().matches("--indexes|--annotations")) {
       samples.add("sample=sample");
-    } else if (option.longestName().equals("--allow-zero-vectors")) {
+    } else if (option.longestName().matches("--allow-zero-vectors|--typos")) {
       samples.add("true");
+    } else if (option.longestName().equals("--synonyms")) {
+      samples.add("[[\"sample\"]]");
     } else if (option.longestName().equals("--ttl")) {
       samples.add("field=sample,default_s=7,paused=true");
     } else if (option.longestName().equals("--order-by")) {

@@ -1,6 +1,7 @@
 package io.vecraft.client;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -144,6 +145,16 @@ public final class CollectionSpec {
   /** A text field with the stems and stop words of a language; {@code english} without it. */
   public CollectionSpec textLanguage(String path, String language) {
     return inner("text_fields", path, Fields.with(textSettings(path), "language", language));
+  }
+
+  /** Whether a text field keeps what typos and prefixes need; a new one does. */
+  public CollectionSpec textSpellings(String path, boolean kept) {
+    return inner("text_fields", path, Fields.with(textSettings(path), "spellings", kept));
+  }
+
+  /** Lists of words or phrases that find each other; a change replaces them all. */
+  public CollectionSpec synonyms(List<List<String>> rules) {
+    return set("synonyms", rules.stream().map(List::copyOf).toList());
   }
 
   /** The rules by which texts are split into terms; a new collection gets the newest, 2. */

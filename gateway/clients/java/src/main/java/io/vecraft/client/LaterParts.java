@@ -1,8 +1,11 @@
 package io.vecraft.client;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.math.BigDecimal;
 import java.util.AbstractList;
 import java.util.AbstractMap;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,18 +52,21 @@ final class LaterParts {
     }
   }
 
-  /** The hits of a response, with its facets, its total and the id of its next page. */
+  /** The hits of a response, with its facets, total, corrections and the id of its next page. */
   private static final class Hits extends AbstractList<SearchHit> implements RandomAccess {
     private final List<SearchHit> hits;
     private final Map<String, Facet> facets;
     private final Optional<String> nextId;
     private final Optional<Total> total;
+    private final Map<String, String> corrections;
 
     Hits(
         List<SearchHit> hits,
         Map<String, Facet> facets,
         Optional<String> nextId,
-        Optional<Total> total) {
+        Optional<Total> total,
+        Map<String, String> corrections) {
+      this.corrections = corrections;
       this.total = total;
       this.nextId = nextId;
       this.hits = hits;
@@ -88,11 +94,12 @@ final class LaterParts {
       List<SearchHit> hits,
       Map<String, Facet> facets,
       Optional<String> nextId,
-      Optional<Total> total) {
+      Optional<Total> total,
+      Map<String, String> corrections) {
     List<SearchHit> plain = hits instanceof Hits all ? all.hits : hits;
-    return facets.isEmpty() && nextId.isEmpty() && total.isEmpty()
+    return facets.isEmpty() && nextId.isEmpty() && total.isEmpty() && corrections.isEmpty()
         ? plain
-        : new Hits(plain, facets, nextId, total);
+        : new Hits(plain, facets, nextId, total, corrections);
   }
 
   static Map<String, VectorValue> vectors(StoredRecord record) {
@@ -105,6 +112,18 @@ final class LaterParts {
 
   static Map<String, Facet> facets(SearchResponse response) {
     return response.hits() instanceof Hits all ? all.facets : Map.of();
+  }
+
+  static Map<String, String> corrections(List<SearchHit> hits) {
+    return hits instanceof Hits all ? all.corrections : Map.of();
+  }
+
+  static Map<String, String> correctionsOf(JsonNode page) {
+    Map<String, String> words = new LinkedHashMap<>();
+    page.path("corrections")
+        .properties()
+        .forEach(e -> words.put(e.getKey(), e.getValue().asText()));
+    return Collections.unmodifiableMap(words);
   }
 
   static Optional<Total> total(List<SearchHit> hits) {

@@ -119,6 +119,21 @@ public final class QueryNode {
     return with("match", "all");
   }
 
+  /** Whether missing or rare words are corrected; without it, they are not. */
+  public QueryNode typos(boolean corrected) {
+    return with("typos", corrected);
+  }
+
+  /** The last word may be incomplete, as while it is typed. */
+  public QueryNode prefix() {
+    return with("prefix", true);
+  }
+
+  /** Lists of words or phrases that find each other, in place of those of the collection. */
+  public QueryNode synonyms(List<List<String>> rules) {
+    return with("synonyms", rules.stream().map(List::copyOf).toList());
+  }
+
   // --- options of a vector ---
 
   /** Compares with the vector of this name: in a nearest, recommend or mmr node. */

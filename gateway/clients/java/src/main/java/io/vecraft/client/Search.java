@@ -114,6 +114,21 @@ public final class Search extends PageOptions<Search> {
     return with("match", "all");
   }
 
+  /** Whether missing or rare words are corrected; without it, in a search by words alone. */
+  public Search typos(boolean corrected) {
+    return with("typos", corrected);
+  }
+
+  /** The last word may be incomplete, as while it is typed. */
+  public Search prefix() {
+    return with("prefix", true);
+  }
+
+  /** Lists of words or phrases that find each other, in place of those of the collection. */
+  public Search synonyms(List<List<String>> rules) {
+    return with("synonyms", rules.stream().map(List::copyOf).toList());
+  }
+
   /** How many records the words and the vector each pass on; 100 without it. */
   public Search candidates(int count) {
     return with("candidates", count);

@@ -52,6 +52,11 @@ public record SearchManyResponse(
     return LaterParts.total(hits.get(query));
   }
 
+  /** Of the query at that position: the words that were taken for typos, with their corrections. */
+  public Map<String, String> corrections(int query) {
+    return LaterParts.corrections(hits.get(query));
+  }
+
   static SearchManyResponse of(Answer answer) {
     JsonNode info = answer.body().path("search_info");
     return new SearchManyResponse(
@@ -86,7 +91,11 @@ public record SearchManyResponse(
               row.path("order_values").path(i)));
     }
     return LaterParts.with(
-        Collections.unmodifiableList(hits), Map.of(), Optional.empty(), Total.of(row));
+        Collections.unmodifiableList(hits),
+        Map.of(),
+        Optional.empty(),
+        Total.of(row),
+        LaterParts.correctionsOf(row));
   }
 
   @Override

@@ -37,7 +37,7 @@ public record SearchResponse(
       String sessionToken,
       Map<String, Facet> facets) {
     this(
-        LaterParts.with(hits, facets, Optional.empty(), Optional.empty()),
+        LaterParts.with(hits, facets, Optional.empty(), Optional.empty(), Map.of()),
         consistency,
         isExact,
         took,
@@ -48,6 +48,11 @@ public record SearchResponse(
   /** The facets, by field. */
   public Map<String, Facet> facets() {
     return LaterParts.facets(this);
+  }
+
+  /** The words that were taken for typos, each with its correction. */
+  public Map<String, String> corrections() {
+    return LaterParts.corrections(hits);
   }
 
   /** Present if {@link PageOptions#total} has asked for it. */
@@ -75,7 +80,8 @@ public record SearchResponse(
             new Answer(answer.response(), page, answer.sentId()).list("results", SearchHit::of),
             Facet.of(page),
             Optional.ofNullable(page.path("next_id").textValue()),
-            Total.of(page)),
+            Total.of(page),
+            LaterParts.correctionsOf(page)),
         ConsistencyInfo.of(answer.body().path("consistency_info")),
         answer.body().path("search_info").path("exact").asBoolean(),
         Duration.ofNanos(answer.body().path("search_info").path("took_us").asLong() * 1_000),
@@ -100,6 +106,15 @@ public record SearchResponse(
 
   private List<Object> parts() {
     return Arrays.asList(
-        hits, consistency, isExact, took, warnings, sessionToken, facets(), nextId(), total());
+        hits,
+        consistency,
+        isExact,
+        took,
+        warnings,
+        sessionToken,
+        facets(),
+        nextId(),
+        total(),
+        corrections());
   }
 }

@@ -109,6 +109,12 @@ public final class CollectionBody {
                   + " newest that all processes have; a change rebuilds the text index")
           .changeable()
           .field(
+              "synonyms",
+              SynonymRules.TYPE,
+              CollectionParams::synonyms,
+              "Lists of words or phrases that find each other; a change replaces them all")
+          .changeable()
+          .field(
               "vectors",
               SearchSettings.VECTORS,
               CollectionParams::vectors,

@@ -164,6 +164,21 @@ final class NodeFields {
               choice("any", "all").documentedDefault("any"),
               (n, v) -> n.as("text", "match").getTextBuilder().setMatchAll(v.equals("all")),
               "With text: which of the words a record must have")
+          .field(
+              "typos",
+              BOOL,
+              (n, v) -> n.as("text", "typos").getTextBuilder().setTypos(v),
+              "With text: also searches for corrections of missing or rare words")
+          .field(
+              "prefix",
+              BOOL,
+              (n, v) -> n.as("text", "prefix").getTextBuilder().setPrefix(v),
+              "With text: the last word may be incomplete")
+          .field(
+              "synonyms",
+              SynonymRules.TYPE,
+              (n, v) -> n.as("text", "synonyms").getTextBuilder().setSynonyms(v),
+              "With text: replaces the synonyms of the collection")
           .custom(
               "nearest",
               NEAREST,

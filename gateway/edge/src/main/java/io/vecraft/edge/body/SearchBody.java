@@ -103,6 +103,18 @@ public final class SearchBody {
               (p, v) -> p.matchAll(v.equals("all")),
               "Which of the words a record must have to be found by them")
           .field(
+              "typos",
+              BOOL,
+              SearchParams::typos,
+              "Also searches for corrections of missing or rare words; when absent, true in a search"
+                  + " by words alone whose fields have spellings")
+          .field("prefix", BOOL, SearchParams::prefix, "The last word may be incomplete")
+          .field(
+              "synonyms",
+              SynonymRules.TYPE,
+              SearchParams::synonyms,
+              "Replaces the synonyms of the collection")
+          .field(
               "candidates",
               Types.whole(1, QueryLimits.CANDIDATES_MAX),
               SearchParams::candidates,

@@ -44,7 +44,12 @@ public final class SearchSettings {
               "language",
               Types.STRING.documentedDefault("english"),
               TextField.Builder::setLanguage,
-              "Chooses stems and stop words, such as german; none for neither");
+              "Chooses stems and stop words, such as german; none for neither")
+          .field(
+              "spellings",
+              Types.BOOL.documentedDefault(true),
+              TextField.Builder::setSpellings,
+              "Also indexes words before stemming, for typos and prefixes; a change rebuilds the index");
 
   public static final Table<VectorDefinition.Builder> VECTOR =
       new Table<VectorDefinition.Builder>("VectorDefinition")

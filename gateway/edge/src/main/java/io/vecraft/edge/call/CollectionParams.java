@@ -13,6 +13,7 @@ import io.vecraft.edge.limits.Limit;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.Expiry;
+import io.vecraft.proto.journal.Synonyms;
 import io.vecraft.proto.journal.TextField;
 import io.vecraft.proto.journal.VectorDefinition;
 import java.util.HashSet;
@@ -81,6 +82,14 @@ public final class CollectionParams {
   public void textFields(Map<String, TextField> fields) {
     values.putAllTextFields(fields);
     given.add(field(CollectionDefinition.TEXT_FIELDS_FIELD_NUMBER));
+  }
+
+  /** All rules of synonyms; none are stored as no value. */
+  public void synonyms(Synonyms synonyms) {
+    if (synonyms.getRulesCount() > 0) {
+      values.setSynonyms(synonyms);
+    }
+    given.add(field(CollectionDefinition.SYNONYMS_FIELD_NUMBER));
   }
 
   /** Defines named vectors, or drops them with {@link #DROPPED}. */

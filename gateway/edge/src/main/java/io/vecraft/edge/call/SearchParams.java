@@ -2,6 +2,7 @@ package io.vecraft.edge.call;
 
 import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.proto.journal.Synonyms;
 import io.vecraft.proto.query.NearestSource;
 import io.vecraft.proto.query.QueryTree;
 import io.vecraft.storage.read.Include;
@@ -29,6 +30,12 @@ public final class SearchParams {
   Optional<Float> scoreThreshold = Optional.empty();
   Optional<Float> textWeight = Optional.empty();
   boolean matchAll;
+  Optional<Boolean> typos = Optional.empty();
+  boolean prefix;
+  Optional<Synonyms> synonyms = Optional.empty();
+
+  /** Whether typos are corrected unless the client says otherwise; it follows from the sources. */
+  boolean typosByDefault;
 
   /** Whether the client has named an option of the page, with any value. */
   boolean paged;
@@ -93,6 +100,18 @@ public final class SearchParams {
 
   public void matchAll(boolean all) {
     matchAll = all;
+  }
+
+  public void typos(boolean corrected) {
+    typos = Optional.of(corrected);
+  }
+
+  public void prefix(boolean incomplete) {
+    prefix = incomplete;
+  }
+
+  public void synonyms(Synonyms rules) {
+    synonyms = Optional.of(rules);
   }
 
   public void candidates(int count) {

@@ -1,8 +1,10 @@
 package io.vecraft.edge.call;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Iterables;
 import io.vecraft.journal.api.TextFields;
 import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.journal.TextField;
 import io.vecraft.proto.query.NearestSource;
 import java.util.function.Supplier;
 
@@ -37,7 +39,8 @@ enum SearchSources {
       boolean hasVector,
       Supplier<CollectionDefinition> definition,
       String textField) {
-    SearchSources sources = chosen(search, hasText, hasVector, definition, textField);
+    Supplier<CollectionDefinition> once = Suppliers.memoize(definition::get);
+    SearchSources sources = chosen(search, hasText, hasVector, once, textField);
     // An empty search box has no words, whatever the collection and the mode have.
     if (search.textWeight.isPresent() && sources != HYBRID && !search.hasBlankText()) {
       throw Checks.invalid(
@@ -50,7 +53,23 @@ enum SearchSources {
           "it refers to the words, and this search has only a vector; a filter has $text for them",
           "match");
     }
+    if (sources == VECTOR) {
+      refuseWithoutWords(search.typos.orElse(false), "typos");
+      refuseWithoutWords(search.prefix, "prefix");
+      refuseWithoutWords(
+          search.synonyms.filter(s -> s.getRulesCount() > 0).isPresent(), "synonyms");
+    }
+    // A right word that no record has gets corrected too, and a fusion would rank that guess first.
+    search.typosByDefault =
+        (sources == TEXT || sources == TEXT_WITH_DISTANCE)
+            && once.get().getTextFieldsMap().values().stream().allMatch(TextField::getSpellings);
     return sources;
+  }
+
+  private static void refuseWithoutWords(boolean given, String option) {
+    if (given) {
+      throw Checks.invalid("it refers to the words, and this search has only a vector", option);
+    }
   }
 
   private static SearchSources chosen(

@@ -89,8 +89,11 @@ final class TreeSearches {
   }
 
   private QueryNode.Builder text(String words) {
-    return QueryNode.newBuilder()
-        .setText(TextSource.newBuilder().setWords(words).setMatchAll(search.matchAll));
+    var text = TextSource.newBuilder().setWords(words).setMatchAll(search.matchAll);
+    search.typos.ifPresentOrElse(
+        text::setTypos, () -> text.setTyposIfPossible(search.typosByDefault));
+    search.synonyms.ifPresent(text::setSynonyms);
+    return QueryNode.newBuilder().setText(text.setPrefix(search.prefix));
   }
 
   private QueryNode.Builder nearest(NearestSource target) {
@@ -109,6 +112,8 @@ final class TreeSearches {
     if (!plain) {
       fields.made(node + ".nearest.using", "using");
     }
+    String words = node.replace(".fuse[1]", ".fuse[0]");
+    fields.made(words + ".typos", "typos").made(words + ".prefix", "prefix");
     // An option of the vector has the same name in the request.
     for (FieldDescriptor option : search.nearest().build().getAllFields().keySet()) {
       fields.made(node + ".nearest." + option.getName(), option.getName());

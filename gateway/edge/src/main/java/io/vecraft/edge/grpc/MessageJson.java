@@ -10,6 +10,7 @@ import io.vecraft.proto.api.MultiVector;
 import io.vecraft.proto.api.Query;
 import io.vecraft.proto.api.Recommend;
 import io.vecraft.proto.api.SparseVector;
+import io.vecraft.proto.api.Synonyms;
 import io.vecraft.proto.api.VectorValue;
 import java.util.List;
 import java.util.function.Predicate;
@@ -66,6 +67,8 @@ final class MessageJson {
         out.endArray();
       }
       case DenseVector dense -> value(out, dense.getValuesList());
+      case Synonyms synonyms -> value(out, synonyms.getRulesList());
+      case Synonyms.Rule rule -> value(out, rule.getWordsList());
       case MultiVector multi -> value(out, multi.getRowsList());
       case SparseVector sparse -> {
         out.object().array("indices");

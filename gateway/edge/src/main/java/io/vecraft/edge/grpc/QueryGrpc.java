@@ -68,6 +68,7 @@ final class QueryGrpc extends QueryServiceGrpc.QueryServiceImplBase {
               .addAllResults(
                   PageMessages.hits(
                       page, params.include(i), answer.shape(), request.getMetadataAsJson()))
+              .putAllCorrections(page.getCorrectionsMap())
               .putAllFacets(PageMessages.facets(page))
               .setNextId(page.getNextId());
       PageMessages.total(page).ifPresent(out::setTotal);

@@ -65,6 +65,7 @@ final class SearchGrpc extends VectorSearchServiceGrpc.VectorSearchServiceImplBa
                 .addAllResults(
                     PageMessages.hits(
                         page, params.include(), answer.shape(), request.getMetadataAsJson()))
+                .putAllCorrections(page.getCorrectionsMap())
                 .putAllFacets(PageMessages.facets(page));
         PageMessages.total(page).ifPresent(response::setTotal);
         List<Warning> warnings = call.call().warnings().and(answer.warnings());
@@ -136,6 +137,13 @@ final class SearchGrpc extends VectorSearchServiceGrpc.VectorSearchServiceImplBa
     }
     if (!request.getMatch().isEmpty()) {
       TABLE.set("match", request.getMatch(), checks, params);
+    }
+    if (request.hasTypos()) {
+      params.typos(request.getTypos());
+    }
+    params.prefix(request.getPrefix());
+    if (request.hasSynonyms()) {
+      TABLE.set("synonyms", request.getSynonyms(), checks, params);
     }
     if (request.getCandidates() != 0) {
       TABLE.set("candidates", request.getCandidates(), checks, params);

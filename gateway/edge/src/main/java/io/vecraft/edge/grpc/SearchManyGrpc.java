@@ -42,6 +42,7 @@ final class SearchManyGrpc {
           SearchManyResponse.Row.newBuilder()
               .addAllResults(
                   PageMessages.hits(page, include, answer.shape(), shared.getMetadataAsJson()))
+              .putAllCorrections(page.getCorrectionsMap())
               .putAllFacets(PageMessages.facets(page));
       PageMessages.total(page).ifPresent(row::setTotal);
       response.addRows(row);

@@ -17,6 +17,8 @@ import io.vecraft.edge.body.Table;
 import io.vecraft.edge.json.JsonOut;
 import io.vecraft.journal.api.Manhattan;
 import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.journal.Synonyms;
+import io.vecraft.proto.journal.TextField;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -70,7 +72,9 @@ final class DefinitionTable {
 
   private static Format<Object> format(DefinitionField field) {
     return switch (field.name()) {
-      case "text_fields" -> entries(settings(SearchSettings.TEXT_FIELD));
+      case "text_fields" ->
+          entries(settings(SearchSettings.TEXT_FIELD).from(DefinitionTable::textField));
+      case "synonyms" -> synonyms();
       case "vectors" -> entries(settings(SearchSettings.VECTOR));
       case "ttl" -> settings(SearchSettings.EXPIRY);
       case String _ when field.isJson() -> JSON.from(Object::toString);
@@ -93,6 +97,24 @@ final class DefinitionTable {
           default -> Map.of();
         });
     return field.isJson() ? JSON.schema() : schema;
+  }
+
+  /** A description omits defaults, so that a copy that is made from it has the same spellings. */
+  private static Object textField(Object stored) {
+    TextField.Builder field = ((TextField) stored).toBuilder();
+    return (field.getSpellings() ? field.clearSpellings() : field.setSpellings(false)).build();
+  }
+
+  /** Lists of lists in JSON; a message has a name for each level. */
+  private static Format<Object> synonyms() {
+    Format<List<List<String>>> lists = Formats.list(Formats.TEXTS);
+    return new Format<List<List<String>>>(
+            lists.schema(),
+            lists.json(),
+            rules -> Map.of("rules", rules.stream().map(words -> Map.of("words", words)).toList()))
+        .from(stored ->
+            ((Synonyms) stored)
+                .getRulesList().stream().map(rule -> List.copyOf(rule.getWordsList())).toList());
   }
 
   /** A map field of a stored message. */

@@ -97,6 +97,7 @@ final class PageJson {
     out.endArray();
     facets(out, page);
     total(out, page);
+    corrections(out, page);
     if (page.hasNextId()) {
       out.text("next_id", page.getNextId());
     }
@@ -138,6 +139,7 @@ final class PageJson {
     }
     facets(out, page);
     total(out, page);
+    corrections(out, page);
     out.endObject();
   }
 
@@ -251,6 +253,14 @@ final class PageJson {
       out.bool("exact", counts.getExact()).endObject();
     }
     out.endObject();
+  }
+
+  private static void corrections(JsonOut out, QueryPage page) {
+    if (page.getCorrectionsCount() > 0) {
+      out.object("corrections");
+      page.getCorrectionsMap().forEach(out::text);
+      out.endObject();
+    }
   }
 
   private static void total(JsonOut out, QueryPage page) {

@@ -49,6 +49,10 @@ class SearchFieldsTest {
   private static final Map<String, Sample> SAMPLES =
       Map.ofEntries(
           Map.entry("vector", Sample.of("vector", "[1, 2]")),
+          Map.entry(
+              "synonyms",
+              new Sample(
+                  "'synonyms': [['a', 'b']]", "'synonyms': {'rules': [{'words': ['a', 'b']}]}")),
           Map.entry("fields", Sample.of("fields", "['a']")),
           Map.entry("facets", Sample.of("facets", "{'a': {'limit': 3, 'scope': 'filter'}}")),
           Map.entry("order_by", Sample.of("order_by", "[{'field': 'a', 'direction': 'desc'}]")),

@@ -6,6 +6,7 @@ import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Patch;
 import io.vecraft.proto.journal.Record;
+import io.vecraft.proto.journal.TextField;
 import io.vecraft.proto.journal.Upsert;
 
 /**
@@ -176,6 +177,12 @@ public final class FeatureLevels {
   private static Need ofFields(CollectionDefinition definition) {
     if (definition.hasEmbeddingColumn()) {
       return new Need(DOCUMENTS, "an embedding with passages", "embedding.passages");
+    }
+    if (definition.hasSynonyms()) {
+      return new Need(DOCUMENTS, "a synonym", "synonyms");
+    }
+    if (definition.getTextFieldsMap().values().stream().anyMatch(TextField::getSpellings)) {
+      return new Need(DOCUMENTS, "a text field with spellings", "text_fields");
     }
     if (definition.getTextFieldsCount() > 0 && TextFields.revision(definition) > 1) {
       return TEXT_REVISION;

@@ -61,6 +61,14 @@ final class SearchPlan {
                 .put("weight", weight)
                 .put("language", language);
           }
+          // Without it the server decides, so that a new operator rebuilds no index.
+          Boolean spellings = field.spellings();
+          if (spellings != null
+              && (has.isMissingNode() || spellings != has.path("spellings").asBoolean(true))) {
+            body.withObjectProperty("text_fields")
+                .withObjectProperty(path)
+                .put("spellings", spellings);
+          }
         });
     new TreeMap<>(spec.vectors())
         .forEach((name, vector) -> {
@@ -68,6 +76,10 @@ final class SearchPlan {
             body.withObjectProperty("vectors").set(name, JSON.valueToTree(vector));
           }
         });
+    JsonNode synonyms = JSON.valueToTree(spec.synonyms());
+    if (is.has("synonyms") ? !synonyms.equals(is.get("synonyms")) : !synonyms.isEmpty()) {
+      body.set("synonyms", synonyms);
+    }
     if (spec.ttl() != null) {
       addExpiry(spec.ttl(), is.path("ttl"), body);
     } else if (is.has("ttl")) {

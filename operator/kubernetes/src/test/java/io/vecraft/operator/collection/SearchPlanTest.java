@@ -79,6 +79,19 @@ class SearchPlanTest {
   }
 
   @Test
+  void synonymsFollowTheResourceAndSpellingsChangeOnlyIfItNamesThem() {
+    String synonyms = "synonyms: [[tv, television]]\n";
+    String stored = DESCRIBED.replace("german", "german, spellings: false") + synonyms;
+    Optional<JsonNode> present = Optional.of(YAML.unmarshal(stored, ObjectNode.class));
+
+    assertThat(change("ttl:", synonyms + "ttl:")).isEqualTo("{'synonyms':[['tv','television']]}");
+    assertThat(plan(SPEC + synonyms, present)).isEqualTo(new CollectionPlan.Nothing());
+    assertThat(plan(SPEC.replace("german", "german, spellings: true"), present).toString())
+        .contains("{\"text_fields\":{\"text\":{\"spellings\":true}},\"synonyms\":[]}");
+    assertThat(edited("german", "german, spellings: true")).isEqualTo(new CollectionPlan.Nothing());
+  }
+
+  @Test
   void otherSettingsOfAVectorAreRefused() {
     assertThat(edited("{dimension: 2}", "{dimension: 2, metric: dot}").toString())
         .contains("Conflict", "the vector image");

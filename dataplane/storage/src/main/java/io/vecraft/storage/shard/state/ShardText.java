@@ -60,7 +60,9 @@ public final class ShardText implements AutoCloseable {
   /** The field that a definition describes. */
   public static IndexedField field(String path, TextField definition) {
     return new IndexedField(
-        FieldPath.parse(path), Analysis.of(definition.getLanguage(), definition.getRevision()));
+        FieldPath.parse(path),
+        Analysis.of(definition.getLanguage(), definition.getRevision()),
+        definition.getSpellings());
   }
 
   /** Takes the text fields of a definition into use; a changed weight needs no new index. */
@@ -170,8 +172,14 @@ public final class ShardText implements AutoCloseable {
    * records.
    */
   public Optional<RoaringBitmap> rows(FieldPath path, Words words, int end, Deadline deadline) {
-    var field = new IndexedField(path, words.analysis());
     while (true) {
+      // Spellings change no term, so the oldest index with the field serves.
+      IndexedField field =
+          indexes.stream()
+              .flatMap(index -> index.fields().stream())
+              .filter(own -> own.path().equals(path) && own.analysis().equals(words.analysis()))
+              .findFirst()
+              .orElseGet(() -> new IndexedField(path, words.analysis()));
       Optional<TextIndex> index =
           find(List.of(field)).filter(i -> !i.isPaused() && end - i.indexed() <= BACKLOG_MAX);
       if (index.isEmpty()) {

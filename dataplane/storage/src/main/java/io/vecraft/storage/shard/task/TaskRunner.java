@@ -100,6 +100,7 @@ public final class TaskRunner {
       case TEXT_STATISTICS ->
           result.setTextStatistics(text.get().textStatistics(task.getTextStatistics()));
       case TEXT -> result.setRanked(text.get().text(task.getText()));
+      case SPELLINGS -> result.setSpellings(text.get().spellings(task.getSpellings()));
       case SPARSE_STATISTICS ->
           result.setSparseStatistics(vectors.get().sparseStatistics(task.getSparseStatistics()));
       case NEAREST -> result.setRanked(vectors.get().nearest(task.getNearest()));

@@ -43,7 +43,7 @@ public final class TenantIds {
                       .clearIds()
                       .addAllIds(stored(tenant, task.getFetch().getIdsList())))
               .build();
-      case DELETES -> task;
+      case DELETES, SPELLINGS -> task;
       case TEXT_STATISTICS, TEXT, SPARSE_STATISTICS, NEAREST, COUNT, FACET, ORDER, KIND_NOT_SET ->
           task;
       case TENANTS ->
@@ -93,7 +93,14 @@ public final class TenantIds {
             .forEach(r -> r.setId(Tenants.idOf(r.getId())));
         yield shown.build();
       }
-      case TEXT_STATISTICS, SPARSE_STATISTICS, COUNT, FACET, TENANTS, DELETES, KIND_NOT_SET ->
+      case TEXT_STATISTICS,
+          SPELLINGS,
+          SPARSE_STATISTICS,
+          COUNT,
+          FACET,
+          TENANTS,
+          DELETES,
+          KIND_NOT_SET ->
           result;
     };
   }

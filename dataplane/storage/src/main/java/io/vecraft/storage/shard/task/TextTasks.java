@@ -6,10 +6,15 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.index.text.FieldStatistics;
 import io.vecraft.index.text.IndexedField;
+import io.vecraft.index.text.NearSpellings;
 import io.vecraft.index.text.RankingQuery;
+import io.vecraft.index.text.TermGroup;
 import io.vecraft.index.text.TextSearch;
 import io.vecraft.index.text.TextView;
+import io.vecraft.index.text.VisibleRows;
+import io.vecraft.proto.storage.FoundSpellings;
 import io.vecraft.proto.storage.RankedIds;
+import io.vecraft.proto.storage.SpellingsTask;
 import io.vecraft.proto.storage.TextQuery;
 import io.vecraft.proto.storage.TextStatistics;
 import io.vecraft.proto.storage.TextTask;
@@ -65,8 +70,12 @@ final class TextTasks {
   }
 
   TextStatistics textStatistics(TextQuery query) {
+    return message(search(query, this::statistics));
+  }
+
+  private static TextStatistics message(List<FieldStatistics> fields) {
     var statistics = TextStatistics.newBuilder();
-    for (FieldStatistics field : search(query, this::statistics)) {
+    for (FieldStatistics field : fields) {
       statistics
           .addFieldsBuilder()
           .setDocuments(field.documents())
@@ -81,18 +90,22 @@ final class TextTasks {
         task.hasFilter() ? Optional.of(WireFilters.fromWire(task.getFilter())) : Optional.empty();
     Optional<Narrowing> filter = Narrowing.of(state, tenant, asked, asOf, deadline);
     var visible = new Visible(filter);
+    var ranked = RankedIds.newBuilder().setExact(true);
     TextSearch.Hits found =
         search(
             task.getQuery(),
-            search ->
-                search.best(
-                    task.getLimit(),
-                    task.hasStatistics() ? given(task) : statistics(search),
-                    filter.flatMap(this::fewRows),
-                    visible));
+            search -> {
+              List<FieldStatistics> statistics =
+                  task.hasStatistics() ? given(task) : statistics(search);
+              if (task.getReportsStatistics()) {
+                ranked.setTextStatistics(message(statistics));
+              }
+              return search.best(
+                  task.getLimit(), statistics, filter.flatMap(this::fewRows), visible);
+            });
     // Postings are scored in blocks, whose sizes would show how often other tenants use a word.
     long visited = tenant.isPresent() ? visible.asked : found.visited();
-    var ranked = RankedIds.newBuilder().setExact(true).setVisited(visited);
+    ranked.setVisited(visited);
     int[] hitRows = new int[found.hits().size()];
     for (int i = 0; i < hitRows.length; i++) {
       TextSearch.Hit hit = found.hits().get(i);
@@ -102,6 +115,39 @@ final class TextTasks {
     last = ranked.build();
     lastRows = hitRows;
     return last;
+  }
+
+  FoundSpellings spellings(SpellingsTask task) {
+    limit.requireNone();
+    List<RankingQuery.Terms> fields = task.getFieldsList().stream().map(TextTasks::terms).toList();
+    List<IndexedField> indexed = fields.stream().map(RankingQuery.Terms::field).toList();
+    VisibleRows visible = visibleRows();
+    var found = FoundSpellings.newBuilder();
+    try (TextView view = view(fields)) {
+      for (String word : task.getWordsList()) {
+        state.text().check(deadline);
+        for (NearSpellings.Near near : NearSpellings.of(word, indexed, view, visible)) {
+          found
+              .addEntriesBuilder()
+              .setWord(word)
+              .setSpelling(near.spelling())
+              .setEdits(near.edits())
+              .setRecords(near.records());
+        }
+      }
+    }
+    return found.build();
+  }
+
+  /** The rows that a search without a filter could return. */
+  private VisibleRows visibleRows() {
+    return new VisibleRows(
+        tenant.map(TenantRows::visible),
+        new Visible(Narrowing.of(state, tenant, Optional.empty(), asOf, deadline))::accepts,
+        postings -> {
+          limit.spend(postings);
+          state.text().check(deadline);
+        });
   }
 
   /** The rows of a result, if they are still known. That spares looking its ids up. */
@@ -132,10 +178,13 @@ final class TextTasks {
     }
     var ranking =
         new RankingQuery(
-            fields, query.hasAllOf() ? Optional.of(query.getAllOf()) : Optional.empty());
+            fields,
+            query.hasAllOf() ? Optional.of(query.getAllOf()) : Optional.empty(),
+            query.getCorrectionsMap(),
+            query.getTyped());
     ShardText text = state.text();
     try (TextView view = view(fields)) {
-      TextSearch search = view.search(ranking, () -> text.check(deadline));
+      TextSearch search = view.search(ranking, this::visibleRows, () -> text.check(deadline));
       limit.spend(search.postings());
       return work.apply(search);
     }
@@ -161,7 +210,17 @@ final class TextTasks {
           ErrorCode.UNAVAILABLE, "text field " + field.getField() + ": " + e.getMessage());
     }
     float weight = field.getDefinition().getWeight();
-    return new RankingQuery.Terms(indexed, weight == 0 ? 1 : weight, field.getTermsList());
+    return new RankingQuery.Terms(
+        indexed,
+        weight == 0 ? 1 : weight,
+        field.getTermsList(),
+        field.getGroupsList().stream().map(TextTasks::group).toList());
+  }
+
+  private static TermGroup group(TextQuery.Group group) {
+    List<List<String>> members =
+        group.getMembersList().stream().map(member -> List.copyOf(member.getTermsList())).toList();
+    return new TermGroup(members, group.getPrefix(), group.getStart(), group.getEnd());
   }
 
   private static List<FieldStatistics> given(TextTask task) {

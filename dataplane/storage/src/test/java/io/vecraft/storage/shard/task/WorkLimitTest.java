@@ -1,6 +1,7 @@
 package io.vecraft.storage.shard.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.vecraft.common.Deadline;
@@ -10,6 +11,7 @@ import io.vecraft.proto.journal.TextField;
 import io.vecraft.proto.storage.ShardTask;
 import io.vecraft.proto.storage.ShardTasks;
 import io.vecraft.proto.storage.TaskResults;
+import io.vecraft.proto.storage.TextQuery;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.shard.format.Floats;
 import io.vecraft.storage.shard.format.ShardShape;
@@ -25,7 +27,8 @@ import org.junit.jupiter.api.Test;
 
 /** A round on a thread that serves connections gives the usual results, or none. */
 class WorkLimitTest {
-  private static final Map<String, TextField> TEXT = Map.of("text", TextShards.language(""));
+  private static final Map<String, TextField> TEXT =
+      Map.of("text", TextShards.language("").toBuilder().setSpellings(true).build());
   private static final int RECORDS = 500;
 
   private final Deadline deadline = Deadline.afterMillis(600_000);
@@ -58,6 +61,25 @@ class WorkLimitTest {
     TaskResults waited = run(words("red"));
     assertThat(atOnce(words("red"), WorkLimit.TERM + WorkLimit.ID + RECORDS)).contains(waited);
     assertThat(atOnce(words("red"), WorkLimit.TERM + WorkLimit.ID + RECORDS / 2)).isEmpty();
+  }
+
+  @Test
+  void mergingCompletionsCountsAndEndsAtTheDeadline() {
+    TextShards.apply(
+        shard, 1, IntStream.range(0, RECORDS).mapToObj(i -> record("id" + i, "red" + i)).toList());
+    TextQuery.Builder query = TextShards.query(TEXT, "").toBuilder();
+    query.getFieldsBuilder(0).addGroupsBuilder().setPrefix("re");
+    ShardTasks tasks =
+        ShardTasks.newBuilder().addTasks(ShardTask.newBuilder().setTextStatistics(query)).build();
+    TaskResults waited = run(tasks);
+
+    assertThat(waited.getResults(0).getTextStatistics().getFields(0).getDocumentFrequencies(0))
+        .isEqualTo(RECORDS);
+    assertThat(atOnce(tasks, Integer.MAX_VALUE)).contains(waited);
+    assertThat(atOnce(tasks, RECORDS)).isEmpty();
+    assertThatThrownBy(
+            () -> new TextTasks(shard, 1, Deadline.afterMillis(0)).textStatistics(query.build()))
+        .hasMessageContaining("searching the text index");
   }
 
   @Test

@@ -13,7 +13,8 @@ public final class PageText {
 
   /** Prints those that the page has, each part after an empty line. */
   public static void print(JsonNode page, Output out) {
-    for (List<String> lines : List.of(passages(page), facets(page), total(page))) {
+    for (List<String> lines :
+        List.of(passages(page), facets(page), total(page), corrections(page))) {
       if (!lines.isEmpty()) {
         out.line("");
         lines.forEach(out::line);
@@ -63,6 +64,13 @@ public final class PageText {
                   counts.isEmpty() ? "no values" : String.join(", ", counts)));
     }
     return lines;
+  }
+
+  private static List<String> corrections(JsonNode page) {
+    return page.path("corrections").properties().stream()
+        .map(word ->
+            TerminalText.flat("corrected: " + word.getKey() + " -> " + word.getValue().asText()))
+        .toList();
   }
 
   private static List<String> total(JsonNode page) {

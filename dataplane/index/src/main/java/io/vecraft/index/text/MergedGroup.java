@@ -1,0 +1,145 @@
+package io.vecraft.index.text;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.lucene.index.LeafReaderContext;
+import org.apache.lucene.index.PostingsEnum;
+import org.apache.lucene.index.Terms;
+import org.apache.lucene.index.TermsEnum;
+import org.apache.lucene.search.ConjunctionUtils;
+import org.apache.lucene.search.ConstantScoreScorer;
+import org.apache.lucene.search.ConstantScoreWeight;
+import org.apache.lucene.search.IndexSearcher;
+import org.apache.lucene.search.Query;
+import org.apache.lucene.search.QueryVisitor;
+import org.apache.lucene.search.ScoreMode;
+import org.apache.lucene.search.ScorerSupplier;
+import org.apache.lucene.search.Weight;
+import org.apache.lucene.util.BytesRef;
+import org.apache.lucene.util.StringHelper;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The postings of a {@link TermGroup} in a view. They have every completion, because a cut would
+ * depend on the segments and shards. As a query it matches their documents.
+ */
+final class MergedGroup extends Query {
+  private final TermGroup group;
+  private final VisibleRows visible;
+  private final List<MergedPostings> bySegment = new ArrayList<>();
+
+  MergedGroup(TermGroup group, FieldNames names, TextView view, VisibleRows visible)
+      throws IOException {
+    this.group = group;
+    this.visible = visible;
+    for (LeafReaderContext leaf : view.leaves()) {
+      var segment = new Segment(leaf, view.bound(leaf));
+      TermsEnum terms = Terms.getTerms(leaf.reader(), names.terms()).iterator();
+      for (List<String> member : group.members()) {
+        segment.addMember(terms, member);
+      }
+      if (!group.prefix().isEmpty()) {
+        segment.addCompletions(Terms.getTerms(leaf.reader(), names.spellings()).iterator());
+      }
+      bySegment.add(segment.sums.keep(document -> visible.test().test(leaf.docBase + document)));
+    }
+  }
+
+  TermGroup group() {
+    return group;
+  }
+
+  /** The visible records that have it. */
+  long records() {
+    return bySegment.stream().mapToLong(MergedPostings::size).sum();
+  }
+
+  MergedPostings in(LeafReaderContext leaf) {
+    return bySegment.get(leaf.ord);
+  }
+
+  private final class Segment {
+    final LeafReaderContext leaf;
+    final int bound;
+    final MergedPostings.Sums sums;
+
+    Segment(LeafReaderContext leaf, int bound) {
+      this.leaf = leaf;
+      this.bound = bound;
+      this.sums = new MergedPostings.Sums(bound);
+    }
+
+    void addMember(TermsEnum dictionary, List<String> member) throws IOException {
+      visible.spend().accept(VisibleRows.OPENING);
+      var terms = new PostingsEnum[member.size()];
+      for (int i = 0; i < terms.length; i++) {
+        if (!dictionary.seekExact(new BytesRef(member.get(i)))) {
+          return;
+        }
+        terms[i] = visible.open(dictionary, null);
+      }
+      add(terms);
+    }
+
+    void addCompletions(TermsEnum dictionary) throws IOException {
+      var prefix = new BytesRef(group.prefix());
+      BytesRef word =
+          dictionary.seekCeil(prefix) == TermsEnum.SeekStatus.END ? null : dictionary.term();
+      PostingsEnum postings = null;
+      for (; word != null && StringHelper.startsWith(word, prefix); word = dictionary.next()) {
+        postings = visible.open(dictionary, postings);
+        add(postings);
+      }
+    }
+
+    private void add(PostingsEnum... terms) throws IOException {
+      WantedRows rows =
+          visible.candidates(
+              terms.length == 1 ? terms[0] : ConjunctionUtils.intersectIterators(List.of(terms)),
+              leaf);
+      for (int document = rows.from(0); document < bound; document = rows.from(document + 1)) {
+        int least = Integer.MAX_VALUE;
+        for (PostingsEnum term : terms) {
+          least = Math.min(least, term.freq());
+        }
+        sums.add(document, least);
+      }
+    }
+  }
+
+  @Override
+  public Weight createWeight(IndexSearcher searcher, ScoreMode mode, float boost) {
+    return new ConstantScoreWeight(this, boost) {
+      @Override
+      public ScorerSupplier scorerSupplier(LeafReaderContext leaf) {
+        return new DefaultScorerSupplier(new ConstantScoreScorer(score(), mode, in(leaf).open()));
+      }
+
+      @Override
+      public boolean isCacheable(LeafReaderContext leaf) {
+        return false;
+      }
+    };
+  }
+
+  @Override
+  public void visit(QueryVisitor visitor) {
+    visitor.visitLeaf(this);
+  }
+
+  @Override
+  public String toString(String defaultField) {
+    return group.toString();
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return this == other;
+  }
+
+  @Override
+  public int hashCode() {
+    return System.identityHashCode(this);
+  }
+}

@@ -1,0 +1,78 @@
+package io.vecraft.index.text;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import org.apache.lucene.index.LeafReaderContext;
+import org.apache.lucene.index.Terms;
+import org.apache.lucene.index.TermsEnum;
+import org.apache.lucene.util.BytesRef;
+import org.apache.lucene.util.automaton.Automaton;
+import org.apache.lucene.util.automaton.CompiledAutomaton;
+import org.apache.lucene.util.automaton.LevenshteinAutomata;
+import org.apache.lucene.util.automaton.Operations;
+
+/**
+ * Finds the spellings that a word may be a typo of. An edit inserts, removes or replaces a letter,
+ * or exchanges two neighbours.
+ */
+public final class NearSpellings {
+  private static final int TWO_EDITS_FROM_LETTERS = 8;
+
+  /**
+   * A spelling of visible records.
+   *
+   * @param records that have it, summed over the fields
+   */
+  public record Near(String spelling, int edits, long records) {}
+
+  private NearSpellings() {}
+
+  /** All of them, because the best of one shard need not be the best of all. */
+  public static List<Near> of(
+      String word, List<IndexedField> fields, TextView view, VisibleRows visible) {
+    var automata = new LevenshteinAutomata(word, /* withTranspositions= */ true);
+    Automaton oneEdit = automata.toAutomaton(1);
+    boolean isLong = word.codePointCount(0, word.length()) >= TWO_EDITS_FROM_LETTERS;
+    var near = new CompiledAutomaton(isLong ? automata.toAutomaton(2) : oneEdit, true, false);
+    List<Near> found = new ArrayList<>();
+    TextView.unchecked(() -> count(near, fields, view, visible))
+        .forEach((spelling, records) -> {
+          if (records > 0 && !spelling.equals(word)) {
+            found.add(new Near(spelling, Operations.run(oneEdit, spelling) ? 1 : 2, records));
+          }
+        });
+    return found;
+  }
+
+  private static Map<String, Long> count(
+      CompiledAutomaton near, List<IndexedField> fields, TextView view, VisibleRows visible)
+      throws IOException {
+    Map<String, Long> counts = new TreeMap<>();
+    for (LeafReaderContext leaf : view.leaves()) {
+      for (IndexedField field : fields) {
+        Terms spellings = leaf.reader().terms(view.names(field).spellings());
+        TermsEnum dictionary = spellings == null ? TermsEnum.EMPTY : near.getTermsEnum(spellings);
+        for (BytesRef term = dictionary.next(); term != null; term = dictionary.next()) {
+          String spelling = term.utf8ToString();
+          if (QueryWords.hasOnlyLetters(spelling)) {
+            WantedRows rows = visible.candidates(visible.open(dictionary, null), leaf);
+            counts.merge(spelling, count(rows, view.bound(leaf), visible.test()), Long::sum);
+          }
+        }
+      }
+    }
+    return counts;
+  }
+
+  private static long count(WantedRows rows, int bound, IntPredicate visible) throws IOException {
+    long count = 0;
+    for (int document = rows.from(0); document < bound; document = rows.from(document + 1)) {
+      count += visible.test(rows.firstRow() + document) ? 1 : 0;
+    }
+    return count;
+  }
+}

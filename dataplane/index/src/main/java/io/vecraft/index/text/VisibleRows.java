@@ -1,0 +1,39 @@
+package io.vecraft.index.text;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.IntPredicate;
+import java.util.function.LongConsumer;
+import org.apache.lucene.index.LeafReaderContext;
+import org.apache.lucene.index.PostingsEnum;
+import org.apache.lucene.index.TermsEnum;
+import org.apache.lucene.search.DocIdSetIterator;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * The rows in which groups and spellings are counted. Dictionaries also have the words of ended
+ * versions and of other tenants, so each posting is tested.
+ *
+ * @param among if few rows can pass, these; the postings of others are skipped
+ * @param test whether a row that has a term is visible
+ * @param spend is given the postings that are about to be read, and may throw to end the work
+ */
+public record VisibleRows(Optional<RoaringBitmap> among, IntPredicate test, LongConsumer spend) {
+  static final VisibleRows ALL = new VisibleRows(Optional.empty(), _ -> true, _ -> {});
+
+  /** Opening the postings of a term takes about as long as reading so many. */
+  static final int OPENING = 50;
+
+  /** Opens the postings of the term at which a dictionary stands. */
+  PostingsEnum open(TermsEnum dictionary, @Nullable PostingsEnum reused) throws IOException {
+    spend.accept((long) OPENING + dictionary.docFreq());
+    return dictionary.postings(reused, PostingsEnum.FREQS);
+  }
+
+  /** Those of some documents that have to be tested. */
+  WantedRows candidates(DocIdSetIterator documents, LeafReaderContext leaf) {
+    return new WantedRows(
+        documents, among.map(RoaringBitmap::getIntIterator).orElse(null), leaf.docBase);
+  }
+}
