@@ -24,6 +24,8 @@ public enum ErrorCode {
   TENANT_REQUIRED("tenant_required", 400, "INVALID_ARGUMENT"),
   UNAUTHENTICATED("unauthenticated", 401, "UNAUTHENTICATED"),
   PERMISSION_DENIED("permission_denied", 403, "PERMISSION_DENIED"),
+  /** Not 429 or {@code RESOURCE_EXHAUSTED}, which clients repeat: waiting does not help. */
+  QUOTA_EXCEEDED("quota_exceeded", 403, "PERMISSION_DENIED"),
   NOT_FOUND("not_found", 404, "NOT_FOUND"),
   COLLECTION_NOT_FOUND("collection_not_found", 404, "NOT_FOUND"),
   RECORD_NOT_FOUND("record_not_found", 404, "NOT_FOUND"),
@@ -43,6 +45,7 @@ public enum ErrorCode {
   UNAVAILABLE("unavailable", 503, "UNAVAILABLE"),
   NOT_READY("not_ready", 503, "UNAVAILABLE"),
   EMBEDDING_UNAVAILABLE("embedding_unavailable", 503, "UNAVAILABLE"),
+  RERANK_UNAVAILABLE("rerank_unavailable", 503, "UNAVAILABLE"),
   AUDIT_UNAVAILABLE("audit_unavailable", 503, "UNAVAILABLE"),
   DATA_DAMAGED("data_damaged", 503, "UNAVAILABLE"),
   STALENESS_EXCEEDED("staleness_exceeded", 503, "UNAVAILABLE"),
