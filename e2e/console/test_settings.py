@@ -73,7 +73,8 @@ def test_the_definition_is_shown_and_changed(keyed_site: Site, tab: Tab) -> None
 
 
 def test_a_tenant_is_exported_and_deleted(keyed_site: Site, tab: Tab) -> None:
-    tickets = Collection(keyed_site, tenancy=True, dimension=2, metric="l2")
+    quotas = {"acme": {"records": 900, "requests_per_second": 500}}
+    tickets = Collection(keyed_site, tenancy=True, dimension=2, metric="l2", tenant_quotas=quotas)
     records = {f"r{i}": ([i, 0.1], {"big": 2**63 - 1, "whole": 1.0}) for i in range(600)}
     tickets.write(
         *({"id": name, "vector": v, "metadata": m} for name, (v, m) in records.items()),
@@ -83,7 +84,8 @@ def test_a_tenant_is_exported_and_deleted(keyed_site: Site, tab: Tab) -> None:
         tickets.write({"id": "1", "vector": [1, 1]}, x_tenant=f"t{number:02}")
     keyed_site.new_key(f"write:{tickets.name}/acme", name="portal of acme")
     page = tab.open(keyed_site, "settings", c=tickets.name)
-    expect(tab.rows("Tenants").first).to_contain_text("600")
+    expect(tab.rows("Tenants").first).to_contain_text("600 of 900")
+    expect(tab.rows("Tenants").first).to_contain_text("up to 500")
     tab.button("Export acme").click()
     with page.expect_download() as download:
         page.get_by_role("link", name="Save the file").click()

@@ -52,7 +52,7 @@ class AuthenticationError(VecraftError):
 
 
 class PermissionDeniedError(VecraftError):
-    """The API key may not do this (403)."""
+    """The API key may not do this, or its tenant is at its quota: ``quota_exceeded`` (403)."""
 
 
 class NotFoundError(VecraftError):

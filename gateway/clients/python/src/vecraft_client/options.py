@@ -178,6 +178,11 @@ class CollectionChanges(TypedDict, total=False):
     """
     indexes: Annotated[Mapping[str, str | None] | None, metadata_of]
     """Like the schema, but the fields take any value, and None removes an index."""
+    tenant_quotas: Annotated[Mapping[str, Mapping[str, int] | None] | None, metadata_of]
+    """``records``, ``bytes`` and ``requests_per_second`` by tenant: ``{"*": {"records": 1000}}``.
+
+    ``*`` is for each tenant without an entry, and None removes an entry.
+    """
     allow_zero_vectors: Annotated[bool | None, _unchanged]
     """With cosine, takes vectors of zeros; their score is 0."""
     annotations: Annotated[Mapping[str, str | None] | None, metadata_of]

@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param ttl the expiry of records; absent: none
  * @param audit what the audit log records; absent: {@code access}
  * @param tenancy whether each record belongs to a tenant; cannot be changed
+ * @param tenantQuotas limits by tenant
  * @param textRevision of the analysis of words; absent: the collection keeps its own
  * @param synonyms lists of words or phrases that find each other
  */
@@ -141,6 +142,8 @@ public record CollectionSpec(
         @Nullable AuditLevel audit,
     @JsonPropertyDescription("Keeps records apart by tenant; cannot be changed.")
         @Nullable Boolean tenancy,
+    @JsonPropertyDescription("Limits by tenant, and under * for each other one; needs tenancy.")
+        Map<String, TenantQuotaSpec> tenantQuotas,
     @Min(1)
         @Max(2)
         @JsonPropertyDescription(
@@ -168,6 +171,7 @@ public record CollectionSpec(
       @Nullable ExpirySpec ttl,
       @Nullable AuditLevel audit,
       @Nullable Boolean tenancy,
+      @Nullable Map<String, TenantQuotaSpec> tenantQuotas,
       @Nullable Integer textRevision,
       @Nullable List<List<String>> synonyms) {
     this.cluster = cluster;
@@ -187,6 +191,7 @@ public record CollectionSpec(
     this.ttl = ttl;
     this.audit = audit;
     this.tenancy = tenancy;
+    this.tenantQuotas = tenantQuotas == null ? Map.of() : Map.copyOf(tenantQuotas);
     this.textRevision = textRevision;
     this.synonyms = synonyms == null ? List.of() : List.copyOf(synonyms);
   }
@@ -216,6 +221,7 @@ public record CollectionSpec(
         index,
         timeTravelWindowSeconds,
         deletionPolicy,
+        null,
         null,
         null,
         null,

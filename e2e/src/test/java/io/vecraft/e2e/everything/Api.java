@@ -65,7 +65,7 @@ public final class Api implements AutoCloseable {
     return send(method, path, Map.of("X-Request-Id", newRequestId()), body.toString());
   }
 
-  Rest.Reply send(String method, String path, Map<String, String> headers, String body) {
+  public Rest.Reply send(String method, String path, Map<String, String> headers, String body) {
     var last = new AtomicReference<Object>();
     await(
         () -> "%s %s %s %s, last answered by %s".formatted(method, path, headers, body, last),

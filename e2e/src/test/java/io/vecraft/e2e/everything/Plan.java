@@ -22,6 +22,7 @@ import io.vecraft.e2e.everything.feature.MultiVectors;
 import io.vecraft.e2e.everything.feature.NamedVectors;
 import io.vecraft.e2e.everything.feature.PastReads;
 import io.vecraft.e2e.everything.feature.Patches;
+import io.vecraft.e2e.everything.feature.Quotas;
 import io.vecraft.e2e.everything.feature.Records;
 import io.vecraft.e2e.everything.feature.Repetitions;
 import io.vecraft.e2e.everything.feature.Rescoring;
@@ -81,6 +82,7 @@ record Plan(
         new Diversity(),
         new Groups(),
         new Tenants(),
+        new Quotas(),
         new Expiry(),
         new Aliases(),
         new Patches(),

@@ -3,7 +3,9 @@ package io.vecraft.coordinator.read;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.TenantQuotas;
 import io.vecraft.journal.api.Tenants;
+import io.vecraft.proto.journal.TenantQuota;
 import io.vecraft.proto.storage.ShardTask;
 import io.vecraft.proto.storage.ShardTasks;
 import io.vecraft.proto.storage.TenantCounts;
@@ -39,7 +41,7 @@ final class TenantListing {
             .sorted(Comparator.comparing(TenantCounts.Entry::getTenant, ORDER))
             .toList();
     return new TenantsAnswer(
-        all.subList(0, Math.min(all.size(), request.limit())),
+        all.stream().limit(request.limit()).map(entry -> withQuota(entry, plan)).toList(),
         all.size() > request.limit(),
         ConsistencyInfo.of(plan, options, parts.indexVersion(), parts.parts().size(), false),
         plan.warnings());
@@ -50,16 +52,28 @@ final class TenantListing {
     Deadline deadline = request.options().deadline();
     if (plan.tenant().isPresent()) {
       String own = plan.tenant().get();
-      long records = reader.count(Optional.empty(), plan.asOf(), deadline);
+      // Without quotas the replica may be of a release that cannot measure one tenant.
+      TenantCounts.Entry usage =
+          plan.collection().getDefinition().getTenantQuotasCount() > 0
+              ? reader.usage(own, plan.asOf(), deadline)
+              : TenantCounts.Entry.newBuilder()
+                  .setTenant(own)
+                  .setRecords(reader.count(Optional.empty(), plan.asOf(), deadline))
+                  .build();
       boolean passed = request.after().filter(after -> ORDER.compare(own, after) <= 0).isPresent();
-      return records == 0 || passed
-          ? List.of()
-          : List.of(TenantCounts.Entry.newBuilder().setTenant(own).setRecords(records).build());
+      return usage.getRecords() == 0 || passed ? List.of() : List.of(usage);
     }
     var task = TenantsTask.newBuilder().setLimit(request.limit() + 1);
     request.after().ifPresent(task::setAfter);
     ShardTasks tasks =
         ShardTasks.newBuilder().addTasks(ShardTask.newBuilder().setTenants(task)).build();
     return reader.run(tasks, plan.asOf(), deadline).getResults(0).getTenants().getEntriesList();
+  }
+
+  private static TenantCounts.Entry withQuota(TenantCounts.Entry entry, ReadPlan plan) {
+    TenantQuota quota = TenantQuotas.of(plan.collection().getDefinition(), entry.getTenant());
+    return quota.equals(TenantQuota.getDefaultInstance())
+        ? entry
+        : entry.toBuilder().setQuota(quota).build();
   }
 }

@@ -154,6 +154,7 @@ final class BatchWriter {
           request.context(),
           ShardIds.served(cluster, group.operations()),
           i -> request.list() + "[" + group.positions().get(i) + "]");
+      new QuotaLimit(cluster).check(request.context(), routed.collection(), group.operations());
     }
   }
 

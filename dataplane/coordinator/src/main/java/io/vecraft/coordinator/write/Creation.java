@@ -12,6 +12,7 @@ import static io.vecraft.proto.journal.CollectionDefinition.VECTORS_FIELD_NUMBER
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.vecraft.journal.api.AutoLayout;
+import io.vecraft.journal.api.TenantQuotas;
 import io.vecraft.journal.api.TextFields;
 import io.vecraft.proto.journal.CollectionDefinition;
 import java.util.HashSet;
@@ -66,6 +67,7 @@ record Creation(
       case VECTORS_FIELD_NUMBER -> SearchRules.vectorsMatch(given, present);
       case CollectionDefinition.INDEXES_FIELD_NUMBER ->
           ClientRules.match(given.getIndexesMap(), present.getIndexesMap());
+      case CollectionDefinition.TENANT_QUOTAS_FIELD_NUMBER -> TenantQuotas.match(given, present);
       case CollectionDefinition.ANNOTATIONS_FIELD_NUMBER ->
           ClientRules.match(given.getAnnotationsMap(), present.getAnnotationsMap());
       // It follows from the embedding, which is compared.

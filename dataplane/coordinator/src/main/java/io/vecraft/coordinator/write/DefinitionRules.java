@@ -7,6 +7,7 @@ import io.vecraft.index.filter.MetadataSchema;
 import io.vecraft.journal.api.AutoLayout;
 import io.vecraft.journal.api.CollectionNames;
 import io.vecraft.journal.api.Manhattan;
+import io.vecraft.journal.api.TenantQuotas;
 import io.vecraft.journal.api.TextFields;
 import io.vecraft.journal.catalog.ReplicaMap;
 import io.vecraft.journal.catalog.ShardSplits;
@@ -78,6 +79,7 @@ final class DefinitionRules {
     }
     SearchRules.complete(d);
     checkSchema(d.getSchemaMap());
+    TenantQuotas.complete(d);
     ClientRules.complete(d);
     return d.build();
   }

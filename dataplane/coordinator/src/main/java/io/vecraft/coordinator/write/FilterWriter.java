@@ -188,6 +188,7 @@ final class FilterWriter {
       for (ShardPlacement shard : shards) {
         List<Match> matches =
             cluster.acrossSplits(() -> matches(shard.getShard(), checked.filter(), asOf));
+        request.patch().ifPresent(patch -> checkQuota(patch, matches));
         int root = ShardSplits.root(shard);
         for (List<RecordView> records : PatchedRecords.chunks(matches, chunk)) {
           if (!journal(partsOfRoots.add(root, 1), records)) {
@@ -196,6 +197,27 @@ final class FilterWriter {
         }
       }
       return Optional.of(count(asOf, warnings));
+    }
+
+    /** For all matches together, because a refusal between chunks would leave a partial patch. */
+    private void checkQuota(FilterPatch patch, List<Match> matches) {
+      Operation sample =
+          operations
+              .of(context, collection)
+              .alone(patch.change().of("any", Condition.NONE), "vectors[0]");
+      new QuotaLimit(cluster)
+          .check(
+              parts.get(0),
+              collection,
+              Lists.transform(
+                  matches,
+                  match -> {
+                    var one = sample.toBuilder();
+                    one.getPatchBuilder()
+                        .setId(context.storedId(match.record().id()))
+                        .setPrecondition(Condition.ifVersion(match.record().version()).toProto());
+                    return one.build();
+                  }));
     }
 
     private List<Warning> warnings(CheckedFilter checked, long asOf) {

@@ -99,6 +99,15 @@ final class TransactionWriter {
         limits.check(context, served, i -> "operations[" + i + "]");
         new TransactionPatchLimit(cluster, items.metadataBytesMax())
             .check(context, served, partitions(resolved, collections));
+        for (CollectionState collection : collections.values()) {
+          new QuotaLimit(cluster)
+              .check(
+                  context,
+                  collection,
+                  resolved.stream()
+                      .filter(o -> o.getCollectionId() == collection.getId())
+                      .toList());
+        }
       }
       Outcome outcome =
           appender.append(

@@ -1,5 +1,6 @@
 package io.vecraft.storage.read;
 
+import com.google.protobuf.ByteString;
 import io.vecraft.journal.api.Embedding;
 import io.vecraft.proto.journal.NamedVector;
 import java.util.Comparator;
@@ -13,6 +14,16 @@ public final class NamedVectors {
   public static final String DEFAULT = "";
 
   private NamedVectors() {}
+
+  /**
+   * The size of a value for quotas: four bytes for each number and each sparse index; none for
+   * passages.
+   */
+  public static long valueBytes(NamedVector vector) {
+    return vector.getDense().size()
+        + (long) vector.getSparse().getIndicesCount() * (Integer.BYTES + Float.BYTES)
+        + vector.getMultiList().stream().mapToLong(ByteString::size).sum();
+  }
 
   /** In the order of their names. */
   public static List<NamedVector> sorted(List<NamedVector> vectors) {

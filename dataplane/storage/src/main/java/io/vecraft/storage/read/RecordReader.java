@@ -4,6 +4,7 @@ import io.vecraft.common.Deadline;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.storage.ShardTasks;
 import io.vecraft.proto.storage.TaskResults;
+import io.vecraft.proto.storage.TenantCounts;
 import java.util.List;
 import java.util.Optional;
 
@@ -44,6 +45,13 @@ public interface RecordReader {
       long asOf,
       Include include,
       Deadline deadline);
+
+  /** The records and bytes of a tenant. Needs the feature level of quotas. */
+  default TenantCounts.Entry usage(String tenant, long asOf, Deadline deadline) {
+    var tasks = ShardTasks.newBuilder();
+    tasks.addTasksBuilder().getTenantsBuilder().setOnly(tenant);
+    return run(tasks.build(), asOf, deadline).getResults(0).getTenants().getEntries(0);
+  }
 
   /** How many records match. */
   long count(Optional<Filter> filter, long asOf, Deadline deadline);

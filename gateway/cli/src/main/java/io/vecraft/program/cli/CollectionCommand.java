@@ -172,6 +172,13 @@ final class CollectionCommand implements Runnable {
     Optional<String> ttl = Optional.empty();
 
     @Option(
+        names = "--tenant-quotas",
+        paramLabel = "JSON",
+        description =
+            "Limits by tenant, and under * for each other one: {\"*\":{\"records\":1000,\"bytes\":1000000,\"requests_per_second\":50}}; null removes an entry.")
+    Optional<String> tenantQuotas = Optional.empty();
+
+    @Option(
         names = "--allow-zero-vectors",
         arity = "1",
         paramLabel = "true|false",
@@ -212,6 +219,8 @@ final class CollectionCommand implements Runnable {
       indexes.ifPresent(text -> body.set("indexes", DefinitionText.entries("--indexes", text)));
       annotations.ifPresent(
           text -> body.set("annotations", DefinitionText.entries("--annotations", text)));
+      tenantQuotas.ifPresent(
+          text -> body.set("tenant_quotas", DefinitionText.object("--tenant-quotas", text)));
       allowZeroVectors.ifPresent(allowed -> body.put("allow_zero_vectors", allowed));
       if (!index.isEmpty()) {
         ObjectNode settings = body.putObject("index");

@@ -4,6 +4,7 @@ import static io.vecraft.program.failure.ShellWords.quoted;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.journal.api.TenantQuotas;
 import io.vecraft.program.cli.archive.PastServer;
 import io.vecraft.program.cli.archive.SnapshotCommand;
 import io.vecraft.program.cli.arguments.Moments;
@@ -111,7 +112,8 @@ final class CollectionRestoreCommand extends ClientCommand {
   }
 
   private long copy(RestClient archived, RestClient api, String name) throws Exception {
-    ObjectNode definition = DefinitionFile.of(archived.get(RestClient.path(collection)));
+    JsonNode description = archived.get(RestClient.path(collection));
+    ObjectNode definition = DefinitionFile.of(description);
     // The copy has the records of the moment: none is deleted, and none gets a time of expiry.
     Optional<JsonNode> lifetime = Optional.empty();
     if (definition.get("ttl") instanceof ObjectNode ttl) {
@@ -144,6 +146,12 @@ final class CollectionRestoreCommand extends ClientCommand {
         api.send(RestClient.Call.of("PATCH", RestClient.path(unfinished)).body(change));
       }
       copy.awaitIndex(new ImportConsole(commandLine().getErr()));
+      if (description.has(TenantQuotas.FIELD)) {
+        // Only now, because a tenant may have had more than its quota.
+        api.send(
+            RestClient.Call.of("PATCH", RestClient.path(unfinished))
+                .body(description.<ObjectNode>deepCopy().retain(TenantQuotas.FIELD)));
+      }
     } catch (Exception e) {
       dropAfter(e, api, unfinished);
       throw e;

@@ -6,6 +6,7 @@ import io.vecraft.edge.body.CollectionBody;
 import io.vecraft.edge.body.Field;
 import io.vecraft.journal.api.AutoLayout;
 import io.vecraft.journal.api.Manhattan;
+import io.vecraft.journal.api.TenantQuotas;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.rest.RestClient;
 import java.io.IOException;
@@ -20,7 +21,7 @@ import java.util.Set;
  */
 final class DefinitionFile {
   /** Fields that are not exported: they belong to the cluster that the collection was in. */
-  static final Set<String> OF_THE_CLUSTER = Set.of("replicas", "pool");
+  static final Set<String> OF_THE_CLUSTER = Set.of("replicas", "pool", TenantQuotas.FIELD);
 
   private DefinitionFile() {}
 

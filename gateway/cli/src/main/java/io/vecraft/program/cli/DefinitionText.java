@@ -83,7 +83,7 @@ final class DefinitionText {
     return text.strip().startsWith("{");
   }
 
-  private static ObjectNode object(String option, String text) {
+  static ObjectNode object(String option, String text) {
     try {
       if (isJson(text)) {
         return (ObjectNode) RestClient.JSON.readTree(text);

@@ -21,6 +21,9 @@ import picocli.CommandLine.Option;
       "Ends with 5 if the server is not ready, and with 1 if its archive has a problem."
     })
 final class StatusCommand extends ClientCommand {
+  /** A journal that removes old segments stays below this share of its limit. */
+  private static final int FILLING_PERCENT = 70;
+
   @Option(
       names = "--ignore-archive",
       description = "Do not examine the archive, as for a probe of the server alone.")
@@ -45,6 +48,7 @@ final class StatusCommand extends ClientCommand {
       String state = unsafe ? "running, but its archive has a problem" : "ready";
       out.line("%s is %s", api.endpoint(), ready == 200 ? state : "not ready");
       archive.ifPresent(health -> health.print(out));
+      disks(cluster, out);
       nodes(cluster, out);
       collections(collections, out);
     }
@@ -52,6 +56,21 @@ final class StatusCommand extends ClientCommand {
       return ExitCodes.UNAVAILABLE;
     }
     return unsafe ? ExitCodes.FAILURE : ExitCodes.OK;
+  }
+
+  private static void disks(JsonNode cluster, Output out) {
+    for (JsonNode node : cluster.path("journal_nodes")) {
+      long percent =
+          100
+              * node.path("disk_used_bytes").asLong()
+              / Math.max(1, node.path("disk_limit_bytes").asLong());
+      if (percent >= FILLING_PERCENT) {
+        out.line(
+            "The journal takes %d%% of the space at which writes are refused. Enlarge its disk, or start a single server with --journal-keep-bytes auto.",
+            Math.min(100, percent));
+        return;
+      }
+    }
   }
 
   private static void nodes(JsonNode cluster, Output out) {

@@ -12,6 +12,7 @@ import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.rest.RestClient;
 import io.vecraft.program.rest.TenantPages;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -48,7 +49,9 @@ final class TenantCommand implements Runnable {
     return tenant;
   }
 
-  @Command(name = "list", description = "List the tenants that have records, with their number.")
+  @Command(
+      name = "list",
+      description = "List the tenants that have records, with their sizes and quotas.")
   static final class ListAll extends ClientCommand {
     @Parameters(paramLabel = "COLLECTION", description = "A collection with tenancy.")
     String collection = "";
@@ -63,9 +66,25 @@ final class TenantCommand implements Runnable {
       } else if (tenants.isEmpty()) {
         out.line("No tenant has records.");
       } else {
-        out.objects(tenants);
+        out.table(
+            List.of("NAME", "RECORDS", "BYTES", "REQUESTS/S"),
+            tenants.valueStream().map(ListAll::row).toList());
       }
       return ExitCodes.OK;
+    }
+
+    private static List<String> row(JsonNode tenant) {
+      JsonNode rate = tenant.at("/quota/requests_per_second");
+      return List.of(
+          tenant.path("name").asText(),
+          use(tenant, "records"),
+          use(tenant, "bytes"),
+          rate.isMissingNode() ? "no limit" : "up to " + rate);
+    }
+
+    private static String use(JsonNode tenant, String unit) {
+      JsonNode limit = tenant.path("quota").path(unit);
+      return tenant.path(unit).asText("-") + (limit.isMissingNode() ? "" : " of " + limit);
     }
   }
 

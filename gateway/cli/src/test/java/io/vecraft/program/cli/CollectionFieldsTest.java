@@ -60,6 +60,8 @@ class CollectionFieldsTest {
           "1",
           "synonyms",
           "[[\"nyc\",\"new york\"]]",
+          "tenant_quotas",
+          "{\"*\":{\"records\":5,\"bytes\":600,\"requests_per_second\":700}}",
           "vectors",
           "{\"image\":{\"kind\":\"multi\",\"dimension\":2,\"metric\":\"dot\"}}",
           "indexes",
@@ -95,6 +97,11 @@ class CollectionFieldsTest {
 
     Sample with(JsonNode other) {
       return new Sample(path, other, byDefault, changeable);
+    }
+
+    /** The least definition that can have the field. */
+    ObjectNode base() {
+      return path.equals("tenant_quotas") ? plain().put("tenancy", true) : plain();
     }
 
     ObjectNode addTo(ObjectNode body) {
@@ -148,7 +155,8 @@ class CollectionFieldsTest {
   @MethodSource("changeableFields")
   void aFieldIsChangedInEachWayAndBackToItsDefault(Sample sample) throws Exception {
     for (Way way : Way.values()) {
-      String name = plainCollection();
+      String name = newName();
+      ok(send("PUT", name, sample.base(), newName()));
       change(way, name, sample);
       assertDescribed(way, name, sample);
       if (sample.path().equals("shards")) {
@@ -191,12 +199,17 @@ class CollectionFieldsTest {
     change.putObject("schema").put("first", "bool");
     ok(send("PUT", name, plain(), "create-" + name));
     ok(send("PATCH", name, change, "change-" + name));
+    String ofTenants = newName();
+    ok(send("PUT", ofTenants, plain().put("tenancy", true), newName()));
+    ok(send("PATCH", ofTenants, change, "change-" + ofTenants));
     for (Sample sample : fields().toList()) {
-      assertThat(send("PUT", name, sample.addTo(plain()), "create-" + name).body())
+      assertThat(send("PUT", name, sample.addTo(sample.base()), "create-" + name).body())
           .as("creation with %s", sample)
           .contains("request_id_reused");
       if (sample.changeable()) {
-        assertThat(send("PATCH", name, sample.addTo(change.deepCopy()), "change-" + name).body())
+        String changed = sample.base().has("tenancy") ? ofTenants : name;
+        assertThat(
+                send("PATCH", changed, sample.addTo(change.deepCopy()), "change-" + changed).body())
             .as("change with %s", sample)
             .contains("request_id_reused");
       }
@@ -210,7 +223,8 @@ class CollectionFieldsTest {
     String name = newName();
     create(Way.REST, name, sample);
     String file = directory.resolve(name + ".jsonl").toString();
-    List<String> tenant = sample.path().equals("tenancy") ? List.of("--tenant=a") : List.of();
+    List<String> tenant =
+        sample.addTo(sample.base()).has("tenancy") ? List.of("--tenant=a") : List.of();
     run(Stream.concat(Stream.of("export", name, file), tenant.stream()).toList());
     run(
         Stream.concat(Stream.of("import", file, "--collection", name + "-copy"), tenant.stream())
@@ -366,7 +380,7 @@ class CollectionFieldsTest {
   }
 
   private static void create(Way way, String name, Sample sample) throws Exception {
-    ObjectNode body = sample.addTo(plain());
+    ObjectNode body = sample.addTo(sample.base());
     switch (way) {
       case REST -> ok(send("PUT", name, body, newName()));
       case GRPC ->
@@ -377,6 +391,9 @@ class CollectionFieldsTest {
         var line = new ArrayList<>(List.of("collection", "create", name, option(sample)));
         if (!sample.path().equals("dimension")) {
           line.add("--dimension=" + body.get("dimension"));
+        }
+        if (sample.base().has("tenancy")) {
+          line.add("--tenancy");
         }
         run(line);
       }

@@ -93,7 +93,8 @@ class TenantCommandsTest {
     assertThat(run(0, "get docs a/1 --tenant=c")).contains("a/1");
     assertThat(run(0, "tenant count docs c")).contains("2 records");
     assertThat(run(0, "tenant delete docs a")).contains("Deleted 2 records");
-    assertThat(tenants("docs")).isEqualTo("[{'name':'b','records':1},{'name':'c','records':2}]");
+    assertThat(tenants("docs"))
+        .isEqualTo("[{'name':'b','records':1,'bytes':13},{'name':'c','records':2,'bytes':24}]");
   }
 
   @Test
@@ -105,7 +106,7 @@ class TenantCommandsTest {
     assertThat(run(0, "import DIR/two.jsonl --collection=keyed" + key)).contains("it holds 2");
     run(0, "export keyed DIR/c.jsonl" + key);
     assertThat(Files.readAllLines(directory.resolve("c.jsonl"))).hasSize(2);
-    assertThat(tenants("keyed")).endsWith("{'name':'c','records':2}]");
+    assertThat(tenants("keyed")).endsWith("{'name':'c','records':2,'bytes':24}]");
   }
 
   @Test
@@ -115,7 +116,7 @@ class TenantCommandsTest {
     run(0, "snapshot create whole");
     String request =
         RestClient.JSON.readTree(run(0, "tenant delete lost a --json")).path("request_id").asText();
-    assertThat(tenants("lost")).isEqualTo("[{'name':'b','records':1}]");
+    assertThat(tenants("lost")).isEqualTo("[{'name':'b','records':1,'bytes':13}]");
 
     assertThat(run(0, "undo " + request)).contains("lost/a");
     assertThat(tenants("lost")).isEqualTo(whole);

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,6 +78,31 @@ public final class CollectionSpec {
   /** Whether each record belongs to a {@linkplain Operations#tenant tenant}; cannot change. */
   public CollectionSpec tenancy(boolean isWanted) {
     return set("tenancy", isWanted);
+  }
+
+  /**
+   * Limits a tenant, or with {@code *} each one that has no entry. A limit of 0 is none.
+   *
+   * @param bytes of the ids, metadata and vectors of its records
+   */
+  public CollectionSpec tenantQuota(
+      String tenant, long records, long bytes, int requestsPerSecond) {
+    Map<String, Long> quota =
+        new TreeMap<>(
+            Map.of(
+                "records",
+                records,
+                "bytes",
+                bytes,
+                "requests_per_second",
+                (long) requestsPerSecond));
+    quota.values().removeIf(limit -> limit == 0);
+    return inner("tenant_quotas", tenant, quota);
+  }
+
+  /** Removes an entry of {@link #tenantQuota}. */
+  public CollectionSpec withoutTenantQuota(String tenant) {
+    return inner("tenant_quotas", tenant, null);
   }
 
   /** The number of storage nodes that have each shard. */

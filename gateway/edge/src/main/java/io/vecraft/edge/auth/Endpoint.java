@@ -182,6 +182,15 @@ public enum Endpoint {
     return scope == DEFINITION ? Decision.Extent.ANY_PART : Decision.Extent.TENANT;
   }
 
+  /** Whether the rate of a tenant limits it. A busy tenant must not prevent its own removal. */
+  boolean countsForTenant() {
+    return switch (permission) {
+      case RECORDS_READ, RECORDS_WRITE, RECORDS_DELETE, RECORDS_HISTORY ->
+          this != DELETE_TENANT && this != LIST_TENANTS;
+      default -> false;
+    };
+  }
+
   public Scope scope() {
     return scope;
   }

@@ -6,6 +6,8 @@ import io.vecraft.coordinator.AliasGuard;
 import io.vecraft.coordinator.Allowance;
 import io.vecraft.coordinator.Warning;
 import io.vecraft.edge.auth.Decision.Extent;
+import io.vecraft.edge.limits.RateLimiter;
+import io.vecraft.edge.limits.TenantCharge;
 import io.vecraft.journal.api.Embedding;
 import io.vecraft.journal.api.Tenants;
 import io.vecraft.journal.catalog.Catalog;
@@ -56,6 +58,7 @@ public final class Permit {
   private boolean passedOnCluster;
   private boolean byFilter;
   private @Nullable CallScope scope;
+  private Optional<TenantCharge> charge = Optional.empty();
 
   /** By name, the embedding that the call relies on; of an alias, as it was first checked. */
   private Map<String, String> embeddings = Map.of();
@@ -84,6 +87,15 @@ public final class Permit {
     this.namedTenant = tenant;
     this.tenant = tenant;
     this.checked = endpoint.isPublic();
+  }
+
+  /** Lets the call count towards the rate of its tenant. */
+  public synchronized void chargeTo(RateLimiter rates) {
+    charge = Optional.of(new TenantCharge(rates));
+  }
+
+  public synchronized Optional<TenantCharge> charge() {
+    return charge;
   }
 
   public Principal principal() {
@@ -147,7 +159,7 @@ public final class Permit {
       expect(Scope.COLLECTION);
     }
     require(new Need(collection, endpoint.permission()));
-    checked = true;
+    admit();
   }
 
   /** The same for a write by filter, whose count reveals what matches among all records. */
@@ -156,7 +168,7 @@ public final class Permit {
     byFilter = true;
     require(new Need(collection, endpoint.permission()));
     require(new Need(collection, Permission.RECORDS_READ));
-    checked = true;
+    admit();
   }
 
   /**
@@ -174,7 +186,7 @@ public final class Permit {
     if (withFilter) {
       require(new Need(collection, Permission.RECORDS_READ));
     }
-    checked = true;
+    admit();
   }
 
   /** The same for all records of a tenant, which the call names in its path or message. */
@@ -212,7 +224,7 @@ public final class Permit {
   public synchronized void checkSteps(List<Need> steps) {
     expect(Scope.COLLECTIONS);
     steps.stream().distinct().forEach(this::require);
-    checked = true;
+    admit();
   }
 
   /** The check of {@link Scope#COLLECTION_OR_CLUSTER}. */
@@ -222,7 +234,7 @@ public final class Permit {
     passed.clear();
     collection.ifPresentOrElse(
         name -> require(new Need(name, endpoint.permission())), this::requireOnCluster);
-    checked = true;
+    admit();
   }
 
   /** The check of {@link Scope#VISIBLE} for a list of collections: a test of their names. */
@@ -411,6 +423,19 @@ public final class Permit {
   public static VecraftException defect(String problem) {
     LOG.error("a call was refused: {}", problem);
     return denied(problem + "; this is a defect of the server, please report it");
+  }
+
+  /** The rate follows the permission, so that no stranger can use up that of a tenant. */
+  private void admit() {
+    if (tenant.isPresent() && charge.isPresent() && endpoint.countsForTenant()) {
+      for (Passed check : passed) {
+        check
+            .id()
+            .flatMap(catalog.get()::collection)
+            .ifPresent(collection -> charge.orElseThrow().take(collection, tenant.orElseThrow()));
+      }
+    }
+    checked = true;
   }
 
   private void expect(Scope wanted) {

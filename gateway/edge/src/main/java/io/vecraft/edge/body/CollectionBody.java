@@ -13,6 +13,7 @@ import io.vecraft.edge.limits.Limit;
 import io.vecraft.index.text.Analysis;
 import io.vecraft.journal.api.AutoLayout;
 import io.vecraft.journal.api.Manhattan;
+import io.vecraft.journal.api.TenantQuotas;
 import io.vecraft.journal.catalog.NodePool;
 
 /**
@@ -131,6 +132,12 @@ public final class CollectionBody {
               SearchSettings.TTL,
               CollectionParams::ttl,
               "Deletes records when their time has passed; null removes it")
+          .changeable()
+          .field(
+              TenantQuotas.FIELD,
+              QuotaSettings.QUOTAS,
+              CollectionParams::tenantQuotas,
+              "Limits by tenant, and under * for each other one; a change replaces the entries that it names, and null removes one")
           .changeable()
           .field(
               "replicas",

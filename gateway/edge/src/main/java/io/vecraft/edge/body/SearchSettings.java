@@ -164,8 +164,7 @@ public final class SearchSettings {
     return Schemas.of("type", "object", "additionalProperties", ref(table), "maxProperties", most);
   }
 
-  private static <V> Map<String, V> entries(
-      JsonIn in, Bodies bodies, int most, Type.Reader<V> entry) {
+  static <V> Map<String, V> entries(JsonIn in, Bodies bodies, int most, Type.Reader<V> entry) {
     var entries = new LinkedHashMap<String, V>();
     Runnable one =
         () -> {
@@ -177,7 +176,7 @@ public final class SearchSettings {
     return entries;
   }
 
-  private static <V> Map<String, V> entries(
+  static <V> Map<String, V> entries(
       Map<?, ?> given, String path, BiFunction<Message, String, V> entry) {
     var entries = new LinkedHashMap<String, V>();
     given.forEach(

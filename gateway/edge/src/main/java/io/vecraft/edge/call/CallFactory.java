@@ -17,6 +17,7 @@ import io.vecraft.edge.auth.Principal;
 import io.vecraft.edge.limits.Limit;
 import io.vecraft.edge.limits.Limits;
 import io.vecraft.edge.limits.RateLimiter;
+import io.vecraft.edge.limits.TenantCharge;
 import io.vecraft.journal.api.Tenants;
 import java.net.InetAddress;
 import java.util.List;
@@ -162,6 +163,7 @@ public final class CallFactory {
     boolean given = headers.contains(HeaderNames.REQUEST_ID);
     Optional<String> tenant = tenant(headers);
     Permit permit = keys.permit(principal, endpoint, tenant);
+    permit.chargeTo(rates);
     return new Call(
         requestId, given, permit, traceId(headers), stamp, owner(headers), tenant, deadline, audit);
   }
@@ -169,6 +171,7 @@ public final class CallFactory {
   /** Takes back a call that will be made again, so that it counts once against its key's rate. */
   public void withdraw(Call call) {
     rates.giveBack(call.principal().name());
+    call.permit().charge().ifPresent(TenantCharge::giveBack);
   }
 
   private Principal authenticate(RequestHeaders headers, InetAddress client) {
@@ -224,6 +227,7 @@ public final class CallFactory {
   void countAs(Call call, int requests) {
     if (requests > 1) {
       rates.take(call.principal().name(), requests - 1);
+      call.permit().charge().ifPresent(charge -> charge.takeMore(requests - 1));
     }
   }
 

@@ -14,6 +14,7 @@ import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.Expiry;
 import io.vecraft.proto.journal.Synonyms;
+import io.vecraft.proto.journal.TenantQuota;
 import io.vecraft.proto.journal.TextField;
 import io.vecraft.proto.journal.VectorDefinition;
 import java.util.HashSet;
@@ -102,6 +103,12 @@ public final class CollectionParams {
   public void indexes(Map<String, String> types) {
     values.putAllIndexes(new TreeMap<>(types));
     given.add(field(CollectionDefinition.INDEXES_FIELD_NUMBER));
+  }
+
+  /** Quotas by tenant. They are sorted, so that a retry has the same digest. */
+  public void tenantQuotas(Map<String, TenantQuota> quotas) {
+    values.putAllTenantQuotas(new TreeMap<>(quotas));
+    given.add(field(CollectionDefinition.TENANT_QUOTAS_FIELD_NUMBER));
   }
 
   /** Annotations by key; an empty text removes one. */

@@ -1,5 +1,6 @@
 package io.vecraft.edge.call;
 
+import com.google.common.collect.Maps;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.Allowance;
@@ -21,8 +22,10 @@ import io.vecraft.coordinator.read.TenantsAnswer;
 import io.vecraft.coordinator.read.TenantsSpec;
 import io.vecraft.edge.auth.Decision;
 import io.vecraft.index.filter.Filter;
+import io.vecraft.journal.api.TenantQuotas;
 import io.vecraft.journal.api.Tenants;
 import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.storage.read.Include;
 import java.util.List;
 import java.util.Optional;
@@ -152,7 +155,11 @@ public final class Reads {
               .read(
                   new CountRequestSpec(
                       definition.getName(), Optional.empty(), new ReadParams().options(call)));
-      return new CollectionDescription(description.state(), own.count(), List.of(), own.warnings());
+      return new CollectionDescription(
+          withOwnQuota(description.state(), call.permit().tenant()),
+          own.count(),
+          List.of(),
+          own.warnings());
     }
     if (call.permit().seesAllOf(definition)) {
       return description;
@@ -163,6 +170,19 @@ public final class Reads {
             "records",
             "the caller may read only a part of collection %s, so its counts are not shown; use count"
                 .formatted(definition.getName()));
-    return new CollectionDescription(description.state(), 0, List.of(), List.of(hidden));
+    return new CollectionDescription(
+        withOwnQuota(description.state(), Optional.empty()), 0, List.of(), List.of(hidden));
+  }
+
+  /** The other entries would name other tenants. */
+  private static CollectionState withOwnQuota(CollectionState state, Optional<String> tenant) {
+    CollectionDefinition all = state.getDefinition();
+    String entry = tenant.filter(all::containsTenantQuotas).orElse(TenantQuotas.OTHERS);
+    return state.toBuilder()
+        .setDefinition(
+            all.toBuilder()
+                .clearTenantQuotas()
+                .putAllTenantQuotas(Maps.filterKeys(all.getTenantQuotasMap(), entry::equals)))
+        .build();
   }
 }

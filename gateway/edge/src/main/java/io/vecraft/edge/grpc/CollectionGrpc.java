@@ -21,6 +21,7 @@ import io.vecraft.edge.call.CollectionParams;
 import io.vecraft.edge.call.CollectionService;
 import io.vecraft.edge.call.Reads;
 import io.vecraft.edge.response.CollectionResponses;
+import io.vecraft.journal.api.TenantQuotas;
 import io.vecraft.proto.api.AlterCollectionRequest;
 import io.vecraft.proto.api.ChangeAliasesRequest;
 import io.vecraft.proto.api.ChangeAliasesResponse;
@@ -94,6 +95,12 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
         throw Checks.invalid("the vector " + name + " is also in vectors", "remove_vectors");
       }
       params.vectors(Map.of(name, CollectionParams.DROPPED));
+    }
+    for (String name : request.getRemoveTenantQuotasList()) {
+      if (request.containsTenantQuotas(name)) {
+        throw Checks.invalid(name + " is also in tenant_quotas", "remove_tenant_quotas");
+      }
+      params.tenantQuotas(Map.of(name, TenantQuotas.REMOVED));
     }
     if (request.getRemoveTtl()) {
       params.ttl(Optional.empty());

@@ -10,8 +10,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the requests a second of each principal, with a burst of one second's worth, and the wrong
- * keys a minute of each address. Safe for concurrent use; those that are idle are forgotten.
+ * Bounds the requests a second of each principal and tenant, with a burst of one second's worth,
+ * and the wrong keys a minute of each address. Safe for concurrent use; those that are idle are
+ * forgotten.
  */
 public final class RateLimiter {
   private static final int PRINCIPALS = 100_000;
@@ -23,6 +24,10 @@ public final class RateLimiter {
 
   private final long wrongKeysPerMinute;
   private final Cache<InetAddress, Bucket> wrongKeys = buckets();
+  private final Cache<TenantRate, Bucket> tenants = buckets();
+
+  /** With the rate, so that a changed quota holds at once. */
+  private record TenantRate(long collection, String tenant, int perSecond) {}
 
   /** Spares the usual caller the bookkeeping of the cache, but never until its entry expires. */
   private volatile @Nullable Recent recent;
@@ -61,6 +66,12 @@ public final class RateLimiter {
       recent = new Recent(principal, bucket, now);
     }
     return bucket;
+  }
+
+  Bucket ofTenant(long collection, String tenant, int perSecond) {
+    return tenants.get(
+        new TenantRate(collection, tenant, perSecond),
+        _ -> bucket(perSecond, Duration.ofSeconds(1)));
   }
 
   /** Undoes the taking of one request. */

@@ -12,10 +12,12 @@ import com.google.protobuf.MapEntry;
 import com.google.protobuf.Message;
 import io.vecraft.edge.body.DefinitionField;
 import io.vecraft.edge.body.Field;
+import io.vecraft.edge.body.QuotaSettings;
 import io.vecraft.edge.body.SearchSettings;
 import io.vecraft.edge.body.Table;
 import io.vecraft.edge.json.JsonOut;
 import io.vecraft.journal.api.Manhattan;
+import io.vecraft.journal.api.TenantQuotas;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.Synonyms;
 import io.vecraft.proto.journal.TextField;
@@ -75,6 +77,7 @@ final class DefinitionTable {
       case "text_fields" ->
           entries(settings(SearchSettings.TEXT_FIELD).from(DefinitionTable::textField));
       case "synonyms" -> synonyms();
+      case TenantQuotas.FIELD -> entries(settings(QuotaSettings.QUOTA));
       case "vectors" -> entries(settings(SearchSettings.VECTOR));
       case "ttl" -> settings(SearchSettings.EXPIRY);
       case String _ when field.isJson() -> JSON.from(Object::toString);

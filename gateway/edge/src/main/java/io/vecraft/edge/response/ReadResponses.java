@@ -19,6 +19,7 @@ import io.vecraft.edge.json.JsonOut;
 import io.vecraft.index.text.Token;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.PassageVector;
+import io.vecraft.proto.journal.TenantQuota;
 import io.vecraft.proto.storage.TenantCounts;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
@@ -148,10 +149,24 @@ public final class ReadResponses {
               .optional("cursor", SOME_TEXT, h -> h.page.cursor())
               .ifAny("principal_names", PRINCIPAL_NAMES, History::names));
 
+  private static final ResponseTable<TenantQuota> QUOTA =
+      new ResponseTable<TenantQuota>()
+          .ifAny("records", POSITIVE, TenantQuota::getRecords)
+          .ifAny("bytes", POSITIVE, TenantQuota::getBytes)
+          .ifAny("requests_per_second", POSITIVE, TenantQuota::getRequestsPerSecond);
+
   private static final ResponseTable<TenantCounts.Entry> TENANT =
       new ResponseTable<TenantCounts.Entry>()
           .field("name", TEXT.as("TenantName"), TenantCounts.Entry::getTenant)
-          .field("records", POSITIVE, TenantCounts.Entry::getRecords);
+          .field("records", POSITIVE, TenantCounts.Entry::getRecords)
+          .ifAny(
+              "bytes",
+              POSITIVE.about("Of the ids, metadata and vectors of its records"),
+              TenantCounts.Entry::getBytes)
+          .optional(
+              "quota",
+              Formats.object(QUOTA),
+              tenant -> Optional.of(tenant.getQuota()).filter(_ -> tenant.hasQuota()));
 
   public static final ResponseTable<Found<TenantsAnswer>> TENANTS =
       Found.table(

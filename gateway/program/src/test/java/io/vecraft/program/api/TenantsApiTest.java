@@ -306,7 +306,7 @@ class TenantsApiTest {
                   .getDeleted())
           .isEqualTo(1);
       assertThat(tenants.listTenants(list.build()).getTenantsList())
-          .containsExactly(Tenant.newBuilder().setName("b").setRecords(2).build());
+          .containsExactly(Tenant.newBuilder().setName("b").setRecords(2).setBytes(24).build());
 
       var records =
           RecordServiceGrpc.newBlockingStub(channel)

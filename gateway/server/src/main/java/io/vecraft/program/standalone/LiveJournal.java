@@ -94,6 +94,9 @@ final class LiveJournal implements ServedJournal {
     UnfinishedRestore.requireNone(config.dataDirectory());
     Path directory =
         DataDirectory.createFolder(config.dataDirectory().resolve(DataDirectory.JOURNAL));
+    if (ClusterIdentity.read(directory).isEmpty()) {
+      JournalBound.markNew(config);
+    }
     Partitions partitions =
         ClusterIdentity.read(directory)
             .map(ClusterIdentity::partitions)
@@ -216,7 +219,7 @@ final class LiveJournal implements ServedJournal {
             clock,
             projection::catalog,
             nodes,
-            config.journalKeepBytes(),
+            new JournalBound(config),
             config.cleanup().journalPause()));
     opened.add(
         AuditExpiry.start(journal, auditKeep(), config.time(), config.cleanup().archivePause()));

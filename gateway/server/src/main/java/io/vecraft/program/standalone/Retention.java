@@ -6,10 +6,13 @@ import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.journal.clock.StampClock;
 import io.vecraft.journal.log.server.JournalServer;
+import io.vecraft.proto.journal.PartitionStatus;
 import io.vecraft.storage.node.StorageNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,11 +32,10 @@ final class Retention implements AutoCloseable {
   private final StampClock clock;
   private final Supplier<Catalog> catalog;
   private final List<StorageNode> nodes;
-  private final long keepBytes;
+  private final JournalBound bound;
   private final BackgroundLoop loop;
 
   /**
-   * @param keepBytes bytes of each partition that are kept; 0: nothing is ever removed
    * @param pause between two removals
    */
   Retention(
@@ -41,21 +43,23 @@ final class Retention implements AutoCloseable {
       StampClock clock,
       Supplier<Catalog> catalog,
       List<StorageNode> nodes,
-      long keepBytes,
+      JournalBound bound,
       Duration pause) {
     this.journal = journal;
     this.clock = clock;
     this.catalog = catalog;
     this.nodes = nodes;
-    this.keepBytes = keepBytes;
+    this.bound = bound;
     this.loop = new BackgroundLoop("journal-retention", pause, this::truncate);
-    if (keepBytes > 0) {
-      loop.start();
-    }
+    loop.start();
   }
 
   /** Removes old segments; returns how many. */
   int truncate() {
+    Optional<LongUnaryOperator> keep = bound.keepBytes(journal.space());
+    if (keep.isEmpty()) {
+      return 0;
+    }
     Catalog now = catalog.get();
     long windowS =
         now.collections().stream()
@@ -68,9 +72,15 @@ final class Retention implements AutoCloseable {
     var partitions = new ArrayList<Integer>(now.partitions().data());
     partitions.add(Partitions.TRANSACTION);
     int removed = 0;
-    for (int partition : partitions) {
+    for (PartitionStatus status : journal.status().getPartitionsList()) {
+      int partition = status.getPartition();
+      if (!partitions.contains(partition)) {
+        continue;
+      }
       long needed = nodes.stream().mapToLong(n -> n.neededOffset(partition)).min().orElse(1);
-      removed += journal.truncate(partition, needed, belowStamp, keepBytes);
+      removed +=
+          journal.truncate(
+              partition, needed, belowStamp, keep.get().applyAsLong(status.getBytes()));
     }
     return removed;
   }

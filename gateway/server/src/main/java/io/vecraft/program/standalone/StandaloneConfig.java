@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 
 /**
@@ -43,8 +44,8 @@ import java.util.function.Function;
  * @param journalBytesMax all segments of the journal; above it writes get {@code back_pressure}
  * @param checkpointInterval how often storage nodes write what has changed, 1 ms to 1 day; after a
  *     restart they replay what came later
- * @param journalKeepBytes bytes of each partition of the journal that are kept when nobody needs
- *     them any more; 0 keeps everything
+ * @param journalKeepBytes bytes of each partition of the journal that are kept when nothing needs
+ *     them; 0 for all, {@link #KEEP_AUTO}, or empty for the default of the directory
  * @param archive where the journal is archived; empty: nowhere
  * @param past the moment to show instead of the data directory's own state, read-only
  * @param acceptLoss start although the journal is damaged, without the damaged records
@@ -74,7 +75,7 @@ public record StandaloneConfig(
     Map<EngineLimit, Long> engineLimits,
     long journalBytesMax,
     Duration checkpointInterval,
-    long journalKeepBytes,
+    OptionalLong journalKeepBytes,
     Optional<ArchiveSettings> archive,
     Optional<Past> past,
     boolean acceptLoss,
@@ -85,6 +86,10 @@ public record StandaloneConfig(
     AuditSettings audit) {
 
   public static final int DEFAULT_PORT = 8750;
+
+  /** Keeps as much of the journal as fits the data and the disk. */
+  public static final long KEEP_AUTO = Long.MAX_VALUE - 1;
+
   public static final int MAX_REPLICAS = 8;
   public static final Duration CHECKPOINT_INTERVAL_DEFAULT = Duration.ofSeconds(60);
   private static final int WARM_UP_SECONDS_MAX = 60;
@@ -127,8 +132,9 @@ public record StandaloneConfig(
           "checkpoint-interval-ms %d not in 1..%d"
               .formatted(checkpointInterval.toMillis(), CHECKPOINT_INTERVAL_MAX.toMillis()));
     }
-    if (journalKeepBytes < 0) {
-      throw new IllegalArgumentException("journal-keep-bytes " + journalKeepBytes + " is below 0");
+    if (journalKeepBytes.orElse(0) < 0) {
+      throw new IllegalArgumentException(
+          "journal-keep-bytes " + journalKeepBytes.getAsLong() + " is below 0");
     }
     if (!requireKeys && !isLoopback(host)) {
       throw new IllegalArgumentException(
@@ -181,7 +187,7 @@ public record StandaloneConfig(
     private Map<EngineLimit, Long> engineLimits = Map.of();
     private long journalBytesMax = 1L << 40;
     private Duration checkpointInterval = CHECKPOINT_INTERVAL_DEFAULT;
-    private long journalKeepBytes;
+    private OptionalLong journalKeepBytes = OptionalLong.empty();
     private Optional<ArchiveSettings> archive = Optional.empty();
     private Optional<Past> past = Optional.empty();
     private boolean acceptLoss;
@@ -283,6 +289,10 @@ public record StandaloneConfig(
     }
 
     public Builder journalKeepBytes(long value) {
+      return journalKeepBytes(OptionalLong.of(value));
+    }
+
+    public Builder journalKeepBytes(OptionalLong value) {
       journalKeepBytes = value;
       return this;
     }

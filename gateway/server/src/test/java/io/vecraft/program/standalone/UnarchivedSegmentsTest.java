@@ -16,6 +16,7 @@ import io.vecraft.program.assembly.ArchiveSettings;
 import io.vecraft.proto.journal.AppendResult;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CreateCollection;
+import io.vecraft.proto.journal.Delete;
 import io.vecraft.proto.journal.OpenShard;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.PartitionStatus;
@@ -69,6 +70,37 @@ class UnarchivedSegmentsTest {
       linkArchive(working);
       awaitArchived(second);
       assertThat(truncate()).isGreaterThan(first.getOffset() + 1);
+    }
+  }
+
+  @Test
+  void aNewServerRemovesArchivedSegmentsByDefault() throws InterruptedException {
+    Duration often = Duration.ofMillis(100);
+    StandaloneConfig config =
+        StandaloneConfig.builder(directory.resolve("data"))
+            .port(0)
+            .dataPartitions(1)
+            .time(() -> System.currentTimeMillis() + movedMillis.get())
+            .checkpointInterval(often)
+            .journalBytesMax(16L * SEGMENT_BYTES)
+            .cleanup(
+                new CleanupSettings(
+                    SEGMENT_BYTES, often, CompactionSettings.DEFAULTS, ArchiveRetention.PAUSE))
+            .archive(Optional.of(archive()))
+            .build();
+    try (Standalone server = Standalone.start(config)) {
+      journal = (JournalServer) server.assembly().cluster().journal();
+      createShard();
+      writeSegments();
+      awaitArchived(writeSegments());
+      // Each write leads to a further checkpoint.
+      await()
+          .atMost(PATIENCE)
+          .until(() -> {
+            append(DATA, onShard().setDelete(Delete.newBuilder().setId("r")));
+            return data(journal.status()).getFirstOffset() > 1;
+          });
+      assertThat(journal.space().used()).isGreaterThan(journal.space().limit() / 2);
     }
   }
 

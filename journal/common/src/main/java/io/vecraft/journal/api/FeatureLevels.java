@@ -184,6 +184,12 @@ public final class FeatureLevels {
     if (definition.getTextFieldsMap().values().stream().anyMatch(TextField::getSpellings)) {
       return new Need(DOCUMENTS, "a text field with spellings", "text_fields");
     }
+    if (definition.getTenantQuotasCount() > 0) {
+      return new Need(DOCUMENTS, "a quota", TenantQuotas.FIELD);
+    }
+    if (definition.hasReranker()) {
+      return new Need(DOCUMENTS, "a reranker", "reranker");
+    }
     if (definition.getTextFieldsCount() > 0 && TextFields.revision(definition) > 1) {
       return TEXT_REVISION;
     }

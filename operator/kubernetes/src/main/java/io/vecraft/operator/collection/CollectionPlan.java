@@ -173,6 +173,7 @@ final class CollectionPlan {
       change.set("schema", additions);
     }
     settings(spec, pool).stream().filter(s -> s.differsFrom(is)).forEach(s -> s.addTo(change));
+    QuotaPlan.addDifferences(spec, is, change);
     SearchPlan.addDifferences(spec, is, change);
     return change;
   }
@@ -185,6 +186,7 @@ final class CollectionPlan {
     spec.texts()
         .ifPresent(e ->
             definition.set("embedding", EmbeddingPlan.definition(e, vector(spec).dimension())));
+    QuotaPlan.addDifferences(spec, MissingNode.getInstance(), definition);
     SearchPlan.addDifferences(spec, MissingNode.getInstance(), definition);
     return definition;
   }

@@ -35,7 +35,15 @@ class PlannedFieldsTest {
    * have their cases.
    */
   private static final Set<String> CONVERTED =
-      Set.of("schema", "embedding", "pool", "text_fields", "synonyms", "vectors", "ttl");
+      Set.of(
+          "schema",
+          "tenant_quotas",
+          "embedding",
+          "pool",
+          "text_fields",
+          "synonyms",
+          "vectors",
+          "ttl");
 
   /** The resource lacks these; gateway/api-differences.txt has the reason. */
   private static final Set<String> NOT_IN_THE_RESOURCE =

@@ -98,4 +98,22 @@ class SearchPlanTest {
     assertThat(edited("cluster: main", "cluster: main\nvector: {dimension: 2}").toString())
         .contains("Conflict", "the dimension");
   }
+
+  @Test
+  void quotasFollowTheResource() {
+    String spec =
+        SPEC + "tenantQuotas: {'*': {records: 5, requestsPerSecond: 2}, a: {}, b: {bytes: 7}}";
+    String described =
+        DESCRIBED
+            + "tenant_quotas: {'*': {records: 5, requests_per_second: 2}, b: {bytes: 7, records: 1}, c: {}}";
+    var alter =
+        (CollectionPlan.Alter) plan(spec, Optional.of(YAML.unmarshal(described, ObjectNode.class)));
+    assertThat(alter.change().toString().replace('"', '\''))
+        .isEqualTo("{'tenant_quotas':{'a':{},'b':{'bytes':7},'c':null}}");
+    assertThat(
+            ((CollectionPlan.Create) plan(spec, Optional.empty()))
+                .definition()
+                .path("tenant_quotas"))
+        .hasSize(3);
+  }
 }

@@ -100,6 +100,11 @@ public final class PayloadLog implements AutoCloseable {
     return Arrays.copyOfRange(entry, HEADER + idLength(entry), entry.length);
   }
 
+  /** The length of the id and the metadata of a version. */
+  int versionBytes(long position) {
+    return log.length(position) - HEADER;
+  }
+
   public byte[] id(long position) {
     byte[] header = log.read(position, 0, HEADER);
     return log.read(position, HEADER, idLength(header));

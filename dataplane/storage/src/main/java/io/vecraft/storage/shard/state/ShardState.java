@@ -64,6 +64,7 @@ public final class ShardState implements AutoCloseable {
   private final VectorColumns named;
   private final ShardText text;
   private final TenantIndex tenants;
+  private final TenantBytes tenantBytes = new TenantBytes(this);
   private volatile ShardShape shape;
   private final IdOrder.All orders;
   private volatile Optional<MetadataIndex> metadata;
@@ -484,6 +485,10 @@ public final class ShardState implements AutoCloseable {
   /** The rows by tenant; it stays empty in a collection without tenancy. */
   public TenantIndex tenants() {
     return tenants;
+  }
+
+  public TenantBytes tenantBytes() {
+    return tenantBytes;
   }
 
   /** The index of declared fields; empty while none is declared. */

@@ -97,6 +97,11 @@ public final class TenantIndex implements AutoCloseable {
     return last == NONE ? 0 : links.getInt(last, RECORDS);
   }
 
+  /** The tenant's row before one of its rows, or none. */
+  int before(int row) {
+    return links.getInt(row, PREVIOUS);
+  }
+
   private int size(int last) {
     return last == NONE ? 0 : links.getInt(last, ROWS);
   }

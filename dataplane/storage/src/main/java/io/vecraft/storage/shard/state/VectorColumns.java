@@ -137,6 +137,10 @@ public final class VectorColumns implements AutoCloseable {
     }
   }
 
+  List<VectorColumn> columns() {
+    return columns;
+  }
+
   int size() {
     return columns.size();
   }

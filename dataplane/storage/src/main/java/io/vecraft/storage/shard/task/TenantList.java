@@ -21,6 +21,9 @@ final class TenantList {
   static TenantCounts of(ShardState state, TenantsTask task, long asOf, Deadline deadline) {
     int end = state.rows().firstAbove(asOf);
     var counts = TenantCounts.newBuilder();
+    if (task.hasOnly()) {
+      return counts.addEntries(entry(state, task.getOnly(), end, deadline)).build();
+    }
     Optional<byte[]> prefix =
         task.hasAfter() ? Optional.of(TenantIndex.prefix(task.getAfter())) : Optional.empty();
     while (counts.getEntriesCount() < task.getLimit()) {
@@ -32,12 +35,23 @@ final class TenantList {
       if (prefix.isEmpty()) {
         break;
       }
-      int records = state.tenants().records(state.tenants().lastRow(prefix.get(), end, deadline));
-      if (records > 0) {
-        String tenant = Tenants.tenantOf(new String(prefix.get(), StandardCharsets.UTF_8));
-        counts.addEntriesBuilder().setTenant(tenant).setRecords(records);
+      String tenant = Tenants.tenantOf(new String(prefix.get(), StandardCharsets.UTF_8));
+      TenantCounts.Entry entry = entry(state, tenant, end, deadline);
+      if (entry.getRecords() > 0) {
+        counts.addEntries(entry);
       }
     }
     return counts.build();
+  }
+
+  private static TenantCounts.Entry entry(
+      ShardState state, String tenant, int end, Deadline deadline) {
+    int last = state.tenants().lastRow(TenantIndex.prefix(tenant), end, deadline);
+    int records = state.tenants().records(last);
+    return TenantCounts.Entry.newBuilder()
+        .setTenant(tenant)
+        .setRecords(records)
+        .setBytes(records == 0 ? 0 : state.tenantBytes().of(tenant, last))
+        .build();
   }
 }

@@ -79,11 +79,9 @@ public final class StandaloneCommand implements Callable<Integer> {
   @Option(
       names = "--journal-keep-bytes",
       paramLabel = "BYTES",
-      defaultValue = "0",
       description =
-          "Remove the oldest segments of a journal partition beyond this, once two checkpoints of"
-              + " every shard and the time-travel windows have passed them. Default: 0, keep all.")
-  long journalKeepBytes;
+          "Remove the oldest segments of a journal partition beyond this, once two checkpoints of every shard and the time-travel windows have passed them; 0 keeps all, auto what fits the data and the disk. Default: auto if the directory was created with an archive and has one, else 0.")
+  Optional<String> journalKeepBytes = Optional.empty();
 
   @Option(
       names = "--warm-up-s",
@@ -230,7 +228,8 @@ public final class StandaloneCommand implements Callable<Integer> {
           .engineLimits(LimitOptions.engine(spec))
           .journalBytesMax(journalBytesMax)
           .checkpointInterval(Duration.ofMillis(checkpointIntervalMs))
-          .journalKeepBytes(journalKeepBytes)
+          .journalKeepBytes(
+              journalKeepBytes.stream().mapToLong(StandaloneCommand::keepBytes).findAny())
           .archive(at.isPresent() ? Optional.empty() : archive.settings())
           .past(past())
           .acceptLoss(acceptLoss)
@@ -308,6 +307,15 @@ public final class StandaloneCommand implements Callable<Integer> {
   private void announceKeys(StandaloneConfig config, Output out) {
     if (config.requireKeys()) {
       out.line("API keys are required; the first one is in %s", data.resolve("admin.key"));
+    }
+  }
+
+  private static long keepBytes(String text) {
+    try {
+      return text.equalsIgnoreCase("auto") ? StandaloneConfig.KEEP_AUTO : Long.parseLong(text);
+    } catch (NumberFormatException e) {
+      throw new UsageException(
+          "--journal-keep-bytes " + text + ": it needs a number of bytes, or auto");
     }
   }
 }

@@ -6,7 +6,7 @@ import { Text } from "../../components/text.js";
 import { entered } from "../../lib/action.js";
 import { api, change, collectionPath, writes } from "../../lib/api.js";
 import { may, ownTenants, rightsOn } from "../../lib/caller.js";
-import { count, duration, plural } from "../../lib/format.js";
+import { bytes, count, duration, plural } from "../../lib/format.js";
 import { useLoad } from "../../lib/load.js";
 import { currentRoute, go, href } from "../../lib/router.js";
 import { html, useState } from "../../lib/ui.js";
@@ -15,11 +15,26 @@ import { Export } from "./export.js";
 /**
  * @typedef {import("../../lib/types.js").Collection} Collection
  * @typedef {import("../../lib/caller.js").Caller} Caller
- * @typedef {{name: string, records?: number}} Tenant
+ * @typedef {{records?: number, bytes?: number, requests_per_second?: number}} Quota
+ * @typedef {{name: string, records?: number, bytes?: number, quota?: Quota}} Tenant
  * @typedef {{tenants: Tenant[], cursor?: string, warnings?: import("../../lib/types.js").Warning[]}} Page
  */
 
 const PAGE = 25;
+
+/**
+ * @param {number | undefined} used
+ * @param {number | undefined} limit
+ * @param {(value: number) => string} format
+ */
+const usage = (used, limit, format) => (used === undefined ? "" : format(used) + (limit ? ` of ${format(limit)}` : ""));
+
+/** @type {import("../../components/listing.js").Column<Tenant>[]} */
+const USAGE = [
+  { title: "Records", class: "num", cell: (tenant) => usage(tenant.records, tenant.quota?.records, count) },
+  { title: "Size", class: "num", cell: (tenant) => usage(tenant.bytes, tenant.quota?.bytes, bytes) },
+  { title: "Requests/s", class: "num", cell: ({ quota }) => (quota?.requests_per_second ? `up to ${count(quota.requests_per_second)}` : "no limit") },
+];
 
 /**
  * The tenants that the caller may list, or else its own.
@@ -51,7 +66,7 @@ export function Tenants({ title, collection, caller, view }) {
   /** @type {import("../../components/listing.js").Column<Tenant>[]} */
   const columns = [
     { title: "Tenant", class: "collection-name", cell: ({ name }) => html`<a href=${href(view, paramsOf(name))}><${Text} value=${name} /></a>` },
-    ...(mayList ? [{ title: "Records", class: "num", cell: (/** @type {Tenant} */ { records = 0 }) => count(records) }] : []),
+    ...(mayList ? USAGE : []),
     {
       title: "Actions",
       unnamed: true,
