@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import runpy
 import shutil
 import subprocess
 import sys
@@ -85,45 +84,35 @@ def test_a_later_connect_needs_neither_the_name_nor_the_network(
         assert db.collection("notes").search("monetary policy")[0].id == "rates"
 
 
-@pytest.mark.parametrize(
-    "text",
-    ["", " \n", "x" * 9_000, "語" * 999, "a" + " " * 9_000 + "b", "One line.\r\n\r\nTwo\r" * 300],
-    ids=["empty", "blank", "one word", "no spaces", "a gap", "paragraphs"],
-)
-def test_the_passages_of_the_example_lose_nothing_and_know_their_lines(text: str) -> None:
-    passages = list(runpy.run_path(str(EXAMPLE))["passages"](text))
-    assert "".join("".join(passage.split()) for _, passage in passages) == "".join(text.split())
-    for line, passage in passages:
-        assert 0 < len("".join(passage.split())) <= 1_000
-        assert passage.splitlines()[0] in text.splitlines()[line - 1]
+def test_only_a_new_collection_gets_passages_by_default(db: vecraft.Database) -> None:
+    for first, tokens in [(None, 256), (False, None), ({"tokens": 64}, 64)]:
+        db.create_collection("defaults", embedding=MODEL, passages=first)
+        embedding = db.create_collection("defaults", embedding=MODEL).info().raw["embedding"]
+        assert embedding.get("passages", {}).get("tokens") == tokens
+        db.drop("defaults")
 
 
 def test_the_example_follows_the_changes_of_a_folder(
     db: vecraft.Database, folder: Path, tmp_path: Path
 ) -> None:
     def search(words: str) -> tuple[str, str]:
-        command = [sys.executable, str(EXAMPLE), str(tmp_path), words, f"--data={folder}"]
+        command = [sys.executable, str(EXAMPLE), str(tmp_path), words]
         done = subprocess.run(command, capture_output=True, encoding="utf-8")
         assert done.returncode == 0, done.stderr
         return done.stdout, done.stderr
 
+    (tmp_path / ".vecraft").symlink_to(folder)
     filler = "The committee met and took no decision.\n\n" * 60
-    (tmp_path / "sub dir").mkdir()
-    (tmp_path / "sub dir/long.md").write_text(filler + "The boiler is serviced in October.\n")
-    (tmp_path / "old.txt").write_bytes("Crème brûlée costs 5 €".encode("cp1252"))
-    (tmp_path / "windows.txt").write_bytes("Cats sleep all day".encode("utf-16"))
-    (tmp_path / "binary.txt").write_bytes(bytes(range(256)))
-    (tmp_path / "scan.pdf").write_bytes(b"%PDF")
+    (tmp_path / "long.md").write_text(filler + "The boiler is serviced in October.\n")
+    (tmp_path / "old.txt").write_text("Cats sleep all day")
 
-    found, notes = search("heating maintenance")
-    assert found.startswith("sub dir/long.md:") and not found.startswith("sub dir/long.md:1 ")
-    assert "Crème brûlée costs 5 €" in found and "Cats sleep all day" in found
-    assert "skipped binary.txt" in notes and "1 .pdf" in notes and "read as cp1252" in notes
-    assert "Warning" not in notes
+    found, _ = search("heating maintenance")
+    assert found.startswith("long.md, line ") and not found.startswith("long.md, line 1:")
+    assert "boiler" in found and "Cats sleep all day" in found
 
-    (tmp_path / "sub dir/long.md").write_text("The roof was repaired.")
+    (tmp_path / "long.md").write_text("The roof was repaired.")
     (tmp_path / "old.txt").unlink()
-    found, notes = search("boiler committee crème")
-    assert "1 files unchanged, 1 removed, 1 passages embedded" in notes
-    assert "roof" in found and "committee" not in found and "old.txt" not in found
-    db.drop("passages")
+    found, notes = search("boiler committee cats")
+    assert "0 added, 1 changed, 1 removed" in notes
+    assert found.strip() == "long.md, line 1: The roof was repaired."
+    db.drop("docs")

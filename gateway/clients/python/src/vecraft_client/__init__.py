@@ -49,7 +49,7 @@ from .models import (
     VersionEntry,
     WriteResult,
 )
-from .pages import Analysis, Facet, FacetValue, Passage, Token, Total
+from .pages import Analysis, Facet, FacetValue, HitPassage, Passage, Token, Total
 from .retries import RetryPolicy
 
 if TYPE_CHECKING:
@@ -108,6 +108,7 @@ __all__ = [
     "Evaluation",
     "Facet",
     "FacetValue",
+    "HitPassage",
     "Identity",
     "IfMatches",
     "InvalidArgumentError",

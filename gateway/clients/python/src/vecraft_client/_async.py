@@ -17,7 +17,7 @@ from ._async_connections import AsyncConnections
 from ._bearer import BearerSource, credential_of
 from ._call import Call
 from ._copies import Origins
-from ._embedding import Embedding
+from ._embedding import Embedding, Passages, gets_passages
 from ._endpoint import endpoint_of, no_connection
 from ._lazy import audit, batch, batches, caller, evaluation, httpx
 from ._many import SearchMany, SearchManyResponse
@@ -28,6 +28,7 @@ from ._types import Filter, Json, Matrix, Moment, NamedVectors, RecordId, Vector
 from ._wire import Locator, Response, Target
 from ._writes import Records
 from .errors import (
+    ConflictError,
     ConnectionFailedError,
     InvalidArgumentError,
     NotFoundError,
@@ -563,19 +564,31 @@ class AsyncOperations(AsyncAccessOperations):
         metric: str | None = None,
         schema: Mapping[str, str] | None = None,
         embedding: Embedding | None = None,
+        passages: Passages | None = None,
         **options: Unpack[CollectionOptions],
     ) -> models.Collection:
-        """Creates a collection; one that exists is returned, if it matches what is given."""
-        return await self._run(
-            _calls.create_collection(
+        """Creates a collection; one that exists is returned, if it matches what is given.
+
+        With ``passages``, which is True or ``{"tokens": 128}``, a long text is embedded in parts.
+        A new collection with a local model has them by default.
+        """
+
+        def call(passages: Passages | None) -> Call[models.Collection]:
+            return _calls.create_collection(
                 name,
                 dimension=dimension,
                 metric=metric,
                 schema=schema,
                 embedding=embedding,
+                passages=passages,
                 options=options,
             )
-        )
+
+        if passages is None and gets_passages(embedding):
+            # The default fails no call: the collection may exist without, or the server be older.
+            with contextlib.suppress(ConflictError, InvalidArgumentError):
+                return await self._run(call(True))
+        return await self._run(call(passages))
 
     async def list_collections(self) -> list[models.Collection]:
         """All collections."""

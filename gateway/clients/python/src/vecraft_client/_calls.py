@@ -15,7 +15,7 @@ import msgspec
 
 from . import _values, models
 from ._call import Answer, Call
-from ._embedding import Embedding, settings_of
+from ._embedding import Embedding, Passages, settings_of
 from ._types import Filter, Json, Moment, NamedVectors, RecordId, Vector
 from ._vectors import named_vector, sparse_vector
 from ._writes import changes_of, content_of, operation_json, record_json, with_vector
@@ -414,6 +414,7 @@ def create_collection(
     metric: str | None,
     schema: Mapping[str, str] | None,
     embedding: Embedding | None,
+    passages: Passages | None,
     options: CollectionOptions,
 ) -> Call[models.Collection]:
     body = _given(
@@ -422,6 +423,10 @@ def create_collection(
         schema=_object(schema, "schema"),
         embedding=_object(settings_of(embedding), "embedding"),
     )
+    if passages is not None and "embedding" in body:
+        body["embedding"] = body["embedding"] | {"passages": _values.json_of(passages, "passages")}
+    elif passages:
+        raise _values.refused("passages are embedded, so they need an embedding", "passages")
     return _define("PUT", name, body | fields_of(CollectionOptions, options, "create_collection"))
 
 

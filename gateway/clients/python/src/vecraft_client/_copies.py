@@ -77,7 +77,9 @@ class Copies:
         return text if target and _model(target) and not target.vectors else None
 
     def text_for_foreign_vector(self, record: Any) -> str | None:
-        """Of a record whose vector is of another model, or of the text before an edit."""
+        """Of a record whose vector is of another model, of an earlier text, or one of many."""
+        if len(getattr(record, "_passages", ())) > 1 and _model(self._describe()):
+            return _text(record.metadata)
         origin: _Origin | None = getattr(record, "_origin", None)
         if origin is None or record.vector is None:
             return None

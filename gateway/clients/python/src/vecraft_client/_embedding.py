@@ -8,6 +8,18 @@ from typing import Any, TypeAlias
 
 #: A local model by its name or folder, ``"hashing"``, or the settings of a provider.
 Embedding: TypeAlias = str | os.PathLike[str] | Mapping[str, Any]
+#: Whether texts are embedded in passages, or their settings.
+Passages: TypeAlias = bool | Mapping[str, Any]
+
+
+def gets_passages(embedding: Embedding | None) -> bool:
+    """Whether they are the default. A definition with a digest is a copy, and stays as it is."""
+    settings = settings_of(embedding)
+    return (
+        isinstance(settings, Mapping)
+        and settings.get("provider") == "onnx"
+        and settings.keys().isdisjoint(("passages", "digest"))
+    )
 
 
 def settings_of(embedding: Embedding | None) -> Mapping[str, Any] | None:

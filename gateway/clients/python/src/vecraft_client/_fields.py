@@ -142,6 +142,11 @@ class Fields:
         """Whether the server makes vectors of texts."""
         return self._describe is None or bool(self._describe().raw.get("embedding"))
 
+    def has_passages(self) -> bool:
+        """Whether the time to embed a text grows with its length."""
+        raw = self._describe().raw if self._describe else {}
+        return bool(raw.get("embedding", {}).get("passages"))
+
     def _replaces_text(self, vector: Any) -> bool:
         if self._describe is None:
             return False

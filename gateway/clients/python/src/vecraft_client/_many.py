@@ -18,7 +18,7 @@ from ._warn import warn
 from .errors import InvalidValueError, VecraftError
 from .models import ConsistencyInfo, ResponseWarning, SearchInfo, SearchResponse, SearchResult
 from .options import SearchOptions, fields_of
-from .pages import Facet, Total, facets_of, highlights_of, total_of
+from .pages import Facet, Total, facets_of, highlights_of, passages_of, total_of
 
 #: Of one request: its queries, their hits by the server's default limit, and its body.
 PART_QUERIES = 2_000
@@ -109,6 +109,7 @@ def _hits(row: Json) -> list[SearchResult]:
             map(highlights_of, row["highlights"]) if "highlights" in row else repeat(None),
             row.get("groups") or repeat(None),
             row.get("order_values") or repeat(None),
+            map(passages_of, row["passages"]) if "passages" in row else repeat(None),
         )
     )
 

@@ -17,16 +17,19 @@ class Progress:
     ``shown`` is None to show it in terminals and notebooks only.
     """
 
-    def __init__(self, total: int | None, done: int, shown: bool | None) -> None:
+    def __init__(
+        self, total: int | None, done: int, shown: bool | None, unit: str = "rows"
+    ) -> None:
         notebook = "ipykernel" in sys.modules
         if shown is None:
             shown = notebook or (sys.stderr is not None and sys.stderr.isatty())
         self._total = total
+        self._unit = unit
         self._done = self._first = done
         self._began = time.monotonic()
         self._next = self._began + _DELAY_SECONDS if shown else float("inf")
         self._printed = 0
-        self._bar = _bar(total, done) if shown else None
+        self._bar = _bar(total, done, unit) if shown else None
 
     def add(self, rows: int) -> None:
         """Notes that so many more rows are written."""
@@ -53,14 +56,14 @@ class Progress:
     def _line(self) -> str:
         rate = (self._done - self._first) / max(time.monotonic() - self._began, 1e-3)
         of = f" of {self._total:,}" if self._total is not None else ""
-        return f"{self._done:,}{of} rows, {rate:,.0f}/s"
+        return f"{self._done:,}{of} {self._unit}, {rate:,.0f}/s"
 
     def _print(self, line: str) -> None:
         print(f"\r{line:{self._printed}}", end="", file=sys.stderr, flush=True)
         self._printed = len(line)
 
 
-def _bar(total: int | None, done: int) -> Any:
+def _bar(total: int | None, done: int, unit: str) -> Any:
     try:
         with warnings.catch_warnings():
             # It warns where a notebook has no widgets, and falls back to text by itself.
@@ -68,4 +71,4 @@ def _bar(total: int | None, done: int) -> Any:
             from tqdm.auto import tqdm
     except ImportError:
         return None
-    return tqdm(total=total, initial=done, unit=" rows", delay=_DELAY_SECONDS)
+    return tqdm(total=total, initial=done, unit=f" {unit}", delay=_DELAY_SECONDS)

@@ -43,6 +43,7 @@ from .models import BatchResult
 _ROWS = 1_000
 _BYTES = 4 << 20
 _TEXTS = 128
+_TEXT_BYTES = 256 << 10
 
 #: How long requests are repeated while the server is busy or away, and none of them gets further.
 _PATIENCE_SECONDS = 120.0
@@ -243,7 +244,8 @@ class _Upload:
                 size += len(row.json)
                 texts += not row.json.startswith(_writes.VECTOR_PREFIX) and self._fields.embeds()
             batch.end = number + 1
-            if batch.end - batch.start == _ROWS or size >= _BYTES or texts == _TEXTS:
+            most = _TEXT_BYTES if texts and self._fields.has_passages() else _BYTES
+            if batch.end - batch.start == _ROWS or size >= most or texts == _TEXTS:
                 yield batch
                 batch = _Batch(batch.end)
                 size = texts = 0

@@ -133,7 +133,8 @@ class Upsert:
     collection's embedding makes a vector of it, unless the record has one. ``vectors`` are the
     named ones; ``vectors={}`` states that a record without a vector is intended.
     ``if_absent`` writes only when there is none, ``if_present`` only when there is one,
-    ``if_version`` only over that version.
+    ``if_version`` only over that version. ``passages`` are those of a record that was read with
+    the same text; nothing is embedded then.
     """
 
     id: str
@@ -145,6 +146,7 @@ class Upsert:
     collection: str = _NO_COLLECTION
     vectors: NamedVectors | None = None
     if_present: bool = False
+    passages: Sequence[Mapping[str, Any]] | None = None
 
     def item(self) -> Json:
         """The record as an item of a batch."""
@@ -169,6 +171,8 @@ class Upsert:
             server_keeps_text=server_keeps_text,
             id=item["id"],
         )
+        if self.passages:
+            item["passages"] = _values.json_of(self.passages, f"{at}passages")
         if self.if_absent:
             item["if_absent"] = True
         if self.if_present:
@@ -326,9 +330,10 @@ def record_of(
     given = {name: value for name, value in record.items() if name in _FIELDS}
     others = {name: value for name, value in record.items() if name not in _FIELDS}
     expects_vector = bool(others) or "vector" in record
-    is_export = record.keys() - {"vector", "vectors"} == _EXPORTED
+    is_export = record.keys() - {"vector", "vectors", "passages"} == _EXPORTED
     if is_export and _VERSION.fullmatch(str(record["version"])):
         del others["version"]
+        given["passages"] = others.pop("passages", None)
         was_read = True
         # So dataclasses.asdict() has a record that was read without its vectors.
         if others.get("vectors") is None:

@@ -12,7 +12,16 @@ from . import _show, _values
 from ._types import Filter, Json, Moment, NamedVectors, RecordId, SupportsToList, Vector
 from ._vectors import read_vectors
 from ._writes import Delete, Patch, Upsert, plain_vector
-from .pages import Facet, Passage, Total, facets_of, highlights_of, total_of
+from .pages import (
+    Facet,
+    HitPassage,
+    Passage,
+    Total,
+    facets_of,
+    highlights_of,
+    passages_of,
+    total_of,
+)
 
 __all__ = [
     "ApiKey",
@@ -208,6 +217,8 @@ class SearchResult:
     group: Any = None
     #: Its number in an order with ``each_value``; a time is its microseconds since 1970.
     order_value: float | None = None
+    #: The best parts of its text, the best first, in a collection with passages.
+    passages: list[HitPassage] = field(default_factory=list)
 
     def __init__(
         self,
@@ -222,6 +233,7 @@ class SearchResult:
         highlights: dict[str, list[Passage]] | None = None,
         group: Any = None,
         order_value: float | None = None,
+        passages: list[HitPassage] | None = None,
     ) -> None:
         # The constructor of a frozen dataclass takes twice as long, and answers have many hits.
         fields = self.__dict__
@@ -241,6 +253,8 @@ class SearchResult:
             fields["group"] = group
         if order_value is not None:
             fields["order_value"] = order_value
+        if passages:
+            fields["passages"] = passages
 
     @classmethod
     def from_json(cls, body: Json) -> SearchResult:
@@ -256,7 +270,13 @@ class SearchResult:
             highlights_of(body["highlights"]) if "highlights" in body else None,
             body.get("group"),
             body.get("order_value"),
+            passages_of(body["passages"]) if "passages" in body else None,
         )
+
+    def _excerpts(self) -> list[HitPassage]:
+        """The passages to show beside the metadata: not one that is the whole text."""
+        whole = str(self.metadata.get("text")).strip() if self.passages else ""
+        return [passage for passage in self.passages if passage.text.strip() != whole]
 
     def __repr__(self) -> str:
         more = {
@@ -266,6 +286,8 @@ class SearchResult:
         }
         if self.vector is not None:
             more["vector"] = _show.vector(self.vector)
+        if excerpts := self._excerpts():
+            more["passages"] = _show.short(list(map(str, excerpts)))
         sources = ", ".join(f"{name!r}: {score:.4f}" for name, score in self.scores.items())
         return _show.fields(
             self,
@@ -296,14 +318,17 @@ def _hits(bodies: list[Json]) -> list[SearchResult]:
 
 
 class _Empty:
-    """The value of a dictionary that a hit does not store, which spares most hits three of them."""
+    """The value of a dictionary or list that a hit does not store, which spares most hits four."""
 
-    def __get__(self, instance: object, owner: type | None = None) -> Json:
-        return {}
+    def __init__(self, kind: type) -> None:
+        self._kind = kind
+
+    def __get__(self, instance: object, owner: type | None = None) -> Any:
+        return self._kind()
 
 
-for _name in ("vectors", "scores", "highlights"):
-    setattr(SearchResult, _name, _Empty())
+for _name, _kind in {"vectors": dict, "scores": dict, "highlights": dict, "passages": list}.items():
+    setattr(SearchResult, _name, _Empty(_kind))
 
 
 @dataclass(frozen=True)
@@ -356,6 +381,7 @@ class SearchResponse:
                 f"  {'':{width}}    {_show.line(name)}: {_show.line(passages[0].marked())}"
                 for name, passages in hit.highlights.items()
             ]
+            lines += [f"  {'':{width}}    {p.place}: {p.marked()!r}" for p in hit._excerpts()]
         if len(self.results) > _ROWS:
             lines.append(f"  ... {len(self.results) - _ROWS} more")
         lines += [f"  {_show.line(name)}: {facet}" for name, facet in self.facets.items()]
@@ -365,9 +391,9 @@ class SearchResponse:
 
 
 class _Read:
-    """Has room for where a record was read, outside of its fields and of ``vars()``."""
+    """Has room for the origin and the passages of a record, outside of its fields."""
 
-    __slots__ = ("_origin",)
+    __slots__ = ("_origin", "_passages")
 
     def __getstate__(self) -> Json:
         return vars(self)
@@ -386,13 +412,24 @@ class Record(_Read):
 
     @classmethod
     def from_json(cls, body: Json, with_vectors: bool = True) -> Record:
-        return cls(
+        record = cls(
             id=body["id"],
             version=_stamp(body.get("version")),
             metadata=body.get("metadata") or {},
             vector=body.get("vector") or None,
             vectors=read_vectors(body.get("vectors")) if with_vectors else None,
         )
+        if "passages" in body:
+            object.__setattr__(record, "_passages", body["passages"])
+        return record
+
+    @property
+    def passages(self) -> list[Json]:
+        """``start``, ``end`` and ``vector`` of each passage, if it was read with its vectors.
+
+        A copy of the record has none, because its text may differ.
+        """
+        return getattr(self, "_passages", [])
 
     def __eq__(self, other: object) -> bool:
         # A record that a program makes without named vectors equals the one that it reads.

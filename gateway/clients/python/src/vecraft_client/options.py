@@ -112,6 +112,8 @@ class QueryOptions(ReadOptions, total=False):
     """The best hits for each value: ``"product"`` or ``{"field": "product", "size": 2}``."""
     highlight: Annotated[bool | Sequence[str] | Mapping[str, Any] | None, _highlight]
     """Adds the passages in which the words occur: True, a list of fields, or options."""
+    passages: Annotated[int | None, whole]
+    """How many of its best passages each hit has, in a collection with passages; 1 without it."""
     total: Annotated[bool, _flag]
     """Also counts the records that match, as a pager needs it."""
 

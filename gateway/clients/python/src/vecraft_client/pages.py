@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 from . import _show
 from ._types import Json
 
-__all__ = ["Analysis", "Facet", "FacetValue", "Passage", "Token", "Total"]
+__all__ = ["Analysis", "Facet", "FacetValue", "HitPassage", "Passage", "Token", "Total"]
 
 _VALUES_SHOWN = 10
 
@@ -34,6 +34,46 @@ class Passage:
 
     def __repr__(self) -> str:
         return f"Passage({self.marked()!r})"
+
+
+@dataclass(frozen=True, kw_only=True)
+class HitPassage(Passage):
+    """A part of a record's text that has its own vector: ``metadata["text"][start:end]``."""
+
+    end: int
+    #: Of its beginning, from 1.
+    line: int
+    #: Likewise; None unless form feeds end the pages of the text, as in a PDF.
+    page: int | None = None
+    #: Its similarity to the vector of the query; None if the query has none.
+    score: float | None = None
+
+    @property
+    def place(self) -> str:
+        """Such as ``page 3`` or ``line 120``."""
+        return f"page {self.page}" if self.page else f"line {self.line}"
+
+    def __str__(self) -> str:
+        return f"{self.place}: {self.text}"
+
+    def __repr__(self) -> str:
+        return f"HitPassage({self.place}: {self.marked()!r})"
+
+
+def passages_of(bodies: list[Json] | None) -> list[HitPassage]:
+    """The best passages of a hit."""
+    return [
+        HitPassage(
+            p["text"],
+            [(a, b) for a, b in p.get("ranges", ())],
+            p["start"],
+            end=p["end"],
+            line=p["line"],
+            page=p.get("page"),
+            score=p.get("score"),
+        )
+        for p in bodies or ()
+    ]
 
 
 def highlights_of(body: Json | None) -> dict[str, list[Passage]]:

@@ -17,6 +17,7 @@ if TYPE_CHECKING:
         Analysis,
         Evaluation,
         Facet,
+        HitPassage,
         Passage,
         Record,
         RejectedRow,
@@ -32,6 +33,7 @@ if TYPE_CHECKING:
     from ._collection import Collection
     from ._database import Database
     from ._errors import ServerStartError
+    from ._sync.result import SyncResult
 
 __all__ = [
     "Analysis",
@@ -40,6 +42,7 @@ __all__ = [
     "Evaluation",
     "Facet",
     "HitLists",
+    "HitPassage",
     "Hits",
     "Passage",
     "Record",
@@ -48,6 +51,7 @@ __all__ = [
     "Scroll",
     "SearchResult",
     "ServerStartError",
+    "SyncResult",
     "UploadResult",
     "Upsert",
     "VecraftError",

@@ -114,6 +114,8 @@ class Hits(_Rows[SearchResult]):
             columns[f"scores.{name}"] = [hit.scores.get(name) for hit in self]
         if any(hit.group is not None for hit in self):
             columns["group"] = [hit.group for hit in self]
+        if any(hit._excerpts() for hit in self):
+            columns["passages"] = [" ... ".join(map(str, hit.passages)) or None for hit in self]
         for name in dict.fromkeys(name for hit in self for name in hit.highlights):
             columns[f"highlights.{name}"] = [
                 " ... ".join(p.marked() for p in hit.highlights.get(name, ())) or None

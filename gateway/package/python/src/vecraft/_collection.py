@@ -33,8 +33,9 @@ from vecraft_client.options import (
     lists,
 )
 
-from . import _files
+from . import _files, _sync
 from ._answers import HitLists, Hits, Records, Scroll
+from ._sync.result import SyncResult
 
 
 class Collection:
@@ -144,6 +145,37 @@ class Collection:
             checkpoint=checkpoint,
             progress=progress,
         )
+
+    def sync(
+        self,
+        folder: str | os.PathLike[str],
+        *,
+        source: str | None = None,
+        exclude: Iterable[str] | str = (),
+        encoding: str | None = None,
+        dry_run: bool = False,
+        force: bool = False,
+        progress: bool | None = None,
+    ) -> SyncResult:
+        """Writes the new and changed files of a folder, and deletes the records of missing ones.
+
+        It reads PDF, Word, HTML, Markdown, text and code, and needs the extra ``files``. A file
+        that cannot be indexed gives a warning, is listed in ``failed``, and keeps its record.
+
+        Args:
+            folder: without its hidden files, and those in a ``.gitignore``.
+            source: begins the id of each record; by default the name of the folder.
+            exclude: further patterns of the form of ``.gitignore``, such as ``"drafts/"``.
+            encoding: of the text files that are not Unicode.
+            dry_run: reads the files and reports, but writes nothing.
+            force: allows deleting more than half of the source, if that is over ten records.
+            progress: whether to show it; by default in terminals and notebooks.
+        """
+        _sync.require_extra()
+        from ._sync.run import Folder, Run
+
+        files = Folder(folder, source, exclude, encoding)
+        return Run(self._client, self.name, files, dry_run=dry_run, force=force).finish(progress)
 
     def upsert(self, records: Any) -> BatchResult:
         """Writes a few records, with the outcome of each."""

@@ -20,7 +20,7 @@ from vecraft_client import (
     _calls,
 )
 from vecraft_client._connections import Connections
-from vecraft_client._embedding import Embedding, settings_of
+from vecraft_client._embedding import Embedding, Passages, settings_of
 from vecraft_client._warn import warn
 from vecraft_client.errors import InvalidValueError
 from vecraft_client.options import CollectionOptions, Unpack
@@ -101,6 +101,7 @@ class Database:
         metric: str | None = None,
         schema: Mapping[str, str] | None = None,
         embedding: Embedding | None = None,
+        passages: Passages | None = None,
         **options: Unpack[CollectionOptions],
     ) -> Collection:
         """Creates a collection; one that exists is returned, unless it differs in what is given.
@@ -115,12 +116,20 @@ class Database:
             embedding: makes vectors of texts in the server: a local model such as
                 ``"Xenova/all-MiniLM-L6-v2"`` or its folder, ``"hashing"``, which needs no model, or
                 the settings of a provider. For a folder's database the model is downloaded now.
+            passages: whether long texts are embedded in passages, or their size as
+                ``{"tokens": 128}``. A new collection with a local model has them by default.
             options: the other keywords of ``VecraftClient.create_collection``, such as
                 ``text_fields``, ``vectors``, ``ttl``, ``tenancy`` and ``shards``.
         """
         provider = self._allowed(embedding)
         created = self.client.create_collection(
-            name, dimension=dimension, metric=metric, schema=schema, embedding=provider, **options
+            name,
+            dimension=dimension,
+            metric=metric,
+            schema=schema,
+            embedding=provider,
+            passages=passages,
+            **options,
         )
         # The name may be an alias, which the collection then follows.
         return Collection(self.client, replace(created, name=name))

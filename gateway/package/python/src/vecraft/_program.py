@@ -57,6 +57,8 @@ def main() -> None:
         program = command()
     except FileNotFoundError as missing:
         sys.exit(f"vecraft: {missing}")
+    # The command sync runs in this Python.
+    os.environ.setdefault("VECRAFT_PYTHON", sys.executable)
     os.execv(program[0], [*program, *sys.argv[1:]])
 
 

@@ -5,13 +5,16 @@ from __future__ import annotations
 import re
 import uuid
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
 from typing import Any
 
 from langchain_core.documents import Document
 
 from .. import _values
 from .._types import Json
+from .._writes import TEXT
 from ..models import Record, SearchResult
+from ..pages import HitPassage
 
 
 class TextField:
@@ -44,6 +47,20 @@ class TextField:
             for key, value in metadata.items()
         }
         return Document(content, id=record.id, metadata=own)
+
+
+def by_passage(hits: list[SearchResult]) -> list[SearchResult]:
+    """A hit for each passage, with that as its text. A hit without passages stays whole."""
+    return [
+        replace(hit, metadata=hit.metadata | part)
+        for hit in hits
+        for part in [_part(passage) for passage in hit.passages] or [{}]
+    ]
+
+
+def _part(passage: HitPassage) -> Json:
+    page = {"_page": passage.page} if passage.page else {}
+    return {TEXT: passage.text, "_start": passage.start, "_line": passage.line, **page}
 
 
 def documents_of(texts: Iterable[str], metadatas: Sequence[Json] | None) -> list[Document]:

@@ -35,6 +35,7 @@ class VecraftRetriever(BaseRetriever):
     tenant: SkipValidation[TenantName | None] = None
     as_of: SkipValidation[Moment | None] = None
     highlight: bool = False
+    passages: int | None = None
 
     def _get_relevant_documents(
         self, query: str, *, run_manager: CallbackManagerForRetrieverRun, **kwargs: Any
@@ -48,7 +49,7 @@ class VecraftRetriever(BaseRetriever):
         return [self._document(hit) for hit in hits]
 
     def _options(self, given: Json) -> Json:
-        names = ("k", "filter", "mode", "tenant", "as_of", "highlight")
+        names = ("k", "filter", "mode", "tenant", "as_of", "highlight", "passages")
         # LangChain passes its own keyword on.
         given.pop("verbose", None)
         return {name: getattr(self, name) for name in names} | given

@@ -23,7 +23,7 @@ from .._warn import in_thread
 from .._writes import TEXT, Upsert
 from ..errors import NotFoundError, OutcomeUnknownError, PermissionDeniedError, VecraftError
 from ..models import Collection, SearchResult
-from ._documents import TextField, documents_of, ids_of, relevance
+from ._documents import TextField, by_passage, documents_of, ids_of, relevance
 
 Mode = Literal["text", "vector", "hybrid"]
 TenantName = str | int | UUID
@@ -56,7 +56,8 @@ class VecraftVectorStore(VectorStore):
     """A collection as a vector store. Safe for use by many threads and tasks.
 
     Searches take ``filter``, ``mode``, ``tenant`` and the options of a Vecraft search, such as
-    ``as_of``. The asynchronous calls await the model, and send their requests from a thread.
+    ``as_of``. With ``passages=2``, the two best passages of each of ``k`` records are the
+    documents. The asynchronous calls await the model, and send their requests from a thread.
     """
 
     def __init__(
@@ -471,7 +472,7 @@ class VecraftVectorStore(VectorStore):
             mode=query.mode,
             **_with_filter(options, filter),
         )
-        return found.results
+        return _results(found.results, options)
 
     def _diverse(
         self,
@@ -494,7 +495,11 @@ class VecraftVectorStore(VectorStore):
         found = self._client(tenant).query(
             self.collection, {"mmr": mmr}, k=k, **_with_filter(options, filter)
         )
-        return [self._field.document(hit) for hit in found.results]
+        return [self._field.document(hit) for hit in _results(found.results, options)]
+
+
+def _results(hits: list[SearchResult], options: Json) -> list[SearchResult]:
+    return by_passage(hits) if options.get("passages") else hits
 
 
 def _with_filter(options: Json, filter: Filter | None) -> Json:

@@ -2,12 +2,14 @@ package io.vecraft.mcp;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.POJONode;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -106,6 +108,30 @@ final class RawValue {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** The object without one of its fields. */
+  RawValue without(String key) {
+    var rest = new ByteArrayOutputStream();
+    try (JsonParser in = open();
+        JsonGenerator out = Json.MAPPER.createGenerator(rest)) {
+      out.writeStartObject();
+      for (int depth = 1; depth > 0; ) {
+        JsonToken token = in.nextToken();
+        if (depth == 1 && token == JsonToken.FIELD_NAME && in.currentName().equals(key)) {
+          in.nextToken();
+          in.skipChildren();
+        } else if (token.isNumeric()) {
+          out.writeNumber(in.getText());
+        } else {
+          out.copyCurrentEvent(in);
+          depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return new RawValue(rest.toByteArray(), 0, rest.size());
   }
 
   private static boolean enters(JsonParser in, String key) throws IOException {

@@ -25,7 +25,7 @@ final class ReadTools {
     ObjectNode body = call.body("filter", "k", "fields", "order_by", "facets", "as_of", "offset");
     ObjectNode found;
     if (call.has("text") || call.has("vector")) {
-      body.setAll(call.body("text", "vector", "mode", "match", "using", "highlight"));
+      body.setAll(call.body("text", "vector", "mode", "match", "using", "highlight", "passages"));
       body.setAll(call.body("typos", "prefix", "synonyms"));
       found = call.post("/search", body, RESULTS);
     } else {
@@ -33,6 +33,9 @@ final class ReadTools {
     }
     for (JsonNode hit : found.path(RESULTS)) {
       ((ObjectNode) hit).remove(List.of("scores", "distance", "version"));
+      if (hit.has("passages") && !call.has("fields")) {
+        showTextOnce((ObjectNode) hit);
+      }
     }
     found.set("as_of", moment(found));
     found.retain(RESULTS, "matches", "corrections", "facets", "as_of", "warnings");
@@ -40,9 +43,22 @@ final class ReadTools {
     return ToolAnswer.of(found, RESULTS, n -> "repeat with offset " + (offset + n));
   }
 
+  /** A long text would take the room of the other hits, and a short one is its only passage. */
+  private static void showTextOnce(ObjectNode hit) {
+    String best = RawValue.tree(hit.get("passages")).path(0).path("text").asText().strip();
+    RawValue.of(hit.path("metadata"))
+        .ifPresent(metadata -> {
+          if (metadata.textAt(List.of("text")).orElse("").strip().equals(best)) {
+            hit.remove("passages");
+          } else {
+            hit.putPOJO("metadata", metadata.without("text"));
+          }
+        });
+  }
+
   /** The records that pass the filter, and their number at the same moment. */
   private static ObjectNode list(ToolCall call, ObjectNode body) {
-    for (String argument : List.of("mode", "match", "typos", "prefix", "synonyms", "using")) {
+    for (String argument : List.of("mode", "match", "typos", "prefix", "synonyms", "using", "passages")) {
       if (call.has(argument)) {
         throw Checks.invalid("it needs a text or a vector to search for", argument);
       }

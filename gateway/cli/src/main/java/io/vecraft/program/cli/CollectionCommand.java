@@ -12,6 +12,7 @@ import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.cli.serve.AuditLevels;
 import io.vecraft.program.failure.UsageException;
+import io.vecraft.program.rest.CollectionCreation;
 import io.vecraft.program.rest.RestClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -289,6 +290,8 @@ final class CollectionCommand implements Runnable {
                 + " or its folder, hashing (built in), or a definition in JSON.")
     Optional<String> embedding = Optional.empty();
 
+    @Mixin PassagesOption passages = new PassagesOption();
+
     @Mixin Changeable changeable = new Changeable();
 
     @Override
@@ -300,8 +303,9 @@ final class CollectionCommand implements Runnable {
         body.put("tenancy", true);
       }
       embedding.ifPresent(e -> body.set("embedding", embedding(e, dimension)));
+      passages.addTo(body);
       changeable.addTo(body);
-      RestClient.Answer answer = api.send(RestClient.Call.of("PUT", path(name)).body(body));
+      RestClient.Answer answer = CollectionCreation.send(api, name, body);
       if (connection.json) {
         out.json(answer.body());
       } else {

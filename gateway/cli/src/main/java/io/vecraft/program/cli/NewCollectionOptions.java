@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -54,6 +55,8 @@ final class NewCollectionOptions implements WantedCollection {
       description =
           "Of a new collection of texts: a local model, hashing (built in), or a definition in JSON. Without it, searches rank by words.")
   Optional<String> embedding = Optional.empty();
+
+  @Mixin PassagesOption passages = new PassagesOption();
 
   @Option(
       names = "--text-fields",
@@ -109,6 +112,7 @@ final class NewCollectionOptions implements WantedCollection {
         definition.putObject("annotations").put(TextFields.SEARCH_MODE, TextFields.BY_WORDS);
       }
     }
+    passages.addTo(definition);
     metric.ifPresent(m -> definition.put("metric", m));
     shards.ifPresent(n -> definition.put("shards", n));
     if (!schema.isEmpty()) {
@@ -153,6 +157,7 @@ final class NewCollectionOptions implements WantedCollection {
             "--embedding " + text, name, "embedding " + (has.isMissingNode() ? "none" : has));
       }
     });
+    passages.check(existing);
     textFields.ifPresent(
         text -> has(name, "text_fields", DefinitionText.textFields(text), existing));
     vectors.ifPresent(text -> has(name, "vectors", DefinitionText.vectors(text), existing));

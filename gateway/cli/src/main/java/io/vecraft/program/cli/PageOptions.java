@@ -26,6 +26,13 @@ final class PageOptions {
   boolean highlight;
 
   @Option(
+      names = "--passages",
+      paramLabel = "N",
+      description =
+          "Show so many of each hit's best passages, 0 to 20, in a collection with passages. Default: 1.")
+  Optional<Integer> passages = Optional.empty();
+
+  @Option(
       names = "--order-by",
       paramLabel = "FIELD",
       split = ",",
@@ -50,6 +57,7 @@ final class PageOptions {
     if (!facets.isEmpty()) {
       facets.forEach(body.putArray("facets")::add);
     }
+    passages.ifPresent(n -> body.put("passages", n));
     if (total) {
       body.put("total", true);
     }

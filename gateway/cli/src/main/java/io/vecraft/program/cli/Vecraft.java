@@ -86,6 +86,7 @@ public final class Vecraft implements Runnable {
           AliasCommand.class,
           TenantCommand.class,
           ImportCommand.class,
+          SyncCommand.class,
           ExportCommand.class,
           SearchCommand.class,
           AnalyzeCommand.class,

@@ -4,6 +4,7 @@ import io.vecraft.client.AccessOperations;
 import io.vecraft.client.Filter;
 import io.vecraft.client.Operations;
 import io.vecraft.client.PageOptions;
+import io.vecraft.client.PassageVector;
 import io.vecraft.client.Query;
 import io.vecraft.client.QueryNode;
 import io.vecraft.client.Search;
@@ -49,6 +50,7 @@ final class JavaCalls {
           Map.entry(Instant.class, List.of(Instant.EPOCH)),
           Map.entry(Map.class, List.of(Map.of(Recorder.TEXT, Recorder.TEXT))),
           Map.entry(VectorValue.class, List.of(VectorValue.dense(0.5f), SPARSE)),
+          Map.entry(PassageVector.class, List.of(new PassageVector(0, 7, new float[] {0.5f}))),
           Map.entry(QueryNode.class, nodes()),
           Map.entry(Filter.class, List.of(Filter.eq("a", 1))));
 

@@ -564,7 +564,18 @@ public final class AsyncOperations {
 
   /** See {@link Operations#createCollection}. */
   public CompletableFuture<CollectionInfo> createCollection(String name, CollectionSpec spec) {
-    return change("PUT", name, spec);
+    if (!spec.getsPassages()) {
+      return change("PUT", name, spec);
+    }
+    CompletableFuture<CollectionInfo> first = change("PUT", name, spec.passages(true));
+    // The default fails no call: the collection may exist without, or the server be older.
+    CompletableFuture<CollectionInfo> created =
+        first.exceptionallyCompose(e ->
+            e instanceof ConflictException || e instanceof InvalidArgumentException
+                ? change("PUT", name, spec)
+                : CompletableFuture.failedFuture(e));
+    var unused = created.whenComplete((info, failure) -> first.cancel(true));
+    return created;
   }
 
   /** See {@link Operations#alterCollection}. */

@@ -65,6 +65,24 @@ public final class CollectionSpec {
     return new CollectionSpec(Map.of());
   }
 
+  /** Whether long texts are embedded in passages, as a new collection with a local model does. */
+  public CollectionSpec passages(boolean areWanted) {
+    return inner("embedding", "passages", areWanted);
+  }
+
+  /** Embeds long texts in passages of at most so many tokens. */
+  public CollectionSpec passageTokens(int tokens) {
+    return inner("embedding", "passages", Map.of("tokens", tokens));
+  }
+
+  /** Whether passages are the default. A definition with a digest is a copy, and stays as it is. */
+  boolean getsPassages() {
+    Map<String, @Nullable Object> embedding = Fields.object(body, "embedding");
+    return "onnx".equals(embedding.get("provider"))
+        && !embedding.containsKey("passages")
+        && !embedding.containsKey("digest");
+  }
+
   /** How vectors are compared; cosine without it. */
   public CollectionSpec metric(Metric metric) {
     return set("metric", WireNames.known(metric, Metric.UNKNOWN, "metric"));

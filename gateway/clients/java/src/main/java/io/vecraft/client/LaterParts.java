@@ -25,17 +25,25 @@ final class LaterParts {
       Map<String, Double> scores,
       Map<String, List<Passage>> highlights,
       Optional<Object> group,
-      Optional<BigDecimal> orderValue) {
-    static final OfHit NONE = new OfHit(Map.of(), Map.of(), Optional.empty(), Optional.empty());
+      Optional<BigDecimal> orderValue,
+      List<HitPassage> passages) {
+    static final OfHit NONE =
+        new OfHit(Map.of(), Map.of(), Optional.empty(), Optional.empty(), List.of());
   }
 
-  /** The metadata of a record, with its named vectors and the parts of its hit. */
+  /** The metadata of a record, with its named vectors, its passages and the parts of its hit. */
   private static final class Metadata extends AbstractMap<String, @Nullable Object> {
     private final Map<String, @Nullable Object> fields;
     private final Map<String, VectorValue> vectors;
+    private final List<PassageVector> passages;
     private final OfHit hit;
 
-    Metadata(Map<String, @Nullable Object> fields, Map<String, VectorValue> vectors, OfHit hit) {
+    Metadata(
+        Map<String, @Nullable Object> fields,
+        Map<String, VectorValue> vectors,
+        List<PassageVector> passages,
+        OfHit hit) {
+      this.passages = passages;
       this.fields = fields;
       this.vectors = vectors;
       this.hit = hit;
@@ -87,7 +95,23 @@ final class LaterParts {
   static Map<String, @Nullable Object> with(
       Map<String, @Nullable Object> metadata, Map<String, VectorValue> vectors, OfHit hit) {
     Map<String, @Nullable Object> plain = metadata instanceof Metadata all ? all.fields : metadata;
-    return vectors.isEmpty() && hit.equals(OfHit.NONE) ? plain : new Metadata(plain, vectors, hit);
+    return vectors.isEmpty() && hit.equals(OfHit.NONE)
+        ? plain
+        : new Metadata(plain, vectors, List.of(), hit);
+  }
+
+  static StoredRecord with(StoredRecord record, List<PassageVector> passages) {
+    if (passages.isEmpty()) {
+      return record;
+    }
+    var metadata =
+        new Metadata(
+            with(record.metadata(), Map.of(), OfHit.NONE), record.vectors(), passages, OfHit.NONE);
+    return new StoredRecord(record.id(), record.version(), metadata, record.vector());
+  }
+
+  static List<PassageVector> passages(StoredRecord record) {
+    return record.metadata() instanceof Metadata all ? all.passages : List.of();
   }
 
   static List<SearchHit> with(

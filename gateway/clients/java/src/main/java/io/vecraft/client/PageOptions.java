@@ -109,6 +109,11 @@ public abstract sealed class PageOptions<T extends PageOptions<T>> permits Searc
     return with("group_by", Map.of("field", field, "size", size, "discrete", true));
   }
 
+  /** Each result has so many of its {@link SearchHit#passages best passages}; 1 without it. */
+  public T passages(int count) {
+    return with("passages", count);
+  }
+
   /** Results have the passages in which the words occur. */
   public T highlight() {
     return with("highlight", true);

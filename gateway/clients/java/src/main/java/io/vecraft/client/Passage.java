@@ -45,7 +45,7 @@ public record Passage(String text, List<Range> ranges, int startCodePoint, Optio
     return Collections.unmodifiableMap(all);
   }
 
-  private static Passage of(JsonNode passage) {
+  static Passage of(JsonNode passage) {
     String text = Answer.text(passage, "text");
     List<Range> ranges = new ArrayList<>();
     for (JsonNode range : passage.path("ranges")) {

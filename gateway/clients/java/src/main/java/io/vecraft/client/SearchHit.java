@@ -27,7 +27,7 @@ public record SearchHit(StoredRecord record, double score, double distance) {
       Map<String, List<Passage>> highlights,
       Optional<Object> group) {
     this(
-        with(record, new LaterParts.OfHit(scores, highlights, group, Optional.empty())),
+        with(record, new LaterParts.OfHit(scores, highlights, group, Optional.empty(), List.of())),
         score,
         distance);
   }
@@ -48,7 +48,8 @@ public record SearchHit(StoredRecord record, double score, double distance) {
         hit.path("scores"),
         hit.path("highlights"),
         hit.path("group"),
-        hit.path("order_value"));
+        hit.path("order_value"),
+        hit.path("passages"));
   }
 
   static SearchHit of(
@@ -58,13 +59,15 @@ public record SearchHit(StoredRecord record, double score, double distance) {
       JsonNode scores,
       JsonNode highlights,
       JsonNode group,
-      JsonNode orderValue) {
+      JsonNode orderValue,
+      JsonNode passages) {
     var parts =
         new LaterParts.OfHit(
             bySource(scores),
             Passage.byField(highlights),
             Optional.ofNullable(Json.plain(group)),
-            Optional.of(orderValue).filter(JsonNode::isNumber).map(JsonNode::decimalValue));
+            Optional.of(orderValue).filter(JsonNode::isNumber).map(JsonNode::decimalValue),
+            HitPassage.listOf(passages));
     return new SearchHit(with(record, parts), number(score), number(distance));
   }
 
@@ -102,6 +105,11 @@ public record SearchHit(StoredRecord record, double score, double distance) {
   /** The passages in which the words occur, by field. */
   public Map<String, List<Passage>> highlights() {
     return LaterParts.of(this).highlights();
+  }
+
+  /** The best parts of its text, the best first, in a collection with passages. */
+  public List<HitPassage> passages() {
+    return LaterParts.of(this).passages();
   }
 
   /** Its value of the field that the results are grouped by. */

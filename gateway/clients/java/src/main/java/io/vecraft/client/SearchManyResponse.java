@@ -88,7 +88,8 @@ public record SearchManyResponse(
               row.path("source_scores").path(i),
               row.path("highlights").path(i),
               row.path("groups").path(i),
-              row.path("order_values").path(i)));
+              row.path("order_values").path(i),
+              row.path("passages").path(i)));
     }
     return LaterParts.with(
         Collections.unmodifiableList(hits),

@@ -2,6 +2,7 @@ package io.vecraft.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -32,13 +33,20 @@ public record StoredRecord(
     return LaterParts.vectors(this);
   }
 
+  /** The vectors of its passages, if it was read by id or in a scroll, and with its vector. */
+  public List<PassageVector> passages() {
+    return LaterParts.passages(this);
+  }
+
   static StoredRecord of(JsonNode record) {
-    return new StoredRecord(
-        Answer.text(record, "id"),
-        record.path("version").asLong(),
-        Json.map(record.path("metadata")),
-        Json.vector(record.path("vector")),
-        VectorValue.byName(record.path("vectors")));
+    var read =
+        new StoredRecord(
+            Answer.text(record, "id"),
+            record.path("version").asLong(),
+            Json.map(record.path("metadata")),
+            Json.vector(record.path("vector")),
+            VectorValue.byName(record.path("vectors")));
+    return LaterParts.with(read, PassageVector.listOf(record.path("passages")));
   }
 
   @Override

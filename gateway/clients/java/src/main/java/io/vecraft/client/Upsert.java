@@ -1,6 +1,7 @@
 package io.vecraft.client;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +73,15 @@ public final class Upsert {
   /** Adds a named vector. */
   public Upsert vector(String name, VectorValue value) {
     return new Upsert(id, Fields.within(fields, "vectors", name, value.json()), metadata);
+  }
+
+  /**
+   * Gives it the {@link StoredRecord#passages passages} of a record with the same text and model. A
+   * copy in another collection needs them, or it has only the vector of the first.
+   */
+  public Upsert passages(List<PassageVector> passages) {
+    List<?> json = passages.stream().map(PassageVector::json).toList();
+    return json.isEmpty() ? this : new Upsert(id, Fields.with(fields, "passages", json), metadata);
   }
 
   /** Adds a field to the metadata. */

@@ -6,12 +6,14 @@ import static io.vecraft.client.MockServer.WRITTEN;
 import static io.vecraft.client.MockServer.failed;
 import static io.vecraft.client.MockServer.ok;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.vecraft.client.MockServer.Reply;
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -481,6 +483,27 @@ class CallsTest {
       assertThat(server.requests().get(0).path()).isEqualTo("/v1/collections/c/vectors/a?as_of=7");
       assertThat(server.last().json().toString())
           .isEqualTo("{\"k\":3,\"vector\":[0.5,2.0],\"as_of\":\"7\"}");
+    }
+  }
+
+  @Test
+  void onlyTheDefaultOfPassagesGivesWayToARefusal() {
+    for (MockServer.Reply refusal :
+        List.of(failed(400, "unknown_field"), failed(409, "collection_exists"))) {
+      MockServer.Reply created = ok("{\"name\":\"a\",\"dimension\":3,\"metric\":\"cosine\"}");
+      try (var older =
+              new MockServer(request ->
+                  new String(request.body(), StandardCharsets.UTF_8).contains("passages")
+                      ? refusal
+                      : created);
+          VecraftClient own = older.client()) {
+        CollectionSpec spec = CollectionSpec.ofModel("maker/tiny");
+        assertThat(own.createCollection("a", spec).dimension()).isEqualTo(3);
+        assertThat(own.async().createCollection("a", spec).join().dimension()).isEqualTo(3);
+        assertThat(older.requests()).hasSize(4);
+        assertThatExceptionOfType(VecraftException.class)
+            .isThrownBy(() -> own.createCollection("a", spec.passages(true)));
+      }
     }
   }
 }

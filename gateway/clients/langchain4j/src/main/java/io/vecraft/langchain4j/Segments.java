@@ -3,6 +3,7 @@ package io.vecraft.langchain4j;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.langchain4j.data.document.Metadata;
 import dev.langchain4j.data.segment.TextSegment;
+import io.vecraft.client.HitPassage;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -47,6 +48,16 @@ final class Segments {
       }
     });
     return TextSegment.from(text, Metadata.from(own));
+  }
+
+  /** The segment of one passage of a record, with its place. */
+  static @Nullable TextSegment of(Map<String, @Nullable Object> stored, HitPassage passage) {
+    Map<String, @Nullable Object> part = new LinkedHashMap<>(stored);
+    part.put(TEXT, passage.text());
+    part.put("_start", (long) passage.passage().startCodePoint());
+    part.put("_line", (long) passage.line());
+    passage.page().ifPresent(page -> part.put("_page", (long) page));
+    return of(part);
   }
 
   /** LangChain4j has no booleans, lists and objects, which other programs may have written. */

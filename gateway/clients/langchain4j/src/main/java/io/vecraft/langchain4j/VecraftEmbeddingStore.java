@@ -16,6 +16,7 @@ import io.vecraft.client.BatchResult;
 import io.vecraft.client.CollectionInfo;
 import io.vecraft.client.CollectionSpec;
 import io.vecraft.client.Consistency;
+import io.vecraft.client.HitPassage;
 import io.vecraft.client.Metric;
 import io.vecraft.client.Operations;
 import io.vecraft.client.Search;
@@ -46,13 +47,19 @@ public final class VecraftEmbeddingStore implements EmbeddingStore<TextSegment> 
   private final String collection;
   private final boolean usesWords;
   private final Consistency consistency;
+  private final int passages;
 
   private VecraftEmbeddingStore(
-      Operations client, String collection, boolean usesWords, Consistency consistency) {
+      Operations client,
+      String collection,
+      boolean usesWords,
+      Consistency consistency,
+      int passages) {
     this.client = client;
     this.collection = collection;
     this.usesWords = usesWords;
     this.consistency = consistency;
+    this.passages = passages;
   }
 
   /**
@@ -84,22 +91,31 @@ public final class VecraftEmbeddingStore implements EmbeddingStore<TextSegment> 
       throw new IllegalArgumentException(
           "collection " + name + " has no dimension, so it cannot store embeddings");
     }
-    return new VecraftEmbeddingStore(client, name, true, Consistency.DEFAULT);
+    return new VecraftEmbeddingStore(client, name, true, Consistency.DEFAULT, 0);
   }
 
   /** The store of one tenant, in a collection with tenancy. It takes no request to make. */
   public VecraftEmbeddingStore tenant(String name) {
-    return new VecraftEmbeddingStore(client.tenant(name), collection, usesWords, consistency);
+    return new VecraftEmbeddingStore(
+        client.tenant(name), collection, usesWords, consistency, passages);
   }
 
   /** A store whose searches read that state, such as {@code Consistency.asOf(instant)}. */
   public VecraftEmbeddingStore consistency(Consistency level) {
-    return new VecraftEmbeddingStore(client, collection, usesWords, level);
+    return new VecraftEmbeddingStore(client, collection, usesWords, level, passages);
   }
 
   /** A store whose searches rank by the embedding alone. */
   public VecraftEmbeddingStore withoutWords() {
-    return new VecraftEmbeddingStore(client, collection, false, consistency);
+    return new VecraftEmbeddingStore(client, collection, false, consistency, passages);
+  }
+
+  /**
+   * A store whose matches are so many of the best passages of each record, in a collection with
+   * passages. {@code maxResults} counts records, and score and embedding are those of the record.
+   */
+  public VecraftEmbeddingStore passages(int count) {
+    return new VecraftEmbeddingStore(client, collection, usesWords, consistency, count);
   }
 
   @Override
@@ -193,6 +209,9 @@ public final class VecraftEmbeddingStore implements EmbeddingStore<TextSegment> 
     if (request.filter() != null) {
       search = search.filter(Filters.of(request.filter()));
     }
+    if (passages != 0) {
+      search = search.passages(passages);
+    }
     var matches = new ArrayList<EmbeddingMatch<TextSegment>>();
     for (SearchHit hit : client.search(collection, search)) {
       float[] stored = hit.record().vector();
@@ -200,7 +219,16 @@ public final class VecraftEmbeddingStore implements EmbeddingStore<TextSegment> 
       double score = stored.length == 0 ? 0 : relevance(hit.distance(), info.metric());
       if (score >= request.minScore()) {
         Embedding embedding = stored.length == 0 ? null : Embedding.from(stored);
-        matches.add(new EmbeddingMatch<>(score, hit.id(), embedding, Segments.of(hit.metadata())));
+        if (passages == 0 || hit.passages().isEmpty()) {
+          matches.add(
+              new EmbeddingMatch<>(score, hit.id(), embedding, Segments.of(hit.metadata())));
+        } else {
+          for (HitPassage passage : hit.passages()) {
+            matches.add(
+                new EmbeddingMatch<>(
+                    score, hit.id(), embedding, Segments.of(hit.metadata(), passage)));
+          }
+        }
       }
     }
     return new EmbeddingSearchResult<>(matches);

@@ -21,8 +21,11 @@ import dev.langchain4j.store.embedding.EmbeddingStoreWithRemovalIT;
 import dev.langchain4j.store.embedding.filter.Filter;
 import io.vecraft.client.CollectionSpec;
 import io.vecraft.client.Consistency;
+import io.vecraft.client.HitPassage;
 import io.vecraft.client.Metric;
 import io.vecraft.client.NotFoundException;
+import io.vecraft.client.Search;
+import io.vecraft.client.StoredRecord;
 import io.vecraft.client.Upsert;
 import io.vecraft.client.VecraftClient;
 import io.vecraft.program.standalone.Standalone;
@@ -262,5 +265,29 @@ class VecraftEmbeddingStoreTest {
 
   private static List<String> ids(VecraftEmbeddingStore store, EmbeddingSearchRequest request) {
     return store.search(request).matches().stream().map(EmbeddingMatch::embeddingId).toList();
+  }
+
+  @Test
+  void passagesAreMatchesAndCanBeCopied() {
+    String text = "🐈 The committee took no decision.\f".repeat(40) + "🐈 The boiler is serviced.";
+    CollectionSpec spec = CollectionSpec.ofTexts().passageTokens(64);
+    client.createCollection("original", spec);
+    client.upsert("original", List.of(Upsert.ofText("a", text)));
+    StoredRecord record = client.get("original", "a");
+    var store = VecraftEmbeddingStore.create(client, "copy", spec);
+    client.upsert("copy", List.of(Upsert.of(record).passages(record.passages())));
+
+    List<HitPassage> found =
+        client.search("copy", Search.text("boiler").passages(2)).hits().get(0).passages();
+    assertThat(found).hasSize(2);
+    assertThat(found.get(0).passage().marked("<", ">")).endsWith("🐈 The <boiler> is serviced.");
+    assertThat(found.get(0).endCodePoint()).isEqualTo(text.codePointCount(0, text.length()));
+
+    float[] last = record.passages().get(record.passages().size() - 1).vector();
+    var request = EmbeddingSearchRequest.builder().queryEmbedding(Embedding.from(last)).build();
+    assertThat(store.search(request).matches().get(0).embedded().text()).isEqualTo(text);
+    TextSegment best = store.passages(1).search(request).matches().get(0).embedded();
+    assertThat(best.text()).isEqualTo(found.get(0).text());
+    assertThat(best.metadata().getInteger("_page")).isEqualTo(found.get(0).page().orElseThrow());
   }
 }

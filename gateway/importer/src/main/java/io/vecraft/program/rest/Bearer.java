@@ -2,20 +2,24 @@ package io.vecraft.program.rest;
 
 import io.vecraft.client.VecraftClient;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The credential with which a command calls a server. */
 public final class Bearer {
   /** No credential, whatever the environment has. */
-  public static final Bearer NONE = new Bearer(builder -> builder.apiKey(""), "");
+  public static final Bearer NONE = new Bearer(builder -> builder.apiKey(""), "", Map.of());
 
   private final Consumer<VecraftClient.Builder> setting;
   private final String origin;
+  private final Map<String, String> keyword;
 
-  private Bearer(Consumer<VecraftClient.Builder> setting, String origin) {
+  private Bearer(
+      Consumer<VecraftClient.Builder> setting, String origin, Map<String, String> keyword) {
     this.setting = setting;
     this.origin = origin;
+    this.keyword = keyword;
   }
 
   /**
@@ -24,7 +28,7 @@ public final class Bearer {
    * @param origin completes "the server does not accept"
    */
   public static Bearer of(String text, String origin) {
-    return new Bearer(builder -> builder.apiKey(text), origin);
+    return new Bearer(builder -> builder.apiKey(text), origin, Map.of("api_key", text));
   }
 
   public static Bearer ofKey(Optional<String> key) {
@@ -32,11 +36,22 @@ public final class Bearer {
   }
 
   public static Bearer ofFile(Path file) {
-    return new Bearer(builder -> builder.tokenFile(file), "the token in " + file);
+    return new Bearer(
+        builder -> builder.tokenFile(file),
+        "the token in " + file,
+        Map.of("token_file", file.toString()));
   }
 
   public static Bearer ofCommand(String command) {
-    return new Bearer(builder -> builder.tokenCommand(command), "the token of --token-command");
+    return new Bearer(
+        builder -> builder.tokenCommand(command),
+        "the token of --token-command",
+        Map.of("token_command", command));
+  }
+
+  /** The same credential as a keyword of the Python client. */
+  public Map<String, String> keyword() {
+    return keyword;
   }
 
   void applyTo(VecraftClient.Builder builder) {

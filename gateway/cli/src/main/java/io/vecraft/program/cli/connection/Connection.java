@@ -1,5 +1,6 @@
 package io.vecraft.program.cli.connection;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.rest.Bearer;
 import io.vecraft.program.rest.RestClient;
@@ -111,6 +112,17 @@ public final class Connection {
   /** Whether an option or the environment gives a credential, which counts before a login. */
   public boolean hasCredential() {
     return bearer().isPresent();
+  }
+
+  /** These options as keywords of the Python client, and {@code ca_cert}. They have the key. */
+  public ObjectNode forPython() {
+    ObjectNode keywords =
+        RestClient.object()
+            .put("endpoint", base().toString())
+            .put("timeout_seconds", timeoutSeconds);
+    bearer().or(this::login).ifPresent(bearer -> bearer.keyword().forEach(keywords::put));
+    authority.ifPresent(file -> keywords.put("ca_cert", file.toString()));
+    return keywords;
   }
 
   private RestClient open(Optional<Bearer> bearer, Duration patience) {

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The highlights and the facets of a page of results, as lines of text. */
+/** The passages, the highlights and the facets of a page of results, as lines of text. */
 public final class PageText {
   private static final int VALUE_COLUMNS = 40;
 
@@ -14,7 +14,7 @@ public final class PageText {
   /** Prints those that the page has, each part after an empty line. */
   public static void print(JsonNode page, Output out) {
     for (List<String> lines :
-        List.of(passages(page), facets(page), total(page), corrections(page))) {
+        List.of(passages(page), highlights(page), facets(page), total(page), corrections(page))) {
       if (!lines.isEmpty()) {
         out.line("");
         lines.forEach(out::line);
@@ -22,7 +22,26 @@ public final class PageText {
     }
   }
 
+  /** Each after its place, which for a file has the form that editors open. */
   private static List<String> passages(JsonNode page) {
+    List<String> lines = new ArrayList<>();
+    for (JsonNode hit : page.path("results")) {
+      JsonNode metadata = hit.path("metadata");
+      for (JsonNode passage : hit.path("passages")) {
+        boolean isWhole =
+            passage.path("text").asText().strip().equals(metadata.path("text").asText().strip());
+        if (!isWhole || metadata.has("path")) {
+          String place =
+              passage.has("page") ? ", page " + passage.get("page") : ":" + passage.path("line");
+          lines.add(TerminalText.flat(hit.path("id").asText() + place));
+          lines.add("    " + TerminalText.flat(marked(passage)));
+        }
+      }
+    }
+    return lines;
+  }
+
+  private static List<String> highlights(JsonNode page) {
     List<String> lines = new ArrayList<>();
     for (JsonNode hit : page.path("results")) {
       for (Map.Entry<String, JsonNode> field : hit.path("highlights").properties()) {

@@ -5,6 +5,7 @@
  * @typedef {{code: string, message: string, field?: string, count?: number, reason?: string}} Warning
  * @typedef {number[] | number[][] | {indices: number[], values: number[]}} Vector
  * @typedef {{text: string, ranges: number[][], start: number, element?: number}} Passage
+ * @typedef {Passage & {end: number, line: number, page?: number}} HitPassage
  * @typedef {{values: {value: unknown, count: number}[], scope: string, exact: boolean}} Facet
  *
  * @typedef {object} Hit a record in an answer
@@ -13,6 +14,7 @@
  * @property {Metadata} [metadata]
  * @property {number} [score]
  * @property {Record<string, Passage[]>} [highlights]
+ * @property {HitPassage[]} [passages]
  * @property {number[]} [vector]
  * @property {Record<string, Vector>} [vectors]
  *
@@ -36,7 +38,7 @@
  * @property {Record<string, {weight?: number, language?: string}>} [text_fields]
  * @property {Record<string, {kind?: string, dimension?: number, metric?: string}>} [vectors]
  * @property {Record<string, string>} [indexes]
- * @property {{provider: string, model?: string}} [embedding]
+ * @property {{provider: string, model?: string, passages?: {tokens: number}}} [embedding]
  * @property {{field: string, default_s?: number, paused?: boolean}} [ttl]
  * @property {string} [audit]
  * @property {number} shards

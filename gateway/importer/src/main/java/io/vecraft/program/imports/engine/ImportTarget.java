@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.index.filter.FieldType;
 import io.vecraft.program.rest.ApiException;
+import io.vecraft.program.rest.CollectionCreation;
 import io.vecraft.program.rest.RestClient;
 import io.vecraft.program.rest.TenantPages;
 import java.time.Duration;
@@ -73,7 +74,7 @@ public final class ImportTarget {
   }
 
   public void create(ObjectNode definition) {
-    api.send(RestClient.Call.of("PUT", path()).body(definition));
+    CollectionCreation.send(api, name, definition);
     created = true;
     description = Optional.of(api.get(path()));
   }

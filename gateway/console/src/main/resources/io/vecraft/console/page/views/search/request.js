@@ -14,6 +14,7 @@ export const PAGE = 10;
 export const FACET_VALUES = 8;
 const FACETS = 5;
 const RANGES = 3;
+const PASSAGES = 3;
 
 /**
  * @param {import("../../components/scope.js").Scope} scope
@@ -62,6 +63,8 @@ export async function search(scope, params, pinned, signal) {
   const byWords = plan.sources.every(({ kind }) => kind === "words");
   const facet = byWords ? { limit: FACET_VALUES } : { limit: FACET_VALUES, scope: "filter" };
 
+  /** @param {number} passages */
+  const showing = (passages) => (scope.collection.embedding?.passages ? { passages } : {});
   /** @param {any} node */
   const pageQuery = (node) => ({
     ...(node ? { query: node } : {}),
@@ -69,6 +72,7 @@ export async function search(scope, params, pinned, signal) {
     k: PAGE,
     ...(offset ? { offset } : {}),
     ...(node?.text || node?.fuse ? { highlight: { passages: 2, length: 160 } } : {}),
+    ...(node ? showing(PASSAGES) : {}),
   });
   const main = {
     ...pageQuery(plan.node),
@@ -77,7 +81,7 @@ export async function search(scope, params, pinned, signal) {
   const sources = fused ? plan.sources : [];
   const queries = [
     { ...main, total: true },
-    ...sources.map(({ node }) => ({ query: node, ...filterOf(params), k: CANDIDATES, include: [] })),
+    ...sources.map(({ node }) => ({ query: node, ...filterOf(params), k: CANDIDATES, include: [], ...showing(0) })),
     ...(sideBySide ? sources.map(({ node }) => pageQuery(node)) : []),
     ...numbers.flatMap(({ path }) =>
       ["asc", "desc"].map((direction) => ({ query: byWords ? plan.node : undefined, ...filterOf(params), k: 1, fields: [path], order_by: [{ field: path, direction }] })),

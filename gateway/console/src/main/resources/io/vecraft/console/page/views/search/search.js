@@ -14,6 +14,7 @@ import { token } from "../../lib/session.js";
 import { html, useMemo, useState } from "../../lib/ui.js";
 import { Explanation, partsOf, ScoreBar, Scores } from "./explain.js";
 import { Facets } from "./facets.js";
+import { hasPassages, Passages } from "./passages.js";
 import { search } from "./request.js";
 import { SNIPPETS } from "./snippets.js";
 
@@ -126,7 +127,7 @@ function HitCard({ scope, result, hit, rank }) {
     ${ranked && html`<span class="rank num muted">${rank}</span>`}
     <div class="hit-content">
       <${Heading} scope=${scope} hit=${hit} />
-      <${Excerpt} scope=${scope} hit=${hit} />
+      <${hasPassages(hit) ? Passages : Excerpt} scope=${scope} hit=${hit} />
       <${Facts} scope=${scope} hit=${hit} />
     </div>
     <div class="hit-side">
@@ -162,7 +163,7 @@ function SideBySide({ scope, result, alone }) {
                     <span class="rank num muted">${result.offset + i + 1}</span>
                     <div class="hit-content">
                       <${Heading} scope=${scope} hit=${hit} />
-                      <${Excerpt} scope=${scope} hit=${hit} />
+                      <${hasPassages(hit) ? Passages : Excerpt} scope=${scope} hit=${hit} />
                       <p class="row small num">
                         <strong>${score(hit.score ?? 0)}</strong>
                         ${partsOf(result, hit)

@@ -84,6 +84,7 @@ function java({ endpoint, collection, tenant, body, asOf }) {
     body.filters && `filter(${json(body.filters)})`,
     `k(${body.k})`,
     body.offset && `offset(${body.offset})`,
+    body.passages && `passages(${body.passages})`,
     body.highlight && `highlight(${body.highlight.passages}, ${body.highlight.length})`,
     ...Object.entries(body.facets ?? {}).map(([path, { limit, scope }]) => `${scope ? "facetOfFilter" : "facet"}(${json(path)}, ${limit})`),
     body.as_of && `consistency(Consistency.asOf(${asOf}L))`,

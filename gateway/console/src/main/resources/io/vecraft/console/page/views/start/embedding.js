@@ -12,7 +12,7 @@ export function useEmbedding() {
   const models = useLoad(async (signal) => (await api("GET", "v1/collections?summary=true&models=true", { signal })).models, []);
   const [chosen, choose] = useState(/** @type {{provider?: string, model?: string}} */ ({}));
   const { model = models.value?.[0], provider = model ? "onnx" : "" } = chosen;
-  const embedding = provider ? { provider, model: provider === "onnx" ? model : undefined } : undefined;
+  const embedding = provider ? { provider, ...(provider === "onnx" ? { model, passages: true } : {}) } : undefined;
   return { models, embedding, choose };
 }
 

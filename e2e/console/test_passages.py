@@ -1,0 +1,30 @@
+"""The passages of a hit, in its document."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.sync_api import expect
+
+from shop import Collection, hits
+from tab import Site, Tab
+
+pytestmark = pytest.mark.last_tier
+
+
+def test_a_passage_opens_at_its_place(open_site: Site, tab: Tab) -> None:
+    pages = [f"🐈 Minutes {n}. " + "The committee took no decision. " * 22 for n in range(50)]
+    pages[39] += "The <b>boiler</b> is serviced."
+    docs = Collection(open_site, embedding={"provider": "hashing", "passages": True})
+    docs.write({"id": "minutes.pdf", "text": "\f".join(pages)})
+    page = tab.open(open_site, "search", c=docs.name, q="boiler serviced")
+    expect(hits(page).first.locator("mark")).to_have_text(["boiler", "serviced"])
+    tab.button("Page 40").click()
+    document = page.get_by_role("dialog")
+    passage = document.get_by_role("group", name="Page 40")
+    expect(passage).to_be_in_viewport()
+    expect(passage).to_have_text("Page 40" + pages[39])
+    expect(document).to_contain_text(pages[40])
+    tab.check()
+    expect(document).not_to_contain_text("Minutes 0.")
+    tab.button("Show earlier text").click()
+    expect(document).to_contain_text("Minutes 0.")

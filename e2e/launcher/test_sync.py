@@ -1,0 +1,154 @@
+"""`vecraft sync`, and its passages in the command line, MCP and LangChain."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import shutil
+import subprocess
+import sys
+import threading
+import time
+import zlib
+from collections.abc import Iterator
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+from typing import Any
+
+import pytest
+import vecraft
+from mcp import Client
+from vecraft.langchain import VecraftRetriever, VecraftVectorStore
+
+from program import HOME, LAUNCHER, TIMEOUT_S, Program, Server, until
+from test_mcp import call
+
+PYTHON = {"VECRAFT_PYTHON": sys.executable}
+FILLER = "".join(f"The committee met on day {n} and took no decision.\n\n" for n in range(60))
+
+
+def test_a_folder_is_synced_and_each_interface_shows_its_passages(
+    shared_server: Server, program: Program, tmp_path: Path
+) -> None:
+    (tmp_path / "heat.md").write_text(FILLER + "The boiler is serviced in October.")
+    (tmp_path / "json.py").write_text("raise SystemExit('a document was imported')")
+    (tmp_path / "cut.pdf").write_text("%PDF")
+    options = ["--collection=synced", "--embedding=hashing", f"--endpoint={shared_server.endpoint}"]
+    done = program.run("sync", ".", "--source=book", *options, code=1, env=PYTHON)
+    assert done.stdout == "2 added, 0 changed, 0 removed, 0 unchanged, 1 failed, 0 skipped\n"
+    assert "error: cut.pdf: it is damaged" in done.stderr
+
+    async def ask() -> Any:
+        async with Client(shared_server.endpoint + "/mcp", mode="legacy") as client:
+            return await call(client, "search", collection="synced", text="boiler", passages=2)
+
+    long, short = asyncio.run(ask())["results"]
+    best, second = long["passages"]
+    assert long["metadata"].keys() == {"title", "path", "source", "digest"}
+    assert "text" in short["metadata"] and "passages" not in short
+
+    shown = shared_server.run("search", "synced", "boiler", "--passages=2").stdout
+    assert f"\nbook/heat.md:{best['line']}\n" in shown and "**boiler**" in shown
+
+    with vecraft.connect(shared_server.endpoint) as db:
+        store = VecraftVectorStore(db, "synced")
+        assert store.similarity_search("boiler", 1)[0].page_content.startswith(FILLER)
+        found = VecraftRetriever(store=store, k=1, passages=2).invoke("boiler")
+        assert [one.page_content for one in found] == [best["text"], second["text"]]
+        assert found[0].metadata["_line"] == best["line"]
+        db.drop("synced")
+
+
+@pytest.mark.last_tier
+def test_watch_follows_a_tenants_folder_and_ends_with_its_command(
+    program: Program, tmp_path: Path
+) -> None:
+    server = program.serve("--data", "data", "--require-keys")
+    key, book = tmp_path / "data/admin.key", tmp_path / "book"
+    book.mkdir()
+    (book / "a.txt").write_text("first")
+    command = ["sync", str(book), "--collection=docs", "--tenant=acme", f"--token-file={key}"]
+    with vecraft.connect(server.endpoint, token_file=key) as db:
+        planned = server.run(*command, "--dry-run", "--json", env=PYTHON)
+        assert json.loads(planned.stdout)["added"] == ["a.txt"] and not db.collections()
+        watch = subprocess.Popen(
+            [LAUNCHER, *command, "--watch", f"--endpoint={server.endpoint}"],
+            env=program.environment(PYTHON),
+            stdout=subprocess.PIPE,
+        )
+        try:
+            docs = until(db.collections)[0].tenant("acme")
+            until(docs.count)
+            (book / "a.txt").rename(book / "b.txt")
+            until(lambda: [record.id for record in docs.scroll()] == ["book/b.txt"])
+        finally:
+            watch.kill()
+        # The output ends only when Python has ended too.
+        watch.communicate(timeout=TIMEOUT_S)
+
+
+@pytest.fixture
+def service() -> Iterator[tuple[str, list[str]]]:
+    """The address of a mock embedding service, and the texts that it has embedded."""
+    embedded: list[str] = []
+
+    class Handler(BaseHTTPRequestHandler):
+        def do_POST(self) -> None:
+            texts = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["input"]
+            embedded.extend(texts)
+            vectors = ([b - 127.5 for b in zlib.crc32(t.encode()).to_bytes(4)] for t in texts)
+            data = [{"index": i, "embedding": vector} for i, vector in enumerate(vectors)]
+            self.send_response(200)
+            self.end_headers()
+            self.wfile.write(json.dumps({"data": data}).encode())
+
+        def log_message(self, *_: object) -> None:
+            """Keeps the output of the test short."""
+
+    with ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
+        threading.Thread(target=server.serve_forever).start()
+        yield f"http://127.0.0.1:{server.server_port}/v1", embedded
+        server.shutdown()
+
+
+@pytest.mark.last_tier
+def test_of_500_files_only_changed_passages_are_embedded_again(
+    program: Program, tmp_path: Path, service: tuple[str, list[str]]
+) -> None:
+    """The files are this project's pages and sources. With -s it prints its figures."""
+    url, embedded = service
+    pages = sorted(HOME.glob("docs/*.md"))
+    for file in [*pages, *sorted(HOME.glob("*/*/src/main/**/*.java"))][:500]:
+        copy = tmp_path / "book" / file.relative_to(HOME)
+        copy.parent.mkdir(parents=True, exist_ok=True)
+        shutil.copy(file, copy)
+    model = json.dumps({"provider": "openai", "url": url, "model": "mock", "dimension": 4})
+
+    def sync() -> str:
+        embedded.clear()
+        began = time.monotonic()
+        done = server.run("sync", "book", "--collection=docs", "--embedding", model, env=PYTHON)
+        print(f"{done.stdout.strip()}: {len(embedded)} passages, {time.monotonic() - began:.1f} s")
+        return done.stdout
+
+    def passages() -> set[str]:
+        with vecraft.connect(server.endpoint) as db:
+            records = list(db.client.scroll("docs", consistency_level="strong"))
+        return {r.metadata["text"][p["start"] : p["end"]] for r in records for p in r.passages}
+
+    server = program.serve("--data", "data", "--embedding-url", url)
+    assert sync().startswith("500 added")
+    before = passages()
+    # After a restart no cache can answer for the stored vectors.
+    server.stop()
+    server = program.serve("--data", "data", "--embedding-url", url)
+    *edited, renamed, deleted = (tmp_path / "book/docs" / page.name for page in pages[:5])
+    for file in edited:
+        lines = file.read_text().splitlines(keepends=True)
+        lines.insert(len(lines) // 2, "This sentence is new.\n")
+        file.write_text("".join(lines))
+    renamed.rename(renamed.with_name("renamed.md"))
+    deleted.unlink()
+    assert sync().startswith("1 added, 3 changed, 2 removed, 495 unchanged")
+    assert sorted(embedded) == sorted(passages() - before) and 3 <= len(embedded) <= 15
+    assert sync().startswith("0 added, 0 changed, 0 removed, 499 unchanged") and not embedded

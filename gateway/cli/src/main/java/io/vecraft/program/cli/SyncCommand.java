@@ -1,0 +1,131 @@
+package io.vecraft.program.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.program.cli.connection.RecordsCommand;
+import io.vecraft.program.cli.output.Output;
+import io.vecraft.program.failure.UsageException;
+import io.vecraft.program.imports.engine.ImportTarget;
+import io.vecraft.program.rest.RestClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Keeps a collection equal to a folder. The Python package does the work, as for its own sync. */
+@Command(
+    name = "sync",
+    sortOptions = false,
+    description =
+        "Index the PDF, Word, HTML, Markdown, text and code files of a folder; later runs write only what has changed.")
+final class SyncCommand extends RecordsCommand {
+  @Parameters(
+      paramLabel = "FOLDER",
+      description = "Its hidden files, and those in a .gitignore, are left out.")
+  Path folder = Path.of("");
+
+  @Option(
+      names = "--collection",
+      required = true,
+      paramLabel = "NAME",
+      description = "It is created if necessary.")
+  String collection = "";
+
+  @Option(
+      names = "--embedding",
+      paramLabel = "PROVIDER",
+      description =
+          "Of a new collection: a local model, hashing (built in), or a definition in JSON. Without it, searches rank by words.")
+  Optional<String> embedding = Optional.empty();
+
+  @Mixin PassagesOption passages = new PassagesOption();
+
+  @Option(
+      names = "--source",
+      paramLabel = "NAME",
+      description =
+          "Begins the id of each record. A run deletes only in its source. Default: the folder's name.")
+  Optional<String> source = Optional.empty();
+
+  @Option(
+      names = "--exclude",
+      paramLabel = "GLOB",
+      description = "Leave out what this line of a .gitignore would; may be repeated.")
+  List<String> exclude = new ArrayList<>();
+
+  @Option(
+      names = "--encoding",
+      paramLabel = "NAME",
+      description = "Of text files that are not Unicode, such as cp1251.")
+  Optional<String> encoding = Optional.empty();
+
+  @Option(names = "--watch", description = "Keep running, and sync after each change.")
+  boolean watch;
+
+  @Option(names = "--dry-run", description = "Show what would change, and write nothing.")
+  boolean dryRun;
+
+  @Option(
+      names = "--force",
+      description = "Allow deleting more than half of the source, if that is over ten records.")
+  boolean force;
+
+  @Override
+  protected int run(RestClient api, Output out) throws IOException, InterruptedException {
+    if (folder.toString().isEmpty() || !Files.isDirectory(folder)) {
+      throw new UsageException("'" + folder + "' is not a folder");
+    }
+    var target = new ImportTarget(api, collection);
+    SyncPython python = SyncPython.find(commandLine().getErr());
+    if (target.description().isPresent()) {
+      check(target);
+    } else if (!dryRun) {
+      target.create(definition(api.tenant().isPresent()));
+      commandLine().getErr().println("Created collection " + collection + ".");
+    }
+    ObjectNode options =
+        RestClient.object()
+            .put("folder", folder.toString())
+            .put("collection", collection)
+            .put("tenant", api.tenant().orElse(null))
+            .put("source", source.orElse(null))
+            .put("encoding", encoding.orElse(null))
+            .put("watch", watch)
+            .put("dry_run", dryRun)
+            .put("force", force)
+            .put("json", connection.json);
+    exclude.forEach(options.putArray("exclude")::add);
+    return python.sync(options.set("connection", connection.forPython()));
+  }
+
+  private ObjectNode definition(boolean hasTenancy) {
+    ObjectNode definition = RestClient.object().put("tenancy", hasTenancy);
+    embedding.ifPresent(text -> {
+      ObjectNode settings = CollectionCommand.embedding(text, Optional.empty());
+      definition.set(
+          "embedding", settings.has("passages") ? settings : settings.put("passages", true));
+    });
+    passages.addTo(definition);
+    return definition;
+  }
+
+  /**
+   * Refuses options that the collection contradicts. The standby counts, so that a scheduled run
+   * survives a switch of models.
+   */
+  private void check(ImportTarget target) {
+    JsonNode standby = target.description().orElseThrow().at("/standby_embedding/model");
+    var wanted = new NewCollectionOptions();
+    wanted.embedding =
+        embedding.filter(text ->
+            !standby.equals(CollectionCommand.embedding(text, Optional.empty()).get("model")));
+    wanted.passages = passages;
+    var unused = wanted.additions(target);
+  }
+}

@@ -1,0 +1,40 @@
+package io.vecraft.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+
+/**
+ * A part of a record's text that has its own vector, as a search has chosen it.
+ *
+ * @param passage its text, its beginning, and the words of the query in it
+ * @param line of its beginning, from 1
+ * @param page likewise, if form feeds end the pages of the text
+ * @param score its similarity to the vector of the query; NaN if the query has none
+ */
+public record HitPassage(
+    Passage passage, int endCodePoint, int line, OptionalInt page, double score) {
+  /** The text of the passage. */
+  public String text() {
+    return passage.text();
+  }
+
+  static List<HitPassage> listOf(JsonNode passages) {
+    if (passages.isEmpty()) {
+      return List.of();
+    }
+    List<HitPassage> all = new ArrayList<>();
+    for (JsonNode one : passages) {
+      JsonNode page = one.path("page");
+      all.add(
+          new HitPassage(
+              Passage.of(one),
+              one.path("end").asInt(),
+              one.path("line").asInt(),
+              page.isNumber() ? OptionalInt.of(page.asInt()) : OptionalInt.empty(),
+              one.path("score").asDouble(Double.NaN)));
+    }
+    return List.copyOf(all);
+  }
+}

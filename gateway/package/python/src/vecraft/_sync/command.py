@@ -1,0 +1,108 @@
+"""The work of ``vecraft sync``. SyncCommand.java reads its options, and starts this module.
+
+The options come as one line of JSON on standard input, because arguments would show the key to
+other users. The end of that input ends this process, so that it never outlives the command.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import ssl
+import sys
+import threading
+import time
+import warnings
+from collections.abc import Callable
+from typing import Any
+
+from vecraft_client import VecraftClient, VecraftError, VecraftWarning
+from vecraft_client._show import line
+from vecraft_client._sync import Operations
+from vecraft_client.errors import InvalidValueError
+
+from .run import Folder, Run
+
+_POLL_SECONDS = 1.0
+_RETRY_SECONDS = 10.0
+#: By the status of an error, as ExitCodes.java has them.
+_EXIT_CODES = {404: 3, 409: 4} | dict.fromkeys((0, 429, 502, 503, 504), 5)
+
+
+def _note(message: str) -> None:
+    print(line(message), file=sys.stderr)
+
+
+def _client(given: dict[str, Any]) -> Operations:
+    settings = dict(given["connection"])
+    if authority := settings.pop("ca_cert", None):
+        settings["verify"] = ssl.create_default_context(cafile=authority)
+    client = VecraftClient(**settings)
+    return client.tenant(given["tenant"]) if given["tenant"] else client
+
+
+def _once(client: Operations, folder: Folder, given: dict[str, Any]) -> int:
+    run = Run(client, given["collection"], folder, dry_run=given["dry_run"], force=given["force"])
+    for done, (path, outcome) in enumerate(run.steps(), 1):
+        if outcome:
+            _note(f"[{done:,}/{len(run.pending):,}] {outcome} {path}")
+    result = run.result
+    for path in result.removed:
+        _note(f"removed {path}")
+    for path, reason in result.skipped.items():
+        _note(f"skipped {path}: {reason}")
+    for path, reason in result.failed.items():
+        _note(f"error: {path}: {reason}")
+    summary = f"Dry run, nothing is written: {result}" if given["dry_run"] else str(result)
+    print(json.dumps(vars(result)) if given["json"] else summary, flush=True)
+    return 1 if result.failed else 0
+
+
+def _watch(folder: Folder, synced: object, sync: Callable[[], object]) -> None:
+    """It polls, because network and container mounts send no notifications."""
+    _note(f"Watching {folder.path}; Ctrl-C ends it.")
+    pause = _POLL_SECONDS
+    while True:
+        time.sleep(pause)
+        try:
+            began = time.monotonic()
+            state = folder.listing().state
+            # A large folder takes at most a tenth of a core.
+            pause = max(_POLL_SECONDS, 10 * (time.monotonic() - began))
+            if state != synced:
+                synced = None
+                sync()
+                synced = state
+        except VecraftError as error:
+            _note(f"error: {error.message}; trying again in {_RETRY_SECONDS:.0f} s")
+            pause = _RETRY_SECONDS
+
+
+def _run(given: dict[str, Any]) -> int:
+    folder = Folder(given["folder"], given["source"], given["exclude"], given["encoding"])
+    client = _client(given)
+    state = folder.listing().state if given["watch"] else None
+    status = _once(client, folder, given)
+    if given["watch"]:
+        # Force is meant for what the user has seen, not for a mount that is lost later.
+        _watch(folder, state, lambda: _once(client, folder, given | {"force": False}))
+    return status
+
+
+def _end_with_the_command() -> None:
+    os.read(0, 1)
+    os._exit(1)
+
+
+def main() -> int:
+    given = json.loads(sys.stdin.buffer.readline())
+    threading.Thread(target=_end_with_the_command, daemon=True).start()
+    warnings.simplefilter("always", VecraftWarning)
+    warnings.showwarning = lambda message, *_, **__: _note(f"warning: {message}")
+    try:
+        return _run(given)
+    except VecraftError as error:
+        _note(f"error: {error.message}")
+        return 2 if isinstance(error, InvalidValueError) else _EXIT_CODES.get(error.status, 1)
+    except KeyboardInterrupt:
+        return 130

@@ -1,0 +1,69 @@
+"""Turns the bytes of a text file into its text."""
+
+from __future__ import annotations
+
+import codecs
+import re
+
+# The mark of UTF-32 begins with that of UTF-16.
+_MARKS = {
+    codecs.BOM_UTF32_LE: "utf-32",
+    codecs.BOM_UTF32_BE: "utf-32",
+    codecs.BOM_UTF16_LE: "utf-16",
+    codecs.BOM_UTF16_BE: "utf-16",
+    codecs.BOM_UTF8: "utf-8-sig",
+}
+#: The beginning by which a file is judged.
+HEAD_BYTES = 8_192
+_CONTROL = re.compile("[\x00-\x06\x10-\x19]")
+#: Western languages have single accented letters; other scripts have whole words above ASCII.
+_OTHER_SCRIPT = re.compile(rb"([\x81-\xff])(?!\1)[\x81-\xff]{4}")
+
+
+def _unicode_form(head: bytes) -> str | None:
+    """By the byte order mark, or by the zeros that Latin letters have in UTF-16."""
+    if marked := next((name for mark, name in _MARKS.items() if head.startswith(mark)), None):
+        return marked
+    even, odd = head[::2].count(0), head[1::2].count(0)
+    if abs(even - odd) > len(head) / 4:
+        return "utf-16-be" if even > odd else "utf-16-le"
+    return None
+
+
+def is_text(head: bytes, encoding: str | None) -> bool:
+    """Whether a file with this beginning is text in any encoding."""
+    forms = {_unicode_form(head) or "latin-1", encoding or "latin-1"}
+    texts = (head.decode(form, errors="replace") for form in forms)
+    return any(len(_CONTROL.findall(text)) <= len(text) / 100 for text in texts)
+
+
+def decoded(content: bytes, encoding: str | None) -> tuple[str, str | None]:
+    """The text with line feeds as its line ends, and a warning if its encoding is a guess.
+
+    Raises:
+        ValueError: if it is neither Unicode nor in ``encoding``, and no guess is likely.
+    """
+    form = _unicode_form(content[:HEAD_BYTES])
+    if encoding and not form and 0 in content and 0 in "a".encode(encoding):
+        # UTF-16 without a mark may be valid UTF-8 too.
+        form = encoding
+    warning = None
+    try:
+        text = content.decode(form or "utf-8")
+    except UnicodeDecodeError:
+        if form:
+            raise
+        text, warning = (content.decode(encoding), None) if encoding else _guessed(content)
+    # DOS ends a file with this character.
+    return re.sub(r"\r{1,2}\n|\r", "\n", text).removesuffix("\x1a"), warning
+
+
+def _guessed(content: bytes) -> tuple[str, str]:
+    text = content.decode(errors="replace")
+    damaged = text.count("\ufffd")
+    if len(text) - len(text.encode("ascii", errors="ignore")) > 4 * damaged:
+        return text, f"it is UTF-8 with {damaged:,} damaged characters"
+    text = content.decode("cp1252", errors="replace")
+    if "\ufffd" in text or _OTHER_SCRIPT.search(content):
+        raise ValueError("it is not UTF-8; name its encoding, such as cp1251 or shift_jis")
+    return text, "it is not UTF-8, and was read as cp1252; name the encoding if that is wrong"

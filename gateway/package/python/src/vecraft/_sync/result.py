@@ -1,0 +1,25 @@
+"""What a run has done."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+
+
+@dataclass(frozen=True)
+class SyncResult:
+    """What became of the files of a folder, by their paths in it."""
+
+    added: list[str] = field(default_factory=list)
+    changed: list[str] = field(default_factory=list)
+    removed: list[str] = field(default_factory=list)
+    unchanged: list[str] = field(default_factory=list)
+    #: Files that could not be indexed, with the reason. They keep their earlier records.
+    failed: dict[str, str] = field(default_factory=dict)
+    #: Files that are no documents, such as pictures and empty files, with the reason.
+    skipped: dict[str, str] = field(default_factory=dict)
+
+    def __str__(self) -> str:
+        return ", ".join(f"{len(paths):,} {name}" for name, paths in vars(self).items())
+
+    def __repr__(self) -> str:
+        return f"SyncResult({self})"

@@ -1,0 +1,234 @@
+"""Folders of files as people have them, against a real server."""
+
+from __future__ import annotations
+
+import io
+import os
+import shutil
+import uuid
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import docx
+import pytest
+from reportlab.pdfgen.canvas import Canvas
+from vecraft_client import ConflictError, InvalidArgumentError, VecraftWarning
+
+import vecraft
+from vecraft._sync import readers
+from vecraft._sync.run import Folder, Run
+
+pytestmark = pytest.mark.filterwarnings("error::vecraft_client.VecraftWarning")
+
+FILLER = "".join(f"The committee met on day {n} and took no decision.\n\n" for n in range(60))
+MENU = "# Crème brûlée\nIt costs 5 €.\n"
+
+
+@pytest.fixture
+def docs(db: vecraft.Database) -> Iterator[vecraft.Collection]:
+    made = db.create_collection(f"sync-{uuid.uuid4().hex}", embedding="hashing", passages=True)
+    yield made
+    db.drop(made.name)
+
+
+@pytest.fixture
+def book(tmp_path: Path) -> Path:
+    return tmp_path / "book"
+
+
+def write(folder: Path, files: dict[str, str | bytes]) -> Path:
+    for name, content in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_bytes(content.encode() if isinstance(content, str) else content)
+    return folder
+
+
+def texts(docs: vecraft.Collection) -> dict[str, str]:
+    return {r.metadata["path"]: r.metadata["text"] for r in docs.scroll(include="metadata")}
+
+
+def pdf(*pages: str, **options: Any) -> bytes:
+    """A page without text has a drawing, as a scan has its picture."""
+    canvas = Canvas(None, **options)
+    for page in pages:
+        canvas.rect(9, 9, 99, 99)
+        for number, line in enumerate(page.split("\n\n") if page else ()):
+            canvas.drawString(50, 800 - 12 * number, line)
+        canvas.showPage()
+    return canvas.getpdfdata()
+
+
+def word() -> bytes:
+    document, file = docx.Document(), io.BytesIO()
+    document.add_heading("Travel")
+    document.add_paragraph("Book by_train & <early>.")
+    document.add_table(1, 1).cell(0, 0).text = "Hotels"
+    document.save(file)
+    return file.getvalue()
+
+
+def test_each_format_is_found_with_its_place(docs: vecraft.Collection, book: Path) -> None:
+    page = "<title>Canteen</title><nav>Home</nav><script>x()</script><p>Soup &amp; bread"
+    files = {
+        "leave.PDF": pdf(FILLER, "Parental leave lasts a year."),
+        "one.pdf": pdf("Parking permits"),
+        "sub dir/heat.md": FILLER + "# Boiler\nIt is serviced in October.",
+        "travel.docx": word(),
+        "food.html": page + "<p>more" * 2_000,
+        "Makefile": "all:\n\techo\n",
+    }
+    assert sorted(docs.sync(write(book, files)).added) == sorted(files)
+    assert str(docs.search("parking permits")[0].passages[0]).startswith("page 1: Parking")
+    hit = docs.search("parental leave")[0]
+    best, text = hit.passages[0], hit.metadata["text"]
+    assert (hit.id, best.page) == ("book/leave.PDF", text.count("\f", 0, best.start) + 1)
+    assert "Parental" in best.text and text.split("\f")[1] == "Parental leave lasts a year."
+    best = docs.search("boiler serviced")[0].passages[0]
+    lines = (book / "sub dir/heat.md").read_text().splitlines()
+    assert best.line > 1 and lines[best.line - 1] == best.text.splitlines()[0]
+    stored = texts(docs)
+    assert stored["travel.docx"].startswith("# Travel\n\nBook by_train & <early>.\n\n| Hotels |")
+    assert stored["food.html"] == "Soup & bread" + "\n\nmore" * 2_000
+    assert docs.get("book/food.html").metadata["title"] == "Canteen"
+
+
+def test_a_later_run_writes_only_what_differs(docs: vecraft.Collection, book: Path) -> None:
+    write(book, {name: name + FILLER for name in ("same", "edited", "old", "gone", "emptied")})
+    docs.sync(book)
+    docs.sync(book, source="book2")
+    docs.upsert({"id": "book/mine", "text": "own", "path": "mine", "source": "book"})
+    same, old = docs.get("book/same"), docs.get("book/old")
+    write(book, {"edited": "new", "emptied": "\n", "same": "same" + FILLER})
+    (book / "old").rename(book / "new")
+    (book / "gone").unlink()
+
+    before = list(docs.scroll())
+    planned = docs.sync(book, dry_run=True)
+    assert list(docs.scroll()) == before
+    removed, skipped = ["emptied", "gone", "old"], {"emptied": "it is empty"}
+    expected = vecraft.SyncResult(["new"], ["edited"], removed, ["same"], {}, skipped)
+    assert docs.sync(book) == planned == expected
+    assert docs.get("book/same") == same and docs.count() == 3 + 5 + 1
+    new = docs.get("book/new")
+    assert len(new.passages) == len(old.passages) > 1 and new.metadata["title"] == "new"
+    assert docs.sync(book).unchanged == ["edited", "new", "same"]
+
+
+def test_an_interrupted_run_is_continued(
+    db: vecraft.Database, docs: vecraft.Collection, book: Path
+) -> None:
+    write(book, {f"{n}.txt": f"note {n}" for n in range(300)})
+    next(
+        Run(db.client, docs.name, Folder(book, None, (), None), dry_run=False, force=False).steps()
+    )
+    assert 0 < (done := docs.count()) < 300
+    assert len(docs.sync(book).added) == 300 - done
+    assert len(docs.sync(book).unchanged) == 300
+
+
+def test_a_file_that_cannot_be_indexed_is_named_and_keeps_its_record(
+    docs: vecraft.Collection, book: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(readers, "PAGES_MAX", 2)
+    cases = {
+        "scan.pdf": (pdf(""), "OCR"),
+        "locked.pdf": (pdf("secret", encrypt="password"), "password"),
+        "cut.pdf": (pdf("half")[:200], "damaged"),
+        "empty.pdf": (b"", "damaged"),
+        "long.pdf": (pdf("a", "b", "c"), "3 pages, and the limit is 2"),
+        "cut.docx": (word()[:999], "cannot be parsed"),
+        "binary.txt": (bytes(range(256)), "not text"),
+        "binary.py": (bytes(range(256)), "not text"),
+        "russian.txt": ("Привет, мир".encode("cp1251"), "name its encoding"),
+        "large.txt": ("word " * 300_000, "the server refuses it"),
+        "huge.txt": ("a" * (17 << 20), "the limit is 16,777,216"),
+    }
+    good = {".pdf": pdf("good"), ".docx": word()}
+    docs.sync(write(book, {name: good.get(Path(name).suffix, "good") for name in cases}))
+    before = texts(docs)
+    cases["slides.pptx"] = (b"PK", "not supported")
+    write(book, {name: content for name, (content, _) in cases.items()} | {"new": "fine"})
+    with pytest.warns(VecraftWarning, match="is not indexed") as warned:
+        result = docs.sync(book)
+    assert result.failed.keys() == cases.keys() and len(warned) == len(cases)
+    for name, (_, reason) in cases.items():
+        assert reason in result.failed[name]
+    assert texts(docs) == before | {"new": "fine"}
+
+
+def test_encodings_and_line_ends_give_the_same_text(docs: vecraft.Collection, book: Path) -> None:
+    forms = ("utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "utf-32")
+    write(book, {f"{form}.md": MENU.replace("\n", "\r\n").encode(form) for form in forms})
+    assert len(docs.sync(write(book, {"mac.md": MENU.replace("\n", "\r")})).added) == 7
+    with pytest.warns(VecraftWarning, match="read as cp1252"):
+        docs.sync(write(book, {"windows.md": MENU.encode("cp1252")}))
+    assert set(texts(docs).values()) == {MENU}
+    page = "<meta charset=koi8-r>Привет".encode("koi8-r")
+    docs.sync(write(book, {"ru.txt": "Привет".encode("cp1251"), "ru.htm": page}), encoding="cp1251")
+    assert [texts(docs)[n] for n in ("ru.txt", "ru.htm", "utf-8.md")] == ["Привет", "Привет", MENU]
+
+
+def test_pages_without_text_are_reported(docs: vecraft.Collection, book: Path) -> None:
+    with pytest.warns(VecraftWarning, match="1 of 2 pages have only pictures"):
+        docs.sync(write(book, {"mixed.pdf": pdf("", "typed")}))
+    assert texts(docs) == {"mixed.pdf": "\ftyped\f"}
+
+
+def test_what_is_left_out(docs: vecraft.Collection, book: Path) -> None:
+    kept = ["a.md", "sub/build/b", "sub/keep.log"]
+    left = [".env", "~$a.docx", "build/a", "sub/a.log", "drafts/a", "db/admin.key", "db/journal/1"]
+    write(book, dict.fromkeys([*kept, *left, "../outside"], "text") | {"logo.png": bytes(99)})
+    write(book, {".gitignore": "\ufeff/build/\r\n*.log\r\n!\r\n", "sub/.gitignore": "!keep.log"})
+    for link, target in {"sub/loop": "..", "out": "../outside", "twin.md": "a.md"}.items():
+        (book / link).symlink_to(target)
+    os.mkfifo(book / "pipe")
+    result = docs.sync(book, exclude="drafts/")
+    assert result.added == [*kept, "twin.md"]
+    assert result.skipped.keys() == {"db/", "logo.png", "out", "pipe", "sub/loop"}
+
+    shutil.rmtree(book / "sub")
+    (book / "sub").symlink_to("sub")
+    with pytest.warns(VecraftWarning, match="sub is not indexed"):
+        assert docs.sync(book, exclude="drafts/").removed == []
+
+
+def test_an_empty_mount_removes_nothing(docs: vecraft.Collection, book: Path) -> None:
+    docs.sync(write(book, {f"old/{n}": f"note {n}" for n in range(11)}))
+    (book / "old").rename(book / "moved")
+    assert len(docs.sync(book).removed) == 11
+    shutil.rmtree(book)
+    with pytest.raises(InvalidArgumentError, match="No such file"):
+        docs.sync(book, force=True)
+    book.mkdir()
+    with pytest.raises(ConflictError, match="lacks 11 of the 11 files"):
+        docs.sync(book)
+    assert docs.count() == 11
+    assert len(docs.sync(book, force=True).removed) == 11 and docs.count() == 0
+
+
+def test_any_path_has_its_own_record(docs: vecraft.Collection, book: Path) -> None:
+    deep = ("語" * 80 + "/") * 3
+    names = [deep + "a", deep + "b", "it's\n100%20", os.fsdecode(b"caf\xe9")]
+    docs.sync(write(book, dict.fromkeys(names, "text")))
+    assert texts(docs).keys() == {*names[:3], r"caf\xe9"}
+    (book / names[0]).unlink()
+    again = docs.sync(book)
+    assert (again.removed, len(again.unchanged), docs.count()) == (names[:1], 3, 3)
+
+
+def test_passages_reach_batches_tables_and_copies(
+    db: vecraft.Database, docs: vecraft.Collection
+) -> None:
+    text = "🐈 " + FILLER + "🐈 The boiler is serviced."
+    docs.upload([{"id": "a", "text": text}])
+    hits = docs.search("boiler", passages=2)
+    best, _ = hits[0].passages
+    assert text[best.start : best.end] == best.text and "**boiler**" in repr(hits)
+    assert docs.search_many(["boiler"], passages=2)[0][0].passages == hits[0].passages
+    assert hits.to_pandas()["passages"][0].startswith(f"line {best.line}: ")
+    assert docs.search("boiler", passages=0)[0].passages == []
+    copy = db.create_collection(f"{docs.name}-copy", embedding="hashing", passages=True)
+    copy.upload(docs.scroll())
+    assert copy.get("a").passages == docs.get("a").passages != []
+    db.drop(copy.name)
