@@ -52,6 +52,7 @@ def main() -> None:
     os.environ["VECRAFT_ENDPOINT"] = endpoint
     with tempfile.TemporaryDirectory() as folder, contextlib.chdir(folder):
         pathlib.Path("vecraft").symlink_to(home / "vecraft")
+        pathlib.Path("examples").symlink_to(home / "examples")
         for page in sys.argv[3:]:
             names: dict[str, Any] = {}
             text = pathlib.Path(page).read_text()

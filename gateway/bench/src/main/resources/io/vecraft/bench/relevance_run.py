@@ -26,6 +26,7 @@ Json = dict[str, Any]
 
 #: As the upload of the Python client has them.
 TEXTS_PER_REQUEST, REQUESTS_AT_ONCE = 128, 4
+TEXT_BYTES_PER_REQUEST = 256 << 10
 #: An evaluation takes up to 1,000, but a large model may not embed so many within its time.
 QUERIES_PER_REQUEST = 250
 SPEED_TEXTS = 256
@@ -90,17 +91,31 @@ def texts_of(file: pathlib.Path) -> Iterator[tuple[str, str]]:
             sys.exit(f"{file}, line {number}: expected a JSON object with _id and text")
 
 
+def batches_of(records: list[Json]) -> Iterator[list[Json]]:
+    first = size = 0
+    for end, record in enumerate(records, 1):
+        size += len(record["text"].encode())
+        if size >= TEXT_BYTES_PER_REQUEST or end in (first + TEXTS_PER_REQUEST, len(records)):
+            yield records[first:end]
+            first, size = end, 0
+
+
 class Server:
     def __init__(self, port: str) -> None:
         self.port = int(port)
         self.warnings: set[str] = set()
 
     def call(self, method: str, path: str, body: Json | None = None) -> Json:
-        connection = http.client.HTTPConnection("127.0.0.1", self.port)
         headers = {"Content-Type": "application/json", "X-Consistency-Level": "strong"}
-        connection.request(method, "/v1/collections/" + path, body and json.dumps(body), headers)
-        answer: Json = json.loads(connection.getresponse().read())
-        connection.close()
+        while True:
+            connection = http.client.HTTPConnection("127.0.0.1", self.port)
+            connection.request(
+                method, "/v1/collections/" + path, body and json.dumps(body), headers
+            )
+            answer: Json = json.loads(connection.getresponse().read())
+            connection.close()
+            if not answer.get("error", {}).get("progress"):
+                break
         if "error" in answer:
             sys.exit(f"{method} {path}: {answer['error']['message']}")
         self.warnings.update(warning["message"] for warning in answer.get("warnings", []))
@@ -109,16 +124,12 @@ class Server:
     def write(self, collection: str, texts: dict[str, str]) -> None:
         # A document without text can be found by no search.
         records = [{"id": id, "text": text} for id, text in texts.items() if text]
-        starts = range(0, len(records), TEXTS_PER_REQUEST)
-        bodies = ({"vectors": records[at : at + TEXTS_PER_REQUEST]} for at in starts)
+        bodies = ({"vectors": batch} for batch in batches_of(records))
+        done = 0
         with ThreadPoolExecutor(REQUESTS_AT_ONCE) as pool:
-            for done, _ in enumerate(
-                pool.map(partial(self.call, "POST", f"{collection}/vectors"), bodies), 1
-            ):
-                if done % 8 == 0:
-                    progress(
-                        f"Embedded about {done * TEXTS_PER_REQUEST:,} of {len(records):,} texts"
-                    )
+            for answer in pool.map(partial(self.call, "POST", f"{collection}/vectors"), bodies):
+                done += len(answer["results"])
+                progress(f"Embedded {done:,} of {len(records):,} texts")
 
     def vectors(self, collection: str, ids: list[str]) -> list[list[float]]:
         found: Json = {}
@@ -132,7 +143,8 @@ class Server:
         return [found[id] for id in ids]
 
     def create_like_set(self, collection: str, **changes: Any) -> Json:
-        embedding: Json = self.call("GET", "set")["embedding"] | changes
+        """With one vector for each text, as the peers have it."""
+        embedding: Json = self.call("GET", "set")["embedding"] | {"passages": False} | changes
         self.call("PUT", collection, {"embedding": embedding})
         return embedding
 
@@ -144,7 +156,7 @@ def check(directory: str) -> Figures:
 
 def rank(directory: str, port: str, model: str) -> Figures:
     labelled, server = LabelledSet(directory), Server(port)
-    server.call("PUT", "set", {"embedding": {"provider": "onnx", "model": model}})
+    server.call("PUT", "set", {"embedding": {"provider": "onnx", "model": model, "passages": True}})
     server.write("set", labelled.documents)
     figures = {}
     for mode in ("text", "vector", "hybrid"):
@@ -165,7 +177,9 @@ def peer(directory: str, port: str, folder: str) -> Figures:
     )
     server.write("queries", labelled.queries)
     ids = [id for id, text in labelled.documents.items() if text]
-    vectors = server.vectors("set", ids)
+    server.create_like_set("whole")
+    server.write("whole", labelled.documents)
+    vectors = server.vectors("whole", ids)
     rows = [
         {"id": id, "text": labelled.documents[id], "vector": v}
         for id, v in zip(ids, vectors, strict=True)

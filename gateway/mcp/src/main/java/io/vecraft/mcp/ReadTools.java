@@ -58,7 +58,8 @@ final class ReadTools {
 
   /** The records that pass the filter, and their number at the same moment. */
   private static ObjectNode list(ToolCall call, ObjectNode body) {
-    for (String argument : List.of("mode", "match", "typos", "prefix", "synonyms", "using", "passages")) {
+    for (String argument :
+        List.of("mode", "match", "typos", "prefix", "synonyms", "using", "passages")) {
       if (call.has(argument)) {
         throw Checks.invalid("it needs a text or a vector to search for", argument);
       }
