@@ -59,6 +59,7 @@ if TYPE_CHECKING:
     from .audit import AuditEvent
     from .batch import DeleteMatching, IfMatches, Matched, PatchMatching, WriteBatchResult
     from .caller import AccessDecision, Caller, Right
+    from .erasures import Erasure, ErasurePlace
     from .evaluation import Evaluation
 else:
     #: The modules that a search does not need, with their names. Each takes milliseconds to import.
@@ -69,6 +70,7 @@ else:
         "audit": ("AuditEvent",),
         "batch": ("DeleteMatching", "IfMatches", "Matched", "PatchMatching", "WriteBatchResult"),
         "caller": ("AccessDecision", "Caller", "Right"),
+        "erasures": ("Erasure", "ErasurePlace"),
         "evaluation": ("Evaluation",),
     }
 
@@ -105,6 +107,8 @@ __all__ = [
     "Delete",
     "DeleteMatching",
     "DeleteResult",
+    "Erasure",
+    "ErasurePlace",
     "Evaluation",
     "Facet",
     "FacetValue",

@@ -7,6 +7,7 @@ import contextlib
 import dataclasses
 import os
 from collections.abc import AsyncIterator, Iterable, Mapping, Sequence
+from time import monotonic
 from types import TracebackType
 from typing import Any, TypeVar, overload
 from uuid import UUID
@@ -19,7 +20,7 @@ from ._call import Call
 from ._copies import Origins
 from ._embedding import Embedding, Passages, gets_passages
 from ._endpoint import endpoint_of, no_connection
-from ._lazy import audit, batch, batches, caller, evaluation, httpx
+from ._lazy import audit, batch, batches, caller, erasures, evaluation, httpx
 from ._many import SearchMany, SearchManyResponse
 from ._proxy import proxy_for
 from ._queries import Queries, are_several, may_be_several
@@ -662,6 +663,87 @@ class AsyncOperations(AsyncAccessOperations):
         """Deletes all records of a tenant."""
         name = _values.tenant_name(tenant)
         return await self._run(_calls.delete_tenant(collection, name, request_id))
+
+    async def erase(
+        self,
+        collection: str,
+        *,
+        ids: Iterable[RecordId] | RecordId | None = None,
+        filters: Filter | None = None,
+        reason: str | None = None,
+        request_id: str | None = None,
+    ) -> erasures.Erasure:
+        """Erases records from every moment at once, and later from every file. There is no undo."""
+        if (ids is None) == (filters is None):
+            raise _values.refused("give ids or filters, one of them", "ids")
+        call = erasures.begin(
+            request_id,
+            collection=collection,
+            ids=None if ids is None else list(dict.fromkeys(_values.record_ids(ids))),
+            filters=None if filters is None else _values.filter_of(filters),
+            reason=reason,
+        )
+        return await self._run(call)
+
+    async def erase_tenant(
+        self,
+        collection: str,
+        tenant: str | int | UUID,
+        *,
+        reason: str | None = None,
+        request_id: str | None = None,
+    ) -> erasures.Erasure:
+        """Erases all that was written for a tenant. There is no undo."""
+        name = _values.tenant_name(tenant)
+        if self._tenant not in (None, name):
+            raise _values.refused(f"these are the calls of tenant {self._tenant}", "tenant")
+        return await self._run(
+            erasures.begin(request_id, name, collection=collection, scope="tenant", reason=reason)
+        )
+
+    async def erase_collection(
+        self,
+        name: str,
+        *,
+        collection_id: int | None = None,
+        reason: str | None = None,
+        request_id: str | None = None,
+    ) -> erasures.Erasure:
+        """Drops a collection, unless it was dropped, and erases its records. There is no undo."""
+        call = erasures.begin(
+            request_id,
+            collection=name,
+            collection_id=collection_id,
+            scope="collection",
+            reason=reason,
+        )
+        return await self._run(call)
+
+    async def get_erasure(self, erasure_id: str, *, verify: bool = False) -> erasures.Erasure:
+        """How far an erasure has come. With ``verify`` every place is inspected again."""
+        return await self._run(erasures.one(erasure_id, verify))
+
+    async def list_erasures(self) -> list[erasures.Erasure]:
+        """The erasures, the newest first."""
+        found, cursor = await self._run(erasures.page(None))
+        while cursor:
+            more, cursor = await self._run(erasures.page(cursor))
+            found += more
+        return found
+
+    async def wait_for_erasure(
+        self, erasure_id: str, *, timeout: float | None = None
+    ) -> erasures.Erasure:
+        """Waits until no file holds the contents, by default for hours.
+
+        ConflictError if it is blocked; DeadlineExceededError after ``timeout`` seconds.
+        """
+        began = monotonic()
+        while True:
+            now = await self.get_erasure(erasure_id)
+            if erasures.is_done(now, late=timeout is not None and monotonic() - began >= timeout):
+                return now
+            await asyncio.sleep(0.5)
 
     async def compact_collection(self, name: str) -> None:
         """Starts to remove versions that are older than the time-travel window, which the server

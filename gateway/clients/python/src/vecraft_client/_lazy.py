@@ -12,6 +12,7 @@ __all__ = [
     "batch",
     "batches",
     "caller",
+    "erasures",
     "evaluation",
     "httpx",
     "uploads",
@@ -33,13 +34,14 @@ if TYPE_CHECKING:
 
     from . import _batches as batches
     from . import _upload as uploads
-    from . import access, audit, batch, caller, evaluation
+    from . import access, audit, batch, caller, erasures, evaluation
 else:
     httpx = Module("httpx")
     access = Module(".access")
     audit = Module(".audit")
     batch = Module(".batch")
     caller = Module(".caller")
+    erasures = Module(".erasures")
     evaluation = Module(".evaluation")
     batches = Module("._batches")
     uploads = Module("._upload")

@@ -32,6 +32,7 @@ if TYPE_CHECKING:
     from ._answers import HitLists, Hits, Records, Scroll
     from ._collection import Collection
     from ._database import Database
+    from ._erasure import Erasure
     from ._errors import ServerStartError
     from ._sync.result import SyncResult
 
@@ -39,6 +40,7 @@ __all__ = [
     "Analysis",
     "Collection",
     "Database",
+    "Erasure",
     "Evaluation",
     "Facet",
     "HitLists",

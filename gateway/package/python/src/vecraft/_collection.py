@@ -35,6 +35,7 @@ from vecraft_client.options import (
 
 from . import _files, _sync
 from ._answers import HitLists, Hits, Records, Scroll
+from ._erasure import Erasure
 from ._sync.result import SyncResult
 
 
@@ -98,6 +99,10 @@ class Collection:
     def delete_tenant(self, name: str | int | UUID) -> models.DeleteResult:
         """Deletes all records of a tenant."""
         return self._client.delete_tenant(self.name, name)
+
+    def erase_tenant(self, name: str | int | UUID, *, reason: str | None = None) -> Erasure:
+        """Erases all that was written for a tenant. There is no undo."""
+        return Erasure.of(self._client, self._client.erase_tenant(self.name, name, reason=reason))
 
     # --- writes ---
 
@@ -237,6 +242,17 @@ class Collection:
         Returns how many; an id without a record counts, too.
         """
         return self._client.delete_many(self.name, ids=ids, filters=filters).deleted
+
+    def erase(
+        self,
+        ids: Iterable[models.RecordId] | models.RecordId | None = None,
+        *,
+        filters: models.Filter | None = None,
+        reason: str | None = None,
+    ) -> Erasure:
+        """Erases records from every moment at once, and later from every file. There is no undo."""
+        begun = self._client.erase(self.name, ids=ids, filters=filters, reason=reason)
+        return Erasure.of(self._client, begun)
 
     # --- reads ---
 

@@ -27,6 +27,7 @@ from vecraft_client.options import CollectionOptions, Unpack
 
 from . import _backup, _console, _files, _models
 from ._collection import Collection
+from ._erasure import Erasure
 from ._folder import Folder
 from ._transport import FolderTransport
 
@@ -201,6 +202,14 @@ class Database:
         except NotFoundError:
             if not missing_ok:
                 raise
+
+    def erase_collection(self, name: str, *, reason: str | None = None) -> Erasure:
+        """Drops a collection, unless it was dropped, and erases its records. There is no undo."""
+        return Erasure.of(self.client, self.client.erase_collection(name, reason=reason))
+
+    def erasure(self, erasure_id: str) -> Erasure:
+        """How far an erasure has come."""
+        return Erasure.of(self.client, self.client.get_erasure(erasure_id))
 
     def swap(self, first: str, second: str) -> None:
         """Exchanges the names of two collections, at one moment for all readers."""

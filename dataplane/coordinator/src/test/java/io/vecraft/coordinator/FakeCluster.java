@@ -15,6 +15,7 @@ import io.vecraft.proto.journal.AppendBatchRequest;
 import io.vecraft.proto.journal.AppendBatchResponse;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CreateCollection;
+import io.vecraft.proto.journal.ErasureFinding;
 import io.vecraft.proto.journal.FindRememberedRequest;
 import io.vecraft.proto.journal.FindRememberedResponse;
 import io.vecraft.proto.journal.FindReuseRequest;
@@ -22,6 +23,7 @@ import io.vecraft.proto.journal.FindReuseResponse;
 import io.vecraft.proto.journal.GetOffsetRequest;
 import io.vecraft.proto.journal.GetOffsetResponse;
 import io.vecraft.proto.journal.Operation;
+import io.vecraft.proto.journal.PendingErasure;
 import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.PullResponse;
 import io.vecraft.proto.journal.Record;
@@ -176,6 +178,11 @@ public final class FakeCluster {
 
     @Override
     public void awaitCatalog(long stamp, Deadline deadline) {}
+
+    @Override
+    public List<ErasureFinding> inspect(List<PendingErasure> erasures, Deadline deadline) {
+      throw new UnsupportedOperationException();
+    }
 
     @Override
     public void compact(long collectionId) {}

@@ -3,6 +3,7 @@ package io.vecraft.edge;
 import io.vecraft.common.rpc.Tracing;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.write.CollectionAdmin;
+import io.vecraft.coordinator.write.Eraser;
 import io.vecraft.coordinator.write.Lineage;
 import io.vecraft.coordinator.write.WritePath;
 import io.vecraft.edge.call.Health;
@@ -37,6 +38,7 @@ import java.util.function.Supplier;
  * @param tracing spans of requests
  * @param audit the audit log
  * @param store keeps sessions, tokens and the last uses of keys
+ * @param eraser erasures
  */
 public record GatewayParts(
     QueryProcessor query,
@@ -55,4 +57,5 @@ public record GatewayParts(
     Metrics metrics,
     Tracing tracing,
     AuditParts audit,
-    Optional<MetaStore> store) {}
+    Optional<MetaStore> store,
+    Eraser eraser) {}

@@ -16,6 +16,7 @@ import io.vecraft.edge.call.CallFactory;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.Cluster;
 import io.vecraft.edge.call.CollectionService;
+import io.vecraft.edge.call.ErasureService;
 import io.vecraft.edge.call.Health;
 import io.vecraft.edge.call.Journals;
 import io.vecraft.edge.call.MeasuredReads;
@@ -26,6 +27,7 @@ import io.vecraft.edge.call.RequestSpans;
 import io.vecraft.edge.call.Searches;
 import io.vecraft.edge.call.Services;
 import io.vecraft.edge.call.SessionTokens;
+import io.vecraft.edge.call.TenantGrants;
 import io.vecraft.edge.call.TextEmbedder;
 import io.vecraft.edge.call.Traffic;
 import io.vecraft.edge.call.Writes;
@@ -212,7 +214,13 @@ public final class GatewayServer implements AutoCloseable {
         parts.metrics(),
         catalog,
         new AuditService(parts.audit().partition(), writer, calls, catalog, inFlight),
-        AccessServices.of(parts.collections(), parts.catalogs(), keys, audit));
+        AccessServices.of(parts.collections(), parts.catalogs(), keys, audit),
+        new ErasureService(
+            parts.eraser(),
+            parts.archive(),
+            audit,
+            new TenantGrants(catalog, keys),
+            !parts.ancestors().isEmpty()));
   }
 
   private static Map<String, Double> values(Limits limits) {

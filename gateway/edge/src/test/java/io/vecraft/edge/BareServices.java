@@ -48,6 +48,7 @@ public final class BareServices {
         metrics,
         () -> catalog,
         null,
+        null,
         null);
   }
 }

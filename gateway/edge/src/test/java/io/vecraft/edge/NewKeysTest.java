@@ -155,7 +155,8 @@ class NewKeysTest {
             new Metrics(),
             Tracing.none(),
             new AuditParts(null, AuditSettings.READ_ONLY),
-            Optional.empty()),
+            Optional.empty(),
+            null),
         List.of(),
         GrpcStart.AT_FIRST_CALL);
   }

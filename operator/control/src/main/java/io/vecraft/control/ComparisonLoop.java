@@ -134,6 +134,10 @@ final class ComparisonLoop implements AutoCloseable {
     nodes.forEach(node -> questions.put(node.getName(), () -> checksum(node, shard, stamp)));
     var sums = new ReplicaSums(Questions.ask(questions));
     if (!sums.suspects().isEmpty()) {
+      if (catalogs.refresh().cluster().getErasureStamp() > stamp) {
+        // An erasure changes the past, and one replica may have been read before it.
+        return false;
+      }
       LOG.error(
           "the replicas of shard {} of collection {} differ at timestamp {}: {}",
           shard.shard(),

@@ -280,12 +280,15 @@ final class ReadPlanner implements AutoCloseable {
     requireNotInFuture(options, barrier.stamp());
     requireExisted(collection, options);
     long reach = reach(collection, options, barrier, started);
+    // An erasure changes the past too, so a replica must have reached it.
+    long erased = Math.min(collection.getErasureStamp(), barrier.stamp());
     List<ShardId> shards = shards(collection, wanted);
     List<Target> targets =
         ahead
             .of(collection, reach)
             .map(waits -> waits.targets(options.allowPartial()))
-            .orElseGet(() -> awaitShards(shards, reach, barrier.stamp(), options));
+            .orElseGet(
+                () -> awaitShards(shards, Math.max(reach, erased), barrier.stamp(), options));
     if (wouldHoldBack(targets, options)) {
       targets = awaitShards(shards, barrier.stamp(), barrier.stamp(), options);
     }
@@ -429,12 +432,13 @@ final class ReadPlanner implements AutoCloseable {
     return TimeUnit.MILLISECONDS.toNanos(options.maxStalenessMs());
   }
 
-  /** The smallest S that the read may have. */
+  /** What the replicas must have reached: the smallest S, and the newest erasure. */
   private long floor(CollectionState collection, ReadOptions options) {
     if (options.asOf().isPresent()) {
-      return options.asOf().getAsLong();
+      return Math.max(options.asOf().getAsLong(), collection.getErasureStamp());
     }
-    return Math.max(
+    return Longs.max(
+        collection.getErasureStamp(),
         Longs.max(collection.getCreatedStamp(), collection.getHistoryFrom(), cluster.startStamp()),
         // A child that is behind its split may lack writes that all replicas of its parent had.
         Longs.max(options.sessionStamp(), options.minRequiredStamp(), collection.getSplitStamp()));

@@ -58,7 +58,7 @@ final class ResultCache {
    * A query tree against one state of a collection.
    *
    * @param definedAt the same contents may name other records after a change of the definition or
-   *     of the shards
+   *     of the shards, or after an erasure
    * @param tree the bytes of its message, so that no option can be left out
    * @param roleFilter differs from the same filter in the tree: it also hides examples
    * @param contents by shard

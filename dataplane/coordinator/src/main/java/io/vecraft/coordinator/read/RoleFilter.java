@@ -141,7 +141,7 @@ final class RoleFilter {
       // These take no filter, so their results are cut.
       case FETCH, VALUES -> task;
       case TEXT_STATISTICS, SPELLINGS, SPARSE_STATISTICS, KIND_NOT_SET -> task;
-      case TENANTS, DELETES ->
+      case TENANTS, DELETES, VERSIONS ->
           throw new IllegalArgumentException("no query lists tenants or deletes");
     };
   }

@@ -160,9 +160,11 @@ final class TreeReads {
   private Found cachedOr(
       QuerySpec request, ReadPlan plan, Optional<long[]> known, Supplier<Found> run) {
     // Several trees would evict what single ones repeat.
+    // A replica that takes over a read from before an erasure may not know of that yet.
     if (!cache.enabled()
         || request.trees().size() != 1
-        || request.trees().getFirst().getUncached()) {
+        || request.trees().getFirst().getUncached()
+        || plan.asOf() < plan.collection().getErasureStamp()) {
       return run.get();
     }
     Optional<ResultCache.Key> key = known.flatMap(applied -> key(request, plan, applied));
@@ -185,7 +187,10 @@ final class TreeReads {
         .map(contents ->
             new ResultCache.Key(
                 collection.getId(),
-                Math.max(collection.getSchemaStamp(), collection.getSplitStamp()),
+                Longs.max(
+                    collection.getSchemaStamp(),
+                    collection.getSplitStamp(),
+                    collection.getErasureStamp()),
                 plan.tenant(),
                 new ResultCache.Bytes(request.trees().getFirst()),
                 RoleFilter.of(plan, request.options()).bytes(),

@@ -69,7 +69,12 @@ final class Operations {
 
   /** The delete of a record that was read; it holds while the record has that version. */
   static Operation deleteOf(CollectionState collection, Optional<String> tenant, RecordView read) {
-    var item = new WriteItem.Delete(read.id(), Condition.ifVersion(read.version()));
+    return deleteOf(collection, tenant, read.id(), read.version());
+  }
+
+  static Operation deleteOf(
+      CollectionState collection, Optional<String> tenant, String id, long version) {
+    var item = new WriteItem.Delete(id, Condition.ifVersion(version));
     Operation.Builder operation = of(collection, tenant, item).toBuilder();
     operation.getDeleteBuilder().setVersionRead(true);
     return operation.build();

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -230,8 +231,22 @@ public final class ShardDirectory {
 
   private void removeAllBut(
       Optional<Manifest> kept, Optional<Manifest> previous, Set<String> spared) throws IOException {
+    for (Path file : allBut(kept, previous, spared)) {
+      Files.deleteIfExists(file);
+    }
+  }
+
+  /** A file that is not spared, and belongs to no stored checkpoint that passes a test. */
+  public Optional<Path> fileBesides(Predicate<Manifest> accepted, Set<String> spared)
+      throws IOException {
+    return allBut(load().filter(accepted), loadPrevious().filter(accepted), spared).stream()
+        .findFirst();
+  }
+
+  private List<Path> allBut(
+      Optional<Manifest> kept, Optional<Manifest> previous, Set<String> spared) throws IOException {
     if (!Files.isDirectory(path)) {
-      return;
+      return List.of();
     }
     Set<String> names = new HashSet<>(spared);
     kept.ifPresent(manifest -> {
@@ -242,11 +257,9 @@ public final class ShardDirectory {
       names.add(Manifest.PREVIOUS);
       manifest.contents().all().stream().map(StoredFile::name).forEach(names::add);
     });
-    for (Path file : list(path)) {
-      if (!names.contains(String.valueOf(file.getFileName()))) {
-        Files.deleteIfExists(file);
-      }
-    }
+    return list(path).stream()
+        .filter(file -> !names.contains(String.valueOf(file.getFileName())))
+        .toList();
   }
 
   /**
@@ -359,15 +372,33 @@ public final class ShardDirectory {
     return Optional.of(aside);
   }
 
+  /** The directories of copies that are in progress, or that a crash has left. */
+  public List<ShardDirectory> copies() {
+    return Stream.of(staged(), staged().incoming(), source(), source().incoming(), forChild(shard))
+        .filter(copy -> Files.isDirectory(copy.path))
+        .toList();
+  }
+
+  /** All that a node's directory has of a collection, by name. */
+  public static List<Path> ofCollection(Path node, long id) throws IOException {
+    try {
+      return list(node.toAbsolutePath().resolve(COLLECTION + id)).stream().sorted().toList();
+    } catch (NoSuchFileException e) {
+      return List.of();
+    }
+  }
+
+  public static boolean isQuarantined(Path directory) {
+    return directory.toString().endsWith(DAMAGED);
+  }
+
   /** Removes the directory of a shard that is no more. */
   public void remove() throws IOException {
     remove(path);
     remove(aside);
-    remove(staged().path);
-    remove(staged().incoming().path);
-    remove(source().path);
-    remove(source().incoming().path);
-    remove(forChild(shard).path);
+    for (ShardDirectory copy : copies()) {
+      copy.discard();
+    }
     if (Files.isDirectory(collection) && list(collection).isEmpty()) {
       Files.deleteIfExists(collection);
     }

@@ -83,7 +83,12 @@ public final class ReplicaComparison implements AutoCloseable {
       each.getValue().awaitFrontier(stamp, Deadline.afterMillis(CATCH_UP_MS));
       sums.put(each.getKey().name(), each.getValue().checksum(stamp));
     }
-    return new ReplicaSums(sums);
+    // One replica may have learned of an erasure before another was read.
+    boolean erased =
+        whole.keySet().stream()
+            .flatMap(node -> node.registry().find(shard).stream())
+            .anyMatch(replica -> replica.hidesAt(stamp));
+    return new ReplicaSums(erased ? Map.of() : sums);
   }
 
   @Override

@@ -9,6 +9,8 @@ import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.ReplicaMap;
 import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.journal.clock.StampClock;
+import io.vecraft.proto.journal.ErasureFinding;
+import io.vecraft.proto.journal.PendingErasure;
 import io.vecraft.proto.journal.ReplicaStage;
 import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.storage.checkpoint.Manifest;
@@ -408,6 +410,11 @@ public final class StorageNode implements StorageNodeView, CheckpointSource, Aut
    */
   public int compact() {
     return upkeep.compactor().compactAll();
+  }
+
+  @Override
+  public List<ErasureFinding> inspect(List<PendingErasure> erasures, Deadline deadline) {
+    return upkeep.erased().of(erasures);
   }
 
   @Override

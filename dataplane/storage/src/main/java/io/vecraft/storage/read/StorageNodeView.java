@@ -4,6 +4,8 @@ import io.vecraft.common.Deadline;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.NodePool;
+import io.vecraft.proto.journal.ErasureFinding;
+import io.vecraft.proto.journal.PendingErasure;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -64,4 +66,11 @@ public interface StorageNodeView {
    * @throws VecraftException {@code unavailable}
    */
   void compact(long collectionId);
+
+  /**
+   * What the node's memory and files still hold of the contents that erasures cover.
+   *
+   * @throws VecraftException {@code deadline_exceeded} or {@code unavailable}
+   */
+  List<ErasureFinding> inspect(List<PendingErasure> erasures, Deadline deadline);
 }

@@ -35,7 +35,7 @@ import java.util.function.Predicate;
  * <p>Invariants: records are applied by ascending stamp, and none arrives at or below the closed
  * stamp of its partition. The frontier never falls.
  *
- * <p>Not thread-safe, except for {@link #frontier()}.
+ * <p>Not thread-safe, except for {@link #frontier()} and {@link #catalog()}.
  */
 public final class PartitionMerge {
   private final int dataPartition;
@@ -44,7 +44,7 @@ public final class PartitionMerge {
   private final Source transaction;
   private final Source system;
   private final Map<Long, TransactionOutcome> outcomes = new HashMap<>();
-  private Catalog catalog;
+  private volatile Catalog catalog;
   private volatile long frontier;
   private long appliedStamp;
 
@@ -418,6 +418,7 @@ public final class PartitionMerge {
       catalog
           .collection(shard.id().collectionId())
           .ifPresent(collection -> shard.defineVectors(collection.getDefinition()));
+      shard.decideBy(catalog.erasures());
       apply.run();
     } catch (DamagedBlockException e) {
       target.damaged(shard, e);

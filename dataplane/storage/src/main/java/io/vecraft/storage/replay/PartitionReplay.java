@@ -6,6 +6,7 @@ import io.vecraft.common.Waits;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.JournalApi;
+import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.StampClock;
 import io.vecraft.proto.journal.GetOffsetRequest;
@@ -491,6 +492,11 @@ public final class PartitionReplay implements AutoCloseable {
   /** The history up to here is complete and applied. */
   public long frontier() {
     return merge.frontier();
+  }
+
+  /** What SYSTEM adds up to at the frontier. */
+  public Catalog catalog() {
+    return merge.catalog();
   }
 
   /** Whether it has, at least once, applied all that the journal was known to have. */

@@ -98,8 +98,12 @@ public final class Transactions {
       Optional<ShardId> shard = shardOf(operation, catalog);
       boolean holds =
           shard.isPresent()
-              && OperationEffect.decide(
-                      operation, before.version(shard.get(), OperationEffect.id(operation)))
+              && catalog
+                      .erasures()
+                      .decide(
+                          operation,
+                          transaction.getStamp(),
+                          before.version(shard.get(), OperationEffect.id(operation)))
                   == Verdict.HOLDS;
       if (!holds) {
         failed.add(i);

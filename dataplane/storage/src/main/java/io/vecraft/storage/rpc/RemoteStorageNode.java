@@ -16,11 +16,14 @@ import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.client.GrpcJournalApi;
 import io.vecraft.proto.journal.ClusterState;
 import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.ErasureFinding;
+import io.vecraft.proto.journal.PendingErasure;
 import io.vecraft.proto.storage.AwaitCatalogRequest;
 import io.vecraft.proto.storage.CatalogRequest;
 import io.vecraft.proto.storage.CatalogResponse;
 import io.vecraft.proto.storage.CompactRequest;
 import io.vecraft.proto.storage.DecideRequest;
+import io.vecraft.proto.storage.InspectErasedRequest;
 import io.vecraft.proto.storage.PinRequest;
 import io.vecraft.proto.storage.StorageServiceGrpc;
 import io.vecraft.proto.storage.WatchResponse;
@@ -204,6 +207,15 @@ public final class RemoteStorageNode implements StorageNodeView, AutoCloseable {
         StorageServiceGrpc.getDecideMethod(),
         DecideRequest.newBuilder().setTransactionStamp(transactionStamp).build(),
         deadline);
+  }
+
+  @Override
+  public List<ErasureFinding> inspect(List<PendingErasure> erasures, Deadline deadline) {
+    return call(
+            StorageServiceGrpc.getInspectErasedMethod(),
+            InspectErasedRequest.newBuilder().addAllErasures(erasures).build(),
+            deadline)
+        .getFindingsList();
   }
 
   @Override

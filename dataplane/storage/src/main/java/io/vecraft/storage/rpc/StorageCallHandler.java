@@ -25,6 +25,8 @@ import io.vecraft.proto.storage.FilterNode;
 import io.vecraft.proto.storage.GetRequest;
 import io.vecraft.proto.storage.HistoryRequest;
 import io.vecraft.proto.storage.HistoryResponse;
+import io.vecraft.proto.storage.InspectErasedRequest;
+import io.vecraft.proto.storage.InspectErasedResponse;
 import io.vecraft.proto.storage.NumberResponse;
 import io.vecraft.proto.storage.OutcomesResponse;
 import io.vecraft.proto.storage.PinRequest;
@@ -423,6 +425,17 @@ final class StorageCallHandler extends StorageServiceGrpc.StorageServiceImplBase
           }
           return answer.build();
         });
+  }
+
+  @Override
+  public void inspectErased(
+      InspectErasedRequest request, StreamObserver<InspectErasedResponse> observer) {
+    calls.answer(
+        observer,
+        deadline ->
+            InspectErasedResponse.newBuilder()
+                .addAllFindings(node.inspect(request.getErasuresList(), deadline))
+                .build());
   }
 
   @Override

@@ -7,6 +7,8 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.proto.journal.ErasureFinding;
+import io.vecraft.proto.journal.PendingErasure;
 import io.vecraft.proto.storage.WatchResponse;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
@@ -75,6 +77,11 @@ class NodeStatesTest {
 
     @Override
     public void awaitCatalog(long stamp, Deadline deadline) {}
+
+    @Override
+    public List<ErasureFinding> inspect(List<PendingErasure> erasures, Deadline deadline) {
+      throw new UnsupportedOperationException();
+    }
 
     @Override
     public void compact(long collectionId) {}

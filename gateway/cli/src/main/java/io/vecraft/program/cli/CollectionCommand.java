@@ -46,6 +46,7 @@ import picocli.CommandLine.Spec;
       CollectionCommand.Swap.class,
       CollectionCommand.Compact.class,
       CollectionCommand.Drop.class,
+      EraseCommand.OfCollection.class,
       CollectionRestoreCommand.class,
       CommandLine.HelpCommand.class
     })

@@ -27,11 +27,12 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     description =
-        "List, count and delete the tenants of a collection. Commands for records take --tenant.",
+        "List, count, delete and erase the tenants of a collection. Commands for records take --tenant.",
     subcommands = {
       TenantCommand.ListAll.class,
       TenantCommand.Count.class,
       TenantCommand.Delete.class,
+      EraseCommand.OfTenant.class,
       CommandLine.HelpCommand.class
     })
 final class TenantCommand implements Runnable {
@@ -42,7 +43,7 @@ final class TenantCommand implements Runnable {
     throw new ParameterException(spec.commandLine(), "Missing command");
   }
 
-  private static String checked(String tenant) {
+  static String checked(String tenant) {
     if (!Tenants.isName(tenant)) {
       throw new UsageException(Tenants.RULE);
     }

@@ -96,6 +96,8 @@ public final class Vecraft implements Runnable {
           DeleteCommand.class,
           HistoryCommand.class,
           UndoCommand.class,
+          EraseCommand.class,
+          ErasureCommand.class,
           JournalCommand.class,
           AuditCommand.class,
           SnapshotCommand.class,

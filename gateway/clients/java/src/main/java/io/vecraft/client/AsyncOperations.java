@@ -650,6 +650,23 @@ public final class AsyncOperations {
             DeleteResult::of));
   }
 
+  /** See {@link Operations#erase}. */
+  public CompletableFuture<Erasure> erase(String collection, EraseSpec what) {
+    return send(() -> what.call(collection, tenant));
+  }
+
+  /** See {@link Operations#erasure}. */
+  public CompletableFuture<Erasure> erasure(String id) {
+    return info(Erasure.PATH + "/" + RestRequest.encode(id), answer -> Erasure.of(answer.body()));
+  }
+
+  /** See {@link Operations#verifyErasure}. */
+  public CompletableFuture<Erasure> verifyErasure(String id) {
+    return info(
+        Erasure.PATH + "/" + RestRequest.encode(id) + "/verify",
+        answer -> Erasure.of(answer.body()));
+  }
+
   /** See {@link Operations#compactCollection}. */
   public CompletableFuture<Void> compactCollection(String name) {
     return send(() ->

@@ -472,6 +472,21 @@ public abstract class Operations {
     return await(async.deleteTenant(collection, name));
   }
 
+  /** Erases records from every moment at once, and later from every file. There is no undo. */
+  public Erasure erase(String collection, EraseSpec what) {
+    return await(async.erase(collection, what));
+  }
+
+  /** How far an erasure has come. */
+  public Erasure erasure(String id) {
+    return await(async.erasure(id));
+  }
+
+  /** The same after every place was inspected again. */
+  public Erasure verifyErasure(String id) {
+    return await(async.verifyErasure(id));
+  }
+
   /**
    * Starts to remove versions that are older than the time-travel window, which the server also
    * does by itself when there are many.

@@ -281,4 +281,9 @@ public final class Access {
   public String toString() {
     return "Access" + grants;
   }
+
+  /** Whether it may erase the records of a tenant; with the empty name, all of the collection. */
+  public boolean mayErase(String collection, String tenant) {
+    return !of(Permission.RECORDS_ERASE).on(collection, tenant).isEmpty();
+  }
 }

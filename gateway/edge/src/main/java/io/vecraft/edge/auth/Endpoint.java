@@ -9,6 +9,7 @@ import static io.vecraft.edge.auth.Permission.COLLECTION_MANAGE;
 import static io.vecraft.edge.auth.Permission.COLLECTION_READ;
 import static io.vecraft.edge.auth.Permission.JOURNAL_READ;
 import static io.vecraft.edge.auth.Permission.RECORDS_DELETE;
+import static io.vecraft.edge.auth.Permission.RECORDS_ERASE;
 import static io.vecraft.edge.auth.Permission.RECORDS_HISTORY;
 import static io.vecraft.edge.auth.Permission.RECORDS_READ;
 import static io.vecraft.edge.auth.Permission.RECORDS_WRITE;
@@ -66,6 +67,17 @@ public enum Endpoint {
 
   LIST_TENANTS(RECORDS_READ, WHOLE_COLLECTION, "vecraft.v1.TenantService/ListTenants"),
   DELETE_TENANT(RECORDS_DELETE, COLLECTION, "vecraft.v1.TenantService/DeleteTenant"),
+  ERASE(
+      RECORDS_ERASE,
+      COLLECTION,
+      "vecraft.v1.ErasureService/Erase",
+      "vecraft.v1.ErasureService/PreviewErasure"),
+  GET_ERASURE(
+      AUDIT_READ,
+      CALLER,
+      "vecraft.v1.ErasureService/GetErasure",
+      "vecraft.v1.ErasureService/VerifyErasure"),
+  LIST_ERASURES(RECORDS_ERASE, VISIBLE, "vecraft.v1.ErasureService/ListErasures"),
 
   LIST_COLLECTIONS(COLLECTION_READ, VISIBLE, "vecraft.v1.CollectionService/ListCollections"),
   GET_COLLECTION(COLLECTION_READ, DEFINITION, "vecraft.v1.CollectionService/GetCollection"),
@@ -214,6 +226,7 @@ public enum Endpoint {
           GET_COLLECTION,
           CHECKSUMS,
           LIST_TENANTS,
+          ERASE,
           DELETE_TENANT ->
           false;
       default -> true;
@@ -248,6 +261,9 @@ public enum Endpoint {
   /** What a caller needs, in Markdown, for the reference. */
   public String requirement() {
     String grant = "`" + permission.text() + "`";
+    if (this == GET_ERASURE) {
+      return "`records.erase` on what it erases, or " + grant;
+    }
     if (this == CREATE_TOKEN) {
       return "any key or session";
     }

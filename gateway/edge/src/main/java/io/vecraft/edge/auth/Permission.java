@@ -9,6 +9,7 @@ public enum Permission {
   RECORDS_READ,
   RECORDS_WRITE,
   RECORDS_DELETE,
+  RECORDS_ERASE,
   RECORDS_HISTORY,
   COLLECTION_READ,
   COLLECTION_MANAGE,
@@ -39,7 +40,13 @@ public enum Permission {
   /** Whether a grant that is limited to a tenant gives it. */
   boolean isOnTenants() {
     return switch (this) {
-      case RECORDS_READ, RECORDS_WRITE, RECORDS_DELETE, RECORDS_HISTORY, COLLECTION_READ -> true;
+      case RECORDS_READ,
+          RECORDS_WRITE,
+          RECORDS_DELETE,
+          RECORDS_ERASE,
+          RECORDS_HISTORY,
+          COLLECTION_READ ->
+          true;
       default -> false;
     };
   }
@@ -47,7 +54,13 @@ public enum Permission {
   /** Whether calls that need it may change something. */
   public boolean writes() {
     return switch (this) {
-      case RECORDS_WRITE, RECORDS_DELETE, COLLECTION_MANAGE, CLUSTER_MANAGE, ACCESS_MANAGE -> true;
+      case RECORDS_WRITE,
+          RECORDS_DELETE,
+          RECORDS_ERASE,
+          COLLECTION_MANAGE,
+          CLUSTER_MANAGE,
+          ACCESS_MANAGE ->
+          true;
       default -> false;
     };
   }

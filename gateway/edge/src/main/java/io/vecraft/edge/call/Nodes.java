@@ -117,7 +117,9 @@ public final class Nodes {
     Catalog known = catalog.get();
     boolean stores = storesIn(known, node);
     boolean keeps = partitions(known, lineage.status().getPartitionsList(), node) > 0;
-    if (!stores && !keeps && !isJournalOfAPool(node)) {
+    // An erasure waits for a lost node even after its replicas were rebuilt elsewhere.
+    boolean givenUp = forced && known.cluster().getErasureStamp() != 0;
+    if (!stores && !keeps && !givenUp && !isJournalOfAPool(node)) {
       throw new VecraftException(ErrorCode.NOT_FOUND, "no node " + node + " is known", "node");
     }
     if (stores && keeps) {

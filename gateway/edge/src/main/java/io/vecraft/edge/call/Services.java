@@ -22,7 +22,8 @@ public record Services(
     Metrics metrics,
     Supplier<Catalog> catalog,
     AuditService audit,
-    AccessServices access) {
+    AccessServices access,
+    ErasureService erasures) {
 
   /** Several searches in one call. */
   public BatchSearches batchSearches() {

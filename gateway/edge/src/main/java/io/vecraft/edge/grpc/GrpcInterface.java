@@ -58,6 +58,7 @@ public final class GrpcInterface {
             new CollectionGrpc(runner, convert, services.collections(), services.reads()),
             new LineageGrpc(runner, convert, services),
             new AuditGrpc(runner, services.audit(), convert),
+            new ErasureGrpc(runner, convert, services.erasures()),
             new ArchiveGrpc(runner, services.archives()),
             new IdentityGrpc(runner, convert, services),
             new MetaGrpc(runner, convert, services));

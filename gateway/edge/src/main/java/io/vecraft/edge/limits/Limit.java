@@ -58,6 +58,12 @@ public enum Limit implements ConfigurableLimit {
       0,
       16,
       "proxies in front of the server whose entries in X-Forwarded-For are trusted"),
+  ERASURE_INTERVAL_S(
+      "erasure-interval-s",
+      86_400,
+      0,
+      2_592_000,
+      "seconds between two passes that remove erased records from the files"),
   RECORD_VERSIONS(
       "max-record-versions",
       100_000,

@@ -9,10 +9,12 @@ import static io.vecraft.edge.response.Formats.TEXTS;
 import static io.vecraft.edge.response.Formats.list;
 import static io.vecraft.edge.response.Formats.object;
 
+import io.vecraft.edge.call.ErasureService;
 import io.vecraft.edge.call.Journals;
 import io.vecraft.journal.api.Embedding;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.proto.journal.AliasAction;
+import io.vecraft.proto.journal.Erase;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Precondition;
 import io.vecraft.proto.journal.Record;
@@ -80,6 +82,14 @@ final class OperationTable {
               o -> o.getChangeAliases().getActionsList())
           .when(Operation::hasChangeAliases);
 
+  private static final ResponseTable<Erase> OF_ERASURE =
+      new ResponseTable<Erase>()
+          .field("erasure", TEXT, Erase::getId)
+          .field("scope", TEXT, ErasureService::scope)
+          .ifAny("tenant", TEXT, Erase::getTenant)
+          .ifAny("ids", TEXTS, Erase::getIdsList)
+          .ifAny("up_to", STAMP, Erase::getUpTo);
+
   static final ResponseTable<Named> TABLE =
       new ResponseTable<Named>("JournalOperation")
           .about("What an operation of the kind has")
@@ -100,7 +110,9 @@ final class OperationTable {
                   .field("failed_operations", list(COUNT), t -> t.getFailedOperationsList()),
               n -> n.operation.getTransactionOutcome())
           .when(n -> n.operation.hasTransactionOutcome())
-          .include(OF_CLUSTER, Named::operation);
+          .include(OF_CLUSTER, Named::operation)
+          .include(OF_ERASURE, n -> n.operation.getErase())
+          .when(n -> n.operation.hasErase());
 
   private OperationTable() {}
 
@@ -161,6 +173,7 @@ final class OperationTable {
       case WANT_SHARD_IN -> o.getWantShardIn().getCollectionId();
       case REHOME_SHARD -> o.getRehomeShard().getCollectionId();
       case SETTLE_SHARD -> o.getSettleShard().getCollectionId();
+      case ERASE -> o.getErase().getCollectionId();
       case BEGIN_SPLIT -> o.getBeginSplit().getCollectionId();
       case FINISH_SPLIT -> o.getFinishSplit().getCollectionId();
       default -> 0;

@@ -86,6 +86,7 @@ public final class RestInterface {
         new CallerRoutes(new AccessCheckBody(bodies), new Callers(services), routes).routes());
     routes.addAll(new AliasRoutes(new AliasBody(bodies), services, writers).routes());
     routes.addAll(new TenantRoutes(services, writers).routes());
+    routes.addAll(new ErasureRoutes(services.erasures(), bodies, services.checks()).routes());
     routes.addAll(new ArchiveRoutes(services.archives(), new SnapshotBody(bodies)).routes());
     routes.addAll(
         new SystemRoutes(

@@ -39,6 +39,7 @@ final class ApiPaths {
           Permission.RECORDS_READ,
           Permission.RECORDS_WRITE,
           Permission.RECORDS_DELETE,
+          Permission.RECORDS_ERASE,
           Permission.RECORDS_HISTORY,
           Permission.COLLECTION_READ);
 

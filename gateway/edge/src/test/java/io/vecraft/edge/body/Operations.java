@@ -4,6 +4,7 @@ import io.vecraft.edge.response.ArchiveResponses;
 import io.vecraft.edge.response.CallerResponses;
 import io.vecraft.edge.response.ClusterResponses;
 import io.vecraft.edge.response.CollectionResponses;
+import io.vecraft.edge.response.ErasureResponses;
 import io.vecraft.edge.response.EvaluationResponse;
 import io.vecraft.edge.response.IdentityResponses;
 import io.vecraft.edge.response.JournalResponses;
@@ -82,6 +83,7 @@ final class Operations {
     var operations = new Operations();
     operations.records();
     operations.collections();
+    operations.erasures();
     operations.identities();
     operations.journal();
     operations.cluster();
@@ -178,6 +180,27 @@ final class Operations {
     add("POST /v1/transactions", "commit", "All or nothing, visible at one instant")
         .takes(TransactionBody.Parts.TABLE)
         .returns(200, WriteResponses.COMMITTED);
+  }
+
+  private void erasures() {
+    add(
+            "POST /v1/erasures",
+            "erase",
+            "Erase records, a tenant or a collection from every moment and file")
+        .takes(ErasureBody.TABLE)
+        .returns(201, ErasureResponses.ERASURE);
+    add("POST /v1/erasures/preview", "previewErasure", "What an erasure would cover")
+        .takes(ErasureBody.TABLE)
+        .returns(200, ErasureResponses.PREVIEW);
+    add("GET /v1/erasures", "erasures", "The erasures, the newest first")
+        .returns(200, ErasureResponses.ERASURES);
+    add("GET /v1/erasures/{erasure}", "erasure", "How far an erasure has come")
+        .returns(200, ErasureResponses.ERASURE);
+    add(
+            "GET /v1/erasures/{erasure}/verify",
+            "verifyErasure",
+            "Inspect every place of an erasure again")
+        .returns(200, ErasureResponses.ERASURE);
   }
 
   private void collections() {

@@ -76,6 +76,7 @@ class OpenApiTest {
             metrics,
             null,
             null,
+            null,
             null),
         Runnable::run,
         () -> false);

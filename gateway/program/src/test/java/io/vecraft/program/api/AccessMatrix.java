@@ -166,6 +166,7 @@ final class AccessMatrix {
         metrics,
         null,
         null,
+        null,
         null);
   }
 
@@ -301,6 +302,11 @@ final class AccessMatrix {
     }
 
     void filtered() {
+      if (endpoint == Endpoint.LIST_ERASURES) {
+        COLLECTIONS.forEach(name ->
+            asAdmin(
+                "POST", "/v1/erasures", "{'collection':'%s','ids':['erased']}".formatted(name)));
+      }
       assertThat(call(List.of(role)).text()).as(request).contains("first", "second");
       assertThat(call(grants(role, Stream.of("first"))).text())
           .as(request)

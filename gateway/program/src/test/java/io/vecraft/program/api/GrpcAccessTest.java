@@ -70,6 +70,8 @@ class GrpcAccessTest {
           requests("DeleteMany", FIRST + "ids: 'a'", FIRST + "all: true"),
           requests("WriteBatch", FIRST + "operations {patch {id: 'a'}}"),
           requests("History", FIRST + "id: 'a'"),
+          requests("Erase", FIRST + "ids: 'erased'"),
+          requests("PreviewErasure", FIRST + "ids: 'a'"),
           requests("DeleteTenant", FIRST + "tenant: 'a'"),
           requests(
               "Commit",

@@ -71,6 +71,11 @@ class RestAccessTest {
               "POST /v1/transactions",
               "{'operations':[{'collection':'first','delete':{'id':'a'}},"
                   + "{'collection':'second','delete':{'id':'a'}}]}"),
+          bodies("POST /v1/erasures", "{'collection':'first','ids':['erased']}"),
+          bodies(
+              "POST /v1/erasures/preview",
+              "{'collection':'first','ids':['a']}",
+              "{'collection':'first','filters':{'a':1}}"),
           bodies("POST /v1/access/check", "{'operation':'search','collection':'first'}"),
           bodies("POST /v1/collections/swap", "{'a':'first','b':'second'}"),
           bodies("POST /v1/operations/get", "{'request_id':'both'}"),

@@ -5,6 +5,7 @@ import io.vecraft.console.ConsoleFace;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.write.AuditPartition;
+import io.vecraft.coordinator.write.Eraser;
 import io.vecraft.coordinator.write.ExpirySweeper;
 import io.vecraft.coordinator.write.JournalCollectionAdmin;
 import io.vecraft.coordinator.write.JournalLineage;
@@ -29,10 +30,13 @@ import io.vecraft.journal.api.ArchiveApi;
 import io.vecraft.journal.catalog.AccessState;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.CatalogSource;
+import io.vecraft.journal.catalog.ErasurePlace;
 import io.vecraft.journal.catalog.store.MetaStore;
+import io.vecraft.journal.clock.Stamp;
 import io.vecraft.mcp.McpFace;
 import io.vecraft.qdrant.face.QdrantFace;
 import io.vecraft.storage.read.StorageNodeView;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -47,6 +51,7 @@ import org.slf4j.LoggerFactory;
  * @param nodes the storage nodes that are known at the time of the call
  * @param readiness what must hold for {@code /readyz} to answer 200
  * @param store keeps sessions, tokens and the last uses of keys
+ * @param places that erasures clean, besides the storage nodes
  */
 public record GatewayAssembly(
     ClusterAccess cluster,
@@ -57,7 +62,8 @@ public record GatewayAssembly(
     ArchiveApi archive,
     Supplier<? extends List<? extends StorageNodeView>> nodes,
     List<Health.Check> readiness,
-    MetaStore store) {
+    MetaStore store,
+    List<ErasurePlace> places) {
   /** The warning of a database that was meant to be closed. */
   public static final String OPEN =
       "this database has keys or identities, but keys are not required: a call without a key has all"
@@ -118,6 +124,25 @@ public record GatewayAssembly(
       faces.add(QdrantFace.on(settings.qdrantPorts()));
     }
     return faces;
+  }
+
+  /** Starts to finish the erasures that are pending. The caller closes it. */
+  public AutoCloseable startErasures(Limits limits, Metrics metrics) {
+    metrics.gauge(
+        "vecraft_gateway_erasure_age_seconds",
+        "Age of the oldest erasure that is not done; 0 without one",
+        () ->
+            cluster.catalogs().current().erasures().all().stream()
+                .mapToLong(one ->
+                    (System.currentTimeMillis() - Stamp.millis(one.getErase().getUpTo())) / 1_000)
+                .max()
+                .orElse(0));
+    return eraser().start(Duration.ofSeconds(limits.get(Limit.ERASURE_INTERVAL_S)));
+  }
+
+  private Eraser eraser() {
+    var admin = new JournalCollectionAdmin(cluster, requestIds, levels);
+    return new Eraser(cluster, requestIds, admin.levels(), archive, places);
   }
 
   /** Starts to delete the records that expire. The caller closes it. */
@@ -211,7 +236,8 @@ public record GatewayAssembly(
         metrics,
         tracing,
         new AuditParts(new AuditPartition(cluster, collections.levels()), audit),
-        tokens);
+        tokens,
+        eraser());
   }
 
   private static GatewayConfig config(GatewaySettings settings) {

@@ -63,9 +63,11 @@ public final class GatewayProcess implements AutoCloseable {
             journal.archive(),
             storage::now,
             List.of(readable(queries)),
-            node.meta());
+            node.meta(),
+            List.of());
     GatewayServer gateway = node.add(assembly.start(settings, node.metrics(), node.tracing()));
     node.add(assembly.startExpiry(node.metrics()));
+    node.add(assembly.startErasures(settings.limits(), node.metrics()));
     node.serveOps(List.of(readable(queries)));
     node.register(new HostAndPort(settings.host(), gateway.port()));
     return new GatewayProcess(node, gateway);

@@ -159,7 +159,8 @@ public final class Standalone implements AutoCloseable {
             served.archive(),
             () -> nodes,
             readiness(journal),
-            served.store());
+            served.store(),
+            List.of(new UnusedNodes(served.nodesDirectory(), nodes)));
     preloaded.join();
     var telemetry =
         opened.add(traced ? Telemetry.ofEnvironment("standalone", "standalone") : Telemetry.NONE);
@@ -170,6 +171,7 @@ public final class Standalone implements AutoCloseable {
     if (config.past().isEmpty()) {
       nodes.forEach(StorageNode::checkpointAtClose);
       opened.add(assembly.startExpiry(metrics));
+      opened.add(assembly.startErasures(config.limits(), metrics));
       opened.add(
           LocalSplits.start(
               journal, served.catalogs(), nodes, config.limit(EngineLimit.SPLIT_RECORDS)));

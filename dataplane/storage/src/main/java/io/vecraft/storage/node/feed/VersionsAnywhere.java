@@ -3,9 +3,12 @@ package io.vecraft.storage.node.feed;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.ShardHash;
 import io.vecraft.journal.catalog.ShardSplits;
+import io.vecraft.proto.storage.ShardTasks;
+import io.vecraft.proto.storage.StoredRecord;
 import io.vecraft.storage.node.replica.ShardReplica;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.RecordView;
@@ -65,14 +68,31 @@ public final class VersionsAnywhere {
       Deadline turn = candidates.size() == 1 ? deadline : sooner(deadline);
       try {
         candidate.reader().awaitFrontier(asOf, turn);
-        List<RecordView> found =
-            candidate.reader().within(turn).get(List.of(id), asOf, Include.NOTHING);
-        return found.isEmpty() ? OptionalLong.empty() : OptionalLong.of(found.getFirst().version());
+        return version(candidate.reader().within(turn), id, asOf, turn);
       } catch (VecraftException e) {
         last = e;
       }
     }
     throw last;
+  }
+
+  /** A get leaves out erased records, but nodes of an earlier release know nothing else. */
+  private OptionalLong version(ShardReader reader, String id, long asOf, Deadline deadline) {
+    if (catalog.get().featureLevel() < FeatureLevels.DOCUMENTS) {
+      return reader.get(List.of(id), asOf, Include.NOTHING).stream()
+          .mapToLong(RecordView::version)
+          .findFirst();
+    }
+    var tasks = ShardTasks.newBuilder();
+    tasks.addTasksBuilder().getVersionsBuilder().addIds(id);
+    return reader
+        .run(tasks.build(), asOf, deadline)
+        .getResults(0)
+        .getRecords()
+        .getRecordsList()
+        .stream()
+        .mapToLong(StoredRecord::getVersion)
+        .findFirst();
   }
 
   /** A replica and how far it had come when it was looked at, at most the stamp. */

@@ -325,7 +325,10 @@ final class CheckpointUploads implements AutoCloseable {
         return Optional.empty();
       }
       archived.setChecksum(agreedChecksum(manifest.stamp()));
-      return !isDefinedAfter(manifest) && checkpoints.scrub(shard)
+      // The checksum leaves out erased records, which the files still have.
+      return !replica.hidesAt(manifest.stamp())
+              && !isDefinedAfter(manifest)
+              && checkpoints.scrub(shard)
           ? Optional.of(archived.build())
           : Optional.empty();
     }

@@ -98,6 +98,12 @@ public final class Compactor {
     loop.wake();
   }
 
+  /** The same for one replica. */
+  void request(ShardReplica replica) {
+    requested.put(replica.shard(), replica.horizon());
+    loop.wake();
+  }
+
   /** Runs other work that copies a shard, while no compaction does. */
   void insteadOfCompaction(Consumer<CopyBudget> work) {
     one.lock();

@@ -11,6 +11,7 @@ public final class Upkeep implements AutoCloseable {
   private final Checkpoints checkpoints;
   private final Compactor compactor;
   private final AutomaticLayouts layouts;
+  private final ErasureInspection erased;
   private final Optional<CheckpointUploads> uploads;
   private final List<BackgroundLoop> loops = new ArrayList<>();
 
@@ -20,7 +21,9 @@ public final class Upkeep implements AutoCloseable {
     this.layouts = new AutomaticLayouts(node, compactor::waitsForMemory);
     this.uploads =
         node.config().archiving().uploads().map(to -> new CheckpointUploads(node, checkpoints, to));
+    this.erased = new ErasureInspection(node, compactor);
     loops.addAll(checkpoints.loops());
+    loops.add(new ErasureCleaner(node, compactor, checkpoints).loop());
     loops.addAll(
         List.of(compactor.loop(), layouts.loop(), new ChildBuilder(node, compactor).loop()));
   }
@@ -32,6 +35,10 @@ public final class Upkeep implements AutoCloseable {
 
   public Checkpoints checkpoints() {
     return checkpoints;
+  }
+
+  public ErasureInspection erased() {
+    return erased;
   }
 
   public Compactor compactor() {

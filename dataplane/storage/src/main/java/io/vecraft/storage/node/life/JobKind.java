@@ -8,6 +8,9 @@ public enum JobKind {
   SCRUB(ReplicaState::isFed),
   LAYOUT(ReplicaState::isFed),
   COMPACTION(ReplicaState.Serving.class::isInstance),
+  /** Files with erased contents are removed. */
+  ERASURE(ReplicaState.Serving.class::isInstance),
+
   /** Another node reads the checkpoint. */
   LOAN(ReplicaState.Serving.class::isInstance),
   /** Children are made from this replica. */

@@ -11,6 +11,7 @@ import io.vecraft.storage.checkpoint.Manifest;
 import io.vecraft.storage.checkpoint.OpenCheckpoint;
 import io.vecraft.storage.checkpoint.ShardDirectory;
 import io.vecraft.storage.read.ShardId;
+import io.vecraft.storage.shard.format.Compacted;
 import io.vecraft.storage.shard.format.ShardContents;
 import io.vecraft.storage.shard.state.ShardCut;
 import io.vecraft.storage.shard.state.ShardState;
@@ -52,6 +53,9 @@ public final class CheckpointFiles {
 
   /** Whether a checkpoint was begun: the next one reuses the files of one that failed. */
   private boolean begun;
+
+  /** Whether the next checkpoint is written even if nothing has changed. */
+  private boolean forced;
 
   /** Names of the files that a compaction under way has written for its first checkpoint. */
   private final Set<String> ofCopy = new HashSet<>();
@@ -109,7 +113,7 @@ public final class CheckpointFiles {
             // Else the removed versions would stay on the disk until the next write.
             && previous.stream()
                 .allMatch(before -> before.contents().compacted().equals(now.cut().compacted()));
-    return !same && now.place().stamp() != 0;
+    return (forced || !same) && now.place().stamp() != 0;
   }
 
   /** Writes the first checkpoint of a child, at the place in the logs that its parent had. */
@@ -139,6 +143,7 @@ public final class CheckpointFiles {
             now.place().offsets(),
             contents);
     directory.commit(manifest, current, ofCopy);
+    forced = false;
     previous = current;
     current = Optional.of(manifest);
   }
@@ -193,6 +198,30 @@ public final class CheckpointFiles {
       LOG.warn("files of a compaction stay until the next checkpoint: {}", e.toString());
     }
     ofCopy.clear();
+  }
+
+  /**
+   * Has the next checkpoint written in any case, which removes the files of the one before last.
+   */
+  public synchronized void force() {
+    forced = true;
+  }
+
+  /**
+   * Reads the directory, and returns a file that may have versions which a compaction has removed
+   * from the replica's memory.
+   *
+   * @param ended only versions count that ended up to here
+   */
+  public synchronized Optional<Path> outdatedFile(ShardReplica replica, long ended)
+      throws IOException {
+    Optional<Compacted> present = replica.measure(ShardState::compacted);
+    return directory.fileBesides(
+        manifest -> {
+          Compacted stored = manifest.contents().compacted();
+          return stored.stamp() >= ended || present.equals(Optional.of(stored));
+        },
+        ofCopy);
   }
 
   /** Runs {@code action} while no checkpoint is being written. */

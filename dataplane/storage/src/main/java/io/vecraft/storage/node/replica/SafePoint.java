@@ -38,6 +38,10 @@ public final class SafePoint {
     windowMs = Math.max(windowMinMs, newWindowMs);
   }
 
+  public synchronized long windowMs() {
+    return windowMs;
+  }
+
   /** Keeps it where it is while the frontier is below a timestamp. */
   synchronized void holdUntil(long frontier) {
     heldUntil = frontier;

@@ -24,11 +24,12 @@ import io.vecraft.storage.shard.rewrite.Horizon;
 import io.vecraft.storage.shard.state.PassageValues;
 import io.vecraft.storage.shard.state.ShardState;
 import io.vecraft.storage.shard.state.ShardVectors;
+import io.vecraft.storage.shard.state.VersionTable;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
+import org.roaringbitmap.RoaringBitmap;
 
 /**
  * A replica of a shard: one reader across all its compactions and repairs. It shows what the
@@ -49,7 +50,7 @@ public final class ShardReplica extends ReplicaReads {
   private final Optional<ShardPart> part;
   private final SafePoint safePoint;
   private final CheckpointFiles files;
-  private final LongSupplier startGoal;
+  private final ReplicaRegistry registry;
   private final Consumer<ReplicaEvent> supervisor;
 
   private volatile Standing standing;
@@ -79,25 +80,21 @@ public final class ShardReplica extends ReplicaReads {
   public record LogPlace(
       int partition, PartitionMerge.Offsets offsets, long stamp, long catalogStamp) {}
 
-  /**
-   * A replica that is not fed yet.
-   *
-   * @param startGoal what the node has to reach after its start
-   */
+  /** A replica that is not fed yet. */
   public ShardReplica(
       StorageConfig config,
       CollectionState collection,
       ShardId id,
       ReplicaMemory memory,
       CheckpointFiles files,
-      LongSupplier startGoal,
+      ReplicaRegistry registry,
       Consumer<ReplicaEvent> supervisor) {
     ShardPlacement placement = collection.getPlacements(id.shard());
     this.config = config;
     this.id = id;
     this.part = ShardSplits.part(collection, placement);
     this.files = files;
-    this.startGoal = startGoal;
+    this.registry = registry;
     this.supervisor = supervisor;
     this.standing = new Standing(memory, Optional.empty(), 0, Optional.empty());
     this.safePoint =
@@ -177,20 +174,56 @@ public final class ShardReplica extends ReplicaReads {
 
   @Override
   <T> T use(Function<Lease, T> read) {
+    Standing now;
     Optional<Lease> leased;
     do {
-      leased = answering().memory().lease();
+      now = answering();
+      leased = now.memory().lease();
       // A memory is retired only after another one, or a refusal, has taken its place.
     } while (leased.isEmpty());
     try (Lease lease = leased.get()) {
       try {
-        return read.apply(lease);
+        hideErased(now, lease.state());
+        return withoutErased(lease, read);
       } catch (DamagedBlockException e) {
         ReplicaEvent.Broken broken = lease.damaged(e);
         report(broken);
         throw refused(new Refusal(Refusal.Kind.REBUILT, broken.why()));
       }
     }
+  }
+
+  /** Either catalog may be ahead: that of the replay, and the newest one of the node. */
+  private void hideErased(Standing now, ShardState state) {
+    if (now.feed().isPresent()) {
+      long frontier = now.feed().get().frontier();
+      state.erased().follow(now.feed().get().replay().catalog(), frontier);
+      state.erased().follow(registry.newest(), frontier);
+    }
+  }
+
+  /** Repeats a read during which rows were hidden: it may have them, or have failed over them. */
+  @SuppressWarnings("ReferenceEquality")
+  private static <T> T withoutErased(Lease lease, Function<Lease, T> read) {
+    VersionTable rows = lease.state().rows();
+    while (true) {
+      RoaringBitmap before = rows.hidden();
+      try {
+        T result = read.apply(lease);
+        if (rows.hidden() == before) {
+          return result;
+        }
+      } catch (RuntimeException | AssertionError e) {
+        if (rows.hidden() == before) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /** Whether reads at a timestamp leave out a record because it is erased. */
+  public boolean hidesAt(long stamp) {
+    return use(lease -> lease.state().rows().hiddenAt(stamp).findAny().isPresent());
   }
 
   private Standing answering() {
@@ -388,7 +421,7 @@ public final class ShardReplica extends ReplicaReads {
     Standing now = settled();
     return now.refusal().isPresent() || now.feed().filter(Feed::isRebuilding).isPresent()
         ? Long.MAX_VALUE
-        : startGoal.getAsLong();
+        : registry.startGoal();
   }
 
   @Override

@@ -223,7 +223,7 @@ final class Slot {
         shard,
         first,
         node.opener().files(opened),
-        node.registry()::startGoal,
+        node.registry(),
         this::on);
   }
 

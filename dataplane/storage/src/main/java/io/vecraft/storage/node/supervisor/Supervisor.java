@@ -14,6 +14,7 @@ import io.vecraft.storage.node.fetch.ShardOpener;
 import io.vecraft.storage.node.life.JobKind;
 import io.vecraft.storage.node.life.Place;
 import io.vecraft.storage.node.life.ReplicaEvent;
+import io.vecraft.storage.node.life.ReplicaState;
 import io.vecraft.storage.node.life.Source;
 import io.vecraft.storage.node.replica.ReplicaRegistry;
 import io.vecraft.storage.node.replica.ShardReplica;
@@ -25,6 +26,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -174,6 +177,19 @@ public final class Supervisor implements AutoCloseable {
   private void sweep() {
     removals.deleteDropped(
         catalog, id -> slots.keySet().stream().anyMatch(shard -> shard.collectionId() == id));
+  }
+
+  /** The states of the shards of a collection of which the node has or fetches anything. */
+  public SortedMap<Integer, ReplicaState> states(long collectionId) {
+    var states = new TreeMap<Integer, ReplicaState>();
+    slots.forEach((shard, slot) -> {
+      ReplicaState state = slot.life().state();
+      if (shard.collectionId() == collectionId
+          && !(state instanceof ReplicaState.Absent || state instanceof ReplicaState.Gone)) {
+        states.put(shard.shard(), state);
+      }
+    });
+    return states;
   }
 
   /** Whether a job of that kind would be admitted now. */

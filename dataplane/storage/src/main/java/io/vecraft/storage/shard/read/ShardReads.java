@@ -13,7 +13,9 @@ import io.vecraft.journal.api.RequestParts;
 import io.vecraft.journal.api.Tenants;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.proto.storage.FetchedRecords;
 import io.vecraft.proto.storage.OrderTask;
+import io.vecraft.proto.storage.VersionsTask;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.LargeRecords;
 import io.vecraft.storage.read.OperationOutcome;
@@ -66,10 +68,25 @@ public final class ShardReads {
     this.order = state.orders().bytes();
   }
 
-  /** The version of a record at {@code stamp}; empty when there is no record. */
+  /** The version of a record at {@code stamp}, hidden or not; empty when there is no record. */
   public OptionalLong version(String id, long stamp) {
-    int row = visibleRow(id.getBytes(StandardCharsets.UTF_8), stamp);
+    int row = rowAt(id.getBytes(StandardCharsets.UTF_8), stamp);
     return row == NONE ? OptionalLong.empty() : OptionalLong.of(rows.begin(row));
+  }
+
+  /** Ids and versions as conditions see them. */
+  public FetchedRecords versions(VersionsTask task, long stamp) {
+    var found = FetchedRecords.newBuilder();
+    for (String id : task.getIdsList()) {
+      version(id, stamp)
+          .ifPresent(version -> found.addRecordsBuilder().setId(id).setVersion(version));
+    }
+    rows.hiddenAt(stamp)
+        .limit(task.getErasedMax())
+        .mapToObj(row -> view(row, Include.NOTHING))
+        .forEach(
+            erased -> found.addRecordsBuilder().setId(erased.id()).setVersion(erased.version()));
+    return found.build();
   }
 
   /** The records among {@code ids} that exist, in that order. */
@@ -188,14 +205,15 @@ public final class ShardReads {
     long bytes = 0;
     int end = rows.firstAbove(stamp);
     for (int row = rows.firstAbove(page.from() - 1); row < end && bytes < page.bytes(); row++) {
-      if (Stamp.slot(rows.begin(row)) != page.partition() || !rows.visible(row, stamp)) {
+      if (Stamp.slot(rows.begin(row)) != page.partition() || !rows.exists(row, stamp)) {
         continue;
       }
       if (rows.begin(row) == page.from() && skipped < page.skip()) {
         skipped++;
         continue;
       }
-      RecordView record = view(row, page.include(), stamp);
+      // A backup needs an erased record until its delete, because conditions depend on it.
+      RecordView record = view(row, rows.isHidden(row) ? Include.NOTHING : page.include(), stamp);
       found.add(record);
       bytes += VIEW_BYTES + record.id().length() + record.metadata().length + record.vectorBytes();
     }
@@ -213,7 +231,8 @@ public final class ShardReads {
       return new MatchingRows(state, Optional.empty(), filter, stamp, deadline).count();
     }
     int end = rows.firstAbove(stamp);
-    return end == 0 ? 0 : rows.live(end - 1);
+    long hidden = rows.hidden().isEmpty() ? 0 : rows.hiddenAt(stamp).count();
+    return end == 0 ? 0 : rows.live(end - 1) - hidden;
   }
 
   /**
@@ -225,7 +244,7 @@ public final class ShardReads {
     var large = new LargeRecords();
     boolean ended = false;
     while (row != NONE && versions.size() < limit && !ended) {
-      if (rows.begin(row) < before && rows.begin(row) <= stamp) {
+      if (rows.begin(row) < before && rows.begin(row) <= stamp && !rows.isHidden(row)) {
         // One version beyond a full page shows that there is another page.
         ended = large.fillPage();
         long payload = rows.payload(row);
@@ -315,10 +334,15 @@ public final class ShardReads {
    * vectors, so that it does not depend on any order. Reads everything.
    */
   public long checksum(long stamp) {
+    return storedChecksum(stamp) - rows.hiddenAt(stamp).mapToLong(row -> hash(row, stamp)).sum();
+  }
+
+  /** The same with the hidden records, as the files have them. */
+  public long storedChecksum(long stamp) {
     long sum = 0;
     int end = rows.firstAbove(stamp);
     for (int row = 0; row < end; row++) {
-      sum += rows.visible(row, stamp) ? hash(row, stamp) : 0;
+      sum += rows.exists(row, stamp) ? hash(row, stamp) : 0;
     }
     return sum;
   }
@@ -362,6 +386,11 @@ public final class ShardReads {
 
   /** The row of a record at a stamp, or {@link VersionTable#NONE}. */
   public int visibleRow(byte[] id, long stamp) {
+    int row = rowAt(id, stamp);
+    return row == NONE || rows.isHidden(row) ? NONE : row;
+  }
+
+  private int rowAt(byte[] id, long stamp) {
     int row = state.ids().find(id);
     while (row != NONE && rows.begin(row) > stamp) {
       row = rows.previous(row);

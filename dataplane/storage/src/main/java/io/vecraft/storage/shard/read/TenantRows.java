@@ -41,7 +41,14 @@ public final class TenantRows {
   }
 
   public int records() {
-    return state.tenants().records(last);
+    RoaringBitmap hidden = state.rows().hidden();
+    long erased =
+        hidden.isEmpty()
+            ? 0
+            : RoaringBitmap.and(versions(), hidden).stream()
+                .filter(row -> state.rows().exists(row, asOf))
+                .count();
+    return state.tenants().records(last) - (int) erased;
   }
 
   /** The versions that have begun, also those that have ended. Not to be changed. */

@@ -128,7 +128,8 @@ public final class ShardCompaction implements AutoCloseable {
     long horizon = compacted.compacted().stamp();
     return state.rows().firstAbove(stamp) - state.rows().firstAbove(horizon)
             == compacted.size() - compacted.rows().firstAbove(horizon)
-        && new ShardReads(state).checksum(stamp) == new ShardReads(compacted).checksum(stamp);
+        && new ShardReads(state).storedChecksum(stamp)
+            == new ShardReads(compacted).storedChecksum(stamp);
   }
 
   private ShardCompaction(
@@ -175,7 +176,7 @@ public final class ShardCompaction implements AutoCloseable {
     for (int row = 0; row < end; row++) {
       if (rows.isOutcomeOnly(row) && rows.begin(row) > horizon.outcomes()) {
         outcomes++;
-      } else if (!rows.visible(row, horizon.versions())) {
+      } else if (!rows.exists(row, horizon.versions())) {
         removable++;
       }
     }
@@ -192,7 +193,7 @@ public final class ShardCompaction implements AutoCloseable {
       int first = graph.ordinal(row);
       if (first != VersionTable.NONE
           && !seen.get(first)
-          && (row >= end || rows.visible(row, horizon.versions()))) {
+          && (row >= end || rows.exists(row, horizon.versions()))) {
         seen.set(first);
         kept += graph.count(row);
       }
@@ -263,7 +264,7 @@ public final class ShardCompaction implements AutoCloseable {
       }
       if (rows.begin(next) > horizon) {
         copier.copyRow(next);
-      } else if (rows.visible(next, horizon)) {
+      } else if (rows.exists(next, horizon)) {
         copier.copyRow(next);
         keptBelow++;
       } else if (rows.begin(next) > outcomesHorizon) {

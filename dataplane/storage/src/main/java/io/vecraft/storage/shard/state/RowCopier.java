@@ -91,8 +91,8 @@ public final class RowCopier {
                 rows.operation(row),
                 rows.kind(row),
                 0);
-    if (rows.end(row) != VersionTable.CURRENT) {
-      to.rows().setEnd(copied, rows.end(row));
+    if (rows.storedEnd(row) != VersionTable.CURRENT) {
+      to.rows().setEnd(copied, rows.storedEnd(row));
     }
   }
 

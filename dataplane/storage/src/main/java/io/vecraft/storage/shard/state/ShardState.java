@@ -10,6 +10,7 @@ import io.vecraft.index.vector.VectorIndexConfig;
 import io.vecraft.journal.api.Embedding;
 import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.api.OperationEffect.Verdict;
+import io.vecraft.journal.catalog.Erasures;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.Operation;
@@ -65,6 +66,7 @@ public final class ShardState implements AutoCloseable {
   private final ShardText text;
   private final TenantIndex tenants;
   private final TenantBytes tenantBytes = new TenantBytes(this);
+  private final ErasedRows erased;
   private volatile ShardShape shape;
   private final IdOrder.All orders;
   private volatile Optional<MetadataIndex> metadata;
@@ -77,6 +79,7 @@ public final class ShardState implements AutoCloseable {
   private long recordStamp;
   private long context;
   private int firstRow;
+  private Erasures erasures = Erasures.NONE;
 
   /** A state over memory that is empty or was mapped from a checkpoint. */
   ShardState(
@@ -90,6 +93,7 @@ public final class ShardState implements AutoCloseable {
     this.metadata = memory.metadata();
     this.named = memory.named();
     this.tenants = new TenantIndex(rows, payloads);
+    this.erased = new ErasedRows(this, rows);
     this.text = new ShardText(id, rows, payloads);
     text.define(shape.textFields());
     this.shape = shape;
@@ -146,6 +150,16 @@ public final class ShardState implements AutoCloseable {
       siblings = Optional.empty();
     }
     return siblings;
+  }
+
+  /** For the thread that applies: the erasures that are pending at the next record. */
+  public void decideBy(Erasures pending) {
+    erasures = pending;
+    siblings.ifPresent(records -> records.decideBy(pending));
+  }
+
+  public ErasedRows erased() {
+    return erased;
   }
 
   /** Takes a changed definition into use. */
@@ -220,7 +234,7 @@ public final class ShardState implements AutoCloseable {
       int ordinal = position < prepared.length ? prepared[position] : NONE;
       byte[] recordId = recordId(operation);
       int newest = ids.find(recordId);
-      switch (OperationEffect.decide(operation, version(newest))) {
+      switch (erasures.decide(operation, recordStamp, version(newest))) {
         case HOLDS -> write(position, operation, recordId, newest, ordinal, bytesMax(operation));
         case CONFLICT -> without(position, recordId, RowKind.CONFLICT);
         case NOT_FOUND -> without(position, recordId, RowKind.NOT_FOUND);
@@ -232,7 +246,7 @@ public final class ShardState implements AutoCloseable {
   /** Those of a transaction's positions whose conditions do not hold in the state before it. */
   public List<Integer> failing(Record record, List<Integer> operations) {
     return operations.stream()
-        .filter(i -> verdict(record.getOperations(i)) != Verdict.HOLDS)
+        .filter(i -> verdict(record, record.getOperations(i)) != Verdict.HOLDS)
         .toList();
   }
 
@@ -255,7 +269,7 @@ public final class ShardState implements AutoCloseable {
         // All or nothing: a patch that makes the metadata large is not refused here.
         write(position, operation, recordId, ids.find(recordId), NONE, Integer.MAX_VALUE);
       } else if (failed.contains(position)) {
-        boolean missing = verdict(operation) == Verdict.NOT_FOUND;
+        boolean missing = verdict(record, operation) == Verdict.NOT_FOUND;
         without(position, recordId, missing ? RowKind.NOT_FOUND : RowKind.CONFLICT);
       } else {
         without(position, recordId, RowKind.ABORTED);
@@ -270,8 +284,8 @@ public final class ShardState implements AutoCloseable {
     return carried == 0 ? MetadataJson.BYTES_MAX : carried;
   }
 
-  private Verdict verdict(Operation operation) {
-    return OperationEffect.decide(operation, version(ids.find(recordId(operation))));
+  private Verdict verdict(Record record, Operation operation) {
+    return erasures.decide(operation, record.getStamp(), version(ids.find(recordId(operation))));
   }
 
   private static byte[] recordId(Operation operation) {

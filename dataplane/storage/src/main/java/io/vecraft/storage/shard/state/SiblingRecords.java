@@ -1,5 +1,6 @@
 package io.vecraft.storage.shard.state;
 
+import io.vecraft.journal.catalog.Erasures;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Record;
@@ -41,6 +42,10 @@ public final class SiblingRecords implements AutoCloseable {
   /** Whether a write at a timestamp is still to be applied here. */
   public boolean needs(long hash, long stamp) {
     return stamp > state.appliedStamp() && hashes.contains((int) hash);
+  }
+
+  void decideBy(Erasures pending) {
+    state.decideBy(pending);
   }
 
   /** As {@link ShardState#apply}. */

@@ -11,6 +11,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
+import org.roaringbitmap.RoaringBitmap;
 
 /**
  * The rows of a shard, one for each operation, by ascending stamp. All of a row is fixed when it is
@@ -46,6 +48,9 @@ public final class VersionTable implements RowOrdinals, AutoCloseable {
   private final RowStore rows;
   private final RowStore ends;
   private volatile int size;
+
+  /** Versions that an erasure covers. It is replaced, never changed. */
+  private volatile RoaringBitmap hidden = new RoaringBitmap();
 
   private VersionTable(RowStore rows, RowStore ends, int size) {
     this.rows = rows;
@@ -119,15 +124,21 @@ public final class VersionTable implements RowOrdinals, AutoCloseable {
     return rows.getLong(row, BEGIN);
   }
 
-  /** Where the version ends, {@link #CURRENT} if it has not. */
+  /** From where no read sees the version: its {@link #storedEnd}, or 0 if it is hidden. */
   public long end(int row) {
+    return isHidden(row) ? 0 : storedEnd(row);
+  }
+
+  /** Where the version ends by the log, {@link #CURRENT} if it has not. */
+  public long storedEnd(int row) {
     long end = ends.getLong(row, 0);
     return end == 0 ? CURRENT : end;
   }
 
   /** Ends a version that is current. */
   void setEnd(int row, long end) {
-    assert end(row) == CURRENT : "row " + row + " has ended at " + end(row) + " already";
+    assert storedEnd(row) == CURRENT
+        : "row " + row + " has ended at " + storedEnd(row) + " already";
     assert end >= begin(row) : "row " + row + " begins at " + begin(row) + " and ends at " + end;
     ends.setLong(row, 0, end);
   }
@@ -164,18 +175,48 @@ public final class VersionTable implements RowOrdinals, AutoCloseable {
     return rows.getInt(row, LIVE);
   }
 
-  /** Whether each row below {@code end} has created a record, so that none has ended another. */
+  /**
+   * Whether each row below {@code end} has created a record, so that none has ended another, and
+   * none is hidden.
+   */
   public boolean noneEnded(int end) {
-    return end == 0 || live(end - 1) == end;
+    return end == 0 || (live(end - 1) == end && hidden.isEmpty());
   }
 
   /** Whether the row is a version of its record that is visible at {@code stamp}. */
   public boolean visible(int row, long stamp) {
-    if (begin(row) > stamp || end(row) <= stamp) {
+    return exists(row, stamp) && !isHidden(row);
+  }
+
+  /** The same, hidden or not. Conditions depend on such a version, so a copy must keep it. */
+  public boolean exists(int row, long stamp) {
+    if (begin(row) > stamp || storedEnd(row) <= stamp) {
       return false;
     }
     RowKind kind = kind(row);
     return kind.effective() && kind != RowKind.DELETED;
+  }
+
+  /** Hides versions from the reads of every timestamp. One call at a time. */
+  void hide(RoaringBitmap versions) {
+    if (!hidden.contains(versions)) {
+      hidden = RoaringBitmap.or(hidden, versions);
+    }
+  }
+
+  /** The hidden versions: the same object until there are more. Not to be changed. */
+  public RoaringBitmap hidden() {
+    return hidden;
+  }
+
+  public boolean isHidden(int row) {
+    RoaringBitmap now = hidden;
+    return !now.isEmpty() && now.contains(row);
+  }
+
+  /** The hidden versions that {@link #live} counts at a timestamp. */
+  public IntStream hiddenAt(long stamp) {
+    return hidden.stream().filter(row -> exists(row, stamp));
   }
 
   /** The first row that begins above {@code stamp}; {@link #size()} if there is none. */

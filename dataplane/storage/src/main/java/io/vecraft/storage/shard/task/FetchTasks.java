@@ -10,6 +10,7 @@ import io.vecraft.proto.storage.FetchTask;
 import io.vecraft.proto.storage.FetchedRecords;
 import io.vecraft.proto.storage.PassageChoice;
 import io.vecraft.proto.storage.StoredRecord;
+import io.vecraft.proto.storage.VersionsTask;
 import io.vecraft.storage.read.AnswerSize;
 import io.vecraft.storage.read.Include;
 import io.vecraft.storage.read.LargeRecords;
@@ -47,6 +48,10 @@ final class FetchTasks {
     int[] rows = new int[ids.size()];
     Arrays.setAll(rows, i -> reads.visibleRow(ids.get(i).getBytes(StandardCharsets.UTF_8), asOf));
     return rows;
+  }
+
+  FetchedRecords versions(VersionsTask task) {
+    return reads.versions(task, asOf);
   }
 
   FetchedRecords fetch(FetchTask task, int[] rows) {

@@ -112,6 +112,7 @@ public final class TaskRunner {
       case FETCH -> result.setRecords(fetch(task.getFetch(), preceding.getRanked()));
       case TENANTS -> result.setTenants(tenants.apply(task.getTenants()));
       case DELETES -> result.setDeletes(deletes.apply(task.getDeletes()));
+      case VERSIONS -> result.setRecords(records.versions(task.getVersions()));
       case KIND_NOT_SET ->
           throw new VecraftException(ErrorCode.INVALID_ARGUMENT, "a task has no kind", "tasks");
     };

@@ -46,7 +46,7 @@ public final class TenantIds {
       case DELETES, SPELLINGS -> task;
       case TEXT_STATISTICS, TEXT, SPARSE_STATISTICS, NEAREST, COUNT, FACET, ORDER, KIND_NOT_SET ->
           task;
-      case TENANTS -> {
+      case TENANTS, VERSIONS -> {
         if (!task.getTenants().getOnly().equals(tenant)) {
           throw new VecraftException(
               ErrorCode.INVALID_ARGUMENT, "a tenant cannot list the others", "tasks");

@@ -6,6 +6,7 @@ import io.vecraft.journal.api.Tenants;
 import io.vecraft.proto.storage.TenantCounts;
 import io.vecraft.proto.storage.TenantsTask;
 import io.vecraft.storage.shard.read.ShardReads;
+import io.vecraft.storage.shard.read.TenantRows;
 import io.vecraft.storage.shard.state.ShardState;
 import io.vecraft.storage.shard.state.TenantIndex;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +23,7 @@ final class TenantList {
     int end = state.rows().firstAbove(asOf);
     var counts = TenantCounts.newBuilder();
     if (task.hasOnly()) {
-      return counts.addEntries(entry(state, task.getOnly(), end, deadline)).build();
+      return counts.addEntries(entry(state, task.getOnly(), asOf, deadline)).build();
     }
     Optional<byte[]> prefix =
         task.hasAfter() ? Optional.of(TenantIndex.prefix(task.getAfter())) : Optional.empty();
@@ -36,7 +37,7 @@ final class TenantList {
         break;
       }
       String tenant = Tenants.tenantOf(new String(prefix.get(), StandardCharsets.UTF_8));
-      TenantCounts.Entry entry = entry(state, tenant, end, deadline);
+      TenantCounts.Entry entry = entry(state, tenant, asOf, deadline);
       if (entry.getRecords() > 0) {
         counts.addEntries(entry);
       }
@@ -45,9 +46,10 @@ final class TenantList {
   }
 
   private static TenantCounts.Entry entry(
-      ShardState state, String tenant, int end, Deadline deadline) {
+      ShardState state, String tenant, long asOf, Deadline deadline) {
+    int end = state.rows().firstAbove(asOf);
     int last = state.tenants().lastRow(TenantIndex.prefix(tenant), end, deadline);
-    int records = state.tenants().records(last);
+    int records = new TenantRows(state, tenant, asOf, deadline).records();
     return TenantCounts.Entry.newBuilder()
         .setTenant(tenant)
         .setRecords(records)

@@ -108,6 +108,11 @@ public final class UndoCommand extends ClientCommand {
     UndoRequest request =
         UndoRequest.find(RequestParts.request(requestId), this::isSelected, api, archive);
     List<Write> writes = request.ofRecords();
+    UndoErasures erasures = UndoErasures.read(api);
+    if (writes.isEmpty() && erasures.requests().contains(request.id())) {
+      throw new UndoRefusal(
+          ExitCodes.FAILURE, "request " + request.id() + " is an erasure, which cannot be undone");
+    }
     if (request.writes().isEmpty()) {
       return report(List.of(), out);
     }
@@ -115,7 +120,7 @@ public final class UndoCommand extends ClientCommand {
       throw request.advice(source == null ? "ARCHIVE" : "'" + source.from + "'");
     }
     var past = new UndoPast(api, archive, writes.getLast().stamp());
-    List<Step> plan = new UndoPlan(api, past, archive).of(writes);
+    List<Step> plan = new UndoPlan(api, past, archive).of(writes, erasures);
     if (!connection.json) {
       out.line("Request %s of %s", request.id(), UndoRequest.origin(writes.getFirst()));
       summary(plan, out);

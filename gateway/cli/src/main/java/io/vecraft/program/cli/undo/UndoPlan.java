@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,7 +80,7 @@ final class UndoPlan {
     AS_BEFORE,
     /** The request did not change it. */
     NO_EFFECT,
-    /** It was changed since, or its collection was dropped. */
+    /** It was changed or erased since, or its collection was dropped. */
     LEAVE;
 
     boolean writes() {
@@ -125,7 +126,7 @@ final class UndoPlan {
   }
 
   /** One step for each record that the writes name. */
-  List<Step> of(List<Write> writes) {
+  List<Step> of(List<Write> writes, UndoErasures erasures) {
     var existing = new HashMap<Long, Target>();
     var withTenancy = new HashSet<Long>();
     for (JsonNode c : api.get("/v1/collections").path("collections")) {
@@ -150,6 +151,7 @@ final class UndoPlan {
               + (writes.getFirst().stamp() - 1));
     }
     var stamps = new LinkedHashMap<Target, Map<String, List<Long>>>();
+    var erased = new LinkedHashSet<Step>();
     for (Write write : writes) {
       long id = write.collection();
       Target collection =
@@ -158,14 +160,19 @@ final class UndoPlan {
       // Expiry deletes records of several tenants in one request.
       Optional<String> tenant =
           Optional.of(Tenants.tenantOf(write.record())).filter(_ -> withTenancy.contains(id));
+      String record = tenant.isPresent() ? Tenants.idOf(write.record()) : write.record();
+      if (erasures.cover(write)) {
+        erased.add(new Step(collection.of(tenant), record, Action.LEAVE, 0, 0, "erased"));
+        continue;
+      }
       stamps
           .computeIfAbsent(collection.of(tenant), c -> new LinkedHashMap<>())
           .merge(
-              tenant.isPresent() ? Tenants.idOf(write.record()) : write.record(),
+              record,
               List.of(write.stamp()),
               (some, more) -> Stream.concat(some.stream(), more.stream()).distinct().toList());
     }
-    var steps = new ArrayList<Step>();
+    var steps = new ArrayList<Step>(erased);
     long records = stamps.values().stream().mapToLong(Map::size).sum();
     try (Progress progress = Progress.onStandardError("records read", OptionalLong.of(records))) {
       stamps.forEach((collection, ofRecords) ->

@@ -9,6 +9,8 @@ import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.CreateCollection;
 import io.vecraft.proto.journal.DropCollection;
+import io.vecraft.proto.journal.Erase;
+import io.vecraft.proto.journal.FinishErasure;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.PullRequest;
 import io.vecraft.proto.journal.PullResponse;
@@ -16,6 +18,7 @@ import io.vecraft.proto.journal.Record;
 import io.vecraft.proto.journal.SetNodeLeaving;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
@@ -124,6 +127,30 @@ class SystemProjectionTest {
       leaving("b", false);
       assertStored(store, projection.refresh());
       assertThat(store.get(StoredCatalog.CLUSTER)).isEmpty();
+    }
+  }
+
+  @Test
+  void erasuresThatExceedAnEntryAreInTheStoreUntilTheyAreFinished() {
+    create("docs");
+    for (String id : List.of("b", "a")) {
+      record(
+          Operation.newBuilder()
+              .setErase(
+                  Erase.newBuilder()
+                      .setId(id)
+                      .setCollectionId(1)
+                      .addAllIds(Collections.nCopies(3_000, id.repeat(500))))
+              .build());
+    }
+    try (var store = store()) {
+      var projection = SystemProjection.open(store, journal, PARTITIONS);
+      assertThat(projection.catalog().erasures().all()).hasSize(2);
+      assertStored(store, projection.catalog());
+      record(
+          Operation.newBuilder().setFinishErasure(FinishErasure.newBuilder().setId("b")).build());
+      assertStored(store, projection.refresh());
+      assertThat(projection.catalog().erasures().all()).hasSize(1);
     }
   }
 

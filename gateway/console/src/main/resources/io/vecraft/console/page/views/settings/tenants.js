@@ -10,6 +10,7 @@ import { bytes, count, duration, plural } from "../../lib/format.js";
 import { useLoad } from "../../lib/load.js";
 import { currentRoute, go, href } from "../../lib/router.js";
 import { html, useState } from "../../lib/ui.js";
+import { EraseTenant, Erasures } from "./erasures.js";
 import { Export } from "./export.js";
 
 /**
@@ -44,6 +45,7 @@ export function Tenants({ title, collection, caller, view }) {
   const { name: c } = collection;
   const [cursors, setCursors] = useState(/** @type {string[]} */ ([]));
   const [exported, setExported] = useState("");
+  const [erased, setErased] = useState("");
   const [deleted, setDeleted] = useState(/** @type {Tenant | null} */ (null));
   const mayList = rightsOn(caller, "records.read", c).some((right) => right.tenant === undefined && !right.filter);
   const own = ownTenants(caller, may(caller, "records.read", c) ? "records.read" : "records.history", c);
@@ -75,7 +77,9 @@ export function Tenants({ title, collection, caller, view }) {
         may(caller, "records.read", c, tenant.name) &&
         html`<button type="button" class="quiet small" aria-label=${`Export ${tenant.name}`} onClick=${() => setExported(tenant.name)}>Export</button>
           ${may(caller, "records.delete", c, tenant.name) &&
-          html`<button type="button" class="quiet small" aria-label=${`Delete ${tenant.name}`} onClick=${() => setDeleted(tenant)}>Delete</button>`}`,
+          html`<button type="button" class="quiet small" aria-label=${`Delete ${tenant.name}`} onClick=${() => setDeleted(tenant)}>Delete</button>`}
+          ${may(caller, "records.erase", c, tenant.name) &&
+          html`<button type="button" class="quiet small" aria-label=${`Erase ${tenant.name}`} onClick=${() => setErased(tenant.name)}>Erase</button>`}`,
     },
   ];
   /** @param {Page} page */
@@ -95,6 +99,8 @@ export function Tenants({ title, collection, caller, view }) {
       <${Field} label="Name of any tenant, also a new one"><input name="tenant" required autocomplete="off" pattern="[A-Za-z0-9._:\\-]{1,128}" /><//>
       <button>Open</button>
     </form>`}
+    ${may(caller, "records.erase", c) && html`<${Erasures} collection=${collection} />`}
+    ${erased && html`<${EraseTenant} collection=${collection} tenant=${erased} onClose=${() => setErased("")} />`}
     ${exported && html`<${Export} collection=${c} tenant=${exported} onClose=${() => setExported("")} />`}
     ${deleted && html`<${Delete} collection=${collection} tenant=${deleted} onClose=${() => setDeleted(null)} />`}
   </section>`;
