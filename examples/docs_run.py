@@ -60,7 +60,7 @@ def main() -> None:
             for block in found:
                 expected, language, code = block.groups()
                 line = text[: block.start(3)].count("\n") + 1
-                code = code.replace("http://localhost:11434/v1", service)
+                code = re.sub(r"http://localhost:(11434|8000)/v1", service, code)
                 code = re.sub(r"(http://)?localhost:8750", endpoint, code)
                 try:
                     printed = run(language, code, names, home)

@@ -37,6 +37,12 @@ def settings_of(embedding: Embedding | None) -> Mapping[str, Any] | None:
     return embedding
 
 
+def reranker_of(reranker: Embedding) -> Any:
+    """The reranker as the server takes it."""
+    local = isinstance(reranker, str | os.PathLike)
+    return settings_of({"provider": "onnx", "model": reranker} if local else reranker)
+
+
 def model_name(model: str | os.PathLike[str]) -> str:
     """A server knows the model in a folder by its absolute path."""
     if (

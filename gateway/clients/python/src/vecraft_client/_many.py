@@ -169,6 +169,9 @@ class SearchMany:
             self._most = 1
         scans = not _SLOW.isdisjoint(self._fields)
         self._size = min(self._most, FIRST_SCANS) if scans else self._most
+        if "rerank" in self._fields:
+            # A cross-encoder can take seconds for one query.
+            self._size = 1
 
     def next_call(self) -> Call[SearchManyResponse] | None:
         """None once all queries are answered."""

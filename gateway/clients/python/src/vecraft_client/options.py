@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cache
 from typing import Annotated, Any, Literal, TypedDict, TypeVar, get_args, get_type_hints
 
+from ._embedding import Embedding, reranker_of
 from ._types import Filter, Json, Moment
 from ._values import (
     filter_of,
@@ -70,6 +71,14 @@ def _ttl(value: Any, field: str) -> Any:
     return _NULL if value is False else metadata_of(value, field)
 
 
+def _reranker(value: Any, field: str) -> Any:
+    return _NULL if value is False else metadata_of(reranker_of(value), field)
+
+
+def _rerank(value: Any, field: str) -> Any:
+    return (value or None) if isinstance(value, bool) else whole(value, field)
+
+
 def _facets(value: Any, field: str) -> Any:
     return json_of(value, field) if isinstance(value, Mapping) else texts(value, field)
 
@@ -106,6 +115,8 @@ class QueryOptions(ReadOptions, total=False):
     """Hits to skip. Later pages should pass the ``as_of`` of the first."""
     facets: Annotated[Iterable[str] | str | Mapping[str, Any] | None, _facets]
     """Fields whose values are counted: ``["tag"]`` or ``{"tag": {"limit": 20}}``."""
+    rerank: Annotated[bool | int | None, _rerank]
+    """Orders so many of the best hits by the collection's reranker; True is 30, or a larger k."""
     order_by: Annotated[str | Mapping[str, Any] | Sequence[str | Mapping[str, Any]] | None, json_of]
     """Sorts by fields: ``"year"``, ``"-year"`` for descending, or a list of such."""
     group_by: Annotated[str | Mapping[str, Any] | None, json_of]
@@ -180,6 +191,8 @@ class CollectionChanges(TypedDict, total=False):
     """
     indexes: Annotated[Mapping[str, str | None] | None, metadata_of]
     """Like the schema, but the fields take any value, and None removes an index."""
+    reranker: Annotated[Embedding | Literal[False] | None, _reranker]
+    """A local cross-encoder by its name or folder, or the settings of a service; False for none."""
     tenant_quotas: Annotated[Mapping[str, Mapping[str, int] | None] | None, metadata_of]
     """``records``, ``bytes`` and ``requests_per_second`` by tenant: ``{"*": {"records": 1000}}``.
 

@@ -16,6 +16,7 @@ PASSING_CODES = frozenset(
         "rate_limited",
         "back_pressure",
         "embedding_unavailable",
+        "rerank_unavailable",
         "audit_unavailable",
     }
 )

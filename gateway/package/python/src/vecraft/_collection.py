@@ -5,6 +5,7 @@ from __future__ import annotations
 import copy
 import os
 from collections.abc import Iterable, Mapping, Sequence
+from pathlib import Path
 from typing import Any, overload
 from uuid import UUID
 
@@ -33,7 +34,7 @@ from vecraft_client.options import (
     lists,
 )
 
-from . import _files, _sync
+from . import _files, _models, _sync
 from ._answers import HitLists, Hits, Records, Scroll
 from ._erasure import Erasure
 from ._sync.result import SyncResult
@@ -42,7 +43,10 @@ from ._sync.result import SyncResult
 class Collection:
     """One collection of a database. Safe for use by many threads."""
 
-    def __init__(self, client: VecraftClient, info: models.Collection) -> None:
+    def __init__(
+        self, client: VecraftClient, info: models.Collection, folder: Path | None = None
+    ) -> None:
+        self._folder = folder
         self._database = client
         self._client: Operations = client
         self.name = info.name
@@ -82,6 +86,7 @@ class Collection:
         self, *, schema: Mapping[str, str] | None = None, **options: Unpack[CollectionChanges]
     ) -> models.Collection:
         """Adds fields to the schema, text fields or named vectors, or changes settings."""
+        _models.allow_reranker(self._folder, options)
         return self._client.alter_collection(self.name, schema=schema, **options)
 
     # --- tenants ---

@@ -123,6 +123,7 @@ class Database:
                 ``text_fields``, ``vectors``, ``ttl``, ``tenancy`` and ``shards``.
         """
         provider = self._allowed(embedding)
+        _models.allow_reranker(self._folder, options)
         created = self.client.create_collection(
             name,
             dimension=dimension,
@@ -133,19 +134,11 @@ class Database:
             **options,
         )
         # The name may be an alias, which the collection then follows.
-        return Collection(self.client, replace(created, name=name))
+        return Collection(self.client, replace(created, name=name), self._folder)
 
     def _allowed(self, embedding: Embedding | None) -> Any:
         """The settings of an embedding, whose local model the folder's server may then run."""
-        provider = settings_of(embedding)
-        if self._folder and isinstance(provider, Mapping) and provider.get("provider") == "onnx":
-            model = provider.get("model")
-            if isinstance(model, str):
-                # The digest of a stored definition finds a model whose folder has moved.
-                if "digest" not in provider or not model.startswith("/") or os.path.isdir(model):
-                    _models.allow(self._folder, model)
-                provider = {**provider, "model": _models.name_of(model)}
-        return provider
+        return _models.allowed(self._folder, settings_of(embedding))
 
     def import_file(
         self,
@@ -189,11 +182,12 @@ class Database:
 
     def collection(self, name: str) -> Collection:
         """A collection that exists. One that is opened by an alias follows that alias."""
-        return Collection(self.client, replace(self.client.get_collection(name), name=name))
+        found = replace(self.client.get_collection(name), name=name)
+        return Collection(self.client, found, self._folder)
 
     def collections(self) -> list[Collection]:
         """All collections."""
-        return [Collection(self.client, found) for found in self.client.list_collections()]
+        return [Collection(self.client, c, self._folder) for c in self.client.list_collections()]
 
     def drop(self, name: str, *, missing_ok: bool = False) -> None:
         """Drops a collection with everything in it."""

@@ -8,11 +8,16 @@ from __future__ import annotations
 
 import os
 import re
+from collections.abc import Mapping
 from pathlib import Path
+from typing import TYPE_CHECKING, Any
 
-from vecraft_client._embedding import model_name
+from vecraft_client._embedding import model_name, reranker_of
 
 from . import _commands
+
+if TYPE_CHECKING:
+    from vecraft_client.options import CollectionChanges
 
 
 def allow(folder: Path, model: str) -> None:
@@ -47,6 +52,24 @@ def _moved(model: str) -> tuple[str, str] | None:
             if folder.startswith("/") or _is_folder(folder):
                 return model[: sign.start()], folder
     return None
+
+
+def allowed(folder: Path | None, provider: Any) -> Any:
+    """The settings of a provider, whose local model the folder's server may then run."""
+    if folder and isinstance(provider, Mapping) and provider.get("provider") == "onnx":
+        model = provider.get("model")
+        if isinstance(model, str):
+            # The digest of a stored definition finds a model whose folder has moved.
+            if "digest" not in provider or not model.startswith("/") or os.path.isdir(model):
+                allow(folder, model)
+            return {**provider, "model": name_of(model)}
+    return provider
+
+
+def allow_reranker(folder: Path | None, options: CollectionChanges) -> None:
+    """Replaces the reranker among the options by its allowed settings."""
+    if reranker := options.get("reranker"):
+        options["reranker"] = allowed(folder, reranker_of(reranker))
 
 
 def _is_folder(path: str) -> bool:

@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param ttl the expiry of records; absent: none
  * @param audit what the audit log records; absent: {@code access}
  * @param tenancy whether each record belongs to a tenant; cannot be changed
+ * @param reranker orders the hits of searches that ask for it
  * @param tenantQuotas limits by tenant
  * @param textRevision of the analysis of words; absent: the collection keeps its own
  * @param synonyms lists of words or phrases that find each other
@@ -144,6 +145,8 @@ public record CollectionSpec(
         @Nullable Boolean tenancy,
     @JsonPropertyDescription("Limits by tenant, and under * for each other one; needs tenancy.")
         Map<String, TenantQuotaSpec> tenantQuotas,
+    @JsonPropertyDescription("Orders the hits of searches with rerank.")
+        @Nullable RerankerSpec reranker,
     @Min(1)
         @Max(2)
         @JsonPropertyDescription(
@@ -172,6 +175,7 @@ public record CollectionSpec(
       @Nullable AuditLevel audit,
       @Nullable Boolean tenancy,
       @Nullable Map<String, TenantQuotaSpec> tenantQuotas,
+      @Nullable RerankerSpec reranker,
       @Nullable Integer textRevision,
       @Nullable List<List<String>> synonyms) {
     this.cluster = cluster;
@@ -191,6 +195,7 @@ public record CollectionSpec(
     this.ttl = ttl;
     this.audit = audit;
     this.tenancy = tenancy;
+    this.reranker = reranker;
     this.tenantQuotas = tenantQuotas == null ? Map.of() : Map.copyOf(tenantQuotas);
     this.textRevision = textRevision;
     this.synonyms = synonyms == null ? List.of() : List.copyOf(synonyms);
@@ -221,6 +226,7 @@ public record CollectionSpec(
         index,
         timeTravelWindowSeconds,
         deletionPolicy,
+        null,
         null,
         null,
         null,

@@ -190,7 +190,9 @@ public final class GatewayServer implements AutoCloseable {
         .gauge("vecraft_gateway_limit", "Limits of the edge", "limit", () -> values(limits));
     var audit = new AuditRecorder(writer, parts.audit().settings(), parts.metrics());
     var calls = new CallFactory(limits, keys, new RateLimiter(limits), tokens, audit);
-    var reads = new ReadPath(query, parts.catalogs(), audit);
+    var reads =
+        new ReadPath(
+            query, parts.catalogs(), audit, parts.embeddings().rerankers(), inFlight.embeddings());
     return new Services(
         calls,
         new Traffic(parts.metrics(), inFlight, new RequestSpans(parts.tracing()), logged),

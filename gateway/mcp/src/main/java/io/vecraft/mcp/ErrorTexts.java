@@ -36,6 +36,7 @@ final class ErrorTexts {
       case INVALID_FILTER -> "A valid filter is: year >= 2020 AND tag IN ('a', 'b')";
       case DIMENSION_MISMATCH, SCHEMA_VIOLATION, COLLECTION_EXISTS, SNAPSHOT_EXPIRED ->
           "describe_collection shows the definition.";
+      case RERANK_UNAVAILABLE -> "The search works without rerank.";
       case PERMISSION_DENIED, QUOTA_EXCEEDED -> "Repeating the call does not help.";
       case OUTCOME_UNKNOWN, DEADLINE_EXCEEDED ->
           "A write may have been applied: read the records before you repeat it.";

@@ -22,7 +22,8 @@ final class ReadTools {
   private ReadTools() {}
 
   static ToolAnswer search(ToolCall call) {
-    ObjectNode body = call.body("filter", "k", "fields", "order_by", "facets", "as_of", "offset");
+    ObjectNode body =
+        call.body("filter", "k", "fields", "order_by", "facets", "as_of", "offset", "rerank");
     ObjectNode found;
     if (call.has("text") || call.has("vector")) {
       body.setAll(call.body("text", "vector", "mode", "match", "using", "highlight", "passages"));

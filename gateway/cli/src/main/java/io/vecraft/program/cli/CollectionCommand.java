@@ -174,6 +174,13 @@ final class CollectionCommand implements Runnable {
     Optional<String> ttl = Optional.empty();
 
     @Option(
+        names = "--reranker",
+        paramLabel = "MODEL",
+        description =
+            "Orders the hits of searches with --rerank: a local cross-encoder or its folder, or a service in JSON; none removes it.")
+    Optional<String> reranker = Optional.empty();
+
+    @Option(
         names = "--tenant-quotas",
         paramLabel = "JSON",
         description =
@@ -221,6 +228,7 @@ final class CollectionCommand implements Runnable {
       indexes.ifPresent(text -> body.set("indexes", DefinitionText.entries("--indexes", text)));
       annotations.ifPresent(
           text -> body.set("annotations", DefinitionText.entries("--annotations", text)));
+      reranker.ifPresent(text -> body.set("reranker", DefinitionText.reranker(text)));
       tenantQuotas.ifPresent(
           text -> body.set("tenant_quotas", DefinitionText.object("--tenant-quotas", text)));
       allowZeroVectors.ifPresent(allowed -> body.put("allow_zero_vectors", allowed));

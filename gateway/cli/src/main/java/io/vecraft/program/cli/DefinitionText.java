@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.edge.model.ModelSource;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.rest.RestClient;
 
@@ -28,6 +29,16 @@ final class DefinitionText {
       fields.putObject(path.strip());
     }
     return fields;
+  }
+
+  /** Of {@code --reranker}: {@code none}, JSON, or a local model. */
+  static JsonNode reranker(String text) {
+    if (text.equals("none")) {
+      return NullNode.getInstance();
+    }
+    return isJson(text)
+        ? object("--reranker", text)
+        : RestClient.object().put("provider", "onnx").put("model", ModelSource.parse(text).text());
   }
 
   /** Of {@code --vectors}. */

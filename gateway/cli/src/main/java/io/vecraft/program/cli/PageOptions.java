@@ -48,6 +48,12 @@ final class PageOptions {
   @Option(names = "--group-size", paramLabel = "N", description = "Hits of each group. Default: 1.")
   Optional<Integer> groupSize = Optional.empty();
 
+  @Option(
+      names = "--rerank",
+      paramLabel = "N",
+      description = "Order the best N hits, such as 30, by the collection's reranker.")
+  Optional<Integer> rerank = Optional.empty();
+
   @Option(names = "--total", description = "Also count the records that match.")
   boolean total;
 
@@ -58,6 +64,7 @@ final class PageOptions {
       facets.forEach(body.putArray("facets")::add);
     }
     passages.ifPresent(n -> body.put("passages", n));
+    rerank.ifPresent(hits -> body.put("rerank", hits));
     if (total) {
       body.put("total", true);
     }

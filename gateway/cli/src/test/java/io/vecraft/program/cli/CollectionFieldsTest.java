@@ -51,27 +51,21 @@ class CollectionFieldsTest {
 
   /** Samples of the fields whose schema does not suggest one. */
   private static final Map<String, String> SAMPLES =
-      Map.of(
-          "schema",
-          "{\"year\":\"integer\"}",
-          "text_fields",
-          "{\"title\":{\"weight\":2,\"language\":\"german\"}}",
-          "text_revision",
-          "1",
-          "synonyms",
-          "[[\"nyc\",\"new york\"]]",
-          "tenant_quotas",
-          "{\"*\":{\"records\":5,\"bytes\":600,\"requests_per_second\":700}}",
-          "vectors",
-          "{\"image\":{\"kind\":\"multi\",\"dimension\":2,\"metric\":\"dot\"}}",
-          "indexes",
-          "{\"city\":\"keyword\"}",
-          "annotations",
-          "{\"team\":\"a=b, c\"}",
-          "ttl",
-          "{\"field\":\"end\",\"default_s\":60,\"paused\":true}",
-          "embedding",
-          "{\"provider\":\"hashing\",\"dimension\":3}");
+      Map.ofEntries(
+          Map.entry(
+              "reranker", "{\"provider\":\"tei\",\"url\":\"http://reranker.invalid/rerank\"}"),
+          Map.entry("schema", "{\"year\":\"integer\"}"),
+          Map.entry("text_fields", "{\"title\":{\"weight\":2,\"language\":\"german\"}}"),
+          Map.entry("text_revision", "1"),
+          Map.entry("synonyms", "[[\"nyc\",\"new york\"]]"),
+          Map.entry(
+              "tenant_quotas", "{\"*\":{\"records\":5,\"bytes\":600,\"requests_per_second\":700}}"),
+          Map.entry(
+              "vectors", "{\"image\":{\"kind\":\"multi\",\"dimension\":2,\"metric\":\"dot\"}}"),
+          Map.entry("indexes", "{\"city\":\"keyword\"}"),
+          Map.entry("annotations", "{\"team\":\"a=b, c\"}"),
+          Map.entry("ttl", "{\"field\":\"end\",\"default_s\":60,\"paused\":true}"),
+          Map.entry("embedding", "{\"provider\":\"hashing\",\"dimension\":3}"));
 
   @TempDir static Path directory;
   private static Standalone server;
@@ -128,7 +122,12 @@ class CollectionFieldsTest {
   static void start() {
     // Imports keep their state below it.
     System.setProperty("user.home", directory.toString());
-    server = Standalone.start(StandaloneConfig.builder(directory.resolve("data")).port(0).build());
+    server =
+        Standalone.start(
+            StandaloneConfig.builder(directory.resolve("data"))
+                .port(0)
+                .embeddingUrls(List.of(URI.create("http://reranker.invalid")))
+                .build());
     channel = ManagedChannelBuilder.forAddress("127.0.0.1", server.port()).usePlaintext().build();
     http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   }

@@ -98,6 +98,21 @@ public final class CollectionSpec {
     return set("tenancy", isWanted);
   }
 
+  /** A local cross-encoder that the server's {@code --model} allows, for searches that rerank. */
+  public CollectionSpec reranker(String model) {
+    return reranker(Map.of("provider", "onnx", "model", model));
+  }
+
+  /** A reranker by its {@code provider}, {@code url}, {@code model} and {@code api_key_ref}. */
+  public CollectionSpec reranker(Map<String, ?> settings) {
+    return set("reranker", Fields.copy(settings));
+  }
+
+  /** Removes the reranker. */
+  public CollectionSpec withoutReranker() {
+    return set("reranker", null);
+  }
+
   /**
    * Limits a tenant, or with {@code *} each one that has no entry. A limit of 0 is none.
    *

@@ -27,6 +27,16 @@ public abstract sealed class PageOptions<T extends PageOptions<T>> permits Searc
     return with("total", true);
   }
 
+  /** Orders the best 30 hits, or all of a larger page, by the collection's reranker. */
+  public T rerank() {
+    return with("rerank", true);
+  }
+
+  /** Orders so many of the best hits by the collection's reranker; pages lie within them. */
+  public T rerank(int hits) {
+    return with("rerank", hits);
+  }
+
   /** Results have only these fields of their metadata. */
   public T fields(String... fields) {
     return with("fields", List.of(fields));

@@ -36,6 +36,7 @@ public record RetryPolicy(
           "rate_limited",
           "back_pressure",
           "embedding_unavailable",
+          "rerank_unavailable",
           "audit_unavailable",
           // Of proxies.
           "http_502",

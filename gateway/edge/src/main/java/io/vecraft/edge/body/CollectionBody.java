@@ -134,6 +134,12 @@ public final class CollectionBody {
               "Deletes records when their time has passed; null removes it")
           .changeable()
           .field(
+              "reranker",
+              RerankFields.RERANKER,
+              CollectionParams::reranker,
+              "The model that orders the hits of a search with rerank; null removes it")
+          .changeable()
+          .field(
               TenantQuotas.FIELD,
               QuotaSettings.QUOTAS,
               CollectionParams::tenantQuotas,

@@ -155,6 +155,11 @@ public final class PageFields {
               QueryTree.Builder::addAllFacets,
               "Fields whose values are counted")
           .field(
+              "rerank",
+              RerankFields.OPTION,
+              (tree, rerank) -> rerank.ifPresent(tree::setRerank),
+              "Orders so many of the best hits by the collection's reranker; true is 30, or k if that is larger")
+          .field(
               "order_by",
               ORDER,
               QueryTree.Builder::addAllOrderBy,

@@ -13,6 +13,7 @@ import io.vecraft.edge.limits.Limit;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.Expiry;
+import io.vecraft.proto.journal.Reranker;
 import io.vecraft.proto.journal.Synonyms;
 import io.vecraft.proto.journal.TenantQuota;
 import io.vecraft.proto.journal.TextField;
@@ -103,6 +104,19 @@ public final class CollectionParams {
   public void indexes(Map<String, String> types) {
     values.putAllIndexes(new TreeMap<>(types));
     given.add(field(CollectionDefinition.INDEXES_FIELD_NUMBER));
+  }
+
+  /** The reranker; empty asks for none. */
+  public void reranker(Optional<Reranker> reranker) {
+    reranker.ifPresent(values::setReranker);
+    given.add(field(CollectionDefinition.RERANKER_FIELD_NUMBER));
+  }
+
+  /** Refuses a reranker that this server cannot use. Blocks while a model is loaded. */
+  void checkReranker(EmbeddingProviders providers, Deadline deadline) {
+    if (values.hasReranker()) {
+      providers.rerankers().check(values.getReranker(), deadline);
+    }
   }
 
   /** Quotas by tenant. They are sorted, so that a retry has the same digest. */

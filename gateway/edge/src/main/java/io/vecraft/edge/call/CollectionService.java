@@ -69,6 +69,7 @@ public final class CollectionService {
       checks.limits().check(Limit.COLLECTIONS, known.collections().size() + 1L, "");
     }
     requirePool(known, name, params);
+    params.checkReranker(embeddings, call.deadline());
     Optional<CollectionDefinition> present =
         known.collection(name).map(CollectionState::getDefinition);
     List<Warning> guesses = params.completeEmbedding(embeddings, present, call.deadline());
@@ -105,6 +106,7 @@ public final class CollectionService {
     String name = admin.aliases().getOrDefault(given, given);
     call.permit().check(name);
     requirePool(catalog.get(), name, params);
+    params.checkReranker(embeddings, call.deadline());
     CollectionAdmin.Changed done =
         admin.alter(call.writeContext(), call.owner(), name, params.alteration());
     return new Changed(describe(call, done.state()), false, done.stamp());

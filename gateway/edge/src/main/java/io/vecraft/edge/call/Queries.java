@@ -27,6 +27,7 @@ public final class Queries {
           "fields",
           "facets",
           "order_by",
+          "rerank",
           "group_by",
           "highlight",
           "passages",
@@ -47,6 +48,7 @@ public final class Queries {
   public Pages run(Call call, String collection, QueryParams params, ReadParams read) {
     admit(call, collection, params);
     embed(call, collection, params.unembedded);
+    keepTextsToRerank(params);
     Lookups.resolve(new Reads(reads), call, params.lookups, read);
     QuerySpec spec = spec(call, collection, params, read);
     return pages(RequestFields.read(reads.of(call), spec, place -> field(place, params)));
@@ -100,6 +102,20 @@ public final class Queries {
             i -> missing.get(i).path() + ".text");
     for (int i = 0; i < vectors.length; i++) {
       missing.get(i).source().setVector(dense(vectors[i]));
+    }
+  }
+
+  /** A tree has only the vector of a text that is embedded, and a reranker needs the text. */
+  private static void keepTextsToRerank(QueryParams params) {
+    for (int i = 0; i < params.trees.size(); i++) {
+      QueryTree.Builder tree = params.trees.get(i);
+      if (tree.hasRerank()) {
+        String place = params.isList() ? "queries[" + i + "]" : "";
+        params.unembedded.stream()
+            .filter(text -> text.path().startsWith(place))
+            .findFirst()
+            .ifPresent(text -> tree.getRerankBuilder().setQuery(text.text()));
+      }
     }
   }
 

@@ -3,6 +3,8 @@ package io.vecraft.edge.call;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.ReadSource;
 import io.vecraft.edge.audit.AuditLevel;
+import io.vecraft.edge.embedding.Rerankers;
+import io.vecraft.edge.limits.Gate;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.CatalogSource;
 import io.vecraft.proto.journal.CollectionDefinition;
@@ -18,6 +20,8 @@ public final class ReadPath {
   private final CatalogSource catalogs;
   private final AuditRecorder recorder;
   private final AuditLevel least;
+  private final Rerankers rerankers;
+  private final Gate waiting;
 
   /**
    * How the reads of a name are recorded.
@@ -26,7 +30,14 @@ public final class ReadPath {
    */
   record Audited(String collection, AuditLevel level) {}
 
-  public ReadPath(QueryProcessor query, CatalogSource catalogs, AuditRecorder recorder) {
+  public ReadPath(
+      QueryProcessor query,
+      CatalogSource catalogs,
+      AuditRecorder recorder,
+      Rerankers rerankers,
+      Gate waiting) {
+    this.rerankers = rerankers;
+    this.waiting = waiting;
     this.query = query;
     this.catalogs = catalogs;
     this.recorder = recorder;
@@ -35,7 +46,8 @@ public final class ReadPath {
 
   /** The query processor for one call. */
   QueryProcessor of(Call call) {
-    return new AuditedReads(query, this, recorder, call);
+    return new AuditedReads(
+        new RerankedReads(query, catalogs, rerankers, waiting, call), this, recorder, call);
   }
 
   Catalog newestCatalog() {

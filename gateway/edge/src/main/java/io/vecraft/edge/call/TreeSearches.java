@@ -9,6 +9,7 @@ import io.vecraft.coordinator.read.QueryAnswer;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.QuerySpec;
 import io.vecraft.coordinator.read.ReadOptions;
+import io.vecraft.edge.embedding.Rerankers;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.query.Fuse;
 import io.vecraft.proto.query.NearestSource;
@@ -68,6 +69,9 @@ final class TreeSearches {
   /** Adds a search; the part that its sources do not use may be empty. */
   TreeSearches add(String words, NamedVector vector) {
     QueryTree.Builder tree = page.toBuilder();
+    if (page.hasRerank()) {
+      tree.getRerankBuilder().setQuery(words);
+    }
     NearestSource target = search.nearest().clone().setVector(vector).build();
     QueryNode.Builder root =
         switch (sources) {
@@ -182,7 +186,7 @@ final class TreeSearches {
             ? QueryLimits.CANDIDATES_MAX
             : Math.max(
                 Math.max(QueryLimits.CANDIDATES_DEFAULT, search.candidates),
-                page.getK() + page.getOffset());
+                page.hasRerank() ? Rerankers.HITS_MAX : page.getK() + page.getOffset());
     return Math.min(QueryLimits.QUERIES_MAX, QueryLimits.CALL_CANDIDATES_MAX / (2 * candidates));
   }
 }

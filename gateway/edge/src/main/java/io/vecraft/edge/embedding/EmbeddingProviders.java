@@ -30,7 +30,7 @@ public final class EmbeddingProviders {
   public EmbeddingProviders(EmbeddingPolicy policy, LocalModels models) {
     this.policy = policy;
     this.models = models;
-    this.client = Suppliers.memoize(() -> OpenAiEmbeddingProvider.client(policy));
+    this.client = Suppliers.memoize(() -> ServiceHttp.client(policy));
   }
 
   /**
@@ -78,6 +78,11 @@ public final class EmbeddingProviders {
         .loaded(settings.defined())
         .map(model -> new OnnxWarnings(settings, model).differences())
         .orElse(List.of());
+  }
+
+  /** Rerankers, for which the same models and addresses are allowed. */
+  public Rerankers rerankers() {
+    return new Rerankers(policy, models, client);
   }
 
   /** As {@link LocalModels#names}. */

@@ -151,9 +151,14 @@ sealed interface EmbeddingSettings
     }
 
     static URI url(JsonNode node, EmbeddingPolicy policy) {
+      URI url = allowedUrl(text(node, "url"), policy);
+      return complete(url, String.valueOf(url.getRawPath()));
+    }
+
+    static URI allowedUrl(String text, EmbeddingPolicy policy) {
       URI url;
       try {
-        url = new URI(text(node, "url"));
+        url = new URI(text);
       } catch (URISyntaxException e) {
         throw invalid("url", "is not a URL: " + e.getReason());
       }
@@ -174,7 +179,7 @@ sealed interface EmbeddingSettings
       if (policy.allowedUrls().stream().noneMatch(allowed -> allows(allowed, url))) {
         throw invalid("url", "is not allowed by the server (--embedding-url)");
       }
-      return complete(url, path);
+      return url;
     }
 
     /** {@code http://host} and {@code http://host/v1} are short for the address of embeddings. */

@@ -85,6 +85,10 @@ final class OnnxCreation {
   }
 
   private EmbeddingProviders.Completed ofNew(SentenceModel model) {
+    if (!model.supports(Pooling.MEAN) && !model.supports(Pooling.MODEL)) {
+      throw Reader.invalid(
+          "model", name + " is a cross-encoder, which gives no vectors: name it as the reranker");
+    }
     boolean ownPooling = asked.has("pooling");
     aboutModel(() -> model.withKnownSettings(ownPooling));
     ObjectNode all =

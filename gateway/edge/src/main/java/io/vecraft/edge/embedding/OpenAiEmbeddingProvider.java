@@ -11,19 +11,16 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.common.net.Proxies;
 import io.vecraft.common.net.TrustedAuthorities;
-import io.vecraft.common.net.WholeAnswer;
 import io.vecraft.coordinator.Warning;
 import io.vecraft.edge.model.EmbeddingWork;
 import io.vecraft.edge.model.LocalModels;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
@@ -52,7 +49,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class OpenAiEmbeddingProvider implements EmbeddingProvider {
   private static final JsonMapper MAPPER = JsonMapper.builder().build();
-  private static final long ANSWER_BYTES_MAX = 256L << 20;
+
   private static final int PROXY_REFUSES = 407;
   private static final Set<Integer> PASSING = Set.of(408, 409, 429);
 
@@ -79,8 +76,6 @@ final class OpenAiEmbeddingProvider implements EmbeddingProvider {
   private static final long PAUSE_MS = 100;
   private static final long PAUSE_MS_MAX = 5_000;
 
-  private static final Proxies PROXIES = new Proxies(System.getenv());
-
   private final HttpClient client;
   private final EmbeddingSettings.OpenAi settings;
   private final EmbeddingPolicy policy;
@@ -96,18 +91,6 @@ final class OpenAiEmbeddingProvider implements EmbeddingProvider {
     this.policy = policy;
     this.textsPerCall = policy.textsPerCallMax();
     this.textsInTime = new AtomicInteger(textsPerCall);
-  }
-
-  /** A client that the providers of a server can share. */
-  static HttpClient client(EmbeddingPolicy policy) {
-    return HttpClient.newBuilder()
-        // No offer to upgrade to HTTP/2: some model servers drop the body of such a request.
-        .version(HttpClient.Version.HTTP_1_1)
-        .connectTimeout(Duration.ofSeconds(5))
-        .followRedirects(HttpClient.Redirect.NEVER)
-        .proxy(PROXIES)
-        .sslContext(TrustedAuthorities.context(policy.keyDirectory()))
-        .build();
   }
 
   /** One try: the vectors, or why there are none. */
@@ -344,24 +327,10 @@ final class OpenAiEmbeddingProvider implements EmbeddingProvider {
   /** Sends one call. */
   private Try once(List<String> texts, Deadline deadline) {
     long timeout = Math.min(policy.callTimeout().toNanos(), deadline.remainingNanos());
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(settings.url())
-            .timeout(Duration.ofNanos(Math.max(1, timeout)))
-            .header("Content-Type", "application/json")
-            .header("Accept", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofByteArray(body(texts)));
-    settings.apiKey().ifPresent(ref -> request.header("Authorization", "Bearer " + ref.secret()));
-    Optional<Proxies.Route> proxy = PROXIES.route(settings.url());
-    proxy
-        .flatMap(Proxies.Route::authorization)
-        .ifPresent(value -> request.header("Proxy-Authorization", value));
+    Optional<Proxies.Route> proxy = ServiceHttp.proxy(settings.url());
     try {
       HttpResponse<byte[]> answer =
-          WholeAnswer.of(
-              client,
-              request.build(),
-              HttpResponse.BodyHandlers.limiting(
-                  HttpResponse.BodyHandlers.ofByteArray(), ANSWER_BYTES_MAX));
+          ServiceHttp.post(client, settings.url(), settings.apiKey(), body(texts), timeout);
       int status = answer.statusCode();
       if (status == 200) {
         return read(answer.body(), texts.size());

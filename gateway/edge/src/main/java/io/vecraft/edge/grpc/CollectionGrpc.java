@@ -96,6 +96,12 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
       }
       params.vectors(Map.of(name, CollectionParams.DROPPED));
     }
+    if (request.getRemoveReranker()) {
+      if (request.hasReranker()) {
+        throw Checks.invalid("reranker and remove_reranker exclude each other", "remove_reranker");
+      }
+      params.reranker(Optional.empty());
+    }
     for (String name : request.getRemoveTenantQuotasList()) {
       if (request.containsTenantQuotas(name)) {
         throw Checks.invalid(name + " is also in tenant_quotas", "remove_tenant_quotas");

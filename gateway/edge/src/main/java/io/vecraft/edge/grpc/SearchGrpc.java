@@ -162,6 +162,7 @@ final class SearchGrpc extends VectorSearchServiceGrpc.VectorSearchServiceImplBa
         || request.getFacetsCount() > 0
         || request.getOrderByCount() > 0
         || request.hasGroupBy()
+        || request.getRerank() != 0
         || request.hasHighlight()
         || request.getTotal();
   }

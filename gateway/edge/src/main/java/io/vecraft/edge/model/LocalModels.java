@@ -149,6 +149,18 @@ public final class LocalModels implements AutoCloseable {
     }
   }
 
+  /** The same, but a loaded model is taken as it is, and the cache comes before the hub. */
+  public SentenceModel inUse(String name, Deadline deadline) {
+    Deadline by = answerBy(deadline);
+    try {
+      ModelSlot slot = slot(allowed(name).orElseThrow(() -> notAllowed(name, "")));
+      return slot.loaded()
+          .orElseGet(() -> slot.load(cacheFirst(network -> slot.find(network, by)), by));
+    } catch (ModelException e) {
+      throw error(name, e);
+    }
+  }
+
   /**
    * An allowed model with the digest of a definition, whatever its name is now. The hub is asked
    * only if this machine has none. Blocks.

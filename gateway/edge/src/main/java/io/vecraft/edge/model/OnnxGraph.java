@@ -25,13 +25,16 @@ final class OnnxGraph implements AutoCloseable {
   private static final String IDS = "input_ids";
   private static final String MASK = "attention_mask";
   private static final String POSITIONS = "position_ids";
-  private static final Set<String> INPUTS = Set.of(IDS, MASK, POSITIONS, "token_type_ids");
+  private static final String TYPES = "token_type_ids";
+  private static final String LOGITS = "logits";
+  private static final Set<String> INPUTS = Set.of(IDS, MASK, POSITIONS, TYPES);
 
   private final OrtEnvironment environment =
       OrtEnvironment.getEnvironment(OrtLoggingLevel.ORT_LOGGING_LEVEL_FATAL, "vecraft");
   private final OrtSession session;
   private final Optional<String> tokenOutput;
   private final Set<String> outputs;
+  private final boolean scoresPairs;
 
   OnnxGraph(Path file) {
     try (var options = new OrtSession.SessionOptions()) {
@@ -44,8 +47,11 @@ final class OnnxGraph implements AutoCloseable {
               .filter(
                   output -> output.getInfo() instanceof TensorInfo t && t.getShape().length == 3)
               .map(NodeInfo::getName)
-              .filter(name -> !name.equals("logits"))
+              .filter(name -> !name.equals(LOGITS))
               .findFirst();
+      NodeInfo logits = session.getOutputInfo().get(LOGITS);
+      scoresPairs =
+          logits != null && logits.getInfo() instanceof TensorInfo t && t.getShape().length <= 2;
     } catch (OrtException e) {
       throw new ModelException(file + " is not an ONNX model that can run: " + e.getMessage());
     }
@@ -53,10 +59,10 @@ final class OnnxGraph implements AutoCloseable {
     outputs = session.getOutputNames();
     if (!INPUTS.containsAll(inputs)
         || !inputs.containsAll(Set.of(IDS, MASK))
-        || !(supports(Pooling.MEAN) || supports(Pooling.MODEL))) {
+        || !(supports(Pooling.MEAN) || supports(Pooling.MODEL) || scoresPairs)) {
       close();
       throw new ModelException(
-          "%s is not a model that embeds texts: its inputs are %s, its outputs %s"
+          "%s is not a model that embeds texts or reranks them: its inputs are %s, its outputs %s"
               .formatted(file, inputs, outputs));
     }
   }
@@ -93,6 +99,33 @@ final class OnnxGraph implements AutoCloseable {
           vectors[i] = pooling.apply(rows, i * each + first * dimension, tokens - first, dimension);
         }
         return vectors;
+      }
+    } catch (OrtException e) {
+      throw new ModelException("ONNX Runtime failed: " + e.getMessage());
+    } finally {
+      inputs.values().forEach(OnnxTensor::close);
+    }
+  }
+
+  /** The logit of a cross-encoder. */
+  float logit(Tokenizer.Pair pair) {
+    if (!scoresPairs) {
+      throw new ModelException("it is no cross-encoder: its outputs are " + outputs);
+    }
+    int width = pair.ids().length;
+    Map<String, OnnxTensor> inputs = new HashMap<>();
+    try {
+      for (String name : session.getInputNames()) {
+        long[] values = name.equals(TYPES) ? pair.types() : input(name, List.of(pair.ids()), width);
+        inputs.put(name, OnnxTensor.createTensor(environment, new long[][] {values}));
+      }
+      try (OrtSession.Result result = session.run(inputs, Set.of(LOGITS))) {
+        FloatBuffer logits = ((OnnxTensor) result.get(0)).getFloatBuffer();
+        if (logits.remaining() != 1) {
+          throw new ModelException(
+              "it has %d labels, and a reranker has one".formatted(logits.remaining()));
+        }
+        return logits.get();
       }
     } catch (OrtException e) {
       throw new ModelException("ONNX Runtime failed: " + e.getMessage());

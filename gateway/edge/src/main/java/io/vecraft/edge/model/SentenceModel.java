@@ -1,6 +1,7 @@
 package io.vecraft.edge.model;
 
 import io.vecraft.common.Deadline;
+import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,7 +14,10 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** A loaded model, which embeds texts as sentence-transformers does. Safe for many threads. */
+/**
+ * A loaded model, which embeds or reranks texts as sentence-transformers does. Safe for many
+ * threads.
+ */
 public final class SentenceModel {
   /** Tokens of a batch, with its padding. Larger batches leave the cache of a core. */
   private static final int BATCH_TOKENS = 512;
@@ -271,6 +275,40 @@ public final class SentenceModel {
       float[] vector = options.normalize() ? normalized(made[i]) : made[i];
       into.set(batch.get(i), kept > 0 ? Arrays.copyOf(vector, kept) : vector);
     }
+  }
+
+  /** The score of each document for a query by a cross-encoder, from 0 to 1. Blocks. */
+  public float[] score(String query, List<String> documents, Deadline deadline) {
+    float[] scores = new float[documents.size()];
+    List<Runnable> pairs =
+        IntStream.range(0, scores.length)
+            .<Runnable>mapToObj(i -> () -> scores[i] = score(query, documents.get(i)))
+            .toList();
+    // The query is never cut, so it has to leave room for the document.
+    int queryTokensMax = tokensMax() * 3 / 4;
+    try {
+      if (whileOpen(() -> tokenizer.encode(query, queryTokensMax, false)).cut()) {
+        throw new VecraftException(
+            ErrorCode.LIMIT_EXCEEDED,
+            "model %s reranks for queries of up to %d tokens".formatted(name, queryTokensMax));
+      }
+      // As a small write it comes before imports, and delays the embedding of no query.
+      if (!threads.turn(false, new EmbeddingWork(1), LocalModels.answerBy(deadline)).run(pairs)) {
+        throw ModelException.temporary("the time ran out; rerank fewer hits, or raise the timeout");
+      }
+      requireIntact();
+      return scores;
+    } catch (ModelException e) {
+      throw LocalModels.error(name, e);
+    }
+  }
+
+  private float score(String query, String document) {
+    requireIntact();
+    float logit =
+        whileOpen(
+            () -> graph.logit(tokenizer.encodePair(query.strip(), document.strip(), tokensMax())));
+    return (float) (1 / (1 + Math.exp(-logit)));
   }
 
   private void requireIntact() {

@@ -66,9 +66,28 @@ final class Tokenizer implements AutoCloseable {
       return new Tokens(ids, false);
     }
     int last = keepEnd ? maxTokens - (specialTokens - closingTokens) : closingTokens;
-    long[] kept = Arrays.copyOf(ids, maxTokens);
-    System.arraycopy(ids, ids.length - last, kept, maxTokens - last, last);
-    return new Tokens(kept, true);
+    return new Tokens(cut(ids, maxTokens, last), true);
+  }
+
+  /** The input of a cross-encoder: the tokens of two texts, and the text that each belongs to. */
+  record Pair(long[] ids, long[] types) {}
+
+  /** A pair that is too long loses the end of its second text, and keeps the special tokens. */
+  Pair encodePair(String first, String second, int maxTokens) {
+    long encoding = LIB.encodeDual(handle, first, second, true);
+    var pair =
+        new Pair(
+            cut(LIB.getTokenIds(encoding), maxTokens, closingTokens),
+            cut(LIB.getTypeIds(encoding), maxTokens, closingTokens));
+    LIB.deleteEncoding(encoding);
+    return pair;
+  }
+
+  /** At most so many values, which end with the {@code last} ones of all. */
+  private static long[] cut(long[] values, int most, int last) {
+    long[] kept = Arrays.copyOf(values, Math.min(most, values.length));
+    System.arraycopy(values, values.length - last, kept, kept.length - last, last);
+    return kept;
   }
 
   /** The tokens of a part that has enough of them, so the rest of a long text costs nothing. */

@@ -13,6 +13,7 @@ import com.google.protobuf.Message;
 import io.vecraft.edge.body.DefinitionField;
 import io.vecraft.edge.body.Field;
 import io.vecraft.edge.body.QuotaSettings;
+import io.vecraft.edge.body.RerankFields;
 import io.vecraft.edge.body.SearchSettings;
 import io.vecraft.edge.body.Table;
 import io.vecraft.edge.json.JsonOut;
@@ -77,6 +78,7 @@ final class DefinitionTable {
       case "text_fields" ->
           entries(settings(SearchSettings.TEXT_FIELD).from(DefinitionTable::textField));
       case "synonyms" -> synonyms();
+      case "reranker" -> settings(RerankFields.SETTINGS);
       case TenantQuotas.FIELD -> entries(settings(QuotaSettings.QUOTA));
       case "vectors" -> entries(settings(SearchSettings.VECTOR));
       case "ttl" -> settings(SearchSettings.EXPIRY);

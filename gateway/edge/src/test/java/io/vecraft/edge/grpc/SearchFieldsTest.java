@@ -53,6 +53,7 @@ class SearchFieldsTest {
               "synonyms",
               new Sample(
                   "'synonyms': [['a', 'b']]", "'synonyms': {'rules': [{'words': ['a', 'b']}]}")),
+          Map.entry("rerank", Sample.of("rerank", 7)),
           Map.entry("fields", Sample.of("fields", "['a']")),
           Map.entry("facets", Sample.of("facets", "{'a': {'limit': 3, 'scope': 'filter'}}")),
           Map.entry("order_by", Sample.of("order_by", "[{'field': 'a', 'direction': 'desc'}]")),

@@ -65,6 +65,34 @@ public final class TinyModel {
         .with("1_Pooling/config.json", "{\"pooling_mode_%s\": true}".formatted(mode));
   }
 
+  /** A cross-encoder whose logit is the cats less the dogs in the second text of a pair. */
+  public TinyModel crossEncoder() {
+    ByteBuffer weights = ByteBuffer.allocate(4 * TOKENS.size()).order(ByteOrder.LITTLE_ENDIAN);
+    weights.putFloat(4 * TOKENS.indexOf("cat"), 1).putFloat(4 * TOKENS.indexOf("dog"), -1);
+    ByteString graph =
+        message(1, message(1, "input_ids", 1, "token_type_ids", 2, "second", 4, "Mul"))
+            .concat(message(1, message(1, "table", 1, "second", 2, "each", 4, "Gather")))
+            .concat(message(1, message(1, "each", 2, "logits", 4, "ReduceSum"), 2, "tiny"))
+            .concat(
+                message(
+                    5,
+                    message(
+                        1,
+                        TOKENS.size(),
+                        2,
+                        FLOAT,
+                        8,
+                        "table",
+                        9,
+                        ByteString.copyFrom(weights.array()))))
+            .concat(message(12, value("logits", FLOAT, "pairs", "labels")));
+    for (String input : List.of("input_ids", "attention_mask", "token_type_ids")) {
+      graph = graph.concat(message(11, value(input, INT64, "batch", "tokens")));
+    }
+    files.put("onnx/model.onnx", message(1, 8, 7, graph, 8, message(2, 17)).toByteArray());
+    return this;
+  }
+
   /** Moves the weights to a second file, as models above 2 GB have them. */
   TinyModel withExternalData(float scale) {
     return withExternalData("model.onnx_data", scale);

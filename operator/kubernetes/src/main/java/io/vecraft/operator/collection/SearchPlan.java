@@ -5,10 +5,13 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.crd.collection.CollectionSpec;
 import io.vecraft.crd.collection.ExpirySpec;
+import io.vecraft.crd.collection.RerankerSpec;
+import io.vecraft.operator.engine.EmbeddingKeys;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The part of {@link CollectionPlan} about text fields, named vectors and expiry. */
 final class SearchPlan {
@@ -80,6 +83,7 @@ final class SearchPlan {
     if (is.has("synonyms") ? !synonyms.equals(is.get("synonyms")) : !synonyms.isEmpty()) {
       body.set("synonyms", synonyms);
     }
+    addReranker(spec.reranker(), is.path("reranker"), body);
     if (spec.ttl() != null) {
       addExpiry(spec.ttl(), is.path("ttl"), body);
     } else if (is.has("ttl")) {
@@ -95,6 +99,22 @@ final class SearchPlan {
     }
     if (ttl.paused() != null && ttl.paused() != is.path("paused").asBoolean()) {
       body.withObjectProperty("ttl").put("paused", ttl.paused());
+    }
+  }
+
+  private static void addReranker(@Nullable RerankerSpec spec, JsonNode is, ObjectNode body) {
+    if (spec == null) {
+      if (!is.isMissingNode()) {
+        body.putNull("reranker");
+      }
+      return;
+    }
+    ObjectNode wanted = JSON.valueToTree(spec);
+    if (wanted.has("apiKey")) {
+      wanted.put("api_key_ref", EmbeddingKeys.reference(wanted.remove("apiKey").asText()));
+    }
+    if (!wanted.equals(is)) {
+      body.set("reranker", wanted);
     }
   }
 }

@@ -38,6 +38,7 @@ class PlannedFieldsTest {
       Set.of(
           "schema",
           "tenant_quotas",
+          "reranker",
           "embedding",
           "pool",
           "text_fields",

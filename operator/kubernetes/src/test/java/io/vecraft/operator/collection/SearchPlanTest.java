@@ -116,4 +116,16 @@ class SearchPlanTest {
                 .path("tenant_quotas"))
         .hasSize(3);
   }
+
+  @Test
+  void theRerankerFollowsTheResource() {
+    String spec =
+        SPEC + "reranker: {provider: service, url: 'https://r/v2/rerank', model: m, apiKey: k}";
+    ObjectNode described = YAML.unmarshal(DESCRIBED, ObjectNode.class);
+    ObjectNode change = ((CollectionPlan.Alter) plan(spec, Optional.of(described))).change();
+    assertThat(change.at("/reranker/api_key_ref").asText()).startsWith("file:/").endsWith("/k");
+    described.setAll(change);
+    assertThat(plan(spec, Optional.of(described))).isEqualTo(new CollectionPlan.Nothing());
+    assertThat(plan(SPEC, Optional.of(described)).toString()).contains("{\"reranker\":null}");
+  }
 }
