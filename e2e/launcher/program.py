@@ -74,8 +74,9 @@ class Program:
         )
         return done
 
-    def serve(self, *options: object, env: Environment | None = None) -> Server:
-        """Starts `vecraft standalone` on a free port and returns when it is ready."""
+    def serve(self, *options: object, env: Environment | None = None, port: int = 0) -> Server:
+        """Starts `vecraft standalone`, by default on a free port, and returns when it is ready."""
+        options = ("--port", port, *options)
         server = Server(self, self.directory / f"server-{len(self._servers)}.log", options, env)
         self._servers.append(server)
         server.await_ready()
@@ -99,7 +100,7 @@ class Server:
         self.http = httpx.Client(timeout=TIMEOUT_S, trust_env=False)
         with log.open("wb") as output:
             self.process = subprocess.Popen(
-                [LAUNCHER, "standalone", "--port", "0", *map(str, options)],
+                [LAUNCHER, "standalone", *map(str, options)],
                 cwd=program.directory,
                 env=program.environment(env),
                 stdin=subprocess.DEVNULL,

@@ -18,11 +18,23 @@ class Need(enum.Enum):
     CURL = "curl is not installed"
     CHROMIUM = "there is no Chromium (install it, or name it or Chrome in VECRAFT_CHROMIUM)"
     NPM = "npm is not installed"
+    POSTGRES = "there is no PostgreSQL (install it, or name its folder bin in VECRAFT_POSTGRES)"
 
     def is_met(self) -> bool:
+        if self is Need.POSTGRES:
+            return bool(postgres_folders())
         if self is Need.ENGINE:
             return _engine_answers()
         return shutil.which(os.environ.get(f"VECRAFT_{self.name}") or self.name.lower()) is not None
+
+
+def postgres_folders() -> list[Path]:
+    """The folders with the programs of each PostgreSQL; VECRAFT_POSTGRES is a list like PATH."""
+    named = os.environ.get("VECRAFT_POSTGRES")
+    folders = [Path(folder) for folder in (named or os.environ["PATH"]).split(os.pathsep)]
+    folders += [] if named else sorted(Path("/usr/lib/postgresql").glob("*/bin"))
+    found = [(folder / "initdb").resolve() for folder in folders]
+    return list(dict.fromkeys(program.parent for program in found if program.is_file()))
 
 
 def _engine_answers() -> bool:

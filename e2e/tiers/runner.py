@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import IO
 
 from needs import Need
-from suites import HOME, Suite, file_name
+from suites import HOME, WITH_PYTEST, Suite, file_name
 
 LOGS = HOME / "target/suites"
 BUILD = "build"
@@ -86,7 +86,7 @@ class Runner:
             "VECRAFT_TAGS": tags + " & !default_tier" * self.quick + " & !etcd" * no_etcd,
             "VECRAFT_PART": suite.part,
             "VECRAFT_TEST_TIMEOUT": f"{timeout_s}s",
-            "PYTEST_ADDOPTS": pytest if suite.target in ("python", "launcher", "console") else "",
+            "PYTEST_ADDOPTS": pytest if suite.target in WITH_PYTEST else "",
             "PYTEST_TIMEOUT": str(timeout_s),
         }
         if self.seed is not None:

@@ -59,6 +59,8 @@ LINT = Suite("lint", Tier.QUICK)
 # The tags of JUnit tests. pytest refuses unknown marks itself.
 TAGS = ("default_tier", "last_tier", "etcd", "kubernetes", "volumes")
 
+WITH_PYTEST = ("python", "launcher", "console", "follow")
+
 SIMULATION_SEEDS = {Tier.QUICK: 500, Tier.DEFAULT: 2_000, Tier.ALL: 10_000}
 
 # The modules that check the API description, the charts, the architecture and the documents.
@@ -109,6 +111,8 @@ def _interfaces() -> Iterator[Suite]:
     yield from _by_tags(Suite("python", Tier.QUICK), _sources("gateway/*/python/tests/test_*.py"))
     console = Suite("console", Tier.DEFAULT, frozenset([Need.CHROMIUM, Need.NPM]))
     yield from _by_tags(console, _sources("e2e/console/test_*.py"))
+    follow = Suite("follow", Tier.DEFAULT, frozenset([Need.POSTGRES]))
+    yield from _by_tags(follow, _sources("e2e/follow/test_*.py"))
     yield Suite("compat", Tier.DEFAULT)
     yield Suite("api", Tier.ALL)
     yield Suite("integrations", Tier.ALL, frozenset([Need.NPM]))

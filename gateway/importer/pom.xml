@@ -10,13 +10,15 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>vecraft-importer</artifactId>
-  <name>Vecraft: the import of files</name>
+  <name>Vecraft: the import of files and tables</name>
   <dependencies>
     <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-client</artifactId></dependency>
     <dependency><groupId>io.vecraft</groupId><artifactId>vecraft-index</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId></dependency>
     <dependency><groupId>org.dhatim</groupId><artifactId>fastexcel-reader</artifactId></dependency>
+    <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
+    <dependency><groupId>io.prometheus</groupId><artifactId>simpleclient_common</artifactId></dependency>
     <!-- Reads Parquet; the four after it decompress what pandas, Spark and Polars write. -->
     <dependency><groupId>dev.hardwood</groupId><artifactId>hardwood-core</artifactId></dependency>
     <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId></dependency>

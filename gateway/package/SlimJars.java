@@ -59,13 +59,15 @@ final class SlimJars {
 
   /**
    * Pages of a service that the program does not offer, tables of a cipher that it does not know,
-   * settings of GraalVM.
+   * settings of GraalVM, the translations and the OSGi part of PostgreSQL's driver.
    */
   private static final List<String> UNUSED =
       List.of(
           "com/linecorp/armeria/server/docs/",
           "com/linecorp/armeria/internal/shaded/bouncycastle/pqc/crypto/picnic/lowmc",
-          "META-INF/native-image/");
+          "META-INF/native-image/",
+          "org/postgresql/translation/",
+          "org/postgresql/osgi/");
 
   /** Where the jars of ONNX Runtime and of the tokenizer have their native code. */
   private static final List<String> MODEL_RUNTIME =

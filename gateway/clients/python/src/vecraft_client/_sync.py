@@ -20,6 +20,7 @@ from ._call import Call
 from ._copies import Origins
 from ._embedding import Embedding, Passages, gets_passages
 from ._endpoint import endpoint_of, no_connection
+from ._follow import PAUSE_S, LsnWait
 from ._lazy import audit, batch, batches, caller, erasures, evaluation, httpx
 from ._many import SearchMany, SearchManyResponse
 from ._proxy import proxy_for
@@ -648,6 +649,23 @@ class Operations(AccessOperations):
         without making the call. A question about another principal needs ``access.read``."""
         place = {"collection": collection, "tenant": tenant, "principal": principal}
         return self._run(caller.check_access({"operation": operation, **place}))
+
+    def wait_for_lsn(self, collection: str, lsn: str | int, *, timeout: float = 30) -> int:
+        """Waits until a followed collection has the commits before an LSN of PostgreSQL.
+
+        Returns a timestamp at which it equals a snapshot of the table with these commits.
+        """
+        wait, state = LsnWait(collection, lsn, timeout), f"{collection}-follow"
+        calls = self._parent if isinstance(self, Tenant) else self
+        while True:
+            position: Mapping[str, Any] = {}
+            # A follower that is starting has no position yet.
+            with contextlib.suppress(NotFoundError):
+                record = calls.get(state, "position", consistency_level="strong")
+                position = record.metadata
+            if wait.reached(position):
+                return int(position["as_of"])
+            time.sleep(PAUSE_S)
 
     def list_tenants(self, collection: str) -> dict[str, int]:
         """The tenants of a collection that have records, each with their number."""

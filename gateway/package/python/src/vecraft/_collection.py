@@ -438,6 +438,13 @@ class Collection:
         """How many records there are, or match."""
         return self._client.count(self.name, filters=filters, as_of=as_of)
 
+    def wait_for_lsn(self, lsn: str | int, *, timeout: float = 30) -> int:
+        """Waits until ``vecraft follow`` has copied the commits before an LSN of PostgreSQL.
+
+        Returns a timestamp for ``as_of`` or ``min_required_offset``.
+        """
+        return self._client.wait_for_lsn(self.name, lsn, timeout=timeout)
+
     def history(self, id: models.RecordId) -> list[VersionEntry]:
         """The versions of a record, newest first."""
         return self._client.history(self.name, str(id))

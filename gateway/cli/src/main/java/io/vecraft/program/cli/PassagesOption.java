@@ -14,7 +14,7 @@ final class PassagesOption {
       names = "--passages",
       paramLabel = "true|false|TOKENS",
       description =
-          "Whether a new collection embeds long texts in passages, or their size. Default: true with a local model, and for sync.")
+          "Whether a new collection embeds long texts in passages, or their size. Default: true with a local model, and for sync and follow.")
   Optional<String> value = Optional.empty();
 
   void addTo(ObjectNode definition) {

@@ -88,6 +88,7 @@ public final class Vecraft implements Runnable {
           ImportCommand.class,
           SyncCommand.class,
           ExportCommand.class,
+          FollowCommand.class,
           SearchCommand.class,
           AnalyzeCommand.class,
           EvaluateCommand.class,

@@ -196,6 +196,13 @@ public final class AsyncOperations {
             answer -> StoredRecord.of(answer.body())));
   }
 
+  /** See {@link Operations#waitForLsn}. */
+  public CompletableFuture<Long> waitForLsn(String collection, String lsn, Duration timeout) {
+    var withoutTenant = new AsyncOperations(connection, session, limits);
+    return later(
+        () -> new LsnWait(withoutTenant, connection::warn, collection, lsn, timeout).start());
+  }
+
   /** See {@link Operations#getMany(String, Collection)}. */
   public CompletableFuture<List<StoredRecord>> getMany(String collection, Collection<String> ids) {
     return getMany(collection, ids, Consistency.DEFAULT);

@@ -181,6 +181,16 @@ public abstract class Operations {
     return StreamSupport.stream(Spliterators.spliteratorUnknownSize(records, traits), false);
   }
 
+  /**
+   * Waits until a collection that follows a table has the commits before an LSN of PostgreSQL.
+   *
+   * @return a timestamp at which the collection equals a snapshot with these commits
+   * @throws DeadlineExceededException after the timeout, with the state of the follower
+   */
+  public long waitForLsn(String collection, String lsn, Duration timeout) {
+    return await(async.waitForLsn(collection, lsn, timeout));
+  }
+
   /** Counts the records. */
   public long count(String collection) {
     return await(async.count(collection));

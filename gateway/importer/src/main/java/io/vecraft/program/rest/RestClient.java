@@ -97,6 +97,12 @@ public final class RestClient implements AutoCloseable {
             .endpoint(endpoint.toString())
             .timeout(timeout)
             .retries(new RetryPolicy(Integer.MAX_VALUE, patience, FIRST_PAUSE, LONGEST_PAUSE));
+    // The warnings of the server arrive with their answers; this one is the client's own.
+    builder.onWarning(warning -> {
+      if (warning.code().equals("rows_refused")) {
+        warnings.accept(warning.message());
+      }
+    });
     bearer.applyTo(builder);
     authority.ifPresent(builder::caFile);
     try {
@@ -222,6 +228,17 @@ public final class RestClient implements AutoCloseable {
   private RestResponse exchange(Call call) {
     try {
       return client.call(withTenant(call.request()));
+    } catch (VecraftException e) {
+      throw failure(e);
+    }
+  }
+
+  /** See {@link VecraftClient#waitForLsn}. */
+  public String waitForLsn(String collection, String lsn, Duration timeout) {
+    try {
+      return Long.toString(client.waitForLsn(collection, lsn, timeout));
+    } catch (InvalidArgumentException e) {
+      throw new UsageException(e.reason());
     } catch (VecraftException e) {
       throw failure(e);
     }

@@ -1,0 +1,123 @@
+"""What the follower checks before it changes anything."""
+
+import shutil
+import subprocess
+from contextlib import closing
+
+import pytest
+
+from postgres import USER, Postgres
+from program import until
+from shop import Shop
+
+pytestmark = pytest.mark.last_tier
+
+
+def refusal(shop, *options, table="t"):
+    return shop.command("run", "--table", table, *options, code=2).stderr
+
+
+def obey(shop, message):
+    for statement in (line for line in message.splitlines() if line.endswith(";")):
+        shop.sql(statement)
+
+
+def test_the_printed_sql_is_all_that_a_new_server_lacks(programs, server, tmp_path):
+    with closing(Postgres(programs, False)) as own, closing(Shop(own, server, tmp_path)) as shop:
+        shop.sql("""
+            CREATE ROLE app LOGIN; CREATE SCHEMA s; CREATE TABLE s.t (id int PRIMARY KEY, org text);
+            ALTER TABLE s.t REPLICA IDENTITY NOTHING, ENABLE ROW LEVEL SECURITY;
+            INSERT INTO s.t VALUES (1, 'a'), (2, 'a')""")
+        shop.url = own.url(shop.name, "app")
+        message = refusal(shop, "--tenant-column", "org", table="s.t")
+        assert "max_slot_wal_keep_size" in message
+        assert server.http.get(shop.path).status_code == 404
+        shop.sql("UPDATE s.t SET org = org")
+        obey(shop, message)
+        own.stop()
+        own.start()
+        shop.follow("--tenant-column", "ORG", table="S.T")
+        assert set(shop.records(tenant="a")) == {"1", "2"}
+
+        shop.sql("ALTER ROLE app NOBYPASSRLS; UPDATE s.t SET org = org")
+        until(lambda: "BYPASSRLS" in shop.position().get("problem", ""))
+        assert shop.client.tenant("a").count(shop.name) == 2
+        shop.sql("ALTER ROLE app BYPASSRLS; DELETE FROM s.t WHERE id = 1")
+        assert set(shop.records(tenant="a")) == {"2"}
+        assert "another follower reads" in shop.command("drop", code=1).stderr
+        shop.stop()
+        obey(shop, shop.command("drop", code=1).stderr)
+        shop.command("drop")
+
+
+def test_a_full_identity_with_a_generated_column_breaks_no_update(shop):
+    shop.sql("""
+        CREATE TABLE t (id int PRIMARY KEY, n int, twice int GENERATED ALWAYS AS (2 * n) STORED);
+        ALTER TABLE t REPLICA IDENTITY FULL; INSERT INTO t VALUES (1, 1)""")
+    if int(shop.sql("SHOW server_version_num")[0][0]) >= 180000:
+        obey(shop, refusal(shop))
+    shop.follow()
+    shop.wait()
+    shop.sql("UPDATE t SET n = 2")
+    shop.assert_equal()
+
+
+def test_mistakes_are_named(shop):
+    shop.sql("CREATE TABLE t (id int, day date, text text)")
+    assert "no table nothing" in refusal(shop, table="nothing")
+    assert "no primary key" in refusal(shop)
+    shop.sql("ALTER TABLE t ADD PRIMARY KEY (id)")
+    assert "but id, day, text" in refusal(shop, "--text", "body")
+    assert "would replace the column" in refusal(shop, "--text", "day")
+    assert "--where: " in refusal(shop, "--where", "price > 1")
+    partial = "FOR TABLE t WHERE (id > 1) WITH (publish = 'insert')"
+    shop.sql(f"CREATE PUBLICATION vecraft_{shop.name} {partial}")
+    obey(shop, refusal(shop))
+    shop.server.call("PUT", shop.path, {})
+    shop.client.upsert(shop.name, [{"id": "mine", "metadata": {"a": 1}}])
+    assert "is not empty" in refusal(shop)
+    assert shop.slot("count(*)") == 0
+    shop.command("rescan")
+    shop.follow()
+    assert shop.records() == {}
+
+
+def test_another_postgres_is_followed_only_after_rescan(shop, private_shop):
+    for each in (shop, private_shop):
+        each.sql(f"CREATE TABLE t (id text PRIMARY KEY); INSERT INTO t VALUES ('{each.name}')")
+    shop.follow()
+    shop.wait()
+    shop.stop()
+    shop.url = private_shop.url
+    assert "another PostgreSQL" in refusal(shop)
+    shop.command("rescan")
+    shop.follow()
+    until(lambda: shop.position()["state"] == "following")
+    assert set(shop.records(shop.position()["as_of"])) == {private_shop.name}
+
+
+def test_tls_is_as_the_url_says_and_the_password_shows_nowhere(private_shop, tmp_path):
+    shop, data, password = private_shop, private_shop.postgres.data, "s3cr3t/&"
+    for name in ("server", "other"):
+        command = f"openssl req -x509 -newkey rsa:2048 -nodes -keyout {name}.key -out {name}.crt"
+        command += " -subj /CN=test -addext subjectAltName=IP:127.0.0.1"
+        subprocess.run(command.split(), cwd=data, check=True, capture_output=True)
+    if USER:
+        shutil.chown(data / "server.key", USER)
+    rules = "host all postgres all trust\nhostssl all app all scram-sha-256\n"
+    (data / "pg_hba.conf").write_text(rules)
+    shop.postgres.configure(ssl="on")
+    shop.sql(f"CREATE ROLE app LOGIN SUPERUSER PASSWORD '{password}'")
+    shop.sql("CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1)")
+    shop.url = shop.postgres.url(shop.name, "app:s3cr3t")
+    shown = refusal(shop)
+    assert "--password-file" in shown
+    plain = shop.postgres.url(shop.name, "app")
+    shop.url = f"{plain}?sslmode=require&sslrootcert={data}/other.crt"
+    shown += shop.command("run", "--table=t", code=1, env={"PGPASSWORD": password}).stderr
+    assert "SSL error" in shown
+    shop.url = f"{plain}?sslmode=verify-full&sslrootcert={data}/server.crt"
+    (tmp_path / "password").write_text(password + "\r\n")
+    shop.follow("--password-file", tmp_path / "password")
+    shop.assert_equal()
+    assert "s3cr3t" not in shown + shop.log() + str(shop.position())
