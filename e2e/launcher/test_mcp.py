@@ -20,7 +20,14 @@ from mcp.types import TextContent
 from pages import text_of
 from program import LAUNCHER, TIMEOUT_S, Program, Server, until
 
-READING = ["list_collections", "describe_collection", "search", "get_records", "record_history"]
+READING = [
+    "list_collections",
+    "describe_collection",
+    "search",
+    "evaluate",
+    "get_records",
+    "record_history",
+]
 WRITING = ["add_documents", "delete_records", "create_collection"]
 
 

@@ -225,7 +225,6 @@ def test_what_is_not_supported_is_refused_by_name(client: QdrantClient, name: st
     queries = {
         "discover": m.DiscoverQuery(discover=m.DiscoverInput(target=[1, 1], context=pair)),
         "context": m.ContextQuery(context=pair),
-        "formula": m.FormulaQuery(formula=1.0),
     }
     for kind, query in queries.items():
         with refused(400, kind):

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from datetime import datetime, timedelta, timezone
+
 import numpy as np
 import pandas as pd
 import pytest
@@ -26,3 +28,12 @@ def test_queries_are_vectors_dictionaries_or_a_table(docs: vecraft.Collection) -
 
     with pytest.raises(InvalidArgumentError, match="not a list"):
         docs.evaluate("queries.jsonl")
+
+
+def test_boosts_take_times_and_durations(docs: vecraft.Collection) -> None:
+    day, week = datetime(2020, 1, 8, tzinfo=timezone.utc), timedelta(weeks=1)
+    docs.upsert([{"id": i, "vector": [1, 0, 0, 0], "at": day + i * week} for i in range(2)])
+    near = {"field": "at", "near": day + week, "half": week}
+    assert [hit.scores["boost"] for hit in docs.search([1, 0, 0, 0], boost=near)] == [2, 1.5]
+    tree = {"from": {"sorted": {}}, "by": [near, {"filters": {"at": {"$gt": day}}}]}
+    assert [(hit.id, hit.score) for hit in docs.query({"boost": tree})] == [("1", 4), ("0", 1.5)]

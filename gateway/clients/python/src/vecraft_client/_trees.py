@@ -12,13 +12,13 @@ from ._calls import _collection, _given
 from ._types import Json
 from ._vectors import named_vector
 from .models import SearchResponse
-from .options import QueryOptions, ReadOptions, fields_of
+from .options import QueryOptions, ReadOptions, boosts_of, fields_of
 from .pages import Analysis
 
 T = TypeVar("T")
 
-_KINDS = frozenset({"text", "nearest", "fuse", "rescore", "mmr", "recommend", "sorted"})
-_NESTED = frozenset({"query", "from", "nearest", "rescore", "mmr", "recommend", "sorted"})
+_KINDS = frozenset({"text", "nearest", "fuse", "rescore", "boost", "mmr", "recommend", "sorted"})
+_NESTED = frozenset({"query", "from", "nearest", "rescore", "boost", "mmr", "recommend", "sorted"})
 _OF_THE_READ = frozenset(ReadOptions.__annotations__)
 _OPTIONS = frozenset(QueryOptions.__annotations__)
 #: Far above what a server takes; it ends a tree that contains itself.
@@ -115,6 +115,8 @@ def _field(name: str, value: Any, at: str, depth: int) -> Any:
         return [_part(node, f"{at}[{i}].", depth) for i, node in enumerate(_listed(value, at))]
     if name in ("positive", "negative"):
         return [_example(one, f"{at}[{i}]") for i, one in enumerate(_listed(value, at))]
+    if name == "by":
+        return boosts_of(value, at)
     if name == "vector":
         return named_vector(value, at)
     if name in ("id", "from_id"):

@@ -7,6 +7,7 @@ that checks and converts a value; None leaves the field out.
 import inspect
 import sys
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from datetime import timedelta
 from functools import cache
 from typing import Annotated, Any, Literal, TypedDict, TypeVar, get_args, get_type_hints
 
@@ -83,6 +84,22 @@ def _facets(value: Any, field: str) -> Any:
     return json_of(value, field) if isinstance(value, Mapping) else texts(value, field)
 
 
+def boosts_of(value: Any, field: str) -> list[Json]:
+    """A list of boosts; one boost stands for the list that has it."""
+    boosts = []
+    for i, boost in enumerate(value if isinstance(value, (list, tuple)) else [value]):
+        at = f"{field}[{i}]"
+        if not isinstance(boost, Mapping):
+            raise refused(f"{shown(boost)} is not a dictionary", at)
+        given = {name: part for name, part in boost.items() if part is not None}
+        if isinstance(given.get("half"), timedelta):
+            given["half"] = f"{given['half'].total_seconds():f}s"
+        if "filters" in given:
+            given["filters"] = filter_of(given["filters"], f"{at}.filters")
+        boosts.append(json_of(given, at))
+    return boosts
+
+
 def _highlight(value: Any, field: str) -> Any:
     return None if value is False else json_of(value, field)
 
@@ -146,6 +163,8 @@ class SearchOptions(QueryOptions, total=False):
     """Replaces the synonyms of the collection; ``[]`` for none."""
     candidates: Annotated[int | None, whole]
     """How many records the words and the vector each pass on."""
+    boost: Annotated[Sequence[Mapping[str, Any]] | Mapping[str, Any] | None, boosts_of]
+    """Prefers records by their fields, such as ``[{"field": "added", "half": "30d"}]``."""
     using: Annotated[str | None, text_of]
     """The name of the vector to compare with."""
     exact: Annotated[bool, _flag]

@@ -2,11 +2,13 @@ package io.vecraft.e2e.everything;
 
 import io.vecraft.e2e.everything.feature.Aliases;
 import io.vecraft.e2e.everything.feature.Batches;
+import io.vecraft.e2e.everything.feature.Boosts;
 import io.vecraft.e2e.everything.feature.Checksums;
 import io.vecraft.e2e.everything.feature.Conditions;
 import io.vecraft.e2e.everything.feature.Counts;
 import io.vecraft.e2e.everything.feature.DefaultVectors;
 import io.vecraft.e2e.everything.feature.Diversity;
+import io.vecraft.e2e.everything.feature.Evaluations;
 import io.vecraft.e2e.everything.feature.Examples;
 import io.vecraft.e2e.everything.feature.Expiry;
 import io.vecraft.e2e.everything.feature.Facets;
@@ -79,6 +81,8 @@ record Plan(
         new ForgivingWords(),
         new Examples(),
         new Rescoring(),
+        new Boosts(),
+        new Evaluations(),
         new Diversity(),
         new Groups(),
         new Tenants(),

@@ -26,7 +26,8 @@ final class ReadTools {
         call.body("filter", "k", "fields", "order_by", "facets", "as_of", "offset", "rerank");
     ObjectNode found;
     if (call.has("text") || call.has("vector")) {
-      body.setAll(call.body("text", "vector", "mode", "match", "using", "highlight", "passages"));
+      body.setAll(
+          call.body("text", "vector", "mode", "boost", "match", "using", "highlight", "passages"));
       body.setAll(call.body("typos", "prefix", "synonyms"));
       found = call.post("/search", body, RESULTS);
     } else {
@@ -60,7 +61,7 @@ final class ReadTools {
   /** The records that pass the filter, and their number at the same moment. */
   private static ObjectNode list(ToolCall call, ObjectNode body) {
     for (String argument :
-        List.of("mode", "match", "typos", "prefix", "synonyms", "using", "passages")) {
+        List.of("mode", "boost", "match", "typos", "prefix", "synonyms", "using", "passages")) {
       if (call.has(argument)) {
         throw Checks.invalid("it needs a text or a vector to search for", argument);
       }
@@ -75,6 +76,18 @@ final class ReadTools {
 
   private static JsonNode moment(ObjectNode answer) {
     return RawValue.tree(answer.path("consistency_info")).path("as_of");
+  }
+
+  static ToolAnswer evaluate(ToolCall call) {
+    ObjectNode found =
+        call.post("/evaluate", call.body("queries", "variants", "k", "as_of"), "variants");
+    for (JsonNode variant : found.path("variants")) {
+      // Without queries, the positions in worst would refer to nothing that the model knows.
+      ((ObjectNode) variant)
+          .remove(call.has("queries") ? List.of("values") : List.of("values", "worst"));
+    }
+    found.retain("metric", "unknown_ids", "variants", "warnings");
+    return ToolAnswer.of(found, "variants", _ -> "repeat with fewer variants");
   }
 
   static ToolAnswer get(ToolCall call) {

@@ -11,6 +11,7 @@ enum Tool {
   LIST_COLLECTIONS(Endpoint.LIST_COLLECTIONS),
   DESCRIBE_COLLECTION(Endpoint.GET_COLLECTION),
   SEARCH(Endpoint.SEARCH),
+  EVALUATE(Endpoint.SEARCH),
   GET_RECORDS(Endpoint.GET_RECORDS),
   RECORD_HISTORY(Endpoint.HISTORY),
   ADD_DOCUMENTS(Endpoint.UPSERT),
@@ -46,6 +47,7 @@ enum Tool {
       case LIST_COLLECTIONS -> CollectionTools.list(call);
       case DESCRIBE_COLLECTION -> CollectionTools.describe(call);
       case SEARCH -> ReadTools.search(call);
+      case EVALUATE -> ReadTools.evaluate(call);
       case GET_RECORDS -> ReadTools.get(call);
       case RECORD_HISTORY -> ReadTools.history(call);
       case ADD_DOCUMENTS -> WriteTools.add(call);

@@ -1,6 +1,9 @@
 package io.vecraft.qdrant;
 
+import io.vecraft.coordinator.query.Expressions;
 import io.vecraft.proto.journal.VectorDefinition;
+import io.vecraft.proto.query.Expression;
+import io.vecraft.proto.query.Expression.Kind;
 import io.vecraft.proto.query.QueryHit;
 import io.vecraft.proto.query.QueryNode;
 import io.vecraft.storage.read.VectorKind;
@@ -41,6 +44,18 @@ enum Scoring {
       case SUMMED_EUCLID -> (float) Math.sqrt(Math.abs(hit.getScore()));
       case SUMMED_MANHATTAN -> Math.abs(hit.getScore());
       case UNRANKED -> 1;
+    };
+  }
+
+  /** The same for a formula: the score of a point in the prefetch at that position. */
+  Expression in(int prefetch) {
+    Expression score = Expressions.indexed(Kind.SCORE, prefetch);
+    Expression sum = Expressions.of(Kind.ABS, Expressions.EACH);
+    return switch (this) {
+      case SIMILARITY, FUSED, UNRANKED -> score;
+      case DISTANCE -> Expressions.indexed(Kind.DISTANCE, prefetch);
+      case SUMMED_EUCLID -> Expressions.of(Kind.BEST, score, Expressions.of(Kind.SQRT, sum));
+      case SUMMED_MANHATTAN -> Expressions.of(Kind.BEST, score, sum);
     };
   }
 

@@ -224,6 +224,7 @@ final class Trees {
           case NEAREST_WITH_MMR ->
               nearest(stage, query.getNearestWithMmr().getNearest(), scored, path, level);
           case RECOMMEND -> recommend(stage, query.getRecommend(), scored, path, level);
+          case FORMULA -> formula(stage, scored, path, level);
           case FUSION, RRF -> fuse(stage, scored, path, level);
           default ->
               throw QdrantErrors.unsupported(
@@ -274,7 +275,7 @@ final class Trees {
     return mmr.getFromBuilder().setCandidates(Math.min(candidates, QueryLimits.CANDIDATES_MAX));
   }
 
-  private void prefetch(
+  private Scoring prefetch(
       PrefetchQuery owner, int i, QueryNode.Builder node, String above, int level) {
     PrefetchQuery stage = owner.getPrefetch(i);
     String path = above + "prefetch[" + i + "].";
@@ -283,7 +284,7 @@ final class Trees {
     int limit = (int) Math.min(asked * depth, QueryLimits.CANDIDATES_MAX);
     narrowed(Conditions.of(stage.getFilter(), shape, checks, path + "filter"), stage)
         .ifPresent(filter -> node.setFilter(WireFilters.toWire(filter)));
-    node(stage, limit, node.setCandidates(limit), path, level + 1);
+    return node(stage, limit, node.setCandidates(limit), path, level + 1);
   }
 
   /** Fills a node with the points of all prefetches of a stage. */
@@ -322,6 +323,24 @@ final class Trees {
       case DBSF -> fuse.setMethod(Fuse.Method.DBSF_SUM);
       case UNRECOGNIZED -> throw QdrantErrors.unsupported(path + "query.fusion");
     }
+    return Scoring.FUSED;
+  }
+
+  private Scoring formula(PrefetchQuery stage, QueryNode.Builder node, String path, int level) {
+    if (stage.getPrefetchCount() == 0) {
+      throw Checks.invalid("a formula needs at least one prefetch", path + "prefetch");
+    }
+    var scorings = new ArrayList<Scoring>();
+    for (int i = 0; i < stage.getPrefetchCount(); i++) {
+      scorings.add(prefetch(stage, i, node.getBoostBuilder().addFromBuilder(), path, level));
+    }
+    String field = path + "query.formula";
+    new Formulas(
+            node.getBoostBuilder(),
+            scorings,
+            filter -> Conditions.of(filter, shape, checks, field),
+            field)
+        .compile(stage.getQuery().getFormula());
     return Scoring.FUSED;
   }
 

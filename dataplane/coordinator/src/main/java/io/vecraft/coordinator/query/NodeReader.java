@@ -101,6 +101,9 @@ final class NodeReader {
     if (node.hasRescore()) {
       checkShape(node.getRescore().getFrom(), place.at("rescore").at("from"), level + 1);
     }
+    for (QueryNode from : node.getBoost().getFromList()) {
+      checkShape(from, place.at("boost").at("from"), level + 1);
+    }
     if (node.hasMmr()) {
       checkShape(node.getMmr().getFrom(), place.at("mmr").at("from"), level + 1);
     }
@@ -130,10 +133,11 @@ final class NodeReader {
       case SORTED -> sorted(node, place.at("sorted"), options);
       case FUSE -> fuse(node, place, options, root);
       case RESCORE -> rescore(node, place.at("rescore"), options);
+      case BOOST -> boost(node, place.at("boost"), options, root);
       case MMR -> mmr(node, place.at("mmr"), options, root);
       case KIND_NOT_SET ->
           throw place.invalid(
-              "a node needs one of text, nearest, fuse, rescore, mmr, recommend and sorted");
+              "a node needs one of text, nearest, fuse, rescore, boost, mmr, recommend and sorted");
     };
   }
 
@@ -301,6 +305,31 @@ final class NodeReader {
         from,
         by,
         rescore.getOverlapping());
+  }
+
+  private Node boost(QueryNode node, Place place, Node.Options options, boolean root) {
+    var below = new ArrayList<Node>();
+    for (QueryNode from : node.getBoost().getFromList()) {
+      int least = from.hasText() && !options.bounded() ? QueryLimits.BOOSTED_TEXT_CANDIDATES : 0;
+      // A fusion keeps all the candidates that it would keep without the boost.
+      boolean uncut = root && from.hasFuse() && !node.getBoost().hasFormula();
+      below.add(
+          read(
+              from,
+              place.at("from"),
+              options.giving(Math.max(least, options.candidates())),
+              uncut));
+    }
+    if (below.isEmpty()) {
+      throw place.at("from").invalid("boost needs a node");
+    }
+    int all = below.stream().mapToInt(from -> from.options().candidates()).sum();
+    Node.Options own =
+        node.getCandidates() != 0
+            ? options
+            : options.giving(Math.min(all, QueryLimits.CANDIDATES_MAX));
+    return new BoostNode(
+        own.named(names.of(node, "boost")), below, node.getBoost(), place, this, tree);
   }
 
   private Node mmr(QueryNode node, Place place, Node.Options options, boolean root) {

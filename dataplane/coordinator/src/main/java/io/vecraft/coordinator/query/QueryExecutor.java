@@ -30,8 +30,10 @@ public final class QueryExecutor {
    * @param pages one for each tree
    * @param warnings of all trees
    * @param fields of all trees, which may be missing in the records
+   * @param cacheable whether the same records give the same pages at any stamp
    */
-  public record Result(List<QueryPage> pages, List<Warning> warnings, List<NamedField> fields) {}
+  public record Result(
+      List<QueryPage> pages, List<Warning> warnings, List<NamedField> fields, boolean cacheable) {}
 
   private QueryExecutor() {}
 
@@ -56,7 +58,8 @@ public final class QueryExecutor {
       warnings.addAll(run.warnings());
       fields.addAll(run.fields());
     }
-    return new Result(List.copyOf(pages), List.copyOf(warnings), List.copyOf(fields));
+    return new Result(
+        List.copyOf(pages), List.copyOf(warnings), List.copyOf(fields), !rounds.usedNow());
   }
 
   private static List<TreeRun> checked(

@@ -23,6 +23,12 @@ public final class QueryLimits {
   /** Of a node below another one, unless {@code k} is larger. */
   public static final int CANDIDATES_DEFAULT = 100;
 
+  /** Of a text node directly below a boost. */
+  public static final int BOOSTED_TEXT_CANDIDATES = 1_000;
+
+  /** Of one node. */
+  public static final int BOOSTS_MAX = 8;
+
   /** Of all sources of all trees in one call. */
   public static final int CALL_CANDIDATES_MAX = NODES_MAX * CANDIDATES_MAX;
 

@@ -1,11 +1,13 @@
 package io.vecraft.coordinator.query;
 
 import io.vecraft.common.Deadline;
+import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.storage.FetchTask;
 import io.vecraft.proto.storage.ShardTask;
 import io.vecraft.proto.storage.ShardTasks;
 import io.vecraft.proto.storage.StoredRecord;
 import io.vecraft.proto.storage.TaskResult;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -30,6 +32,7 @@ final class Rounds {
   private final Shards shards;
   private final Deadline deadline;
   private List<Request> pending = new ArrayList<>();
+  private boolean usedNow;
 
   private record Request(SortedMap<Integer, ShardTask> tasks, Consumer<List<TaskResult>> then) {}
 
@@ -40,6 +43,26 @@ final class Rounds {
 
   Deadline deadline() {
     return deadline;
+  }
+
+  /** The time of the read's stamp. */
+  Instant now() {
+    usedNow = true;
+    return Stamp.instant(shards.asOf());
+  }
+
+  /** Whether the results depend on the stamp itself, and not only on the records that it shows. */
+  boolean usedNow() {
+    return usedNow;
+  }
+
+  /** Runs a step once all tasks that were asked so far have their results. */
+  void afterRound(Runnable step) {
+    if (pending.isEmpty()) {
+      step.run();
+    } else {
+      ask(new TreeMap<>(), _ -> step.run());
+    }
   }
 
   /** How many shards are read. */

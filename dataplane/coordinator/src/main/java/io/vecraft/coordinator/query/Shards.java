@@ -16,6 +16,9 @@ public interface Shards {
   /** The numbers of those that are read; fewer than all only for a partial answer. */
   List<Integer> readable();
 
+  /** The stamp. */
+  long asOf();
+
   /** Whether a round calls other processes. */
   boolean areRemote();
 

@@ -6,6 +6,7 @@ import io.vecraft.coordinator.Warning;
 import io.vecraft.index.filter.FieldPath;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.query.QueryNode;
 import io.vecraft.proto.query.QueryPage;
 import io.vecraft.proto.query.QueryTree;
 import io.vecraft.storage.read.AnswerSize;
@@ -202,7 +203,32 @@ final class TreeRun {
         });
   }
 
+  /** The words below a boost at the root, if nothing narrows their matches. */
+  private Optional<TextSearch> boostedWords() {
+    QueryNode node = request.getQuery();
+    if (node.getBoost().getFromCount() != 1 || node.hasMinScore()) {
+      return Optional.empty();
+    }
+    QueryNode from = node.getBoost().getFrom(0);
+    return from.hasText() && !from.hasMinScore() && !sources.getFirst().options().bounded()
+        ? Optional.of((TextSearch) sources.getFirst().search())
+        : Optional.empty();
+  }
+
   private void countCandidates(Ranking candidates) {
+    Optional<TextSearch> boosted = boostedWords();
+    if (boosted.isPresent()) {
+      facets.countMatches(
+          sources.getFirst().options().filter(), Optional.of(boosted.get().query()));
+      if (isSorted() && candidates.cut()) {
+        tree.warn(
+            Warning.BEYOND_CANDIDATES,
+            place.at("order_by"),
+            "order_by covers only the %d candidates of the boost; leave the boost out to sort all matches"
+                .formatted(candidates.hits().size()));
+      }
+      return;
+    }
     facets.countCandidates(candidates);
     if (candidates.cut() && wantsAllMatches() && !sources.getFirst().options().bounded()) {
       tree.warn(

@@ -87,6 +87,11 @@ final class ShardRounds implements Shards {
   }
 
   @Override
+  public long asOf() {
+    return plan.asOf();
+  }
+
+  @Override
   public boolean areRemote() {
     return plan.isRemote();
   }

@@ -82,7 +82,7 @@ final class ShortReads {
         }
         yield true;
       }
-      case RESCORE, MMR, RECOMMEND, SORTED, KIND_NOT_SET -> false;
+      case RESCORE, BOOST, MMR, RECOMMEND, SORTED, KIND_NOT_SET -> false;
     };
   }
 

@@ -52,6 +52,11 @@ final class ShortRounds implements Shards {
   }
 
   @Override
+  public long asOf() {
+    return plan.asOf();
+  }
+
+  @Override
   public boolean areRemote() {
     return false;
   }

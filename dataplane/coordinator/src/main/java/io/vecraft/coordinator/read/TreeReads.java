@@ -173,7 +173,7 @@ final class TreeReads {
       return new Found(cached.get(), known.orElseThrow(), true);
     }
     Found found = run.get();
-    if (found.applied().length == plan.shardsTotal()) {
+    if (found.applied().length == plan.shardsTotal() && found.result().cacheable()) {
       // What a shard had applied at the plan's stamp is the same before and after the run.
       key.or(() -> key(request, plan, found.applied()))
           .ifPresent(k -> cache.put(k, found.result()));

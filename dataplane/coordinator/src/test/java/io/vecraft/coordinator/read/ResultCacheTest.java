@@ -19,7 +19,7 @@ class ResultCacheTest {
     var key = new ResultCache.Key(1, 1, Optional.empty(), tree, ByteString.EMPTY, List.of(1L));
     boolean hit = cache.get(key).isPresent();
     if (!hit) {
-      cache.put(key, new QueryExecutor.Result(List.of(), List.of(), List.of()));
+      cache.put(key, new QueryExecutor.Result(List.of(), List.of(), List.of(), true));
     }
     return hit;
   }

@@ -52,6 +52,11 @@ class QueryChecksTest {
   private static final Shards NOT_ASKED =
       new Shards() {
         @Override
+        public long asOf() {
+          return 1;
+        }
+
+        @Override
         public boolean areRemote() {
           return false;
         }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -20,16 +21,7 @@ final class ElementTests {
   /** The element is a point in the area. */
   static BiPredicate<byte[], Element> within(GeoArea area) {
     Predicate<GeoPoint> inside = area.compile();
-    return (metadata, element) -> {
-      try {
-        return element.isObject()
-            && GeoPoint.of(MAPPER.readTree(metadata, element.from(), element.to() - element.from()))
-                .filter(inside)
-                .isPresent();
-      } catch (IOException e) {
-        throw new IllegalArgumentException("metadata is not JSON", e);
-      }
-    };
+    return (metadata, element) -> place(metadata, element).filter(inside).isPresent();
   }
 
   /** The element is an object that matches as if it were a record. */
@@ -54,5 +46,15 @@ final class ElementTests {
       ByteBuffer.wrap(record).put(before).put(metadata, element.from(), length).put(after);
       return matcher.matches(record);
     };
+  }
+
+  static Optional<GeoPoint> place(byte[] metadata, Elements.Element element) {
+    try {
+      return element.isObject()
+          ? GeoPoint.of(MAPPER.readTree(metadata, element.from(), element.to() - element.from()))
+          : Optional.empty();
+    } catch (IOException e) {
+      throw new IllegalArgumentException("metadata is not JSON", e);
+    }
   }
 }

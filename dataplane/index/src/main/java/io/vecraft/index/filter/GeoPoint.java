@@ -46,7 +46,7 @@ public record GeoPoint(double lat, double lon) {
   }
 
   /** The distance on a sphere. StrictMath gives the same bits on every replica. */
-  double metersTo(GeoPoint other) {
+  public double metersTo(GeoPoint other) {
     double north = StrictMath.sin(Math.toRadians(other.lat - lat) / 2);
     double east = StrictMath.sin(Math.toRadians(Math.IEEEremainder(other.lon - lon, 360)) / 2);
     double parallels =

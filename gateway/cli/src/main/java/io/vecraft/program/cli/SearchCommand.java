@@ -111,6 +111,13 @@ final class SearchCommand extends RecordsCommand {
       description = "Records that the words and the vector each pass on. Default: 100.")
   Optional<Integer> candidates = Optional.empty();
 
+  @Option(
+      names = "--boost",
+      paramLabel = "JSON",
+      description =
+          "Prefer records by their fields: {\"field\": \"added\", \"half\": \"30d\"}, a list of such, or a file with it.")
+  Optional<String> boost = Optional.empty();
+
   @Option(names = "--using", paramLabel = "NAME", description = "Compare with this named vector.")
   Optional<String> using = Optional.empty();
 
@@ -177,7 +184,7 @@ final class SearchCommand extends RecordsCommand {
     return ExitCodes.OK;
   }
 
-  private ObjectNode search(RestClient api) {
+  private ObjectNode search(RestClient api) throws IOException {
     if (Stream.of(text, vector, like).noneMatch(Optional::isPresent)) {
       throw new UsageException("give one of TEXT, --vector and --like to search for, or --query");
     }
@@ -194,6 +201,9 @@ final class SearchCommand extends RecordsCommand {
     match.ifPresent(m -> body.put("match", m.toString()));
     words.addTo(body);
     candidates.ifPresent(n -> body.put("candidates", n));
+    if (boost.isPresent()) {
+      body.set("boost", TreeArgument.list(boost.get(), "--boost"));
+    }
     using.ifPresent(name -> body.put("using", name));
     if (exact) {
       body.put("exact", true);
@@ -207,11 +217,21 @@ final class SearchCommand extends RecordsCommand {
   private ObjectNode tree(String argument) throws IOException {
     if (exact
         || Stream.of(
-                text, vector, like, mode, textWeight, match, candidates, using, ef, scoreThreshold)
+                text,
+                vector,
+                like,
+                mode,
+                textWeight,
+                match,
+                candidates,
+                boost,
+                using,
+                ef,
+                scoreThreshold)
             .anyMatch(Optional::isPresent)) {
       throw new UsageException(
           "--query excludes TEXT, --vector, --like, --mode, --text-weight, --match, --candidates,"
-              + " --using, --exact, --ef and --score-threshold; the nodes of the tree have these");
+              + " --boost, --using, --exact, --ef and --score-threshold; the nodes of the tree have these");
     }
     words.refuseWithTree();
     ObjectNode body = TreeArgument.body(argument);

@@ -26,7 +26,7 @@ final class TreeArgument {
       throw new UsageException("--query needs a JSON object");
     }
     boolean isNode =
-        Stream.of("text", "nearest", "fuse", "rescore", "mmr", "recommend", "sorted")
+        Stream.of("text", "nearest", "fuse", "rescore", "boost", "mmr", "recommend", "sorted")
             .anyMatch(tree::has);
     return isNode ? RestClient.object().set("query", tree) : tree;
   }

@@ -86,6 +86,12 @@ class SearchCommandTest {
   }
 
   @Test
+  void aBoostChangesTheOrder() {
+    assertThat(search("red", "--boost={\"filters\": \"price > 100\"}"))
+        .containsSubsequence("coat", "shoes");
+  }
+
+  @Test
   void aModeChoosesBetweenWordsAndAVector() {
     assertThat(search("coat", "--like=a", "-k=1")).contains("coat");
     assertThat(search("coat", "--like=a", "-k=1", "--mode=vector")).contains("shoes");

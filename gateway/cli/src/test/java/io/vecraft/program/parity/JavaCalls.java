@@ -1,6 +1,7 @@
 package io.vecraft.program.parity;
 
 import io.vecraft.client.AccessOperations;
+import io.vecraft.client.Boost;
 import io.vecraft.client.Filter;
 import io.vecraft.client.Operations;
 import io.vecraft.client.PageOptions;
@@ -34,6 +35,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class JavaCalls {
   private static final VectorValue SPARSE = VectorValue.sparse(new int[] {7}, new float[] {0.5f});
+  private static final Boost[] BOOSTS = {
+    Boost.nearPlace("a", 0.5, 0.5, 7), Boost.matching(Filter.eq("a", 1)).weight(0.5)
+  };
+
   private static final Map<Type, List<?>> SAMPLES =
       Map.ofEntries(
           Map.entry(String.class, Recorder.TEXTS),
@@ -46,6 +51,7 @@ final class JavaCalls {
           Map.entry(boolean.class, List.of(true)),
           Map.entry(float[].class, List.of(new float[] {0.5f})),
           Map.entry(String[].class, List.<Object>of((Object) new String[] {Recorder.TEXT})),
+          Map.entry(Boost[].class, List.<Object>of((Object) BOOSTS)),
           Map.entry(Duration.class, List.of(Duration.ofSeconds(7))),
           Map.entry(Instant.class, List.of(Instant.EPOCH)),
           Map.entry(Map.class, List.of(Map.of(Recorder.TEXT, Recorder.TEXT))),
@@ -91,6 +97,7 @@ final class JavaCalls {
     all.add(QueryNode.fuse(words).dbsfSum());
     all.add(words.mmr(0.5).using(text).raw());
     all.add(words.sortedBy(text));
+    all.add(words.boost(BOOSTS));
     QueryNode examples =
         QueryNode.recommend(List.of(text), List.of(text))
             .using(text)

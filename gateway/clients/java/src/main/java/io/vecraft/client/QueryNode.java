@@ -97,6 +97,11 @@ public final class QueryNode {
     return of("rescore", Fields.with(nearest.json, "from", json));
   }
 
+  /** The candidates of this node with their scores multiplied by the factors of the boosts. */
+  public QueryNode boost(Boost... boosts) {
+    return of("boost", Map.of("from", json, "by", Boost.json(boosts)));
+  }
+
   /** The candidates of this node in an order in which they differ, by a diversity of 0 to 1. */
   public QueryNode mmr(double diversity) {
     return of("mmr", Map.of("from", json, "diversity", diversity));

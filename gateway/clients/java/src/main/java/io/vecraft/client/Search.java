@@ -134,6 +134,11 @@ public final class Search extends PageOptions<Search> {
     return with("candidates", count);
   }
 
+  /** Prefers records by their fields. */
+  public Search boost(Boost... boosts) {
+    return with("boost", Boost.json(boosts));
+  }
+
   /** Compares with the vector of this name. */
   public Search using(String vector) {
     return with("using", vector);

@@ -16,6 +16,7 @@ const MODULES = {
   time: async () => (await import("./views/time/time.js")).TimeTravel,
   records: async () => (await import("./views/records/records.js")).Records,
   map: async () => (await import("./views/map/map.js")).RecordMap,
+  quality: async () => (await import("./views/quality/quality.js")).Quality,
   settings: async () => (await import("./views/settings/settings.js")).Settings,
   system: async () => (await import("./views/system/system.js")).System,
 };

@@ -41,7 +41,7 @@ import java.util.Map;
  */
 final class NodeFields {
   private static final List<String> KINDS =
-      List.of("text", "nearest", "fuse", "rescore", "mmr", "recommend", "sorted");
+      List.of("text", "nearest", "fuse", "rescore", "boost", "mmr", "recommend", "sorted");
 
   /** By name, because the table of a node refers to itself. */
   private static final Map<String, Object> CHILD = ref("QueryNode");
@@ -107,6 +107,20 @@ final class NodeFields {
               BOOL,
               (n, v) -> n.message.getRescoreBuilder().setOverlapping(v),
               "With one sparse vector: drops candidates that share no index with it");
+
+  private static final Table<Node> BOOSTED =
+      new Table<Node>("Boosted")
+          .custom(
+              "from",
+              CHILD,
+              (in, b, n) -> n.child(in, b, n.message.getBoostBuilder().addFromBuilder()),
+              "The node whose candidates are boosted")
+          .needs("from")
+          .field(
+              "by",
+              BoostFields.LIST,
+              (n, v) -> n.message.getBoostBuilder().mergeFrom(v),
+              "The boosts, whose factors are multiplied");
 
   private static final Table<Node> MMR =
       new Table<Node>("Mmr")
@@ -213,6 +227,11 @@ final class NodeFields {
               NodeFields::rescore,
               "Scores the candidates of a node by another vector")
           .custom(
+              "boost",
+              BOOSTED,
+              (in, b, n) -> BOOSTED.read(in, b, n.claimed("boost", "boost")),
+              "Prefers candidates of a node by their fields")
+          .custom(
               "mmr",
               MMR,
               (in, b, n) -> MMR.read(in, b, n.claimed("mmr", "mmr")),
@@ -240,7 +259,7 @@ final class NodeFields {
               "min_score",
               number("score"),
               (n, v) -> n.message.setMinScore(v),
-              "Of a source, a rescore, rrf_scaled or dbsf_sum: leaves out records with a lower score")
+              "Of a source, a rescore, a boost, rrf_scaled or dbsf_sum: leaves out records with a lower score")
           .field(
               "max_distance",
               number("distance"),

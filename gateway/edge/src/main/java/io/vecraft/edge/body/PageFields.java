@@ -43,7 +43,7 @@ public final class PageFields {
       Type.ofText(Schemas.text(PATH_CHARS), (text, checks, at) -> path(text, at));
 
   /** The same where it may lead through arrays. */
-  private static final Type<String> WITH_STEPS =
+  static final Type<String> WITH_STEPS =
       Type.ofText(Schemas.text(PATH_CHARS), (text, checks, at) -> withSteps(text, at));
 
   private static final Type<List<String>> PATHS = Shapes.list(PATH, FIELDS_MAX, "fields");

@@ -102,6 +102,7 @@ public final class SearchBody {
               Types.choice("any", "all").documentedDefault("any"),
               (p, v) -> p.matchAll(v.equals("all")),
               "Which of the words a record must have to be found by them")
+          .field("boost", BoostFields.LIST, (p, v) -> p.boost(v), "Prefers records by their fields")
           .field(
               "typos",
               BOOL,

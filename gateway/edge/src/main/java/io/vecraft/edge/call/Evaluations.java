@@ -1,5 +1,9 @@
 package io.vecraft.edge.call;
 
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.proto.journal.CollectionState;
+
 /** Evaluations, for REST and gRPC alike. Safe for concurrent use. */
 public final class Evaluations {
   final Searches searches;
@@ -17,6 +21,15 @@ public final class Evaluations {
   /** Runs every query in every variant, at one timestamp. Blocks. */
   public Evaluation run(Call call, String collection, EvaluationParams params) {
     call.permit().check(collection);
-    return new EvaluationRun(this, call, reads.of(call), collection, params).run();
+    CollectionState before = reads.newestCatalog().requireResolved(collection);
+    Evaluation result = new EvaluationRun(this, call, reads.of(call), collection, params).run();
+    // The timestamp fixes the records, but each search finds its collection by the name.
+    CollectionState after = reads.newestCatalog().requireResolved(collection);
+    if (after.getId() != before.getId() || after.getSchemaStamp() != before.getSchemaStamp()) {
+      throw new VecraftException(
+          ErrorCode.UNAVAILABLE,
+          "collection " + collection + " was changed or replaced during the evaluation; repeat it");
+    }
+    return result;
   }
 }

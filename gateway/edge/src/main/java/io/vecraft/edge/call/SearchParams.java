@@ -3,6 +3,7 @@ package io.vecraft.edge.call;
 import io.vecraft.index.filter.Filter;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.Synonyms;
+import io.vecraft.proto.query.Boost;
 import io.vecraft.proto.query.NearestSource;
 import io.vecraft.proto.query.QueryTree;
 import io.vecraft.storage.read.Include;
@@ -41,6 +42,7 @@ public final class SearchParams {
   boolean paged;
 
   int candidates;
+  private Boost boost = Boost.getDefaultInstance();
   private Include include = Include.METADATA;
   private final NearestSource.Builder nearest = NearestSource.newBuilder();
   private final QueryTree.Builder page = QueryTree.newBuilder();
@@ -112,6 +114,19 @@ public final class SearchParams {
 
   public void synonyms(Synonyms rules) {
     synonyms = Optional.of(rules);
+  }
+
+  /** The node that boosts the hits, without its source. */
+  public Boost boost() {
+    return boost;
+  }
+
+  public void boost(Boost node) {
+    boost = node;
+  }
+
+  boolean isBoosted() {
+    return boost.getFactorsCount() > 0;
   }
 
   public void candidates(int count) {

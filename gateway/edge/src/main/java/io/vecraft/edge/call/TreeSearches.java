@@ -55,7 +55,10 @@ final class TreeSearches {
     this.origin = origin;
     QueryTree options = search.pageOptions();
     boolean byDefaultVector =
-        sources == SearchSources.VECTOR && search.usesDefaultVector() && search.candidates == 0;
+        sources == SearchSources.VECTOR
+            && search.usesDefaultVector()
+            && !search.isBoosted()
+            && search.candidates == 0;
     // An option with the value that it has anyway asks for nothing.
     this.plain = byDefaultVector && options.getSerializedSize() == 0;
     QueryTree.Builder shared =
@@ -84,12 +87,18 @@ final class TreeSearches {
             yield QueryNode.newBuilder().setFuse(fuse);
           }
         };
-    // What the vector itself has found has its distance already.
-    if (sources != SearchSources.VECTOR && !vector.getDense().isEmpty()) {
+    // What the vector itself has found has its distance already, unless it has a second score.
+    if ((sources != SearchSources.VECTOR || search.isBoosted()) && !vector.getDense().isEmpty()) {
       tree.setDistanceTo(target);
     }
-    trees.add(tree.setQuery(root.setCandidates(search.candidates)).build());
+    trees.add(tree.setQuery(boosted(root.setCandidates(search.candidates))).build());
     return this;
+  }
+
+  private QueryNode.Builder boosted(QueryNode.Builder node) {
+    return search.isBoosted()
+        ? QueryNode.newBuilder().setBoost(search.boost().toBuilder().addFrom(node))
+        : node;
   }
 
   private QueryNode.Builder text(String words) {
@@ -126,7 +135,8 @@ final class TreeSearches {
   }
 
   /** The field of a place in the trees of one call, which begin with the search {@code first}. */
-  private String field(String place, int first) {
+  private String field(String inTrees, int first) {
+    String place = inTrees.replace("query.boost.from", "query").replace("query.boost.by", "boost");
     int end = place.indexOf("].");
     if (!place.startsWith(LIST + "[") || end < 0) {
       return fields(first).of(place);
@@ -181,11 +191,13 @@ final class TreeSearches {
   }
 
   private int perCall() {
+    int byDefault =
+        search.isBoosted() ? QueryLimits.BOOSTED_TEXT_CANDIDATES : QueryLimits.CANDIDATES_DEFAULT;
     int candidates =
         page.hasGroupBy()
             ? QueryLimits.CANDIDATES_MAX
             : Math.max(
-                Math.max(QueryLimits.CANDIDATES_DEFAULT, search.candidates),
+                Math.max(byDefault, search.candidates),
                 page.hasRerank() ? Rerankers.HITS_MAX : page.getK() + page.getOffset());
     return Math.min(QueryLimits.QUERIES_MAX, QueryLimits.CALL_CANDIDATES_MAX / (2 * candidates));
   }

@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.MapEntry;
 import com.google.protobuf.Message;
 import io.vecraft.edge.json.JsonOut;
+import io.vecraft.proto.api.Boost;
 import io.vecraft.proto.api.DenseVector;
 import io.vecraft.proto.api.FieldValue;
 import io.vecraft.proto.api.MultiVector;
@@ -78,6 +79,7 @@ final class MessageJson {
       }
       case VectorValue vector -> chosen(out, vector);
       case Recommend.Example example -> chosen(out, example);
+      case Boost.Value one -> chosen(out, one);
       case FieldValue start -> chosen(out, start);
       case Query query -> query(out, query);
       case Message message -> {

@@ -5,6 +5,7 @@ import static io.vecraft.edge.body.SearchBody.TABLE;
 import io.grpc.stub.StreamObserver;
 import io.vecraft.coordinator.Warning;
 import io.vecraft.edge.body.Bodies;
+import io.vecraft.edge.body.BoostFields;
 import io.vecraft.edge.body.PageFields;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.Pages;
@@ -144,6 +145,9 @@ final class SearchGrpc extends VectorSearchServiceGrpc.VectorSearchServiceImplBa
     params.prefix(request.getPrefix());
     if (request.hasSynonyms()) {
       TABLE.set("synonyms", request.getSynonyms(), checks, params);
+    }
+    if (request.getBoostCount() > 0) {
+      BoostFields.read(new Bodies(checks), MessageJson.of(request, "boost"::equals), params);
     }
     if (request.getCandidates() != 0) {
       TABLE.set("candidates", request.getCandidates(), checks, params);

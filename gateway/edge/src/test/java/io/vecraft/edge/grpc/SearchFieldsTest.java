@@ -54,6 +54,12 @@ class SearchFieldsTest {
               new Sample(
                   "'synonyms': [['a', 'b']]", "'synonyms': {'rules': [{'words': ['a', 'b']}]}")),
           Map.entry("rerank", Sample.of("rerank", 7)),
+          Map.entry(
+              "boost",
+              new Sample(
+                  "'boost': [{'field': 'a', 'near': {'lat': 0, 'lon': 2}, 'half': '1km'}, {'filters': 'b = 1', 'weight': 0}]",
+                  "'boost': [{'field': 'a', 'near': {'place': {'lat': 0, 'lon': 2}}, 'half': {'text': '1km'}},"
+                      + " {'filter': 'b = 1', 'weight': 0}]")),
           Map.entry("fields", Sample.of("fields", "['a']")),
           Map.entry("facets", Sample.of("facets", "{'a': {'limit': 3, 'scope': 'filter'}}")),
           Map.entry("order_by", Sample.of("order_by", "[{'field': 'a', 'direction': 'desc'}]")),

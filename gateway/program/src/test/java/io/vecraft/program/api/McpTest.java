@@ -25,7 +25,13 @@ import org.junit.jupiter.api.io.TempDir;
 /** The endpoint for agents, on one server that requires keys. */
 class McpTest {
   private static final List<String> READING =
-      List.of("list_collections", "describe_collection", "search", "get_records", "record_history");
+      List.of(
+          "list_collections",
+          "describe_collection",
+          "search",
+          "evaluate",
+          "get_records",
+          "record_history");
 
   private static AuditedServer server;
   private static McpCalls admin;
@@ -83,7 +89,7 @@ class McpTest {
     assertThat(McpCalls.result(admin.sendModern("search", pets(",'text':'fish'"))).text())
         .contains("A fish swims", "0.10000000000000000001");
     assertThat(server.send(server.adminKey, "GET", "/mcp", "").status()).isEqualTo(405);
-    assertThat(new McpCalls(server.http, "/mcp/", admin.headers()).tools()).hasSize(8);
+    assertThat(new McpCalls(server.http, "/mcp/", admin.headers()).tools()).hasSize(9);
   }
 
   @Test
@@ -196,8 +202,8 @@ class McpTest {
   @Test
   void aCallerSeesTheToolsThatItMayUse() {
     assertThat(as("read").tools()).isEqualTo(READING);
-    assertThat(as("search:x").tools()).containsExactlyElementsOf(READING.subList(0, 4));
-    assertThat(as("write:x").tools()).hasSize(7).doesNotContain("create_collection");
+    assertThat(as("search:x").tools()).containsExactlyElementsOf(READING.subList(0, 5));
+    assertThat(as("write:x").tools()).hasSize(8).doesNotContain("create_collection");
     for (JsonNode tool : json(admin.request("tools/list", "{}")).at("/result/tools")) {
       assertThat(tool.at("/annotations/readOnlyHint").asBoolean())
           .isEqualTo(READING.contains(tool.path("name").asText()));
@@ -221,6 +227,7 @@ class McpTest {
             new Case(Endpoint.GET_COLLECTION, "describe_collection", ""),
             new Case(Endpoint.SEARCH, "search", ",'vector':[1,2]"),
             new Case(Endpoint.SEARCH, "search", ""),
+            new Case(Endpoint.SEARCH, "evaluate", ",'queries':[{'vector':[1,2]}]"),
             new Case(Endpoint.GET_RECORDS, "get_records", ",'ids':['a']"),
             new Case(Endpoint.HISTORY, "record_history", ",'id':'a'"),
             new Case(Endpoint.UPSERT, "add_documents", ",'documents':[{'vector':[1,2]}]"),

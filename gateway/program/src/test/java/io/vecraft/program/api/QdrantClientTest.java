@@ -588,7 +588,7 @@ class QdrantClientTest {
   void whatIsNotSupportedIsRefusedByName() throws Exception {
     String name = fourPoints("refusals", Distance.Dot);
     Map.of(
-            "query {formula {}}", "query.formula",
+            "query {discover {}}", "query.discover",
             "query {nearest {document {text: 'a'}}}", "query.document",
             "prefetch {query {context {}}} query {fusion: RRF}", "prefetch[0].query.context",
             "shard_key_selector {shard_keys {keyword: 'a'}}", "shard_key",

@@ -169,6 +169,7 @@ class RoleFiltersTest {
       value = {
         "search | 'vector':[1,0,1],'k':20",
         "search | 'text':'red shoes'",
+        "search | 'text':'red','total':true,'boost':[{'field':'price','half':9},{'filters':{'acl':'it'}}]",
         "search | 'text':'red shoes','highlight':true,'facets':['tag']",
         "search | 'text':'red','vector':[1,0,1],'mode':'hybrid','group_by':'tag'",
         "search/batch | 'vectors':[[1,0,1],[0,1,1]],'k':15",

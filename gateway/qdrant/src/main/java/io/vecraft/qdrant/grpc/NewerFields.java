@@ -10,11 +10,19 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Warns of the fields that a newer client has set. Filters refuse theirs instead. */
+/** Warns of the fields that a newer client has set. Filters and formulas refuse theirs instead. */
 final class NewerFields {
-  /** Apart from the filter these hold data, which is too large to be read by reflection. */
+  /** Apart from filter and formula these hold data, which is too large to be read by reflection. */
   private static final Set<String> SKIPPED =
-      Set.of("Filter", "PointStruct", "PointVectors", "PointId", "Vector", "VectorInput", "Value");
+      Set.of(
+          "Filter",
+          "Formula",
+          "PointStruct",
+          "PointVectors",
+          "PointId",
+          "Vector",
+          "VectorInput",
+          "Value");
 
   private static final Map<Descriptor, List<FieldDescriptor>> NESTED = new ConcurrentHashMap<>();
 

@@ -99,7 +99,11 @@ final class FilterForms {
   }
 
   private static Condition condition(Body in) {
-    boolean any = in.firstField();
+    return condition(in, in.firstField());
+  }
+
+  /** Reads an object that the caller has entered, and that has {@code any} field or none. */
+  static Condition condition(Body in, boolean any) {
     if (!any || FILTER.has(in.name())) {
       return Condition.newBuilder().setFilter(FILTER.readRest(in, any)).build();
     }

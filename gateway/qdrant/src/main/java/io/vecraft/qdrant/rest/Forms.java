@@ -26,6 +26,7 @@ final class Forms {
     ValueForms.addTo(forms);
     VectorForms.addTo(forms);
     FilterForms.addTo(forms);
+    FormulaForms.addTo(forms);
     WriteForms.addTo(forms);
     ReadForms.addTo(forms);
     CollectionForms.addTo(forms);

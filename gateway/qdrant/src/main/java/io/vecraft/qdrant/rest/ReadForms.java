@@ -66,9 +66,16 @@ final class ReadForms {
           .without("nearest_with_mmr")
           .field("nearest", ReadForms::nearest)
           .field("mmr", ReadForms::mmr)
-          .unsupported("discover", "context", "formula", "defaults", "relevance_feedback")
-          .oneOf("nearest", "recommend", "order_by", "fusion", "rrf", "sample")
-          .atMostOneOf("mmr", "recommend", "order_by", "fusion", "rrf", "sample");
+          .field(
+              "formula",
+              (in, query) -> query.getFormulaBuilder().setExpression(FormulaForms.expression(in)))
+          .field(
+              "defaults",
+              (in, query) -> query.getFormulaBuilder().putAllDefaults(ValueForms.payload(in)))
+          .unsupported("discover", "context", "relevance_feedback")
+          .oneOf("nearest", "recommend", "order_by", "fusion", "rrf", "sample", "formula")
+          .atMostOneOf("mmr", "recommend", "order_by", "fusion", "rrf", "sample", "formula")
+          .atMostOneOf("defaults", "nearest", "recommend", "order_by", "fusion", "rrf", "sample");
 
   private static final List<String> QUERY_FIELDS =
       Stream.concat(KINDS.names().stream(), VectorForms.FIELDS.stream()).toList();

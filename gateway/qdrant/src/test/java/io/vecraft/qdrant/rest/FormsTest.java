@@ -115,7 +115,7 @@ class FormsTest {
           query | {'query': {'mmr': {}}} | query | one of nearest
           query | {'query': {'nearest': 1, 'fusion': 'rrf'}} | query | only one of
           query | {'query': {'fusion': 'best'}} | query.fusion | known are rrf, dbsf
-          query | {'prefetch': [{'query': {'formula': 1}}]} | prefetch[0].query.formula | does not support
+          query | {'prefetch': [{'query': {'context': 1}}]} | prefetch[0].query.context | does not support
           query | {'query': {'nearest': {'image': 'a', 'model': 'b'}}} | query.nearest.image | does not support
           query | {'params': {'idf': {'corpus': {}}}} | params.idf | does not support
           search | {'vector': [1]} | "" | missing field `limit`

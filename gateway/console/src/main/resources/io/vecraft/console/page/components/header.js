@@ -15,6 +15,7 @@ export const VIEWS = {
   time: { title: "Time", icon: "clock", needs: READ },
   records: { title: "Records", icon: "table", needs: [...READ, "records.history"] },
   map: { title: "Map", icon: "map", needs: READ },
+  quality: { title: "Quality", icon: "bars", needs: READ },
   settings: { title: "Settings", icon: "settings", needs: ["collection.read"] },
   system: { title: "System", icon: "system" },
 };
