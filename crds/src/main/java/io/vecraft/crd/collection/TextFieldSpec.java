@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param weight multiplies its part of a score; absent: 1
  * @param language of its stems and stop words; absent: english
  * @param spellings for typos and prefixes; absent: a new field has them, an existing one stays
+ * @param window the words of the run by which a long text scores; absent: the server decides
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record TextFieldSpec(
@@ -24,8 +25,13 @@ public record TextFieldSpec(
     @JsonPropertyDescription(
             "Keeps what typos and prefixes need. When absent, a new field does, and an existing one"
                 + " stays as it is.")
-        @Nullable Boolean spellings) {
+        @Nullable Boolean spellings,
+    @Min(0)
+        @Max(65_536)
+        @JsonPropertyDescription(
+            "A text scores as its best run of so many words, at least 16; 0 scores it whole. When absent, a new field gets its default, and an existing one stays as it is.")
+        @Nullable Integer window) {
   public TextFieldSpec(@Nullable Double weight, @Nullable String language) {
-    this(weight, language, null);
+    this(weight, language, null, null);
   }
 }

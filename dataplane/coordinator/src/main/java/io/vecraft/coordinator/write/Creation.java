@@ -37,7 +37,9 @@ record Creation(
     boolean namesText = named.stream().anyMatch(f -> f.getNumber() == TEXT_FIELDS_FIELD_NUMBER);
     return new Creation(
         definition,
-        DefinitionRules.complete(namesText ? definition : SearchRules.withDefaultText(definition)),
+        DefinitionRules.complete(
+            SearchRules.withDefaultWindow(
+                namesText ? definition : SearchRules.withDefaultText(definition))),
         named);
   }
 

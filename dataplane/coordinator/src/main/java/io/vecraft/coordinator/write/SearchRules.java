@@ -32,6 +32,8 @@ import java.util.function.LongSupplier;
  * {@value #UNWEIGHTED}. In a stored definition these have no value.
  */
 final class SearchRules {
+  private static final int WINDOW_MIN = 16;
+  private static final int WINDOW_DEFAULT = 256;
   private static final int NAME_BYTES_MAX = 255;
   private static final String DEFAULT_LANGUAGE = "english";
   private static final String DENSE = "dense";
@@ -50,6 +52,16 @@ final class SearchRules {
             .putTextFields(TextFields.DEFAULT, TextField.getDefaultInstance())
             .build()
         : definition;
+  }
+
+  /** A new definition with passages expects long texts, whose words rank better by window. */
+  static CollectionDefinition withDefaultWindow(CollectionDefinition definition) {
+    TextField text = definition.getTextFieldsMap().get(TextFields.DEFAULT);
+    return text == null || text.hasWindow() || !definition.getEmbeddingColumn().getPassages()
+        ? definition
+        : definition.toBuilder()
+            .putTextFields(TextFields.DEFAULT, text.toBuilder().setWindow(WINDOW_DEFAULT).build())
+            .build();
   }
 
   /** Checks the three parts, and brings them into their stored form. */
@@ -169,7 +181,11 @@ final class SearchRules {
   }
 
   private static boolean matches(TextField given, TextField stored) {
-    TextField explicit = stored.toBuilder().setSpellings(stored.getSpellings()).build();
+    TextField explicit =
+        stored.toBuilder()
+            .setSpellings(stored.getSpellings())
+            .setWindow(stored.getWindow())
+            .build();
     return stored(explicit.toBuilder().mergeFrom(given)).equals(explicit);
   }
 
@@ -212,6 +228,11 @@ final class SearchRules {
           at + ".weight",
           "the weight is %s, allowed is above 0 and at most %d"
               .formatted(given.getWeight(), WEIGHT_MAX));
+    }
+    if (given.getWindow() != 0 && given.getWindow() < WINDOW_MIN) {
+      throw invalid(
+          at + ".window",
+          "the window is %d, allowed is 0 or at least %d".formatted(given.getWindow(), WINDOW_MIN));
     }
     if (!language(given.getLanguage()).isEmpty()) {
       oneOf(at + ".language", given.getLanguage(), Set.copyOf(Analysis.languages()));

@@ -24,9 +24,15 @@ public record RankingQuery(
    * @param weight multiplies the scores of the field; above 0
    * @param terms a repeated term weighs that much more
    * @param groups each counts as one more term
+   * @param window the words of a {@link BestWindow}, in which groups take no part; 0 scores whole
+   *     texts
    */
   public record Terms(
-      IndexedField field, float weight, List<String> terms, List<TermGroup> groups) {
+      IndexedField field, float weight, List<String> terms, List<TermGroup> groups, int window) {
+    public Terms(IndexedField field, float weight, List<String> terms, List<TermGroup> groups) {
+      this(field, weight, terms, groups, 0);
+    }
+
     public Terms(IndexedField field, float weight, List<String> terms) {
       this(field, weight, terms, List.of());
     }

@@ -18,6 +18,7 @@ import org.apache.lucene.search.DocIdSetIterator;
  *   <li>The leading terms are scored in a window of documents, which gives the candidates.
  *   <li>Each following term, the strongest first, adds its score to the candidates that can still
  *       reach the cut.
+ *   <li>A long text that still reaches it is scored by its {@link BestWindow}.
  * </ol>
  *
  * <p>Its buffers are reused for all segments and by later searches, by one thread at a time.
@@ -60,7 +61,13 @@ final class SegmentScorer {
    *
    * @param terms sorted here
    */
-  void score(List<TermCursor> terms, WantedRows wanted, int end, BestRows best, Runnable check)
+  void score(
+      List<TermCursor> terms,
+      List<BestWindow> longTexts,
+      WantedRows wanted,
+      int end,
+      BestRows best,
+      Runnable check)
       throws IOException {
     terms.sort(WEAKEST_FIRST);
     // The most that the terms before each index add to a score.
@@ -94,6 +101,9 @@ final class SegmentScorer {
         add(terms.get(i), needed - weaker[i]);
       }
       for (int i = 0; i < candidates; i++) {
+        for (int field = 0; field < longTexts.size() && (float) scores[i] >= best.cut(); field++) {
+          scores[i] -= longTexts.get(field).excess(documents[i], check);
+        }
         best.offer(wanted.firstRow() + documents[i], (float) scores[i]);
       }
     }

@@ -79,12 +79,17 @@ public final class TextSearch {
     }
   }
 
-  /** The most postings that {@link #best} reads; those of ended versions count. */
+  /** The most postings and positions that {@link #best} reads; those of ended versions count. */
   public long postings() {
     long postings = 0;
     for (Field field : fields) {
       for (long rows : field.added) {
         postings += rows;
+      }
+      if (field.terms.window() > 0) {
+        for (TermCursor.Entry entry : field.entries) {
+          postings += entry == null ? 0 : entry.occurrences();
+        }
       }
     }
     return postings;
@@ -154,8 +159,10 @@ public final class TextSearch {
       SegmentScorer scorer = SegmentScorer.take();
       for (LeafReaderContext leaf : view.leaves()) {
         List<TermCursor> terms = new ArrayList<>();
+        List<BestWindow> windows = new ArrayList<>();
         for (Field field : fields) {
           field.addCursors(leaf, terms);
+          field.addWindow(leaf, windows);
         }
         if (!terms.isEmpty()) {
           var wanted =
@@ -163,7 +170,7 @@ public final class TextSearch {
                   required == null ? null : TextView.documents(required, leaf),
                   among.map(RoaringBitmap::getIntIterator).orElse(null),
                   leaf.docBase);
-          scorer.score(terms, wanted, view.bound(leaf), best, check);
+          scorer.score(terms, windows, wanted, view.bound(leaf), best, check);
         }
       }
       scorer.giveBack();
@@ -273,10 +280,29 @@ public final class TextSearch {
     /** Scores with the statistics of the visible records instead of Lucene's own. */
     private SimScorer scorer(int repetitions, long frequency, FieldStatistics given) {
       long documents = given.documents();
-      return BM25.scorer(
-          terms.weight() * repetitions,
-          new CollectionStatistics(names.terms(), documents, documents, given.tokens(), documents),
-          new TermStatistics(new BytesRef(), frequency, frequency));
+      int window = terms.window();
+      long tokens = window == 0 ? given.tokens() : Math.min(given.tokens(), documents * window);
+      SimScorer scorer =
+          BM25.scorer(
+              terms.weight() * repetitions,
+              new CollectionStatistics(names.terms(), documents, documents, tokens, documents),
+              new TermStatistics(new BytesRef(), frequency, frequency));
+      return window == 0 ? scorer : BestWindow.capped(scorer, window);
+    }
+
+    void addWindow(LeafReaderContext leaf, List<BestWindow> windows) throws IOException {
+      BestWindow window = null;
+      for (int term = 0; terms.window() > 0 && term < distinct.size(); term++) {
+        TermCursor.Entry entry = entries[leaf.ord * distinct.size() + term];
+        SimScorer scorer = scorers[term];
+        if (entry != null && scorer != null) {
+          if (window == null) {
+            window = new BestWindow(terms.window(), view.norms(leaf, names));
+            windows.add(window);
+          }
+          window.add(entry, scorer);
+        }
+      }
     }
 
     void addCursors(LeafReaderContext leaf, List<TermCursor> cursors) {

@@ -216,6 +216,11 @@ public final class CollectionSpec {
     return set("synonyms", rules.stream().map(List::copyOf).toList());
   }
 
+  /** A text field that scores as its best run of so many words; 0 scores it whole. */
+  public CollectionSpec textWindow(String path, int words) {
+    return inner("text_fields", path, Fields.with(textSettings(path), "window", words));
+  }
+
   /** The rules by which texts are split into terms; a new collection gets the newest, 2. */
   public CollectionSpec textRevision(int revision) {
     return set("text_revision", revision);

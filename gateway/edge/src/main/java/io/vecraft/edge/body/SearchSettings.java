@@ -46,6 +46,11 @@ public final class SearchSettings {
               TextField.Builder::setLanguage,
               "Chooses stems and stop words, such as german; none for neither")
           .field(
+              "window",
+              Types.whole(0, 65_536),
+              TextField.Builder::setWindow,
+              "A text scores as its best run of so many words, at least 16; 0 scores it whole. The field text of a new collection with passages has 256")
+          .field(
               "spellings",
               Types.BOOL.documentedDefault(true),
               TextField.Builder::setSpellings,

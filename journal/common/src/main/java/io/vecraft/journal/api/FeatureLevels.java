@@ -190,6 +190,9 @@ public final class FeatureLevels {
     if (definition.hasReranker()) {
       return new Need(DOCUMENTS, "a reranker", "reranker");
     }
+    if (definition.getTextFieldsMap().values().stream().anyMatch(TextField::hasWindow)) {
+      return new Need(DOCUMENTS, "a text field with a window", "text_fields");
+    }
     if (definition.getTextFieldsCount() > 0 && TextFields.revision(definition) > 1) {
       return TEXT_REVISION;
     }

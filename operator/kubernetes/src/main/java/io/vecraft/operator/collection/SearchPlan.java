@@ -72,6 +72,10 @@ final class SearchPlan {
                 .withObjectProperty(path)
                 .put("spellings", spellings);
           }
+          Integer window = field.window();
+          if (window != null && (has.isMissingNode() || window != has.path("window").asInt())) {
+            body.withObjectProperty("text_fields").withObjectProperty(path).put("window", window);
+          }
         });
     new TreeMap<>(spec.vectors())
         .forEach((name, vector) -> {

@@ -214,7 +214,8 @@ final class TextTasks {
         indexed,
         weight == 0 ? 1 : weight,
         field.getTermsList(),
-        field.getGroupsList().stream().map(TextTasks::group).toList());
+        field.getGroupsList().stream().map(TextTasks::group).toList(),
+        field.getDefinition().getWindow());
   }
 
   private static TermGroup group(TextQuery.Group group) {
