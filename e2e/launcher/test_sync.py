@@ -147,8 +147,11 @@ def test_of_500_files_only_changed_passages_are_embedded_again(
         lines = file.read_text().splitlines(keepends=True)
         lines.insert(len(lines) // 2, "This sentence is new.\n")
         file.write_text("".join(lines))
-    renamed.rename(renamed.with_name("renamed.md"))
+    moved = renamed.rename(renamed.with_name("renamed.md"))
     deleted.unlink()
     assert sync().startswith("1 added, 3 changed, 2 removed, 495 unchanged")
-    assert sorted(embedded) == sorted(passages() - before) and 3 <= len(embedded) <= 15
+    new = passages() - before
+    # The server checks the vectors that a write brings by embedding one of their passages.
+    [sample] = set(embedded) - new
+    assert sample in moved.read_text() and len(embedded) == len(new) + 1 and 3 <= len(new) <= 15
     assert sync().startswith("0 added, 0 changed, 0 removed, 499 unchanged") and not embedded

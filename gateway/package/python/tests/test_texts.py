@@ -216,3 +216,22 @@ def test_an_upload_ends_when_the_model_gets_no_further(
     monkeypatch.setattr(db.client, "_time_limit", {"X-Timeout-Ms": "1000"})
     with pytest.raises(UnavailableError, match="no row is stored"):
         notes.upload(ROWS)
+
+
+def test_with_passages_words_count_where_they_stand_together(db: vecraft.Database) -> None:
+    docs = db.create_collection("windows", embedding="hashing", passages=True)
+    gap = " and" * 300
+    docs.upload(
+        [
+            {"id": "apart", "text": f"boiler boiler{gap} service service"},
+            {"id": "together", "text": f"{gap} boiler service"},
+        ]
+    )
+    assert docs.info().text_fields == {"text": {"window": 256}}
+    assert docs.search("boiler service", mode="text")[0].id == "together"
+    assert docs.alter(text_fields={"text": {"window": 0}}).text_fields == {"text": {"window": 0}}
+    assert docs.search("boiler service", mode="text")[0].id == "apart"
+    db.create_collection("windows", embedding="hashing", passages=True, text_fields=["text"])
+    with pytest.raises(vecraft.VecraftError, match="0 or at least 16"):
+        docs.alter(text_fields={"text": {"window": 1}})
+    db.drop(docs.name)

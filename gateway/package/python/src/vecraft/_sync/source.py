@@ -94,6 +94,9 @@ class Source:
         try:
             result = self._client.upsert(self._collection, records)
         except InvalidArgumentError as error:
+            if len(records) == 1 and records[0].passages:
+                # Its vectors may exceed a request.
+                return self.write([replace(records[0], vector=None, passages=None)])
             if len(records) == 1:
                 return {records[0].metadata["path"]: f"the server refuses it: {error.message}"}
             half = len(records) // 2

@@ -309,6 +309,9 @@ public final class FileImport {
     if (target.hasLocalModel()) {
       run.sendFewTexts();
     }
+    if (target.description().orElseThrow().path("embedding").has("passages")) {
+      run.sendLittleText();
+    }
     if (embedsTexts(exported)) {
       if (!settings.embedTexts()) {
         display.note(

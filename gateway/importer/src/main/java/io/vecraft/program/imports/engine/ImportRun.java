@@ -27,6 +27,7 @@ final class ImportRun {
   private static final int LARGE_BYTES = 64 << 10;
 
   private static final int LOCAL_MODEL_TEXTS = 64;
+  private static final int PASSAGE_BYTES = 256 << 10;
 
   /** A part of a refused request: {@code vectors[12].metadata.year}. */
   private static final Pattern ITEM = Pattern.compile("vectors\\[([0-9]{1,9})\\]\\.?(.*)");
@@ -41,6 +42,7 @@ final class ImportRun {
   private final RecordWarnings warnings;
   private Function<ImportRecord, ImportRecord> prepare = Function.identity();
   private int textsMax = Integer.MAX_VALUE;
+  private long bytesWithTextsMax = BATCH_BYTES;
   private DuplicateIds.Report duplicates = new DuplicateIds.Report(0, List.of());
 
   ImportRun(
@@ -62,6 +64,11 @@ final class ImportRun {
   /** A local model must embed all batches in flight before their deadline. */
   void sendFewTexts() {
     textsMax = LOCAL_MODEL_TEXTS;
+  }
+
+  /** With passages, the time and the size of a write grow with the length of its texts. */
+  void sendLittleText() {
+    bytesWithTextsMax = PASSAGE_BYTES;
   }
 
   /** Adds a change of each record before it is sent. */
@@ -163,7 +170,7 @@ final class ImportRun {
     while (records < batch
         && texts < textsMax
         && start + records < limit
-        && bytes < BATCH_BYTES
+        && bytes < (texts > 0 ? bytesWithTextsMax : BATCH_BYTES)
         && source.hasNext()) {
       ImportRecord record = prepare.apply(source.next());
       ids.add(record.id(), record.place().number());
