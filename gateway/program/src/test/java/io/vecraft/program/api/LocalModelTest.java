@@ -131,7 +131,11 @@ class LocalModelTest {
   void aCutTextIsStoredWholeWithAWarning() {
     try (var client =
         VecraftClient.builder().endpoint("http://127.0.0.1:" + server.port()).build()) {
-      client.createCollection("cut", CollectionSpec.ofModel("maker/tiny"));
+      CollectionSpec spec = CollectionSpec.ofModel("maker/tiny");
+      client.createCollection("cut", spec.passages(false));
+      // The client's default applies to a new collection only.
+      client.createCollection("cut", spec);
+      assertThat(client.createCollection("split", spec).details().toString()).contains("passages");
     }
     assertThat(ok(write("cut", "cat")).has("warnings")).isFalse();
     JsonNode warning = ok(write("cut", "cat", LONG, LONG + "cat")).at("/warnings/0");

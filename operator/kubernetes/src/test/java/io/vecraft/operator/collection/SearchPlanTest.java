@@ -128,4 +128,11 @@ class SearchPlanTest {
     assertThat(plan(spec, Optional.of(described))).isEqualTo(new CollectionPlan.Nothing());
     assertThat(plan(SPEC, Optional.of(described)).toString()).contains("{\"reranker\":null}");
   }
+
+  @Test
+  void aWindowChangesOnlyIfTheResourceNamesIt() {
+    assertThat(edited("german", "german, window: 0")).isEqualTo(new CollectionPlan.Nothing());
+    assertThat(edited("german", "german, window: 64").toString())
+        .contains("{\"text_fields\":{\"text\":{\"window\":64}}}");
+  }
 }
