@@ -42,6 +42,9 @@ spec:
             - name: AWS_SECRET_ACCESS_KEY
               valueFrom:
                 secretKeyRef: {name: archive, key: secretAccessKey}
+            # Read only if the archive is encrypted.
+            - name: VECRAFT_ARCHIVE_KEY_FILE
+              value: /etc/vecraft/archive-key/keys
             # Read only if the store has a private authority.
             - name: AWS_CA_BUNDLE
               value: /etc/vecraft/archive/ca.crt
@@ -57,6 +60,7 @@ spec:
             - {name: data, mountPath: /data}
             - {name: tmp, mountPath: /tmp}
             - {name: authority, mountPath: /etc/vecraft/archive, readOnly: true}
+            - {name: keys, mountPath: /etc/vecraft/archive-key, readOnly: true}
       volumes:
         - name: data
           emptyDir: {}
@@ -64,3 +68,5 @@ spec:
           emptyDir: {}
         - name: authority
           secret: {secretName: archive, optional: true, items: [{key: ca.crt, path: ca.crt}]}
+        - name: keys
+          secret: {secretName: archive-keys, optional: true}

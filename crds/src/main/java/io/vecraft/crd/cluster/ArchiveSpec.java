@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param intervalSeconds between two uploads
  * @param windowSeconds how long every moment is kept; null: as the journal nodes do by default
  * @param checkpoints of each shard that the archive keeps; null: as the nodes do by default
+ * @param keySecret name of a Secret with the key file {@code keys}
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ArchiveSpec(
@@ -45,7 +46,10 @@ public record ArchiveSpec(
         @JsonPropertyDescription(
             "Checkpoints of each shard that are kept, so that a restore need not build its indexes;"
                 + " 0: none. 2 when absent.")
-        @Nullable Integer checkpoints) {
+        @Nullable Integer checkpoints,
+    @JsonPropertyDescription(
+            "Secret whose entry keys is a file of 'vecraft archive keygen'; may be replaced. Absent: the archive is not encrypted.")
+        @Nullable String keySecret) {
   static final String URL = "^s3://[^/?@]+(/[^?]*)?([?].*)?$";
   private static final int INTERVAL = 10;
 

@@ -3,6 +3,8 @@ package io.vecraft.crd.cluster;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.generator.annotation.Default;
+import io.fabric8.generator.annotation.Max;
+import io.fabric8.generator.annotation.Min;
 import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.Size;
 import io.vecraft.crd.common.DeletionPolicy;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param certificates of the processes
  * @param authentication of clients
  * @param audit the audit log; null: the defaults of the processes
+ * @param erasureIntervalSeconds between two passes of erasures; null: the default of the gateways
  * @param deletionPolicy whether volumes are retained or deleted with the resource
  * @param paused whether the operator changes nothing but certificates
  */
@@ -56,6 +59,11 @@ public record ClusterSpec(
         AuthenticationSpec authentication,
     @JsonPropertyDescription("The audit log. With it, gateways also print its heads to their log.")
         @Nullable AuditSpec audit,
+    @Min(0)
+        @Max(2_592_000)
+        @JsonPropertyDescription(
+            "Seconds between two passes that remove erased records from all files. A day when absent.")
+        @Nullable Integer erasureIntervalSeconds,
     @Default("Retain")
         @JsonPropertyDescription(
             "Whether volumes, the authority and the first key are retained or deleted with this"

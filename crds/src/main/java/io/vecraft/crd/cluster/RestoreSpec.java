@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param to the moment: a time, a version, the name of a snapshot, or {@code latest}
  * @param checkpoints whether storage nodes start from archived checkpoints; null: only from those
  *     in the cluster's own archive
+ * @param keySecret name of a Secret with the key file {@code keys}
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record RestoreSpec(
@@ -35,7 +36,8 @@ public record RestoreSpec(
     @JsonPropertyDescription(
             "Whether storage nodes start from the checkpoints at url, or build their indexes again."
                 + " When absent, they use them only if archive.url is the same.")
-        @Nullable Boolean checkpoints) {
+        @Nullable Boolean checkpoints,
+    @JsonPropertyDescription("As archive.keySecret.") @Nullable String keySecret) {
   private static final String LATEST = "latest";
 
   public RestoreSpec {

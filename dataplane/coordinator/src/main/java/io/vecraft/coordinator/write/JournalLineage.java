@@ -267,6 +267,7 @@ public final class JournalLineage implements Lineage {
           ERASE,
           REPORT_ERASURE,
           FINISH_ERASURE,
+          SEAL_SEGMENT,
           REHOME_SHARD,
           SETTLE_SHARD,
           SEAL_SHARD,

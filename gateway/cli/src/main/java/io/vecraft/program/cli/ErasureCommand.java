@@ -3,6 +3,9 @@ package io.vecraft.program.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.journal.catalog.Findings;
+import io.vecraft.program.cli.archive.ErasedArchive;
+import io.vecraft.program.cli.archive.SnapshotCommand;
 import io.vecraft.program.cli.connection.ClientCommand;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.output.Output;
@@ -13,7 +16,9 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -112,6 +117,11 @@ final class ErasureCommand implements Runnable {
       description =
           "Inspect every place again. Ends with 1, and names it, if something holds contents or cannot be inspected.")
   static final class Verify extends OfOne {
+    @ArgGroup(
+        exclusive = false,
+        heading = "%nInspect an archive or its copy instead, without a server:%n")
+    SnapshotCommand.@Nullable ArchiveSource source;
+
     @Override
     protected RestClient open() {
       return connection.open(Duration.ofMinutes(2));
@@ -119,7 +129,16 @@ final class ErasureCommand implements Runnable {
 
     @Override
     protected int run(RestClient api, Output out) {
+      if (source != null) {
+        return ErasedArchive.verify(source, id, commandLine(), connection.json);
+      }
       JsonNode erasure = api.get(path(id) + "/verify");
+      while (firstUnclean(erasure)
+          .filter(place -> text(place, "detail").endsWith(Findings.IN_PROGRESS))
+          .isPresent()) {
+        new Output(commandLine().getErr()).line("Still reading ...");
+        erasure = api.get(path(id) + "/verify");
+      }
       print(erasure, out, connection.json);
       return firstUnclean(erasure).isEmpty() ? ExitCodes.OK : ExitCodes.FAILURE;
     }

@@ -145,6 +145,7 @@ public enum Endpoint {
   WHOAMI(ACCESS_READ, CALLER, "vecraft.v1.CallerService/WhoAmI"),
   CHECK_ACCESS(ACCESS_READ, CALLER, "vecraft.v1.CallerService/CheckAccess"),
 
+  REKEY_ARCHIVE(CLUSTER_MANAGE, CLUSTER, "vecraft.v1.ArchiveService/RekeyArchive"),
   GET_ARCHIVE(CLUSTER_MANAGE, CLUSTER, "vecraft.v1.ArchiveService/GetArchive"),
   CREATE_SNAPSHOT(CLUSTER_MANAGE, CLUSTER, "vecraft.v1.ArchiveService/CreateSnapshot"),
   GET_SNAPSHOT(CLUSTER_MANAGE, CLUSTER, "vecraft.v1.ArchiveService/GetSnapshot"),

@@ -11,6 +11,7 @@ import io.vecraft.proto.journal.DeleteSnapshotRequest;
 import io.vecraft.proto.journal.DescribeArchiveResponse;
 import io.vecraft.proto.journal.DiskStatus;
 import io.vecraft.proto.journal.ListSnapshotsRequest;
+import io.vecraft.proto.journal.RekeyResponse;
 import io.vecraft.proto.journal.StatusResponse;
 import java.util.List;
 import java.util.Map;
@@ -101,6 +102,12 @@ public final class Archives {
     call.permit().checkCluster();
     archive.deleteSnapshot(
         DeleteSnapshotRequest.newBuilder().setName(name).build(), call.deadline());
+  }
+
+  /** Encrypts all objects with the present key, or reports how far that is. */
+  public RekeyResponse rekey(Call call) {
+    call.permit().checkCluster();
+    return archive.rekey(call.deadline());
   }
 
   /** Describes the archive. */

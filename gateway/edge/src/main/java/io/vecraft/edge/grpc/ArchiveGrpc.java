@@ -2,6 +2,7 @@ package io.vecraft.edge.grpc;
 
 import static io.vecraft.edge.grpc.ResponseMessages.fill;
 import static io.vecraft.edge.response.ArchiveResponses.ARCHIVE;
+import static io.vecraft.edge.response.ArchiveResponses.REKEY;
 import static io.vecraft.edge.response.ArchiveResponses.SNAPSHOT;
 import static io.vecraft.edge.response.ArchiveResponses.SNAPSHOTS;
 
@@ -10,6 +11,7 @@ import io.vecraft.edge.body.SnapshotBody;
 import io.vecraft.edge.call.Archives;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.proto.api.ArchiveDescription;
+import io.vecraft.proto.api.ArchiveRekey;
 import io.vecraft.proto.api.ArchiveServiceGrpc;
 import io.vecraft.proto.api.CreateSnapshotRequest;
 import io.vecraft.proto.api.DeleteSnapshotRequest;
@@ -18,6 +20,7 @@ import io.vecraft.proto.api.GetArchiveRequest;
 import io.vecraft.proto.api.GetSnapshotRequest;
 import io.vecraft.proto.api.ListSnapshotsRequest;
 import io.vecraft.proto.api.ListSnapshotsResponse;
+import io.vecraft.proto.api.RekeyArchiveRequest;
 import io.vecraft.proto.api.Snapshot;
 
 /** {@code ArchiveService}. */
@@ -79,5 +82,11 @@ final class ArchiveGrpc extends ArchiveServiceGrpc.ArchiveServiceImplBase {
         out,
         call ->
             fill(ArchiveDescription.newBuilder(), ARCHIVE, archives.describe(call.call())).build());
+  }
+
+  @Override
+  public void rekeyArchive(RekeyArchiveRequest request, StreamObserver<ArchiveRekey> out) {
+    runner.write(
+        out, call -> fill(ArchiveRekey.newBuilder(), REKEY, archives.rekey(call.call())).build());
   }
 }

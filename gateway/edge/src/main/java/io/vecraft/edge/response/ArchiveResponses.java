@@ -11,6 +11,7 @@ import static io.vecraft.edge.response.Formats.object;
 
 import io.vecraft.edge.call.Archives;
 import io.vecraft.proto.journal.ArchivedSnapshot;
+import io.vecraft.proto.journal.RekeyResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -108,6 +109,24 @@ public final class ArchiveResponses {
           .messageField("oldest_hlc", a -> a.moments().getOldestStamp())
           .messageField("newest_hlc", a -> a.moments().getNewestStamp())
           .messageField("partition_lag_ms", Archives.Description::lagMs);
+
+  public static final ResponseTable<RekeyResponse> REKEY =
+      new ResponseTable<RekeyResponse>("ArchiveRekey")
+          .field("key", TEXT.about("Id of the first key"), RekeyResponse::getKey)
+          .field(
+              "done",
+              BOOL.about("Whether all objects have it; if not, the work continues: call again"),
+              RekeyResponse::getDone)
+          .field(
+              "objects",
+              COUNT.about("Objects that are known to have it"),
+              RekeyResponse::getObjects)
+          .field(
+              "other_databases",
+              list(TEXT)
+                  .about(
+                      "Ids of other databases in the same place; their objects stay as they are"),
+              RekeyResponse::getOtherDatabasesList);
 
   private ArchiveResponses() {}
 }

@@ -30,7 +30,8 @@ final class ArchiveRoutes {
         Route.of(GET, SNAPSHOTS, Endpoint.LIST_SNAPSHOTS, this::list),
         Route.of(GET, SNAPSHOT, Endpoint.GET_SNAPSHOT, this::get),
         Route.of(DELETE, SNAPSHOT, Endpoint.DELETE_SNAPSHOT, this::delete),
-        Route.of(GET, "/v1/archive", Endpoint.GET_ARCHIVE, this::describe));
+        Route.of(GET, "/v1/archive", Endpoint.GET_ARCHIVE, this::describe),
+        Route.of(POST, "/v1/archive/rekey", Endpoint.REKEY_ARCHIVE, this::rekey));
   }
 
   private static String name(Exchange x) {
@@ -58,5 +59,9 @@ final class ArchiveRoutes {
 
   private Answer describe(Exchange x, byte[] body) {
     return Answer.json(200, ArchiveResponses.ARCHIVE, archives.describe(x.call()));
+  }
+
+  private Answer rekey(Exchange x, byte[] body) {
+    return Answer.json(200, ArchiveResponses.REKEY, archives.rekey(x.call()));
   }
 }

@@ -382,6 +382,11 @@ final class Operations {
         .returns(200, ArchiveResponses.SNAPSHOT_DELETED);
     add("GET /v1/archive", "archive", "The archive of the journal")
         .returns(200, ArchiveResponses.ARCHIVE);
+    add(
+            "POST /v1/archive/rekey",
+            "rekeyArchive",
+            "Encrypt all objects of the archive with its first key; waits up to 10 seconds")
+        .returns(200, ArchiveResponses.REKEY);
     add("GET /healthz", "healthz", "Whether the process lives")
         .returns(200, StatusResponses.HEALTH);
     add("GET /readyz", "readyz", "Whether the process is ready; the failing checks by name")

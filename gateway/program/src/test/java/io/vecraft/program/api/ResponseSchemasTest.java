@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.journal.archive.store.ArchiveKeys;
 import io.vecraft.program.assembly.ArchiveSettings;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,10 +44,12 @@ class ResponseSchemasTest {
   private static SchemaCheck check;
 
   @BeforeAll
-  static void start() {
+  static void start() throws IOException {
+    ArchiveKeys.generate(directory.resolve("keys"));
     var archive =
         new ArchiveSettings(
-            directory.resolve("archive").toString(), Duration.ofMinutes(5), Optional.empty());
+                directory.resolve("archive").toString(), Duration.ofMinutes(5), Optional.empty())
+            .withKeys(Optional.of(directory.resolve("keys")));
     server = new AuditedServer(directory.resolve("data"), b -> b.archive(Optional.of(archive)));
     check = new SchemaCheck(server.admin("GET", "/openapi.json", ""));
   }

@@ -10,8 +10,8 @@ import io.vecraft.journal.archive.format.Claim;
 import io.vecraft.journal.archive.format.Claim.Kind;
 import io.vecraft.journal.archive.format.Claim.Writer;
 import io.vecraft.journal.archive.format.RepositoryId;
+import io.vecraft.journal.archive.store.EncryptedStore;
 import io.vecraft.journal.archive.store.GuardedStore;
-import io.vecraft.journal.archive.store.ObjectStore;
 import io.vecraft.journal.log.server.KnownArchives.Entry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,7 +46,7 @@ public final class ArchiveClaim {
 
   private final ArchiveSettings settings;
   private final DataDirectory directory;
-  private final ObjectStore store;
+  private final EncryptedStore store;
   private final Archive archive;
   private final Writer self;
 
@@ -113,6 +113,10 @@ public final class ArchiveClaim {
 
   public Claims list() {
     return Claims.list(cluster());
+  }
+
+  void adoptFirstKey() {
+    store.adoptFirstKey(ArchiveSettings.version());
   }
 
   boolean exists() {
@@ -259,10 +263,11 @@ public final class ArchiveClaim {
   }
 
   private String claimCommand() {
-    return "vecraft archive claim --data '%s' --archive '%s'%s"
+    return "vecraft archive claim --data '%s' --archive '%s'%s%s"
         .formatted(
             directory.path(),
             settings.name(),
-            settings.credentials().map(" --archive-credentials '%s'"::formatted).orElse(""));
+            settings.credentials().map(" --archive-credentials '%s'"::formatted).orElse(""),
+            settings.keyFile().map(" --archive-key-file '%s'"::formatted).orElse(""));
   }
 }

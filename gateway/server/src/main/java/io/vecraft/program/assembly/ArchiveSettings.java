@@ -7,6 +7,7 @@ import io.vecraft.journal.archive.ArchiveRetention;
 import io.vecraft.journal.archive.CheckpointStore;
 import io.vecraft.journal.archive.ClusterArchive;
 import io.vecraft.journal.archive.store.DirectoryStore;
+import io.vecraft.journal.archive.store.EncryptedStore;
 import io.vecraft.journal.archive.store.ObjectStore;
 import io.vecraft.journal.clock.MachineTime;
 import io.vecraft.journal.s3.S3Location;
@@ -30,13 +31,15 @@ import java.util.regex.Pattern;
  * @param credentials directory of the files {@code accessKeyId} and {@code secretAccessKey}; empty:
  *     credentials are found as by other programs that use S3
  * @param window how far back every moment is kept, an hour to ten years; zero: without end
+ * @param keyFile with the keys of an encrypted archive
  */
 public record ArchiveSettings(
     String place,
     Duration interval,
     Optional<Path> credentials,
     Duration window,
-    CheckpointSettings checkpoints) {
+    CheckpointSettings checkpoints,
+    Optional<Path> keyFile) {
   public static final Duration INTERVAL_DEFAULT = Duration.ofSeconds(10);
   public static final Duration WINDOW_DEFAULT = Duration.ofDays(7);
 
@@ -74,7 +77,7 @@ public record ArchiveSettings(
   /** Settings with the usual checkpoints. */
   public ArchiveSettings(
       String place, Duration interval, Optional<Path> credentials, Duration window) {
-    this(place, interval, credentials, window, CheckpointSettings.DEFAULTS);
+    this(place, interval, credentials, window, CheckpointSettings.DEFAULTS, Optional.empty());
   }
 
   /** Settings with the usual window. */
@@ -89,7 +92,12 @@ public record ArchiveSettings(
 
   /** The same with other checkpoints. */
   public ArchiveSettings with(CheckpointSettings other) {
-    return new ArchiveSettings(place, interval, credentials, window, other);
+    return new ArchiveSettings(place, interval, credentials, window, other, keyFile);
+  }
+
+  /** The same with a key file, which is read at each use. */
+  public ArchiveSettings withKeys(Optional<Path> file) {
+    return new ArchiveSettings(place, interval, credentials, window, checkpoints, file);
   }
 
   /** Opens the archive, which is created in an empty place. */
@@ -142,7 +150,16 @@ public record ArchiveSettings(
     return place.startsWith(S3) ? place : store().toString();
   }
 
-  ObjectStore store() {
+  /** The place as its store names it, without connecting. */
+  String storeName() {
+    return place.startsWith(S3) ? S3Location.parse(place).toString() : name();
+  }
+
+  EncryptedStore store() {
+    return new EncryptedStore(plainStore(), keyFile);
+  }
+
+  private ObjectStore plainStore() {
     if (place.startsWith(S3)) {
       return S3Store.open(S3Location.parse(place), credentials);
     }

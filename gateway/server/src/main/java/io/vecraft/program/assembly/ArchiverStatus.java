@@ -79,4 +79,11 @@ public record ArchiverStatus(
     return Stream.concat(archiver.problem().stream(), healer.gap().stream())
         .reduce((upload, gap) -> upload + "; " + gap);
   }
+
+  @Override
+  public boolean isWritingSince(long nanos) {
+    return archiver.isRunningSince(nanos)
+        || healer.isRunningSince(nanos)
+        || retention.isLingering();
+  }
 }

@@ -62,10 +62,16 @@ public final class ClaimedArchive implements ArchiveGuard, Supplier<ClusterArchi
   @Override
   public synchronized boolean check() {
     judge();
-    requirePermitted();
+    adoptKey();
     boolean was = replaced;
     replaced = false;
     return was;
+  }
+
+  @Override
+  public synchronized void adoptKey() {
+    requirePermitted();
+    claim.get().adoptFirstKey();
   }
 
   private synchronized void judge() {

@@ -13,6 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -152,5 +154,13 @@ public record DataDirectory(Path path, boolean isSingleNode, ClusterIdentity ide
     } catch (IOException e) {
       return "localhost";
     }
+  }
+
+  /** The places that it was archived to, besides the present one. */
+  public List<String> otherPlaces(Optional<ArchiveSettings> present) {
+    var places =
+        new ArrayList<>(archives().read().stream().map(KnownArchives.Entry::place).toList());
+    present.ifPresent(settings -> places.remove(settings.storeName()));
+    return places;
   }
 }

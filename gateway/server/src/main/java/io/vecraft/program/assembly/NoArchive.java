@@ -5,11 +5,15 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.ArchiveApi;
 import io.vecraft.proto.journal.ArchivedSnapshot;
+import io.vecraft.proto.journal.Cleaning;
 import io.vecraft.proto.journal.CreateSnapshotRequest;
 import io.vecraft.proto.journal.DeleteSnapshotRequest;
 import io.vecraft.proto.journal.DescribeArchiveResponse;
+import io.vecraft.proto.journal.ErasureFinding;
 import io.vecraft.proto.journal.ListSnapshotsRequest;
 import io.vecraft.proto.journal.ListSnapshotsResponse;
+import io.vecraft.proto.journal.RekeyResponse;
+import java.util.List;
 
 /**
  * Answers where no archive is configured.
@@ -29,6 +33,16 @@ public record NoArchive(String reason) implements ArchiveApi {
 
   @Override
   public void deleteSnapshot(DeleteSnapshotRequest request, Deadline deadline) {
+    throw refusal();
+  }
+
+  @Override
+  public List<ErasureFinding> clean(Cleaning cleaning, Deadline deadline) {
+    return List.of();
+  }
+
+  @Override
+  public RekeyResponse rekey(Deadline deadline) {
     throw refusal();
   }
 

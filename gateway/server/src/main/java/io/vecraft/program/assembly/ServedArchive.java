@@ -9,6 +9,7 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.ArchiveApi;
 import io.vecraft.journal.archive.ArchiveHealer;
 import io.vecraft.journal.archive.ArchiveRetention;
+import io.vecraft.journal.archive.ArchiveRewrites;
 import io.vecraft.journal.archive.Archiver;
 import io.vecraft.journal.archive.CheckpointStore;
 import io.vecraft.journal.archive.ClusterArchive;
@@ -20,11 +21,14 @@ import io.vecraft.journal.clock.Stamp;
 import io.vecraft.journal.clock.StampClock;
 import io.vecraft.program.assembly.Snapshots.Request;
 import io.vecraft.proto.journal.ArchivedSnapshot;
+import io.vecraft.proto.journal.Cleaning;
 import io.vecraft.proto.journal.CreateSnapshotRequest;
 import io.vecraft.proto.journal.DeleteSnapshotRequest;
 import io.vecraft.proto.journal.DescribeArchiveResponse;
+import io.vecraft.proto.journal.ErasureFinding;
 import io.vecraft.proto.journal.ListSnapshotsRequest;
 import io.vecraft.proto.journal.ListSnapshotsResponse;
+import io.vecraft.proto.journal.RekeyResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -52,6 +56,7 @@ public final class ServedArchive implements ArchiveApi {
   private final ArchiveRetention retention;
   private final ArchiveHealer healer;
   private final StampClock clock;
+  private final ArchiveRewrites rewrites;
 
   /**
    * The moments of requests that did not name one, by request id: a request that is repeated while
@@ -80,6 +85,7 @@ public final class ServedArchive implements ArchiveApi {
     this.archiver = archiver;
     this.retention = retention;
     this.clock = clock;
+    this.rewrites = new ArchiveRewrites(archiver, retention, healer);
   }
 
   /** Runs a call with the archive; a store that fails is {@code unavailable}. */
@@ -222,6 +228,16 @@ public final class ServedArchive implements ArchiveApi {
       new Snapshots(archive).delete(request.getName());
       return request;
     });
+  }
+
+  @Override
+  public List<ErasureFinding> clean(Cleaning cleaning, Deadline deadline) {
+    return answer(archive -> rewrites.clean(archive, cleaning, deadline));
+  }
+
+  @Override
+  public RekeyResponse rekey(Deadline deadline) {
+    return answer(archive -> rewrites.rekey(archive, deadline));
   }
 
   @Override

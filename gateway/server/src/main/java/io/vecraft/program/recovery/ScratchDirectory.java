@@ -49,6 +49,24 @@ public final class ScratchDirectory implements AutoCloseable {
     }
   }
 
+  /** Those below a directory, after deleting the unused ones if that is wanted. */
+  public static List<Path> list(Path parent, boolean removesUnused) {
+    Path folder = parent.resolve(FOLDER);
+    try {
+      if (removesUnused) {
+        removeUnused(folder);
+      }
+      try (Stream<Path> files = Files.list(folder)) {
+        return files.filter(Files::isDirectory).sorted().toList();
+      }
+    } catch (IOException e) {
+      if (Files.notExists(folder)) {
+        return List.of();
+      }
+      throw new UncheckedIOException(folder + " cannot be read", e);
+    }
+  }
+
   private static FileChannel channel(Path path) throws IOException {
     return FileChannel.open(
         path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);

@@ -8,9 +8,12 @@ import io.vecraft.coordinator.write.NodeLevels;
 import io.vecraft.coordinator.write.RequestIdGuard;
 import io.vecraft.edge.GatewayServer;
 import io.vecraft.edge.call.Health;
+import io.vecraft.journal.catalog.JournalLayout;
 import io.vecraft.journal.catalog.store.RegisteredLevels;
+import io.vecraft.journal.client.ArchivePlace;
 import io.vecraft.journal.client.FollowedCatalog;
 import io.vecraft.journal.client.JournalConnection;
+import io.vecraft.journal.client.JournalPlace;
 import io.vecraft.program.assembly.GatewayAssembly;
 import io.vecraft.program.assembly.GatewaySettings;
 import io.vecraft.proto.journal.ClusterRecord;
@@ -64,7 +67,16 @@ public final class GatewayProcess implements AutoCloseable {
             storage::now,
             List.of(readable(queries)),
             node.meta(),
-            List.of());
+            List.of(
+                new JournalPlace(
+                    journal.journal(),
+                    clock,
+                    catalog,
+                    () ->
+                        JournalPlace.nodes(
+                            JournalLayout.of(catalog.current().cluster(), record),
+                            node.channels())),
+                new ArchivePlace(journal.archive(), catalog)));
     GatewayServer gateway = node.add(assembly.start(settings, node.metrics(), node.tracing()));
     node.add(assembly.startExpiry(node.metrics()));
     node.add(assembly.startErasures(settings.limits(), node.metrics()));

@@ -10,6 +10,7 @@ import io.vecraft.common.tls.ProcessRole;
 import io.vecraft.proto.journal.ArchiveServiceGrpc;
 import io.vecraft.proto.journal.ClockServiceGrpc;
 import io.vecraft.proto.journal.JournalAdminServiceGrpc;
+import io.vecraft.proto.journal.JournalCleaningServiceGrpc;
 import io.vecraft.proto.journal.JournalServiceGrpc;
 import io.vecraft.proto.query.QueryServiceGrpc;
 import io.vecraft.proto.storage.PlacementServiceGrpc;
@@ -27,15 +28,24 @@ final class InternalCallers {
 
   private static final Map<String, Set<ProcessRole>> BY_SERVICE =
       Map.of(
-          JournalServiceGrpc.SERVICE_NAME, ALL,
-          ClockServiceGrpc.SERVICE_NAME, ALL,
-          JournalAdminServiceGrpc.SERVICE_NAME, Set.of(CONTROL),
-          ArchiveServiceGrpc.SERVICE_NAME, Set.of(GATEWAY),
+          JournalServiceGrpc.SERVICE_NAME,
+          ALL,
+          ClockServiceGrpc.SERVICE_NAME,
+          ALL,
+          JournalAdminServiceGrpc.SERVICE_NAME,
+          Set.of(CONTROL),
+          JournalCleaningServiceGrpc.SERVICE_NAME,
+          Set.of(GATEWAY),
+          ArchiveServiceGrpc.SERVICE_NAME,
+          Set.of(GATEWAY),
           // Journal nodes read shards for a full backup, and repeat that until all nodes permit it.
-          StorageServiceGrpc.SERVICE_NAME, Set.of(STORAGE, QUERY, GATEWAY, JOURNAL),
+          StorageServiceGrpc.SERVICE_NAME,
+          Set.of(STORAGE, QUERY, GATEWAY, JOURNAL),
           // Storage nodes copy checkpoints from each other.
-          PlacementServiceGrpc.SERVICE_NAME, Set.of(STORAGE, CONTROL),
-          QueryServiceGrpc.SERVICE_NAME, Set.of(GATEWAY));
+          PlacementServiceGrpc.SERVICE_NAME,
+          Set.of(STORAGE, CONTROL),
+          QueryServiceGrpc.SERVICE_NAME,
+          Set.of(GATEWAY));
 
   private InternalCallers() {}
 

@@ -23,6 +23,7 @@ import io.vecraft.journal.log.server.FileClockBound;
 import io.vecraft.journal.log.server.GrpcArchiveService;
 import io.vecraft.journal.log.server.GrpcClockService;
 import io.vecraft.journal.log.server.GrpcJournalAdmin;
+import io.vecraft.journal.log.server.GrpcJournalCleaning;
 import io.vecraft.journal.log.server.GrpcJournalService;
 import io.vecraft.journal.log.server.JournalConfig;
 import io.vecraft.journal.log.server.JournalServer;
@@ -248,6 +249,8 @@ public final class JournalProcess implements AutoCloseable {
                 node.add(
                     JournalConnection.open(
                         cluster, node.channels(), node.settings().maxClockOffset())));
+    // After the archive: until then the journal does not know what is unarchived.
+    server.add(new GrpcJournalCleaning(node.add(journal.cleaner())));
     server.add(new GrpcArchiveService(archive, () -> journal.leads(Partitions.SYSTEM)));
     return new JournalProcess(node, address);
   }

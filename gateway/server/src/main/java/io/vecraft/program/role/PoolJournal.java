@@ -13,6 +13,7 @@ import io.vecraft.journal.client.JournalGroups;
 import io.vecraft.journal.log.raft.RaftMember;
 import io.vecraft.journal.log.server.ClusterIdentity;
 import io.vecraft.journal.log.server.GrpcJournalAdmin;
+import io.vecraft.journal.log.server.GrpcJournalCleaning;
 import io.vecraft.journal.log.server.GrpcJournalService;
 import io.vecraft.journal.log.server.JournalConfig;
 import io.vecraft.journal.log.server.JournalServer;
@@ -78,6 +79,7 @@ final class PoolJournal {
             .setPool(NodePool.stored(settings.pool())));
     // It never leads SYSTEM, and so is not asked for the archive.
     ArchiveApi unused = NodeArchive.start(node, settings, journal, () -> shared);
+    server.add(new GrpcJournalCleaning(node.add(journal.cleaner())));
     return address;
   }
 }

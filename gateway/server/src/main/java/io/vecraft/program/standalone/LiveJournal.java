@@ -15,14 +15,18 @@ import io.vecraft.journal.archive.Archiver;
 import io.vecraft.journal.archive.ExtendedJournal;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.CatalogSource;
+import io.vecraft.journal.catalog.ErasurePlace;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.catalog.store.MetaStore;
 import io.vecraft.journal.catalog.store.MetaStoreException;
 import io.vecraft.journal.catalog.store.SqliteMetaStore;
 import io.vecraft.journal.catalog.store.SystemProjection;
+import io.vecraft.journal.client.ArchivePlace;
+import io.vecraft.journal.client.JournalPlace;
 import io.vecraft.journal.clock.QuorumClock;
 import io.vecraft.journal.log.server.ClusterIdentity;
 import io.vecraft.journal.log.server.FileClockBound;
+import io.vecraft.journal.log.server.JournalCleaner;
 import io.vecraft.journal.log.server.JournalConfig;
 import io.vecraft.journal.log.server.JournalServer;
 import io.vecraft.program.assembly.ArchiveSettings;
@@ -270,6 +274,35 @@ final class LiveJournal implements ServedJournal {
   @Override
   public ArchiveApi archive() {
     return archive;
+  }
+
+  @Override
+  public List<ErasurePlace> places(List<StorageNode> nodes) {
+    JournalCleaner cleaner =
+        opened.add(
+            journal.cleaner(
+                partition -> Retention.need(nodes, partition),
+                () -> Duration.ofSeconds(Retention.windowS(projection.catalog()).orElse(0))));
+    return List.of(
+        new UnusedNodes(nodesDirectory(), nodes),
+        new JournalPlace(
+            journal,
+            clock,
+            catalogs(),
+            () -> List.of(new JournalPlace.Node("", true, cleaner::inspect))),
+        new ArchivePlace(archive, catalogs()),
+        new PastPlace(config.dataDirectory(), formerArchives()));
+  }
+
+  private List<String> formerArchives() {
+    try {
+      return new DataDirectory(config.dataDirectory(), true, journal.identity())
+          .otherPlaces(config.archive()).stream()
+              .map(place -> "the archive " + place + ", which this server no longer writes to")
+              .toList();
+    } catch (VecraftException e) {
+      return List.of("former archives, if there are any: " + e.reason());
+    }
   }
 
   @Override

@@ -6,12 +6,14 @@ import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.journal.clock.StampClock;
 import io.vecraft.journal.log.server.JournalServer;
+import io.vecraft.proto.journal.PartitionNeed;
 import io.vecraft.proto.journal.PartitionStatus;
 import io.vecraft.storage.node.StorageNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -61,12 +63,7 @@ final class Retention implements AutoCloseable {
       return 0;
     }
     Catalog now = catalog.get();
-    long windowS =
-        now.collections().stream()
-            .mapToLong(c -> c.getDefinition().getTimeTravelWindowS())
-            .map(s -> s == 0 ? WINDOW_DEFAULT_S : s)
-            .max()
-            .orElse(WINDOW_DEFAULT_S);
+    long windowS = windowS(now).orElse(WINDOW_DEFAULT_S);
     long millis = Math.max(0, Stamp.millis(clock.latest()) - windowS * 1_000);
     long belowStamp = Stamp.of(millis, 0, 0);
     var partitions = new ArrayList<Integer>(now.partitions().data());
@@ -83,6 +80,24 @@ final class Retention implements AutoCloseable {
               partition, needed, belowStamp, keep.get().applyAsLong(status.getBytes()));
     }
     return removed;
+  }
+
+  /** The longest time-travel window. */
+  static OptionalLong windowS(Catalog catalog) {
+    return catalog.collections().stream()
+        .mapToLong(c -> c.getDefinition().getTimeTravelWindowS())
+        .map(s -> s == 0 ? WINDOW_DEFAULT_S : s)
+        .max();
+  }
+
+  /** What an erasure has to leave of a partition. A damaged shard may need all for its repair. */
+  static PartitionNeed need(List<StorageNode> nodes, int partition) {
+    return nodes.stream().anyMatch(node -> node.readers().size() < node.replicas().size())
+        ? PartitionNeed.newBuilder().setBy("a shard that does not serve").build()
+        : PartitionNeed.newBuilder()
+            .setBy("shards, until their next two checkpoints")
+            .setOffset(nodes.stream().mapToLong(n -> n.neededOffset(partition)).min().orElse(1))
+            .build();
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.vecraft.journal.api.ArchiveApi;
 import io.vecraft.journal.api.JournalApi;
 import io.vecraft.journal.api.WholeJournal;
 import io.vecraft.journal.catalog.CatalogSource;
+import io.vecraft.journal.catalog.ErasurePlace;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.catalog.store.MetaStore;
 import io.vecraft.storage.node.StorageNode;
@@ -46,6 +47,11 @@ interface ServedJournal {
   /** The journal with the records that were removed from it, if the archive has them. */
   default Optional<WholeJournal> whole() {
     return Optional.empty();
+  }
+
+  /** The places of erasures besides the storage nodes, once {@link #beforeServing} was called. */
+  default List<ErasurePlace> places(List<StorageNode> nodes) {
+    return List.of();
   }
 
   /** Called once the port is open. */

@@ -160,7 +160,7 @@ public final class Standalone implements AutoCloseable {
             () -> nodes,
             readiness(journal),
             served.store(),
-            List.of(new UnusedNodes(served.nodesDirectory(), nodes)));
+            served.places(nodes));
     preloaded.join();
     var telemetry =
         opened.add(traced ? Telemetry.ofEnvironment("standalone", "standalone") : Telemetry.NONE);

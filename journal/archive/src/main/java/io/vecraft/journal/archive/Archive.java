@@ -8,13 +8,14 @@ import io.vecraft.journal.archive.store.StoreException;
 import io.vecraft.journal.archive.store.StoreException.Kind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 
 /**
  * An archive: what one or more clusters have written to a place, each below its own id, so that
  * they never meet.
  *
- * <p>Nothing is ever overwritten, and no name is used for two contents. So an old listing, a lost
- * answer and a repeated upload do no harm. Safe for concurrent use.
+ * <p>Only an erasure or a new key replaces an object, by one that readers accept in its place. So
+ * an old listing, a lost answer and a repeated upload do no harm. Safe for concurrent use.
  */
 public final class Archive {
   private static final String CLUSTERS = "c";
@@ -35,7 +36,8 @@ public final class Archive {
   public static Archive create(ObjectStore store, String program) {
     if (!exists(store)) {
       // Another process may have been faster.
-      store.putIfAbsent(RepositoryId.NAME, RepositoryId.create().write(program));
+      store.putIfAbsent(
+          RepositoryId.NAME, new RepositoryId(UUID.randomUUID(), store.key()).write(program));
     }
     return new Archive(store, program);
   }

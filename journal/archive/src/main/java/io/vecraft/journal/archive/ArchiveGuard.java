@@ -16,6 +16,9 @@ public interface ArchiveGuard {
     return false;
   }
 
+  /** Has the first key of the key file used from now on, as {@link #check} does. */
+  default void adoptKey() {}
+
   /** Reports that the archive has other records than the journal. */
   default void forked() {}
 

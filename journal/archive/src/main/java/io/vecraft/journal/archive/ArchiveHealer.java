@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -58,6 +59,8 @@ public final class ArchiveHealer implements AutoCloseable {
   private final AtomicLong written = new AtomicLong();
   private volatile State state;
   private volatile boolean stopped;
+  private volatile OptionalLong runningSince = OptionalLong.empty();
+  private volatile long backupWanted;
 
   /** The timestamp of the last full backup of this process; earlier marks may be in its gap. */
   private volatile long backedUp;
@@ -135,6 +138,17 @@ public final class ArchiveHealer implements AutoCloseable {
     return done.copy();
   }
 
+  /** Has a full backup written of a moment after that timestamp, also without a gap. */
+  void backUpAfter(long stamp) {
+    backupWanted = stamp;
+    var _ = heal();
+  }
+
+  /** Whether a run is in progress that began before that monotonic time. */
+  public boolean isRunningSince(long nanos) {
+    return runningSince.stream().anyMatch(began -> began - nanos < 0);
+  }
+
   /** The gap that prevents a restore of the newest moment, and what is being done about it. */
   public Optional<String> gap() {
     State now = state;
@@ -172,6 +186,7 @@ public final class ArchiveHealer implements AutoCloseable {
     }
     Optional<CompletableFuture<Void>> waiting = requested.getAndSet(Optional.empty());
     attemptedDoubts = archiver.doubts();
+    runningSince = OptionalLong.of(System.nanoTime());
     try {
       run();
       retry = RETRY_FIRST;
@@ -187,6 +202,8 @@ public final class ArchiveHealer implements AutoCloseable {
             "{}", gap().orElse("the archive could not be checked for gaps: " + e.getMessage()));
         LOG.debug("the archive is not healed", e);
       }
+    } finally {
+      runningSince = OptionalLong.empty();
     }
   }
 
@@ -207,11 +224,11 @@ public final class ArchiveHealer implements AutoCloseable {
     if (repairs.refill(ends(), from, this::requireRunning)) {
       check(archive, repairs, WRITING);
     }
-    if (state.loss().isEmpty()) {
+    if (state.loss().isEmpty() && backedUp >= backupWanted) {
       return;
     }
     state = state.doing(WRITING);
-    LOG.warn("{}", gap().orElseThrow());
+    LOG.warn("{}", gap().orElse(WRITING + " for an erasure"));
     archiver.keepMarks();
     long stamp = fullBackup(archive);
     backedUp = stamp;

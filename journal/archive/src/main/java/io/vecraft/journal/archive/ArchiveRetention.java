@@ -69,6 +69,8 @@ public final class ArchiveRetention implements AutoCloseable {
   private final BackgroundLoop loop;
   private volatile Duration pause = PAUSE;
   private volatile boolean hasRun;
+  private volatile boolean isBusy;
+  private volatile boolean closed;
   private Optional<ClusterArchive> opened = Optional.empty();
   private volatile Outcome outcome = Outcome.NONE;
 
@@ -170,7 +172,10 @@ public final class ArchiveRetention implements AutoCloseable {
       return;
     }
     try {
-      clean();
+      exclusively(() -> {
+        clean();
+        return true;
+      });
       outcome = new Outcome(Optional.of(time.instant()), 0, Optional.empty());
     } catch (RuntimeException e) {
       int failures = outcome.failures() + 1;
@@ -184,6 +189,29 @@ public final class ArchiveRetention implements AutoCloseable {
       }
       throw e;
     }
+  }
+
+  /** Runs work that changes objects, while no other does in this process. */
+  synchronized <T> T exclusively(Supplier<T> work) {
+    isBusy = true;
+    try {
+      requireResponsible();
+      return work.get();
+    } finally {
+      isBusy = false;
+    }
+  }
+
+  void requireResponsible() {
+    if (closed || !isResponsible.getAsBoolean()) {
+      throw new VecraftException(
+          ErrorCode.UNAVAILABLE, "this process no longer cleans the archive");
+    }
+  }
+
+  /** Whether it still changes objects although another process has taken over. */
+  public boolean isLingering() {
+    return isBusy && !isResponsible.getAsBoolean();
   }
 
   /** What has come of the runs; nothing while another process is responsible. */
@@ -301,6 +329,7 @@ public final class ArchiveRetention implements AutoCloseable {
   /** Ends after the object that is being read or written. */
   @Override
   public void close() {
+    closed = true;
     loop.interrupt(Duration.ZERO);
   }
 }

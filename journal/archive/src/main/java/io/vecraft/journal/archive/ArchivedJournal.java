@@ -129,14 +129,35 @@ public final class ArchivedJournal implements JournalApi {
    * The same without API keys that are not valid at a later moment: a key that was revoked since
    * must not be valid again, and one that was created since never existed. The same holds for roles
    * and identities, which are as they are then. None is valid if revocations may be in a gap. This
-   * is the journal of another database, so expiry is paused.
+   * is the journal of another database, so expiry is paused. It also has the later erasures, and so
+   * hides and removes their records.
    */
   public ArchivedJournal withKeysOf(ArchivedJournal later) {
     AccessState valid = point.isBeforeSystemGap() ? AccessState.EMPTY : later.catalog().access();
     var access =
-        new RestoredAccess(catalog().access(), partition(Partitions.SYSTEM).lastOffset(), valid);
+        new RestoredAccess(catalog().access(), partition(Partitions.SYSTEM).lastOffset(), valid)
+            .with(later.erasures().after(end, catalog()));
     return new ArchivedJournal(
         point, end, partitions, new PortableOperations(Optional.of(access), true), written);
+  }
+
+  /** Its erasures, and those that follow a gap in SYSTEM or the end of its incarnation. */
+  private ArchivedErasures erasures() {
+    ClusterArchive archive = point.archive();
+    if (point.isBeforeSystemGap()
+        || archive.incarnations().stream()
+            .anyMatch(one -> one.incarnation() > archive.incarnation())) {
+      return ArchivedErasures.of(archive);
+    }
+    var erasures = new ArchivedErasures();
+    partition(Partitions.SYSTEM)
+        .scan(
+            0,
+            record -> {
+              erasures.add(record);
+              return true;
+            });
+    return erasures;
   }
 
   /**

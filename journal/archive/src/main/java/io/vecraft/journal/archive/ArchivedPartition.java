@@ -215,6 +215,10 @@ final class ArchivedPartition {
     if (ended == null || ended.equals(RecordSum.ZERO)) {
       return;
     }
+    // Nor is the sum of a part of a rewritten object known.
+    if (object.isRewritten() && name.first() <= before.last()) {
+      return;
+    }
     RecordSum overlap = object.sum(before.last());
     if (!object.totalBefore().plus(overlap).equals(ended)) {
       throw new VecraftException(

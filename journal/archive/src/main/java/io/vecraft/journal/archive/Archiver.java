@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
@@ -59,6 +60,7 @@ public final class Archiver implements AutoCloseable {
   private final ArchiveLag lag;
   private volatile Optional<String> problem = Optional.empty();
   private volatile boolean forked;
+  private volatile OptionalLong runningSince = OptionalLong.empty();
   private volatile boolean isWorking;
   private volatile Runnable listener = () -> {};
   private volatile ArchiveGuard guard = ArchiveGuard.NONE;
@@ -151,6 +153,10 @@ public final class Archiver implements AutoCloseable {
     listener = value;
   }
 
+  void adoptKey() {
+    guard.adoptKey();
+  }
+
   Source source() {
     return source;
   }
@@ -196,6 +202,7 @@ public final class Archiver implements AutoCloseable {
   /** Archives everything that was acknowledged before the call; one call at a time. */
   synchronized void run() {
     isCompared = false;
+    runningSince = OptionalLong.of(System.nanoTime());
     try {
       archiveAll();
       problem = Optional.empty();
@@ -203,6 +210,8 @@ public final class Archiver implements AutoCloseable {
       isWorking = isCompared;
       problem = Optional.of(String.valueOf(e.getMessage()));
       throw e;
+    } finally {
+      runningSince = OptionalLong.empty();
     }
   }
 
@@ -338,6 +347,11 @@ public final class Archiver implements AutoCloseable {
    */
   public Map<Integer, Long> archivedStamps() {
     return lag.stamps();
+  }
+
+  /** Whether a run is in progress that began before that monotonic time. */
+  public boolean isRunningSince(long nanos) {
+    return runningSince.stream().anyMatch(began -> began - nanos < 0);
   }
 
   /** Why the last run failed; empty if it did not. */

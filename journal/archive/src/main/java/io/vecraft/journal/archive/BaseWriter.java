@@ -13,6 +13,7 @@ import io.vecraft.journal.archive.format.LogObject;
 import io.vecraft.journal.archive.format.RecordSum;
 import io.vecraft.journal.archive.format.Snapshot;
 import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.journal.catalog.Erasures;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.clock.Stamp;
 import io.vecraft.proto.journal.Operation;
@@ -146,9 +147,11 @@ final class BaseWriter {
     var made = new Partitions(point.mark().dataPartitions());
     Map<Long, CollectionLife> lives = CollectionLife.all(Catalog.empty(made), records);
     Catalog catalog = ArchivedJournal.catalog(system, made, PortableOperations.WITH_ALL_KEYS);
+    var erasures = new ArchivedErasures();
+    records.forEach(erasures::add);
     // All partitions are planned first: an attempt that is refused every hour must leave no
     // objects.
-    ListMultimap<Integer, PlannedObject> planned = plan(lives, catalog);
+    ListMultimap<Integer, PlannedObject> planned = plan(lives, catalog, erasures.all());
     var parts = new TreeMap<Integer, Base.Part>();
     for (int partition : planned.keySet()) {
       List<PlannedObject> plan =
@@ -187,14 +190,14 @@ final class BaseWriter {
   }
 
   private ListMultimap<Integer, PlannedObject> plan(
-      Map<Long, CollectionLife> lives, Catalog catalog) {
+      Map<Long, CollectionLife> lives, Catalog catalog, Erasures erasures) {
     ListMultimap<Integer, PlannedObject> planned =
         MultimapBuilder.treeKeys().arrayListValues().build();
     coverage.forEach((partition, of) ->
         planned.putAll(partition, PlannedObject.of(of.objects(), objects(partition, of).size())));
     for (Set<Integer> partitions : LogToCondense.partitionSets(catalog)) {
       var log = new LogToCondense(partitions, catalog, planned, this::reader);
-      new DecidedConditions(log, moments).decide(limits.records());
+      new DecidedConditions(log, moments, erasures).decide(limits.records());
       new ReplacedOperations(log, moments, lives, limits.records()).find();
     }
     return planned;

@@ -78,6 +78,11 @@ public final class ClusterArchive {
     return store;
   }
 
+  /** All incarnations of its cluster, the oldest first. */
+  List<ClusterArchive> incarnations() {
+    return Archive.at(store, program).incarnations(clusterId);
+  }
+
   /** Version of this program. */
   String program() {
     return program;

@@ -7,6 +7,7 @@ import io.vecraft.journal.api.OperationEffect;
 import io.vecraft.journal.api.OperationEffect.Verdict;
 import io.vecraft.journal.archive.RecordStamps.Key;
 import io.vecraft.journal.archive.RecordStamps.Part;
+import io.vecraft.journal.catalog.Erasures;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Record;
@@ -34,8 +35,10 @@ import java.util.function.BiConsumer;
 final class DecidedConditions {
   private final LogToCondense log;
   private final NeededMoments moments;
+  private final Erasures erasures;
 
-  DecidedConditions(LogToCondense log, NeededMoments moments) {
+  DecidedConditions(LogToCondense log, NeededMoments moments, Erasures erasures) {
+    this.erasures = erasures;
     this.log = log;
     this.moments = moments;
   }
@@ -95,6 +98,10 @@ final class DecidedConditions {
     }
     Key key = Key.of(operation);
     if (!versions.takes(key)) {
+      return;
+    }
+    if (erasures.carriesOver(operation, record.getStamp())) {
+      decide(object.replaced(), record, position);
       return;
     }
     long version = versions.stamp(key);

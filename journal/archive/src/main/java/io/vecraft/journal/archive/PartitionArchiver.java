@@ -167,9 +167,8 @@ final class PartitionArchiver {
     boolean same =
         name.last() < first
             || (name.last() <= last
-                && LiveRecords.read(journal, partition, name.last(), 1)
-                    .getFirst()
-                    .equals(object.record(name.last())));
+                && endsWith(
+                    object, LiveRecords.read(journal, partition, name.last(), 1).getFirst()));
     if (!same) {
       throw new VecraftException(
           ErrorCode.CONFLICT,
@@ -178,6 +177,11 @@ final class PartitionArchiver {
                   + " older copy. Nothing is archived; use an empty place for one of them")
               .formatted(archive, name.last(), partition));
     }
+  }
+
+  private static boolean endsWith(LogObject object, Record own) {
+    Record archived = object.records().getLast();
+    return object.isRewritten() ? archived.getStamp() == own.getStamp() : archived.equals(own);
   }
 
   private long writeObject(long upTo) {

@@ -85,6 +85,7 @@ record PortableOperations(Optional<RestoredAccess> access, boolean pausesExpiry)
           ERASE,
           REPORT_ERASURE,
           FINISH_ERASURE,
+          SEAL_SEGMENT,
           REHOME_SHARD,
           SETTLE_SHARD,
           OPEN_SHARD,

@@ -55,6 +55,12 @@ final class RestoredAccess {
     }
   }
 
+  /** Adds other operations that outrank the moment. */
+  RestoredAccess with(List<Operation> operations) {
+    added.addAll(operations);
+    return this;
+  }
+
   private static AccessState kept(AccessState then, AccessState later) {
     var kept = AccessSnapshot.newBuilder();
     var absent = new HashSet<String>();

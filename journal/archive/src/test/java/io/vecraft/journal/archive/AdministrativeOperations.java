@@ -36,6 +36,7 @@ import io.vecraft.proto.journal.ReportErasure;
 import io.vecraft.proto.journal.RevokeCredential;
 import io.vecraft.proto.journal.RevokeKey;
 import io.vecraft.proto.journal.Role;
+import io.vecraft.proto.journal.SealSegment;
 import io.vecraft.proto.journal.SealShard;
 import io.vecraft.proto.journal.SetJournalGroup;
 import io.vecraft.proto.journal.SetNodeLeaving;
@@ -188,6 +189,7 @@ final class AdministrativeOperations {
             .setErase(
                 Erase.newBuilder().setId("e").setCollectionId(collection).addIds("unwritten")));
     journal.system(operation().setReportErasure(ReportErasure.newBuilder().setId("e")));
+    journal.append(to, List.of(operation().setSealSegment(SealSegment.newBuilder()).build()));
     journal.system(operation().setFinishErasure(FinishErasure.newBuilder().setId("e")));
   }
 

@@ -13,6 +13,10 @@ import java.util.stream.Stream;
 /** A store in memory, one call of which fails: before anything is done, or after all of it. */
 final class MemoryStore implements ObjectStore {
   final NavigableMap<String, byte[]> objects = new ConcurrentSkipListMap<>();
+
+  /** Whether an object may get another content, as in an erasure. */
+  boolean replaces;
+
   private int calls;
   private int failing;
   private boolean afterwards;
@@ -47,7 +51,9 @@ final class MemoryStore implements ObjectStore {
   public void put(String name, byte[] content) {
     call(() -> {
       byte[] before = objects.putIfAbsent(name, content);
-      if (before != null && !Arrays.equals(before, content)) {
+      if (replaces) {
+        objects.put(name, content);
+      } else if (before != null && !Arrays.equals(before, content)) {
         throw new AssertionError(name + " gets another content");
       }
       return true;

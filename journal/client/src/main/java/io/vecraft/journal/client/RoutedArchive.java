@@ -11,14 +11,19 @@ import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.proto.journal.ArchiveServiceGrpc;
 import io.vecraft.proto.journal.ArchiveServiceGrpc.ArchiveServiceBlockingStub;
 import io.vecraft.proto.journal.ArchivedSnapshot;
+import io.vecraft.proto.journal.Cleaning;
 import io.vecraft.proto.journal.CreateSnapshotRequest;
 import io.vecraft.proto.journal.DeleteSnapshotRequest;
 import io.vecraft.proto.journal.DeleteSnapshotResponse;
 import io.vecraft.proto.journal.DescribeArchiveRequest;
 import io.vecraft.proto.journal.DescribeArchiveResponse;
+import io.vecraft.proto.journal.ErasureFinding;
 import io.vecraft.proto.journal.ListSnapshotsRequest;
 import io.vecraft.proto.journal.ListSnapshotsResponse;
+import io.vecraft.proto.journal.RekeyRequest;
+import io.vecraft.proto.journal.RekeyResponse;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -59,6 +64,16 @@ final class RoutedArchive implements ArchiveApi {
   @Override
   public void deleteSnapshot(DeleteSnapshotRequest request, Deadline deadline) {
     DeleteSnapshotResponse unused = ask(deadline, node -> node.deleteSnapshot(request));
+  }
+
+  @Override
+  public List<ErasureFinding> clean(Cleaning cleaning, Deadline deadline) {
+    return ask(deadline, node -> node.clean(cleaning)).getFindingsList();
+  }
+
+  @Override
+  public RekeyResponse rekey(Deadline deadline) {
+    return ask(deadline, node -> node.rekey(RekeyRequest.getDefaultInstance()));
   }
 
   @Override

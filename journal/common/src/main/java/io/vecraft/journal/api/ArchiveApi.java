@@ -2,16 +2,20 @@ package io.vecraft.journal.api;
 
 import io.vecraft.common.Deadline;
 import io.vecraft.proto.journal.ArchivedSnapshot;
+import io.vecraft.proto.journal.Cleaning;
 import io.vecraft.proto.journal.CreateSnapshotRequest;
 import io.vecraft.proto.journal.DeleteSnapshotRequest;
 import io.vecraft.proto.journal.DescribeArchiveResponse;
+import io.vecraft.proto.journal.ErasureFinding;
 import io.vecraft.proto.journal.ListSnapshotsRequest;
 import io.vecraft.proto.journal.ListSnapshotsResponse;
+import io.vecraft.proto.journal.RekeyResponse;
+import java.util.List;
 
 /**
  * The operations of {@code ArchiveService}, with the same messages. Calls block up to the deadline;
  * failures are {@link io.vecraft.common.error.VecraftException}s. Where no archive is configured,
- * all but {@link #describe} fail with {@code conflict}.
+ * all but {@link #describe} and {@link #clean} fail with {@code conflict}.
  *
  * <p>Safe for concurrent use.
  */
@@ -33,4 +37,10 @@ public interface ArchiveApi {
   void deleteSnapshot(DeleteSnapshotRequest request, Deadline deadline);
 
   DescribeArchiveResponse describe(Deadline deadline);
+
+  /** Finds or removes erased contents. Work that outlasts the call continues, and is a finding. */
+  List<ErasureFinding> clean(Cleaning cleaning, Deadline deadline);
+
+  /** Encrypts all objects with the present key. The caller repeats it until that is done. */
+  RekeyResponse rekey(Deadline deadline);
 }

@@ -157,7 +157,8 @@ public final class FeatureLevels {
           new Need(ACCESS, "a key with an expiry, an owner, a rotation or such a grant", "");
       case BEGIN_AUDIT, AUDIT_BATCH -> new Need(ACCESS, "the audit log", "");
       case EXPECT_ACCESS -> new Need(ACCESS, "this change of access", "");
-      case ERASE, REPORT_ERASURE, FINISH_ERASURE -> new Need(DOCUMENTS, "an erasure", "");
+      case ERASE, REPORT_ERASURE, FINISH_ERASURE, SEAL_SEGMENT ->
+          new Need(DOCUMENTS, "an erasure", "");
       case BEGIN_SPLIT, FINISH_SPLIT -> new Need(SPLITS, "splitting a shard", "");
       case WANT_PARTITION_IN ->
           operation.getWantPartitionIn().getControlEpoch() != 0

@@ -79,6 +79,7 @@ public enum OperationEffect {
           ERASE,
           REPORT_ERASURE,
           FINISH_ERASURE,
+          SEAL_SEGMENT,
           REHOME_SHARD,
           SETTLE_SHARD,
           SEAL_SHARD,

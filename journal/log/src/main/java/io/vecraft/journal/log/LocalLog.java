@@ -136,7 +136,7 @@ public final class LocalLog implements PartitionLog {
 
   private Decided decide(Proposal batch, long bytes) {
     Optional<PartitionSnapshot> seal = Optional.empty();
-    if (!sealPending && store.due()) {
+    if (!sealPending && (store.due() || batch.sealsSegment())) {
       seal = Optional.of(state.snapshot());
       sealPending = true;
     }
@@ -317,7 +317,9 @@ public final class LocalLog implements PartitionLog {
   private void seal(PartitionSnapshot snapshot) {
     assert snapshot.getLastOffset() == store.lastOffset()
         : "%s seals at %d, not %d".formatted(name, store.lastOffset(), snapshot.getLastOffset());
-    store.seal(snapshot);
+    if (store.hasUnsealed()) {
+      store.seal(snapshot);
+    }
     lock.lock();
     sealPending = false;
     lock.unlock();

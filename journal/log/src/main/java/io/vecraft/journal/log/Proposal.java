@@ -13,4 +13,14 @@ public record Proposal(long stamp, List<Append> appends) {
   public Proposal {
     appends = List.copyOf(appends);
   }
+
+  /** Whether it asks that the segment is sealed before its records. */
+  public boolean sealsSegment() {
+    for (Append append : appends) {
+      if (append.getOperationsCount() == 1 && append.getOperations(0).hasSealSegment()) {
+        return true;
+      }
+    }
+    return false;
+  }
 }

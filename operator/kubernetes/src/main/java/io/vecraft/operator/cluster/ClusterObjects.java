@@ -425,6 +425,8 @@ final class ClusterObjects {
       all.add("--qdrant");
     }
     all.addAll(AuditArguments.ofGateways(spec));
+    Optional.ofNullable(spec.erasureIntervalSeconds())
+        .ifPresent(s -> all.add("--erasure-interval-s=" + s));
     return List.copyOf(all);
   }
 

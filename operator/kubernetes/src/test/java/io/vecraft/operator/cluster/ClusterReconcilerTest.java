@@ -129,6 +129,21 @@ class ClusterReconcilerTest {
   }
 
   @Test
+  void theKeysOfBothArchivesAreMountedAsFiles() {
+    pass(
+        cluster(
+            ", archive: {url: 's3://b/new', keySecret: k1}, restore: {url: 's3://b/old', keySecret: k2}"));
+    var pod = kubernetes.find(JOURNAL).getFirst().at("/spec/template/spec");
+    assertThat(pod.at("/containers/0/args").toString())
+        .contains(
+            "--archive-key-file=/etc/vecraft/archive-key/keys",
+            "--restore-key-file=/etc/vecraft/restore-key/keys");
+    assertThat(pod.findValuesAsText("mountPath"))
+        .contains("/etc/vecraft/archive-key", "/etc/vecraft/restore-key");
+    assertThat(pod.findValuesAsText("secretName")).contains("k1", "k2");
+  }
+
+  @Test
   void aRestoreWithoutASecretUsesTheServiceAccountOfTheArchive() {
     pass(
         cluster(

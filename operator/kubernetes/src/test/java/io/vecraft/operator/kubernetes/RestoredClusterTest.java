@@ -46,7 +46,8 @@ class RestoredClusterTest {
   private static final String URL =
       "s3://backups/small?region=us-east-1&endpoint=http://store.s3.svc:9000";
   private static final String PLACE =
-      "{\"url\": \"%s\", \"credentialsSecret\": \"archive\"}".formatted(URL);
+      "{\"url\": \"%s\", \"credentialsSecret\": \"archive\", \"keySecret\": \"archive-keys\"}"
+          .formatted(URL);
 
   private final OneNode node;
   private final KubernetesClient client;
@@ -66,6 +67,16 @@ class RestoredClusterTest {
               new NamespaceBuilder().withNewMetadata().withName(NAMESPACE).endMetadata().build())
           .create();
       client.resource(credentials("wrong")).create();
+      client
+          .resource(
+              new SecretBuilder()
+                  .withNewMetadata()
+                  .withName("archive-keys")
+                  .withNamespace(NAMESPACE)
+                  .endMetadata()
+                  .withStringData(Map.of("keys", "A".repeat(43) + "="))
+                  .build())
+          .create();
 
       apply("archive", PLACE, LostObjects::withShortJournal);
       String written;
@@ -79,6 +90,7 @@ class RestoredClusterTest {
           "the archive is reported",
           () -> cluster().getStatus().condition("ArchiveReady").filter(c -> c.holds()).isPresent());
       try (var gateway = gateway()) {
+        assertThat(gateway.post("/v1/archive/rekey", "").body().path("key").asText()).hasSize(16);
         String before = restoreCollection("before");
         assertThat(gateway.get(before + "a").status()).isEqualTo(200);
         assertThat(gateway.get(before + "later").status()).isEqualTo(404);

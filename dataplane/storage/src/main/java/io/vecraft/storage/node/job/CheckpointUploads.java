@@ -12,6 +12,7 @@ import io.vecraft.index.memory.StoredFile;
 import io.vecraft.index.vector.VectorIndex;
 import io.vecraft.journal.api.CheckpointArchive;
 import io.vecraft.journal.api.JournalApi;
+import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.catalog.ReplicaMap;
 import io.vecraft.journal.catalog.ShardSplits;
@@ -70,6 +71,7 @@ final class CheckpointUploads implements AutoCloseable {
   private final BackgroundLoop loop;
   private final Map<ShardId, Uploader> uploaders = new HashMap<>(); // of the thread
   private volatile boolean closed;
+  private volatile Optional<ShardId> uploading = Optional.empty();
 
   CheckpointUploads(NodeParts node, Checkpoints checkpoints, CheckpointArchiving.Uploads settings) {
     this.node = node;
@@ -85,6 +87,30 @@ final class CheckpointUploads implements AutoCloseable {
 
   void start() {
     loop.startOnPlatform();
+  }
+
+  /** Whether files of a collection are open for an upload. */
+  boolean isUploading(long collection) {
+    return uploading.filter(shard -> shard.collectionId() == collection).isPresent();
+  }
+
+  /** An erasure is about to delete the archived checkpoints of the shard's collection. */
+  private boolean isBeingErased(ShardId shard) {
+    return !node.registry()
+        .newest()
+        .erasures()
+        .cleaning()
+        .ofCollection(shard.collectionId())
+        .isEmpty();
+  }
+
+  /** Files that are opened from now on have nothing of the erasures that were logged up to here. */
+  private long erasedUpTo(ShardId shard) {
+    Catalog catalog = node.registry().newest();
+    return catalog.erasures().ofCollection(shard.collectionId()).all().stream()
+        .mapToLong(one -> one.getStamp() - 1)
+        .min()
+        .orElse(catalog.stamp());
   }
 
   private void uploadAll() {
@@ -104,6 +130,7 @@ final class CheckpointUploads implements AutoCloseable {
   private boolean isChosen(ShardReplica replica) {
     ShardId shard = replica.shard();
     if (replica.refusal().isPresent()
+        || isBeingErased(shard)
         || replica.measure(ShardState::operations).orElse(0L) < settings.recordsMin()
         || placement(shard)
             .filter(p -> !ShardSplits.isRetired(p) && !ShardSplits.isBuilding(p))
@@ -268,14 +295,20 @@ final class CheckpointUploads implements AutoCloseable {
       }
       long indexed =
           replica.measure(state -> count(state, VectorIndex::storedLinkedCount)).orElse(0L);
+      uploading = Optional.of(shard);
+      long erased = erasedUpTo(shard);
       try (OpenCheckpoint open = open()) {
-        Optional<ArchivedCheckpoint> described = describe(open.manifest(), indexed);
+        Optional<ArchivedCheckpoint> described =
+            describe(open.manifest(), indexed)
+                .map(one -> one.toBuilder().setErasedUpTo(erased).build());
         if (described.isPresent()) {
           remember(settings.target().write(described.get(), open.files(), this::requireWanted));
           failures = 0;
           LOG.info(
               "the checkpoint of shard {} is archived, with {} indexed vectors", shard, indexed);
         }
+      } finally {
+        uploading = Optional.empty();
       }
     }
 
@@ -288,7 +321,7 @@ final class CheckpointUploads implements AutoCloseable {
     }
 
     private void requireWanted() {
-      if (closed || replica.refusal().isPresent()) {
+      if (closed || replica.refusal().isPresent() || isBeingErased(shard)) {
         throw new CancellationException();
       }
     }

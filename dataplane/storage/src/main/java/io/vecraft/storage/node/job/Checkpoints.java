@@ -53,6 +53,11 @@ public final class Checkpoints {
             job -> {
               // Files are written by name, and a directory in the place of ours is another node's.
               node.directory().requireInPlace();
+              // An erasure waits for the journal to be cut, which idle shards would prevent.
+              if (job.replica().files().isFallbackBehind()
+                  && !node.registry().newest().erasures().cleaning().isEmpty()) {
+                job.replica().files().force();
+              }
               job.replica().files().write(job.replica());
               return true;
             });

@@ -4,6 +4,7 @@ import io.vecraft.common.BackgroundLoop;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.Erasures;
 import io.vecraft.proto.journal.PendingErasure;
+import io.vecraft.storage.checkpoint.Manifest;
 import io.vecraft.storage.checkpoint.ShardDirectory;
 import io.vecraft.storage.node.life.JobKind;
 import io.vecraft.storage.node.replica.Lease;
@@ -50,6 +51,12 @@ final class ErasureCleaner {
       return;
     }
     for (ShardReplica replica : node.registry().all()) {
+      // The journal is cut only up to the checkpoint before last, of every collection.
+      long pass = catalog.cluster().getCleaningStamp();
+      if (replica.frontier() >= pass
+          && replica.files().fallback().map(Manifest::stamp).orElse(0L) < pass) {
+        checkpoints.soon(replica.shard());
+      }
       Erasures own = cleaning.ofCollection(replica.shard().collectionId());
       if (!own.isEmpty()) {
         node.supervisor().run(replica.shard(), JobKind.ERASURE, job -> clean(job, catalog, own));

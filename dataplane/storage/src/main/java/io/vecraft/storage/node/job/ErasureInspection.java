@@ -41,8 +41,10 @@ public final class ErasureInspection {
 
   private final NodeParts node;
   private final Compactor compactor;
+  private final Optional<CheckpointUploads> uploads;
 
-  ErasureInspection(NodeParts node, Compactor compactor) {
+  ErasureInspection(NodeParts node, Compactor compactor, Optional<CheckpointUploads> uploads) {
+    this.uploads = uploads;
     this.node = node;
     this.compactor = compactor;
   }
@@ -83,6 +85,11 @@ public final class ErasureInspection {
       } else {
         findings.accept(waiting(erasure, "shard %d is being built or removed".formatted(number)));
       }
+    }
+    // It may have opened files that are deleted by now.
+    if (uploads.filter(one -> one.isUploading(collection)).isPresent()
+        && node.registry().catalog().erasures().find(erasure.getErase().getId()).isPresent()) {
+      findings.accept(waiting(erasure, "a checkpoint is being uploaded"));
     }
     // Last, so that a copy which has appeared meanwhile is found.
     for (Path entry : ShardDirectory.ofCollection(node.config().directory(), collection)) {

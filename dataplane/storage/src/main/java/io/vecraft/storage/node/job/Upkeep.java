@@ -21,7 +21,7 @@ public final class Upkeep implements AutoCloseable {
     this.layouts = new AutomaticLayouts(node, compactor::waitsForMemory);
     this.uploads =
         node.config().archiving().uploads().map(to -> new CheckpointUploads(node, checkpoints, to));
-    this.erased = new ErasureInspection(node, compactor);
+    this.erased = new ErasureInspection(node, compactor, uploads);
     loops.addAll(checkpoints.loops());
     loops.add(new ErasureCleaner(node, compactor, checkpoints).loop());
     loops.addAll(

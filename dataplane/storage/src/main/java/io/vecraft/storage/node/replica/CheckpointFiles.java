@@ -296,6 +296,11 @@ public final class CheckpointFiles {
     return current.isPresent() ? previous : Optional.empty();
   }
 
+  /** Whether the {@link #fallback} needs more of the journal than the last checkpoint does. */
+  public boolean isFallbackBehind() {
+    return !previous.map(Manifest::offsets).equals(current.map(Manifest::offsets));
+  }
+
   /** The last checkpoint. */
   public Optional<Manifest> last() {
     return current;

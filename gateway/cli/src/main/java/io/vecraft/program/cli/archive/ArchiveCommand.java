@@ -11,19 +11,22 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Settles which data directory writes to an archive. */
+/** The commands for the keys and the writer of an archive. */
 @Command(
     name = "archive",
     mixinStandardHelpOptions = true,
-    description = "Settle which data directory writes to an archive.",
+    description = "Manage the keys of an archive, and which data directory writes to it.",
     subcommands = {
       ArchiveCommand.Claim.class,
       ArchiveCommand.NewIdentity.class,
+      ArchiveKeyCommands.Keygen.class,
+      ArchiveKeyCommands.Rekey.class,
       CommandLine.HelpCommand.class
     })
 public final class ArchiveCommand implements Runnable {
@@ -66,6 +69,8 @@ public final class ArchiveCommand implements Runnable {
         description = "As for the server. Default: environment, profile or workload identity.")
     Optional<Path> credentials = Optional.empty();
 
+    @Mixin KeyFileOption keys = new KeyFileOption();
+
     @Override
     public Integer call() {
       DataDirectory directory = DataDirectory.of(data);
@@ -86,7 +91,8 @@ public final class ArchiveCommand implements Runnable {
 
     private ArchiveSettings settings() {
       try {
-        return new ArchiveSettings(place, ArchiveSettings.INTERVAL_DEFAULT, credentials);
+        return new ArchiveSettings(place, ArchiveSettings.INTERVAL_DEFAULT, credentials)
+            .withKeys(keys.file);
       } catch (IllegalArgumentException e) {
         throw new UsageException(String.valueOf(e.getMessage()));
       }

@@ -17,6 +17,7 @@ import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.recovery.Past;
 import io.vecraft.program.rest.ApiException;
 import io.vecraft.program.rest.RestClient;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,9 +59,13 @@ final class SnapshotCalls {
         description = "The cluster that is meant, if that archive has several.")
     Optional<String> cluster = Optional.empty();
 
+    @Option(names = KeyFileOption.NAME, paramLabel = "FILE", description = KeyFileOption.HELP)
+    Optional<Path> keyFile = Optional.empty();
+
     Snapshots open() {
       try {
-        return new Snapshots(new Past(new ArchiveSettings(from), "latest", cluster).database());
+        return new Snapshots(
+            new Past(new ArchiveSettings(from).withKeys(keyFile), "latest", cluster).database());
       } catch (IllegalArgumentException e) {
         throw new UsageException(String.valueOf(e.getMessage()));
       }

@@ -78,10 +78,13 @@ public final class SnapshotCommand implements Runnable {
         description = "The cluster that is meant, if the archive has several.")
     Optional<String> cluster = Optional.empty();
 
+    @Option(names = KeyFileOption.NAME, paramLabel = "FILE", description = KeyFileOption.HELP)
+    Optional<Path> keyFile = Optional.empty();
+
     /** A moment of it; {@link UsageException} when the place cannot be one. */
     public Past at(String moment) {
       try {
-        return new Past(new ArchiveSettings(from), moment, cluster);
+        return new Past(new ArchiveSettings(from).withKeys(keyFile), moment, cluster);
       } catch (IllegalArgumentException e) {
         throw new UsageException(String.valueOf(e.getMessage()));
       }

@@ -1,6 +1,7 @@
 package io.vecraft.program.cli.journal;
 
 import io.vecraft.program.assembly.ArchiveSettings;
+import io.vecraft.program.cli.archive.KeyFileOption;
 import io.vecraft.program.cli.output.ExitCodes;
 import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.failure.UsageException;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -33,11 +35,13 @@ final class JournalRepairCommand implements Callable<Integer> {
   @Option(names = "--from", required = true, paramLabel = "PLACE", description = "Its archive.")
   String from = "";
 
+  @Mixin KeyFileOption keys = new KeyFileOption();
+
   @Override
   public Integer call() {
     ArchiveSettings archive;
     try {
-      archive = new ArchiveSettings(from);
+      archive = new ArchiveSettings(from).withKeys(keys.file);
     } catch (IllegalArgumentException e) {
       throw new UsageException(String.valueOf(e.getMessage()));
     }

@@ -1,6 +1,7 @@
 package io.vecraft.program.cli.serve;
 
 import io.vecraft.program.assembly.ArchiveSettings;
+import io.vecraft.program.cli.archive.KeyFileOption;
 import io.vecraft.program.failure.UsageException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,16 +46,20 @@ final class ArchiveOptions {
               + " once. Default: environment, profile or workload identity.")
   Optional<Path> credentials = Optional.empty();
 
+  @Mixin KeyFileOption keys = new KeyFileOption();
+
   /** The settings; {@link UsageException} when they are wrong. */
   Optional<ArchiveSettings> settings() {
     try {
+
       return place.map(p ->
           new ArchiveSettings(
               p,
               Duration.ofSeconds(intervalS),
               credentials,
               Duration.ofSeconds(windowS),
-              checkpoints.settings()));
+              checkpoints.settings(),
+              keys.file));
     } catch (IllegalArgumentException e) {
       throw new UsageException(String.valueOf(e.getMessage()));
     }

@@ -37,12 +37,19 @@ final class RestoreOptions {
       description = "As --archive-credentials, for the archive that is restored.")
   Optional<Path> credentials = Optional.empty();
 
+  @Option(
+      names = "--restore-key-file",
+      paramLabel = "FILE",
+      description = "As --archive-key-file, for --restore-from.")
+  Optional<Path> keyFile = Optional.empty();
+
   /** The moment; {@link UsageException} when the place cannot be an archive. */
   Optional<Past> settings() {
     try {
       return place.map(p ->
           new Past(
-              new ArchiveSettings(p, ArchiveSettings.INTERVAL_DEFAULT, credentials),
+              new ArchiveSettings(p, ArchiveSettings.INTERVAL_DEFAULT, credentials)
+                  .withKeys(keyFile),
               moment,
               cluster));
     } catch (IllegalArgumentException e) {

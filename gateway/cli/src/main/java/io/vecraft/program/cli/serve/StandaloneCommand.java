@@ -3,6 +3,7 @@ package io.vecraft.program.cli.serve;
 import io.vecraft.common.CloseStack;
 import io.vecraft.common.Deadline;
 import io.vecraft.edge.model.AllowedModels;
+import io.vecraft.journal.archive.store.ArchiveKeys;
 import io.vecraft.journal.clock.MachineTime;
 import io.vecraft.program.assembly.ArchiveSettings;
 import io.vecraft.program.assembly.MovedClock;
@@ -161,6 +162,8 @@ public final class StandaloneCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     ServerLog.install();
     StandaloneConfig config = config();
+    // A journal node starts without its key file, whose Secret may come later.
+    config.archive().flatMap(ArchiveSettings::keyFile).ifPresent(ArchiveKeys::read);
     skipUnusedLibraries(config);
     Output out = new Output(spec.commandLine().getOut());
     if (at.isPresent()) {

@@ -3,6 +3,7 @@ package io.vecraft.program.cli.serve;
 import io.vecraft.journal.catalog.NodePool;
 import io.vecraft.program.assembly.ArchiveSettings;
 import io.vecraft.program.assembly.EngineLimit;
+import io.vecraft.program.cli.archive.KeyFileOption;
 import io.vecraft.program.cli.output.Output;
 import io.vecraft.program.failure.UsageException;
 import io.vecraft.program.role.StorageProcess;
@@ -83,6 +84,8 @@ public final class StorageCommand implements Callable<Integer> {
       description = "As for 'vecraft journal serve'.")
   Optional<Path> archiveCredentials = Optional.empty();
 
+  @Mixin KeyFileOption keys = new KeyFileOption();
+
   @Mixin CheckpointOptions checkpoints = new CheckpointOptions();
 
   @Option(
@@ -98,6 +101,12 @@ public final class StorageCommand implements Callable<Integer> {
       paramLabel = "DIR",
       description = "As --archive-credentials, for --restore-from.")
   Optional<Path> restoreCredentials = Optional.empty();
+
+  @Option(
+      names = "--restore-key-file",
+      paramLabel = "FILE",
+      description = "As --archive-key-file, for --restore-from.")
+  Optional<Path> restoreKeyFile = Optional.empty();
 
   @Option(
       names = "--rebuild-indexes",
@@ -129,11 +138,13 @@ public final class StorageCommand implements Callable<Integer> {
       Optional<ArchiveSettings> own =
           archive.map(place ->
               new ArchiveSettings(place, ArchiveSettings.INTERVAL_DEFAULT, archiveCredentials)
+                  .withKeys(keys.file)
                   .with(checkpoints.settings()));
       Optional<ArchiveSettings> restored =
           restoreFrom
               .map(place ->
-                  new ArchiveSettings(place, ArchiveSettings.INTERVAL_DEFAULT, restoreCredentials))
+                  new ArchiveSettings(place, ArchiveSettings.INTERVAL_DEFAULT, restoreCredentials)
+                      .withKeys(restoreKeyFile))
               .or(() -> own);
       return new StorageProcess.Settings(
           data,

@@ -14,6 +14,12 @@ final class Formats {
   /** Of bases that are a full backup, or were condensed from one. */
   static final int FULL_BACKUP = 2;
 
+  /** Of the identity of an encrypted archive, which earlier releases must not write to. */
+  static final int ENCRYPTED = 2;
+
+  /** Of log objects that an erasure has rewritten. They are sparse. */
+  static final int REWRITTEN = 3;
+
   private Formats() {}
 
   /**

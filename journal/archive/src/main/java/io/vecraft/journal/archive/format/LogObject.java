@@ -3,6 +3,7 @@ package io.vecraft.journal.archive.format;
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdException;
 import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import io.vecraft.proto.archive.Block;
 import io.vecraft.proto.archive.LogFooter;
@@ -52,7 +53,7 @@ public record LogObject(LogName name, LogHeader header, LogFooter footer, List<R
     try {
       LogHeader header =
           LogHeader.parser().parseFrom(content, LogWriter.BEGIN.length, headerLength);
-      Formats.require(name, header.getFormat(), Formats.SPARSE, header.getProgram());
+      Formats.require(name, header.getFormat(), Formats.REWRITTEN, header.getProgram());
       LogFooter footer = LogFooter.parser().parseFrom(content, footerPosition, footerLength);
       return new LogObject(
           LogWriter.name(footer, hash), header, footer, records(name, content, header, footer));
@@ -67,7 +68,7 @@ public record LogObject(LogName name, LogHeader header, LogFooter footer, List<R
 
   private static List<Record> records(
       String name, byte[] content, LogHeader header, LogFooter footer) throws IOException {
-    boolean sparse = header.getFormat() == Formats.SPARSE;
+    boolean sparse = header.getFormat() >= Formats.SPARSE;
     var records = new ArrayList<Record>();
     RecordSum sum = RecordSum.ZERO;
     long due = footer.getFirstOffset();
@@ -88,7 +89,9 @@ public record LogObject(LogName name, LogHeader header, LogFooter footer, List<R
         records.add(record);
       }
     }
-    if (due != footer.getLastOffset() + 1 || !sum.toBytes().equals(footer.getSum())) {
+    ByteString expected =
+        header.getFormat() == Formats.REWRITTEN ? footer.getPresentSum() : footer.getSum();
+    if (due != footer.getLastOffset() + 1 || !sum.toBytes().equals(expected)) {
       throw TextObject.damaged(name, "its records do not add up to its sum");
     }
     return List.copyOf(records);
@@ -126,5 +129,10 @@ public record LogObject(LogName name, LogHeader header, LogFooter footer, List<R
   /** The record with an offset that the object has. */
   public Record record(long offset) {
     return records.get((int) (offset - footer.getFirstOffset()));
+  }
+
+  /** Whether an erasure has changed its records, so that they no longer add up to its totals. */
+  public boolean isRewritten() {
+    return header.getFormat() == Formats.REWRITTEN;
   }
 }

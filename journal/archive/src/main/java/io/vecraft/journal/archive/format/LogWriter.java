@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.zip.CRC32C;
@@ -84,9 +85,41 @@ public final class LogWriter {
     return writer;
   }
 
+  /**
+   * The content of an object that takes the place and the name of another, with changed records.
+   */
+  public static byte[] rewrite(LogObject original, List<Record> records, String program) {
+    var writer =
+        new LogWriter(
+            original.header().toBuilder().setProgram(program).build(),
+            Formats.REWRITTEN,
+            RecordSum.ZERO);
+    writer.footer.setFirstOffset(original.name().first());
+    for (int i = 0; i < records.size(); i++) {
+      Record record = records.get(i);
+      if (i == records.size() - 1
+          || !record.equals(EmptyRecords.before(records.get(i + 1), record.getOffset()))) {
+        writer.add(record);
+      }
+    }
+    writer
+        .footer
+        .setFirstStamp(original.footer().getFirstStamp())
+        .setOriginalHash(original.name().hash())
+        .setPresentSum(writer.sum.toBytes());
+    byte[] content =
+        writer.finish(RecordSum.of(original.footer().getSum()), original.total()).content();
+    // It replaces the only copy of other records.
+    LogObject read = LogObject.read(original.name().toString(), content);
+    if (!read.name().equals(original.name()) || !read.records().equals(records)) {
+      throw new IllegalStateException("the rewritten " + original.name() + " has other records");
+    }
+    return content;
+  }
+
   private LogWriter(LogHeader header, int format, RecordSum totalBefore) {
     this.partition = header.getPartition();
-    this.sparse = format == Formats.SPARSE;
+    this.sparse = format >= Formats.SPARSE;
     this.totalBefore = totalBefore;
     byte[] written = header.toBuilder().setFormat(format).build().toByteArray();
     this.headerLength = written.length;
@@ -142,10 +175,13 @@ public final class LogWriter {
 
   /** Ends the object, which has at least one record. */
   public Written finish() {
+    return finish(sum, totalBefore.plus(sum));
+  }
+
+  private Written finish(RecordSum ofObject, RecordSum total) {
     endBlock();
     requests.forEach(footer::addRequests);
-    RecordSum total = totalBefore.plus(sum);
-    byte[] end = footer.setSum(sum.toBytes()).setTotal(total.toBytes()).build().toByteArray();
+    byte[] end = footer.setSum(ofObject.toBytes()).setTotal(total.toBytes()).build().toByteArray();
     int position = object.size();
     object.writeBytes(end);
     object.writeBytes(Ints.toByteArray(headerLength));
@@ -163,7 +199,9 @@ public final class LogWriter {
         footer.getFirstOffset(),
         footer.getLastOffset(),
         footer.getLastStamp(),
-        HexFormat.of().formatHex(hash).substring(0, HASH_DIGITS));
+        footer.getOriginalHash().isEmpty()
+            ? HexFormat.of().formatHex(hash).substring(0, HASH_DIGITS)
+            : footer.getOriginalHash());
   }
 
   private void writeRecord(byte[] encoded) {

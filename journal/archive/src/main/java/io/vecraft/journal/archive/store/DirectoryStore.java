@@ -145,13 +145,23 @@ public final class DirectoryStore implements ObjectStore {
     return names(folder, Files::isDirectory).toList();
   }
 
+  @Override
+  public List<String> unfinished(String folder) {
+    return allNames(folder, Files::isRegularFile)
+        .filter(name -> name.matches("\\.[0-9a-f-]{36}"))
+        .toList();
+  }
+
   private Stream<String> names(String folder, Predicate<Path> kind) {
+    return allNames(folder, kind).filter(name -> !name.startsWith(UNFINISHED));
+  }
+
+  private Stream<String> allNames(String folder, Predicate<Path> kind) {
     Path directory = path(folder);
     try (Stream<Path> files = Files.list(directory)) {
       return files
           .filter(kind)
           .map(file -> String.valueOf(file.getFileName()))
-          .filter(name -> !name.startsWith(UNFINISHED))
           .sorted()
           .toList()
           .stream();

@@ -1,6 +1,7 @@
 package io.vecraft.journal.archive.store;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A store that is used only while a guard permits it.
@@ -41,6 +42,21 @@ public record GuardedStore(ObjectStore store, Runnable guard) implements ObjectS
   @Override
   public void delete(String name) {
     permitted().delete(name);
+  }
+
+  @Override
+  public List<String> unfinished(String folder) {
+    return permitted().unfinished(folder);
+  }
+
+  @Override
+  public Optional<String> key() {
+    return permitted().key();
+  }
+
+  @Override
+  public boolean rekey(String name, String key) {
+    return permitted().rekey(name, key);
   }
 
   @Override

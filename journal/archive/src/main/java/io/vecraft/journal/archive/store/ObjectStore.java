@@ -1,11 +1,12 @@
 package io.vecraft.journal.archive.store;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A store of objects by name. Names are made of letters, digits, {@code -}, {@code _} and {@code
- * .}, in folders separated by {@code /}. Nothing is renamed or changed in place, so a listing may
- * be a little old.
+ * .}, in folders separated by {@code /}. Nothing is renamed, and an object is replaced only by an
+ * equivalent one, so a listing may be a little old.
  *
  * <p>Failures are {@link StoreException}s. {@link #toString} names the place for people, without
  * credentials. Safe for concurrent use.
@@ -36,6 +37,21 @@ public interface ObjectStore extends AutoCloseable {
    * @param limit at most that many
    */
   List<String> list(String folder, String after, int limit);
+
+  /** Names of the temporary files in a folder: of writes in progress, and of crashed ones. */
+  default List<String> unfinished(String folder) {
+    return List.of();
+  }
+
+  /** The id of the key that objects are encrypted with now; empty if they are not. */
+  default Optional<String> key() {
+    return Optional.empty();
+  }
+
+  /** Writes an object again unless it has the present {@link #key}; returns whether it did. */
+  default boolean rekey(String name, String key) {
+    return false;
+  }
 
   /** Names of the folders in a folder, in ascending order. */
   List<String> folders(String folder);

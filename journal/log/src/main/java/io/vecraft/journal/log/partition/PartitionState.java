@@ -365,7 +365,7 @@ public final class PartitionState {
 
   private boolean takes(Operation.KindCase kind) {
     return switch (kind) {
-      case UPSERT, PATCH, DELETE, EMBED, OPEN_SHARD, FENCE_COLLECTION ->
+      case UPSERT, PATCH, DELETE, EMBED, OPEN_SHARD, FENCE_COLLECTION, SEAL_SEGMENT ->
           role == PartitionRole.DATA || role == PartitionRole.TRANSACTION;
       case AUDIT_BATCH -> role == PartitionRole.AUDIT;
       case SEAL_SHARD, REMEMBER_REQUESTS -> role == PartitionRole.DATA;

@@ -1,5 +1,6 @@
 package io.vecraft.journal.log.raft;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.vecraft.journal.api.FeatureLevels;
 import io.vecraft.journal.log.Proposal;
@@ -43,6 +44,9 @@ public sealed interface Command {
    */
   record Close(long stamp) implements Command {}
 
+  /** Take a checkpoint. The entry has that many bytes, at least one, which fill the log's file. */
+  record Filler(int bytes) implements Command {}
+
   /** The entry's bytes. */
   default byte[] encode() {
     var entry = ConsensusEntry.newBuilder();
@@ -56,6 +60,9 @@ public sealed interface Command {
           entry.setRaise(ProposedRaise.newBuilder().setLevel(raisable).setBatch(batch));
         }
       }
+      case Filler(int bytes) ->
+          entry.setClose(
+              ProposedClose.newBuilder().setFiller(ByteString.copyFrom(new byte[bytes])));
       case Close c -> entry.setClose(ProposedClose.newBuilder().setStamp(c.stamp()));
     }
     return entry.build().toByteArray();
@@ -72,7 +79,10 @@ public sealed interface Command {
       return switch (entry.getKindCase()) {
         case BATCH -> batch(entry.getBatch(), FeatureLevels.FIRST);
         case RAISE -> batch(entry.getRaise().getBatch(), entry.getRaise().getLevel());
-        case CLOSE -> new Close(entry.getClose().getStamp());
+        case CLOSE ->
+            entry.getClose().getFiller().isEmpty()
+                ? new Close(entry.getClose().getStamp())
+                : new Filler(entry.getClose().getFiller().size());
         case KIND_NOT_SET ->
             throw new IllegalArgumentException("an entry of a kind that is not known here");
       };

@@ -2,6 +2,7 @@ package io.vecraft.journal.log.raft;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.log.Proposal;
 import io.vecraft.journal.log.segment.FileAccess;
 import io.vecraft.journal.log.segment.FileAccess.OpenFile;
 import io.vecraft.proto.journal.AppliedPosition;
@@ -10,6 +11,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
@@ -104,13 +109,7 @@ final class ConsensusFiles {
     try {
       for (Path path : logs()) {
         try {
-          LogSegment.readSegmentFile(
-              path.toFile(),
-              LogSegmentPath.matchLogSegment(path).getStartEnd(),
-              SizeInBytes.valueOf(RaftConfig.ENTRY_BYTES_MAX),
-              CorruptionPolicy.EXCEPTION,
-              null,
-              entry -> {});
+          read(path, _ -> {});
         } catch (IOException | RuntimeException e) {
           return new VecraftException(
               isOfTheMachine(e) ? ErrorCode.UNAVAILABLE : ErrorCode.DATA_DAMAGED,
@@ -133,6 +132,51 @@ final class ConsensusFiles {
       }
     }
     return false;
+  }
+
+  /**
+   * Shows the batches in the files of a running log.
+   *
+   * @param flushed index of the last entry that has to be read; what follows may be half written
+   * @param visitor also gets whether the batch is in the open file
+   * @throws IOException also if a file is closed or purged meanwhile
+   */
+  void scan(long flushed, BiConsumer<Proposal, Boolean> visitor) throws IOException {
+    List<Path> paths = logs();
+    for (Path path : paths) {
+      boolean isOpen = String.valueOf(path.getFileName()).startsWith("log_inprogress");
+      var reached = new AtomicLong(-1);
+      try {
+        read(
+            path,
+            entry -> {
+              if (entry.hasStateMachineLogEntry()
+                  && Command.decode(
+                          entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer())
+                      instanceof Command.Batch batch) {
+                visitor.accept(batch.proposal(), isOpen);
+              }
+              reached.set(entry.getIndex());
+            });
+      } catch (IOException | IllegalStateException e) {
+        if (!isOpen || reached.get() < flushed) {
+          throw new IOException(path + " cannot be read", e);
+        }
+      }
+    }
+    if (!paths.containsAll(logs())) {
+      throw new IOException(current + " has changed");
+    }
+  }
+
+  private static void read(Path path, Consumer<LogEntryProto> visitor) throws IOException {
+    LogSegment.readSegmentFile(
+        path.toFile(),
+        LogSegmentPath.matchLogSegment(path).getStartEnd(),
+        SizeInBytes.valueOf(RaftConfig.ENTRY_BYTES_MAX),
+        CorruptionPolicy.EXCEPTION,
+        null,
+        visitor);
   }
 
   private List<Path> logs() throws IOException {

@@ -42,6 +42,7 @@ public final class RaftLog implements PartitionLog {
   private final BarrierQueue barriers;
   private final Membership membership;
   private final PeerTerms peers;
+  private final RaftConfig config;
   private final MemoryCloses closes = new MemoryCloses(new Leadership());
   private volatile boolean closed;
 
@@ -52,6 +53,7 @@ public final class RaftLog implements PartitionLog {
       RaftConfig config,
       PeerTerms peers) {
     this.peers = peers;
+    this.config = config;
     this.division = division;
     this.replica = replica;
     this.machine = machine;
@@ -119,7 +121,7 @@ public final class RaftLog implements PartitionLog {
     }
   }
 
-  private CompletableFuture<Applied> propose(Command command, long term) {
+  CompletableFuture<Applied> propose(Command command, long term) {
     return refusal()
         .map(CompletableFuture::<Applied>failedFuture)
         .orElseGet(() -> proposals.propose(command, term));
@@ -306,6 +308,11 @@ public final class RaftLog implements PartitionLog {
   /** Whether Raft has ended this replica: others have its place. */
   public boolean hasEnded() {
     return machine.ended();
+  }
+
+  /** The files of its consensus log. */
+  public LogPurge files() {
+    return new LogPurge(this, config);
   }
 
   /** The replica as Ratis has it. */

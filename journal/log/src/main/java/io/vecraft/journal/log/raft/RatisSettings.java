@@ -46,6 +46,11 @@ public final class RatisSettings {
     RaftServerConfigKeys.setRemovedGroupsDir(p, new File(directory.toFile(), "removed"));
   }
 
+  /** The size at which a file of the log is closed. */
+  static int logFileBytes(RaftConfig config) {
+    return Math.clamp(config.logBytes() / LOG_PARTS, LOG_SEGMENT_BYTES_MIN, LOG_SEGMENT_BYTES);
+  }
+
   private static int entryBytes(RaftConfig config) {
     return config.entryBytes() + ENTRY_OVERHEAD_BYTES;
   }
@@ -66,8 +71,7 @@ public final class RatisSettings {
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(p, entry);
     RaftServerConfigKeys.Log.setWriteBufferSize(p, SizeInBytes.valueOf(entryBytes(config) + 64L));
     // A log is purged by whole segments, and each partition has one that is not full yet.
-    long segment =
-        Math.clamp(config.logBytes() / LOG_PARTS, LOG_SEGMENT_BYTES_MIN, LOG_SEGMENT_BYTES);
+    long segment = logFileBytes(config);
     RaftServerConfigKeys.Log.setSegmentSizeMax(p, SizeInBytes.valueOf(segment));
     RaftServerConfigKeys.Log.setPreallocatedSize(
         p, SizeInBytes.valueOf(Math.min(segment, PREALLOCATED_BYTES)));

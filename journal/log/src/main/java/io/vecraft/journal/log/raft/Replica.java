@@ -154,8 +154,12 @@ final class Replica {
   Applied apply(long entryTerm, long entryIndex, Command command, long bytes) {
     try {
       assert entryIndex > index : "entry %d after entry %d".formatted(entryIndex, index);
-      if (store.due()) {
+      boolean seals = command instanceof Command.Batch batch && batch.proposal().sealsSegment();
+      if (seals || store.due() || command instanceof Command.Filler) {
         checkpoint();
+      }
+      if (seals && store.hasUnsealed()) {
+        store.seal(snapshot());
       }
       var decisions = new ArrayList<Decision>();
       Position end = decide(command, decisions);
@@ -190,6 +194,7 @@ final class Replica {
           }
         }
         case Command.Close(long stamp) -> state.closeAtLeast(stamp);
+        case Command.Filler _ -> {}
       }
       return new Position(state.lastOffset(), state.closed());
     } finally {

@@ -14,8 +14,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -333,6 +335,20 @@ public final class SegmentStore implements AutoCloseable {
     return sealed.size() > 1
         && sealed.getFirst().footer().lastOffset() < belowOffset
         && sealed.getFirst().footer().lastStamp() >= belowStamp;
+  }
+
+  /** Whether the segment being written has records. Only the writer may ask. */
+  public boolean hasUnsealed() {
+    return view.active()
+        .filter(a -> a.segment().header().firstOffset() <= writtenOffset)
+        .isPresent();
+  }
+
+  /** The last stamp of each sealed segment, by its last offset. */
+  public NavigableMap<Long, Long> sealedEnds() {
+    var ends = new TreeMap<Long, Long>();
+    view.sealed().forEach(s -> ends.put(s.footer().lastOffset(), s.footer().lastStamp()));
+    return ends;
   }
 
   /** Stamp of the first record, 0 for an empty store. */

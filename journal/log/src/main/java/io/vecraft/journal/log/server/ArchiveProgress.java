@@ -14,4 +14,9 @@ public interface ArchiveProgress {
 
   /** Why the last upload failed, and which gap prevents a restore; empty if neither applies. */
   Optional<String> problem();
+
+  /** Whether a write to the archive is in progress that may have read records before that time. */
+  default boolean isWritingSince(long nanos) {
+    return false;
+  }
 }

@@ -7,8 +7,10 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.ArchiveApi;
 import io.vecraft.journal.api.WireErrors;
+import io.vecraft.proto.journal.ArchiveCleaningResponse;
 import io.vecraft.proto.journal.ArchiveServiceGrpc;
 import io.vecraft.proto.journal.ArchivedSnapshot;
+import io.vecraft.proto.journal.Cleaning;
 import io.vecraft.proto.journal.CreateSnapshotRequest;
 import io.vecraft.proto.journal.DeleteSnapshotRequest;
 import io.vecraft.proto.journal.DeleteSnapshotResponse;
@@ -16,6 +18,8 @@ import io.vecraft.proto.journal.DescribeArchiveRequest;
 import io.vecraft.proto.journal.DescribeArchiveResponse;
 import io.vecraft.proto.journal.ListSnapshotsRequest;
 import io.vecraft.proto.journal.ListSnapshotsResponse;
+import io.vecraft.proto.journal.RekeyRequest;
+import io.vecraft.proto.journal.RekeyResponse;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -72,6 +76,21 @@ public final class GrpcArchiveService extends ArchiveServiceGrpc.ArchiveServiceI
   public void describe(
       DescribeArchiveRequest request, StreamObserver<DescribeArchiveResponse> observer) {
     answer(observer, archive::describe);
+  }
+
+  @Override
+  public void clean(Cleaning request, StreamObserver<ArchiveCleaningResponse> observer) {
+    answer(
+        observer,
+        deadline ->
+            ArchiveCleaningResponse.newBuilder()
+                .addAllFindings(archive.clean(request, deadline))
+                .build());
+  }
+
+  @Override
+  public void rekey(RekeyRequest request, StreamObserver<RekeyResponse> observer) {
+    answer(observer, archive::rekey);
   }
 
   private <T> void answer(StreamObserver<T> observer, Function<Deadline, T> call) {

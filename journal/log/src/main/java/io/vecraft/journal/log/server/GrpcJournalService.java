@@ -125,7 +125,7 @@ public final class GrpcJournalService extends JournalServiceGrpc.JournalServiceI
     }
   }
 
-  private static <T> void answer(StreamObserver<T> observer, Supplier<T> call) {
+  static <T> void answer(StreamObserver<T> observer, Supplier<T> call) {
     T value;
     try {
       value = call.get();

@@ -46,6 +46,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -472,6 +473,20 @@ public final class JournalServer implements JournalApi, AutoCloseable {
       }
     }
     return oldSegments.remove(held);
+  }
+
+  /** Removes erased records, as far as the controller reports that they are not needed. */
+  public JournalCleaner cleaner() {
+    return cleaner(oldSegments::need, () -> Duration.ZERO);
+  }
+
+  /**
+   * The same for a journal without a controller.
+   *
+   * @param window how long all records are kept
+   */
+  public JournalCleaner cleaner(IntFunction<PartitionNeed> needs, Supplier<Duration> window) {
+    return new JournalCleaner(config, partitions, () -> archive, needs, window);
   }
 
   /** How long request ids are remembered. */

@@ -55,6 +55,13 @@ final class OldSegments {
         : Math.min(needed, notArchived.applyAsLong(partition));
   }
 
+  /** What the controller has last said of a partition; everything is needed until it has. */
+  PartitionNeed need(int partition) {
+    return needs.getOrDefault(
+        partition,
+        PartitionNeed.newBuilder().setBy("the controller, which has not reported yet").build());
+  }
+
   private long kept(Held held) {
     return kept(held.partition().number(), held.need().getOffset());
   }

@@ -225,6 +225,8 @@ final class RaftLogs implements LogOpener {
     node.remove(partition);
     try {
       files.deleteTree(segments.directory());
+      // A copy from a peer that was interrupted.
+      files.deleteTree(Path.of(segments.directory() + ".incoming"));
       files.syncDirectory(config.directory());
     } catch (IOException e) {
       throw new UncheckedIOException("cannot delete " + segments.directory(), e);

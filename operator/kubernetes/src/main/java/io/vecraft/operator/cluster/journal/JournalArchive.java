@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 public record JournalArchive(Optional<ArchiveSpec> archive, Optional<RestoreSpec> restore) {
   private static final String ARCHIVE = "archive";
   private static final String RESTORE = "restore";
+  private static final String KEY = "-key";
   private static final String DIRECTORY = "/etc/vecraft/";
 
   public static JournalArchive of(ClusterSpec spec) {
@@ -89,7 +90,10 @@ public record JournalArchive(Optional<ArchiveSpec> archive, Optional<RestoreSpec
 
   private List<String> credentials() {
     return secrets().keySet().stream()
-        .map(name -> "--%s-credentials=%s%s".formatted(name, DIRECTORY, name))
+        .map(name ->
+            name.endsWith(KEY)
+                ? "--%s-file=%s%s/keys".formatted(name, DIRECTORY, name)
+                : "--%s-credentials=%s%s".formatted(name, DIRECTORY, name))
         .toList();
   }
 
@@ -119,6 +123,12 @@ public record JournalArchive(Optional<ArchiveSpec> archive, Optional<RestoreSpec
     restore
         .flatMap(spec -> Optional.ofNullable(spec.credentialsSecret()))
         .ifPresent(secret -> secrets.put(RESTORE, secret));
+    archive
+        .flatMap(spec -> Optional.ofNullable(spec.keySecret()))
+        .ifPresent(secret -> secrets.put(ARCHIVE + KEY, secret));
+    restore
+        .flatMap(spec -> Optional.ofNullable(spec.keySecret()))
+        .ifPresent(secret -> secrets.put(RESTORE + KEY, secret));
     return secrets;
   }
 

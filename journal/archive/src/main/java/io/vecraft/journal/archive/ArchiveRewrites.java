@@ -1,0 +1,211 @@
+package io.vecraft.journal.archive;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import io.vecraft.common.Deadline;
+import io.vecraft.common.PolledJobs;
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.archive.store.ObjectStore;
+import io.vecraft.journal.archive.store.StoreException;
+import io.vecraft.journal.catalog.ErasurePlace;
+import io.vecraft.journal.catalog.Erasures;
+import io.vecraft.journal.catalog.Findings;
+import io.vecraft.proto.journal.Cleaning;
+import io.vecraft.proto.journal.ErasureFinding;
+import io.vecraft.proto.journal.PendingErasure;
+import io.vecraft.proto.journal.RekeyResponse;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Runs the passes that replace objects, for erasures and for a new key, in the process that leads
+ * SYSTEM.
+ *
+ * <p>Invariant: they overlap neither each other nor the writing of a base, which would store again
+ * what it had read before. Safe for concurrent use.
+ */
+public final class ArchiveRewrites {
+
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private static final long RETRY_MS = 15_000;
+
+  private final Archiver archiver;
+  private final ArchiveRetention retention;
+  private final ArchiveHealer healer;
+  private final PolledJobs<Cleaning, List<ErasureFinding>> passes =
+      new PolledJobs<>("archive-erasure", List::isEmpty);
+  private final PolledJobs<String, Long> rekeys = new PolledJobs<>("archive-rekey", _ -> false);
+  private final AtomicLong rekeyed = new AtomicLong();
+
+  /** The objects that were found clean, by the erasures that they were inspected for. */
+  private final Cache<Set<String>, Set<String>> clean =
+      CacheBuilder.newBuilder().maximumSize(4).expireAfterAccess(Duration.ofDays(1)).build();
+
+  private final Cache<String, Obstacle> obstacles =
+      CacheBuilder.newBuilder().expireAfterWrite(Duration.ofDays(1)).build();
+
+  /**
+   * Why the last pass of an erasure has left something. The next one may read the whole archive.
+   */
+  private record Obstacle(ErasureFinding finding, Deadline retry) {}
+
+  public ArchiveRewrites(Archiver archiver, ArchiveRetention retention, ArchiveHealer healer) {
+    this.archiver = archiver;
+    this.retention = retention;
+    this.healer = healer;
+  }
+
+  /** As {@link io.vecraft.journal.api.ArchiveApi#clean}. */
+  public List<ErasureFinding> clean(ClusterArchive archive, Cleaning cleaning, Deadline deadline) {
+    return passes
+        .poll(
+            cleaning, patience(deadline), () -> retention.exclusively(() -> run(archive, cleaning)))
+        .orElseGet(() ->
+            new Findings(ErasurePlace.ARCHIVE, cleaning.getErasuresList())
+                .waiting(Findings.IN_PROGRESS)
+                .list());
+  }
+
+  private static Deadline patience(Deadline call) {
+    return new Deadline(System.nanoTime() + Math.min(PATIENCE_NANOS, call.remainingNanos() / 2));
+  }
+
+  private List<ErasureFinding> run(ClusterArchive archive, Cleaning cleaning) {
+    var findings = new Findings(ErasurePlace.ARCHIVE, cleaning.getErasuresList());
+    Erasures erasures = Erasures.of(cleaning.getErasuresList());
+    // The empty listing of a disk that is not mounted must not count as clean.
+    if (archive.marks("", 1).isEmpty()) {
+      return findings.waiting("the journal is not archived in " + archive).list();
+    }
+    if (cleaning.getMode() == Cleaning.Mode.VERIFY) {
+      return new ErasurePass(archive, erasures, new HashSet<>(), retention::requireResponsible)
+          .inspect(false);
+    }
+    long deleted =
+        erasures.all().stream()
+            .mapToLong(one -> Math.max(one.getStamp(), one.getCleaningStamp()))
+            .max()
+            .orElse(0);
+    if (archiver.recoverableStamp() < deleted) {
+      archiver.reach(deleted);
+      return findings.waiting(archiver.problem().orElse("the deletes are not archived yet")).list();
+    }
+    Set<String> known = clean.asMap().computeIfAbsent(findings.erasures(), _ -> new HashSet<>());
+    var pass = new ErasurePass(archive, erasures, known, retention::requireResponsible);
+    if (cleaning.getMode() != Cleaning.Mode.REMOVE) {
+      return pass.inspect(true).stream()
+          .map(one -> obstacle(one.getErasure()).map(Obstacle::finding).orElse(one))
+          .distinct()
+          .toList();
+    }
+    if (findings.erasures().stream()
+        .anyMatch(id -> obstacle(id).map(last -> last.retry.passed()).orElse(true))) {
+      obstacles.invalidateAll(findings.erasures());
+      try {
+        List<ErasureFinding> left = pass.remove();
+        left.forEach(one ->
+            obstacles.put(
+                one.getErasure(),
+                new Obstacle(one, Deadline.afterMillis(ArchiveRetention.PAUSE.toMillis()))));
+        backUp(
+            archive,
+            erasures.where(one ->
+                left.stream()
+                    .anyMatch(found -> found.getErasure().equals(one.getErase().getId()))));
+      } catch (StoreException | VecraftException e) {
+        boolean lasts =
+            e instanceof StoreException store
+                ? store.kind() == StoreException.Kind.REFUSED
+                : ((VecraftException) e).code() == ErrorCode.DATA_DAMAGED;
+        findings
+            .add(
+                findings.erasures(),
+                ErasureFinding.newBuilder()
+                    .setBlocked(lasts)
+                    .setDetail(String.valueOf(e.getMessage())))
+            .list()
+            .forEach(one ->
+                obstacles.put(one.getErasure(), new Obstacle(one, Deadline.afterMillis(RETRY_MS))));
+      }
+    }
+    // Only an inspection finds the archive clean.
+    return findings.waiting(Findings.IN_PROGRESS).list();
+  }
+
+  private Optional<Obstacle> obstacle(String erasure) {
+    return Optional.ofNullable(obstacles.getIfPresent(erasure));
+  }
+
+  private void backUp(ClusterArchive archive, Erasures erasures) {
+    erasures.all().stream().mapToLong(PendingErasure::getCleaningStamp).max().stream()
+        .filter(deleted -> archive.bases().stream().noneMatch(base -> base.era() >= deleted))
+        .forEach(healer::backUpAfter);
+  }
+
+  /** As {@link io.vecraft.journal.api.ArchiveApi#rekey}. */
+  public RekeyResponse rekey(ClusterArchive archive, Deadline deadline) {
+    archiver.adoptKey();
+    String key =
+        archive
+            .store()
+            .key()
+            .orElseThrow(() ->
+                new VecraftException(
+                    ErrorCode.CONFLICT,
+                    "the archive has no key: start the server with --archive-key-file, on Kubernetes set spec.archive.keySecret"));
+    Optional<Long> objects =
+        rekeys.poll(
+            key, patience(deadline), () -> retention.exclusively(() -> rekeyAll(archive, key)));
+    return RekeyResponse.newBuilder()
+        .setKey(key)
+        .setDone(objects.isPresent())
+        .setObjects(objects.orElseGet(rekeyed::get))
+        .addAllOtherDatabases(
+            Archive.at(archive.store(), archive.program()).clusters().stream()
+                .map(ClusterArchive::clusterId)
+                .filter(id -> !id.equals(archive.clusterId()))
+                .toList())
+        .build();
+  }
+
+  private long rekeyAll(ClusterArchive archive, String key) {
+    var objects = new DatabaseObjects(archive);
+    var seen = new HashSet<String>();
+    rekeyed.set(0);
+    // Uploads that began with the former key end during a round, and the next one finds them.
+    for (boolean changed = true; changed; ) {
+      changed = false;
+      archiver.run();
+      objects.abandoned().forEach(archive.store()::delete);
+      for (String name : objects.all()) {
+        retention.requireResponsible();
+        changed |= seen.add(name) && rekeyOne(archive.store(), name, key);
+      }
+      if (!archive.store().key().equals(Optional.of(key))) {
+        throw new VecraftException(
+            ErrorCode.CONFLICT, "the first key has changed meanwhile: rekey again");
+      }
+    }
+    return rekeyed.get();
+  }
+
+  private boolean rekeyOne(ObjectStore store, String name, String key) {
+    try {
+      boolean changed = store.rekey(name, key);
+      rekeyed.incrementAndGet();
+      return changed;
+    } catch (StoreException e) {
+      if (e.kind() != StoreException.Kind.MISSING) {
+        throw e;
+      }
+      return false;
+    }
+  }
+}

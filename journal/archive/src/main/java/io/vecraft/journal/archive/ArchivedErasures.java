@@ -1,0 +1,101 @@
+package io.vecraft.journal.archive;
+
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.FeatureLevels;
+import io.vecraft.journal.catalog.Catalog;
+import io.vecraft.journal.catalog.Erasures;
+import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.proto.journal.Operation;
+import io.vecraft.proto.journal.PendingErasure;
+import io.vecraft.proto.journal.RaiseFeatureLevel;
+import io.vecraft.proto.journal.Record;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The erasures in archived records of SYSTEM, pending and finished. Not thread-safe. */
+public final class ArchivedErasures {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ArchivedErasures.class);
+
+  private final Map<String, PendingErasure> begun = new LinkedHashMap<>();
+  private final Map<String, Long> cleaning = new HashMap<>();
+  private final Set<String> finished = new HashSet<>();
+
+  ArchivedErasures() {}
+
+  /** Those in any object of a database, also after a gap and in other incarnations. */
+  public static ArchivedErasures of(ClusterArchive archive) {
+    var erasures = new ArchivedErasures();
+    var objects = new DatabaseObjects(archive);
+    for (String name : objects.withRecords(partition -> partition == Partitions.SYSTEM)) {
+      try {
+        objects.read(name).ifPresent(object -> object.records().forEach(erasures::add));
+      } catch (VecraftException e) {
+        LOG.warn("erasures may be missing: {}", e.reason());
+      }
+    }
+    return erasures;
+  }
+
+  /** Takes records in any order, also twice. */
+  void add(Record record) {
+    for (Operation operation : record.getOperationsList()) {
+      if (operation.hasErase()) {
+        begun.put(
+            operation.getErase().getId(), Erasures.begun(operation.getErase(), record.getStamp()));
+      } else if (operation.getReportErasure().getBeginsCleaning()) {
+        cleaning.merge(operation.getReportErasure().getId(), record.getStamp(), Math::min);
+      } else if (operation.hasFinishErasure()) {
+        finished.add(operation.getFinishErasure().getId());
+      }
+    }
+  }
+
+  public Optional<PendingErasure> find(String id) {
+    return Optional.ofNullable(begun.get(id))
+        .map(one -> one.toBuilder().setCleaningStamp(cleaning.getOrDefault(id, 0L)).build());
+  }
+
+  Erasures all() {
+    return Erasures.of(begun.values());
+  }
+
+  public boolean isFinished(String id) {
+    return finished.contains(id);
+  }
+
+  /** The operations with which the database of an earlier moment repeats the later erasures. */
+  List<Operation> after(long moment, Catalog then) {
+    var operations = new ArrayList<Operation>();
+    begun.values().stream()
+        .filter(one -> one.getStamp() > moment)
+        .sorted(Comparator.comparingLong(PendingErasure::getStamp))
+        .map(PendingErasure::getErase)
+        // The ids of later collections are given again.
+        .filter(erase ->
+            erase.getCollectionId() < then.nextId()
+                && then.erasures().find(erase.getId()).isEmpty())
+        .forEach(erase ->
+            operations.add(
+                Operation.newBuilder()
+                    .setErase(erase.toBuilder().setUpTo(Math.min(moment, erase.getUpTo())))
+                    .build()));
+    if (!operations.isEmpty()) {
+      operations.addFirst(
+          Operation.newBuilder()
+              .setRaiseFeatureLevel(
+                  RaiseFeatureLevel.newBuilder().setLevel(FeatureLevels.DOCUMENTS))
+              .build());
+    }
+    return operations;
+  }
+}

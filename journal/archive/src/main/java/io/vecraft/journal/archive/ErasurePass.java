@@ -1,0 +1,207 @@
+package io.vecraft.journal.archive;
+
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.archive.format.LogObject;
+import io.vecraft.journal.archive.format.LogWriter;
+import io.vecraft.journal.catalog.Blanks;
+import io.vecraft.journal.catalog.ErasurePlace;
+import io.vecraft.journal.catalog.Erasures;
+import io.vecraft.journal.catalog.Findings;
+import io.vecraft.journal.catalog.Partitions;
+import io.vecraft.proto.journal.ArchivedCheckpoint;
+import io.vecraft.proto.journal.ErasureFinding;
+import io.vecraft.proto.journal.Record;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
+
+/**
+ * One pass of some erasures over the archive of a database. Objects with records are blanked under
+ * their old names, so bases, marks and snapshots stay valid. Checkpoints are deleted.
+ *
+ * <p>It may end anywhere and be repeated. Not thread-safe.
+ */
+public final class ErasurePass {
+
+  private final ClusterArchive archive;
+  private final DatabaseObjects objects;
+  private final Erasures erasures;
+  private final Blanks blanks;
+  private final Set<String> clean;
+  private final Runnable progress;
+  private final Findings findings;
+  private final Set<String> rewritten = new HashSet<>();
+
+  /**
+   * A pass that has read nothing.
+   *
+   * @param clean objects that are known to have nothing of the erasures; it adds to them
+   * @param progress runs before each object, and throws to end the pass
+   */
+  public ErasurePass(
+      ClusterArchive archive, Erasures erasures, Set<String> clean, Runnable progress) {
+    this.archive = archive;
+    this.objects = new DatabaseObjects(archive);
+    this.erasures = erasures;
+    this.blanks = Blanks.of(erasures);
+    this.clean = clean;
+    this.progress = progress;
+    this.findings = new Findings(ErasurePlace.ARCHIVE, erasures.all());
+  }
+
+  /**
+   * Reads until each erasure has a finding, or to the end.
+   *
+   * @param arePending whether the remains of unfinished uploads count, which cannot be decoded.
+   *     After an erasure they are of later uploads
+   */
+  public List<ErasureFinding> inspect(boolean arePending) {
+    for (String name : withWrites()) {
+      if (!clean.contains(name) && !findings.concernAll()) {
+        read(name)
+            .ifPresent(object ->
+                findings.waiting(
+                    held(name, object.records()),
+                    "the object %s has erased contents".formatted(name),
+                    0));
+      }
+    }
+    checkpoints(
+        arePending,
+        (name, ids) ->
+            findings.waiting(ids, "the checkpoint %s may have erased contents".formatted(name), 0));
+    if (arePending && !findings.concernAll()) {
+      objects
+          .abandoned()
+          .forEach(name ->
+              findings.waiting("the unfinished file %s may have erased contents".formatted(name)));
+    }
+    return findings.list();
+  }
+
+  /**
+   * Removes what it can. The archive has the deletes of the erasures.
+   *
+   * @return the objects that only a full backup can replace
+   */
+  List<ErasureFinding> remove() {
+    var patches = new OversizedPatches(erasures);
+    List<String> all = withWrites();
+    var affected = new ArrayList<String>();
+    for (String name : all) {
+      if (!clean.contains(name)) {
+        read(name)
+            .filter(object -> !held(name, object.records()).isEmpty())
+            .ifPresent(object -> {
+              affected.add(name);
+              object.records().forEach(patches::count);
+            });
+      }
+    }
+    if (findings.concernAll()) {
+      // A damaged object may be put back, with patches that were not counted.
+      throw new VecraftException(ErrorCode.DATA_DAMAGED, findings.list().getFirst().getDetail());
+    }
+    if (patches.hasSuspects()) {
+      for (String name : all) {
+        progress.run();
+        // No restore replays the lineage.
+        if (!name.contains("/lineage/")) {
+          objects.read(name).ifPresent(object -> object.records().forEach(patches::collect));
+        }
+      }
+      patches.decide();
+      // First in all objects: after a crash, the sizes of blank records would not raise the doubt
+      // again.
+      affected.forEach(name -> rewrite(name, patches::withRefusals));
+    }
+    for (String name : affected) {
+      findings.blocked(
+          held(name, rewrite(name, record -> blanks.blank(record, patches::isUndecided))),
+          ("the object %s has a record whose size may have decided other writes. A full backup replaces it once the"
+                  + " earlier moments have left the archive's window: delete the snapshots from before that backup")
+              .formatted(name));
+    }
+    checkpoints(true, (name, _) -> archive.store().delete(name));
+    objects.abandoned().forEach(archive.store()::delete);
+
+    return findings.list();
+  }
+
+  private List<String> withWrites() {
+    return objects.withRecords(
+        partition -> partition != Partitions.SYSTEM && partition != Partitions.AUDIT);
+  }
+
+  private Optional<LogObject> read(String name) {
+    progress.run();
+    try {
+      return objects.read(name);
+    } catch (VecraftException e) {
+      if (e.code() != ErrorCode.DATA_DAMAGED) {
+        throw e;
+      }
+      findings.blocked(e.reason() + ". Put a whole copy in its place, or delete it");
+      return Optional.empty();
+    }
+  }
+
+  private Set<String> held(String name, List<Record> records) {
+    var held = new HashSet<String>();
+    records.forEach(record -> held.addAll(blanks.heldBy(record)));
+    // A rewritten object is read again: only what the store returns counts.
+    if (held.isEmpty() && !rewritten.contains(name)) {
+      clean.add(name);
+    }
+    return held;
+  }
+
+  /** Returns the records that the object has afterwards. */
+  private List<Record> rewrite(String name, UnaryOperator<Record> change) {
+    rewritten.add(name);
+    Optional<LogObject> object = objects.read(name);
+    List<Record> records =
+        object.stream().flatMap(one -> one.records().stream()).map(change).toList();
+    if (object.isPresent() && !records.equals(object.get().records())) {
+      byte[] content = LogWriter.rewrite(object.get(), records, archive.program());
+      progress.run();
+      archive.store().put(name, content);
+    }
+    return records;
+  }
+
+  /** Shows the manifests from before an erasure, and then the parts that no other one names. */
+  private void checkpoints(boolean withParts, BiConsumer<String, List<String>> visitor) {
+    for (ClusterArchive part : archive.incarnations()) {
+      for (CheckpointFolder folder : CheckpointFolder.all(part)) {
+        Erasures own = erasures.ofCollection(folder.collectionId());
+        if (own.isEmpty()) {
+          continue;
+        }
+        progress.run();
+        var unnamed = new TreeSet<String>(withParts ? folder.parts() : Set.of());
+        for (String name : folder.manifests()) {
+          ArchivedCheckpoint manifest =
+              folder.manifest(name).orElse(ArchivedCheckpoint.getDefaultInstance());
+          Erasures later = own.where(one -> one.getStamp() > manifest.getErasedUpTo());
+          if (later.isEmpty()) {
+            CheckpointFolder.partsOf(manifest).forEach(unnamed::remove);
+          } else if (folder.manifests().contains(name)) {
+            visitor.accept(part.path(folder.ofManifest(name)), ids(later));
+          }
+        }
+        unnamed.forEach(hash -> visitor.accept(part.path(folder.ofPart(hash)), ids(own)));
+      }
+    }
+  }
+
+  private static List<String> ids(Erasures some) {
+    return some.all().stream().map(one -> one.getErase().getId()).toList();
+  }
+}
