@@ -14,6 +14,7 @@ from typing import Any
 
 import pytest
 from vecraft_client import (
+    ConflictError,
     InvalidArgumentError,
     RetryPolicy,
     UnavailableError,
@@ -235,3 +236,34 @@ def test_with_passages_words_count_where_they_stand_together(db: vecraft.Databas
     with pytest.raises(vecraft.VecraftError, match="0 or at least 16"):
         docs.alter(text_fields={"text": {"window": 1}})
     db.drop(docs.name)
+
+
+def test_the_model_changes_and_an_earlier_scroll_is_embedded_again(
+    db: vecraft.Database, service: Service
+) -> None:
+    docs = db.create_collection("changing", embedding="hashing", dimension=DIMENSION)
+    docs.upsert([*ROWS, {"id": "own", "vector": [1.0] * DIMENSION}])
+    other = {"provider": "openai", "url": service.url, "model": "m", "dimension": DIMENSION}
+    with pytest.raises(ConflictError, match="prepare one first"):
+        docs.switch_embedding()
+    with warnings.catch_warnings(), pytest.raises(ConflictError, match="record own cannot be"):
+        warnings.simplefilter("ignore", VecraftWarning)
+        docs.prepare_embedding(other)
+    docs.delete("own")
+
+    ready = docs.prepare_embedding(other)
+    # The service goes by the length of a text, so it finds the other record.
+    compared = docs.compare_embeddings(["bank rates"], [["bank"]], k=1)
+    assert compared.overlap == 0
+    assert compared.ndcg is not None
+    assert [variant.mean for variant in compared.ndcg.variants] == [1, 0]
+    assert docs.search("bank rates", standby=True)[0].id == "cat"
+
+    docs.switch_embedding()
+    with pytest.warns(VecraftWarning, match="another embedding"):
+        earlier = list(docs.scroll(as_of=int(ready.raw["schema_version"])))
+    assert docs.drop_standby().standby is None
+    moved = docs.alter(embedding={"url": service.url + "/embeddings"})
+    assert moved.raw["embedding"] == other | {"url": service.url + "/embeddings"}
+    docs.upsert(earlier)
+    assert docs.get("cat").vector == served("Cats sleep")

@@ -431,9 +431,12 @@ def create_collection(
 
 
 def alter_collection(
-    name: str, schema: Mapping[str, str] | None, options: CollectionChanges
+    name: str,
+    schema: Mapping[str, str] | None,
+    embedding: Mapping[str, Any] | None,
+    options: CollectionChanges,
 ) -> Call[models.Collection]:
-    body = _given(schema=_object(schema, "schema"))
+    body = _given(schema=_object(schema, "schema"), embedding=_object(embedding, "embedding"))
     return _define("PATCH", name, body | fields_of(CollectionChanges, options, "alter_collection"))
 
 

@@ -51,8 +51,11 @@ class Origins:
         self._asked = any(record.vector and _text(record.metadata) for record in records)
         return self._asked
 
-    def describe(self, collection: Collection) -> None:
+    def describe(self, collection: Collection, as_of: int | None) -> None:
         self._collection, self._model = collection.raw.get("id"), _model(collection)
+        if as_of is not None and as_of < int(collection.raw.get("embedding_since", 0)):
+            # The model of that moment is not described, so it equals no other.
+            self._model = {"as_of": as_of}
 
     def marked(self, records: Sequence[Record]) -> Iterator[Record]:
         for record in records:

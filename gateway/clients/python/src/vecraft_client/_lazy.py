@@ -15,6 +15,7 @@ __all__ = [
     "erasures",
     "evaluation",
     "httpx",
+    "standby",
     "uploads",
 ]
 
@@ -34,7 +35,7 @@ if TYPE_CHECKING:
 
     from . import _batches as batches
     from . import _upload as uploads
-    from . import access, audit, batch, caller, erasures, evaluation
+    from . import access, audit, batch, caller, erasures, evaluation, standby
 else:
     httpx = Module("httpx")
     access = Module(".access")
@@ -43,5 +44,6 @@ else:
     caller = Module(".caller")
     erasures = Module(".erasures")
     evaluation = Module(".evaluation")
+    standby = Module(".standby")
     batches = Module("._batches")
     uploads = Module("._upload")

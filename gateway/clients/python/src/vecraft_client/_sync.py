@@ -21,7 +21,7 @@ from ._copies import Origins
 from ._embedding import Embedding, Passages, gets_passages
 from ._endpoint import endpoint_of, no_connection
 from ._follow import PAUSE_S, LsnWait
-from ._lazy import audit, batch, batches, caller, erasures, evaluation, httpx
+from ._lazy import audit, batch, batches, caller, erasures, evaluation, httpx, standby
 from ._many import SearchMany, SearchManyResponse
 from ._proxy import proxy_for
 from ._queries import Queries, are_several, may_be_several
@@ -453,7 +453,7 @@ class Operations(AccessOperations):
             if origins.needs_collection(page.records):
                 # The records are what was asked for; a caller may lack the right to describe.
                 with contextlib.suppress(VecraftError):
-                    origins.describe(self.get_collection(collection))
+                    origins.describe(self.get_collection(collection), page.as_of)
             for record in origins.marked(page.records):
                 yield record
             if page.cursor is None:
@@ -606,10 +606,56 @@ class Operations(AccessOperations):
         name: str,
         *,
         schema: Mapping[str, str] | None = None,
+        embedding: Mapping[str, Any] | None = None,
         **options: Unpack[CollectionChanges],
     ) -> models.Collection:
-        """Adds fields to the schema, text fields or named vectors, or changes settings."""
-        return self._run(_calls.alter_collection(name, schema, options))
+        """Adds fields to the schema, text fields or named vectors, or changes settings.
+
+        ``embedding`` gives its service a new ``url`` or ``api_key_ref``.
+        """
+        return self._run(_calls.alter_collection(name, schema, embedding, options))
+
+    def prepare_embedding(
+        self,
+        name: str,
+        embedding: Embedding,
+        *,
+        passages: Passages | None = None,
+        wait: bool = True,
+        progress: bool | None = None,
+    ) -> models.Collection:
+        """Embeds all texts with a second model, the standby. The same call again waits for it.
+
+        It has passages by default if the model is local, or if the collection has them.
+        """
+        now = self._run(standby.prepare(self.get_collection(name), embedding, passages))
+        if wait:
+            with contextlib.closing(standby.Wait(now, progress)) as filling:
+                while not filling.is_over(now):
+                    time.sleep(standby.POLL_SECONDS)
+                    now = self.get_collection(now.name)
+        return now
+
+    def compare_embeddings(
+        self,
+        name: str,
+        queries: Iterable[str | Mapping[str, Any]],
+        labels: Iterable[Any] | None = None,
+        *,
+        k: int = 10,
+        mode: str = "vector",
+    ) -> standby.EmbeddingComparison:
+        """Searches with both embeddings at one timestamp; ``labels`` has each query's right ids."""
+        result = self._run(standby.compare(name, queries, labels, k, mode))
+        return standby.EmbeddingComparison.of(result)
+
+    def switch_embedding(self, name: str) -> models.Collection:
+        """Lets the two embeddings change places. The same call again is the rollback."""
+        return self._run(standby.switch(self.get_collection(name)))
+
+    def drop_standby(self, name: str) -> models.Collection:
+        """Removes the standby embedding: this cancels a change, or finishes it after the switch."""
+        return self._run(standby.drop(name))
 
     def swap_collections(self, first: str, second: str) -> None:
         """Exchanges the names of two collections, at one moment for all readers."""

@@ -40,6 +40,8 @@ class EvaluatedVariant:
     gain: float
     #: A gain within it may be chance.
     margin: float
+    #: The share of its hits that the first variant has too.
+    overlap: float
     #: Of a search in the server, without embedding its text.
     median_ms: float
     #: The ten queries with the lowest values.
@@ -51,7 +53,7 @@ class EvaluatedVariant:
             EvaluatedQuery(one["query"], one["value"], one["ids"], one["missed"])
             for one in body["worst"]
         ]
-        names = ("name", "mean", "values", "gain", "margin", "median_ms")
+        names = ("name", "mean", "values", "gain", "margin", "overlap", "median_ms")
         return cls(**{name: body[name] for name in names}, worst=worst)
 
 

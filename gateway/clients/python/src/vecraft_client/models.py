@@ -671,6 +671,11 @@ class Collection:
         return dict(self.raw.get("annotations") or {})
 
     @property
+    def standby(self) -> Json | None:
+        """The state of its second embedding: ``ready``, ``missing``, ``error`` and ``blocked``."""
+        return self.raw.get("standby")
+
+    @property
     def ttl(self) -> Json | None:
         """How records expire, if they do."""
         return self.raw.get("ttl")

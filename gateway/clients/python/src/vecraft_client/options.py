@@ -124,6 +124,8 @@ class QueryOptions(ReadOptions, total=False):
 
     filters: Annotated[Filter | None, filter_of]
     """Only records that match."""
+    standby: Annotated[bool, _flag]
+    """Uses the standby embedding in place of the serving one."""
     include: Annotated[Iterable[str] | str | None, texts]
     """What hits carry: ``metadata`` (the default) and ``vector``."""
     fields: Annotated[Iterable[str] | str | None, texts]

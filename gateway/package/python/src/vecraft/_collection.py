@@ -21,7 +21,8 @@ from vecraft_client import (
     WriteResult,
     models,
 )
-from vecraft_client._lazy import batch, evaluation, uploads
+from vecraft_client._embedding import Embedding, Passages, settings_of
+from vecraft_client._lazy import batch, evaluation, standby, uploads
 from vecraft_client._queries import is_texts
 from vecraft_client._sync import Operations
 from vecraft_client._values import filter_of, moment_of, refused
@@ -83,11 +84,58 @@ class Collection:
 
     @lists(CollectionChanges)
     def alter(
-        self, *, schema: Mapping[str, str] | None = None, **options: Unpack[CollectionChanges]
+        self,
+        *,
+        schema: Mapping[str, str] | None = None,
+        embedding: Mapping[str, Any] | None = None,
+        **options: Unpack[CollectionChanges],
     ) -> models.Collection:
-        """Adds fields to the schema, text fields or named vectors, or changes settings."""
+        """Adds fields to the schema, text fields or named vectors, or changes settings.
+
+        ``embedding`` gives its service a new ``url`` or ``api_key_ref``.
+        """
         _models.allow_reranker(self._folder, options)
-        return self._client.alter_collection(self.name, schema=schema, **options)
+        return self._client.alter_collection(
+            self.name, schema=schema, embedding=embedding, **options
+        )
+
+    # --- changing the model ---
+
+    def prepare_embedding(
+        self,
+        embedding: Embedding,
+        *,
+        passages: Passages | None = None,
+        wait: bool = True,
+        progress: bool | None = None,
+    ) -> models.Collection:
+        """Embeds all texts with a second model, the standby. The same call again waits for it.
+
+        It has passages by default if the model is local, or if the collection has them.
+        """
+        settings = _models.allowed(self._folder, settings_of(embedding))
+        return self._database.prepare_embedding(
+            self.name, settings, passages=passages, wait=wait, progress=progress
+        )
+
+    def compare_embeddings(
+        self,
+        queries: Iterable[str | Mapping[str, Any]],
+        labels: Iterable[Any] | None = None,
+        *,
+        k: int = 10,
+        mode: str = "vector",
+    ) -> standby.EmbeddingComparison:
+        """Searches with both embeddings at one timestamp; ``labels`` has each query's right ids."""
+        return self._client.compare_embeddings(self.name, queries, labels, k=k, mode=mode)
+
+    def switch_embedding(self) -> models.Collection:
+        """Lets the two embeddings change places. The same call again is the rollback."""
+        return self._database.switch_embedding(self.name)
+
+    def drop_standby(self) -> models.Collection:
+        """Removes the standby embedding: this cancels a change, or finishes it after the switch."""
+        return self._database.drop_standby(self.name)
 
     # --- tenants ---
 

@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param reranker orders the hits of searches that ask for it
  * @param tenantQuotas limits by tenant
  * @param textRevision of the analysis of words; absent: the collection keeps its own
+ * @param standbyEmbedding a second embedding that is kept ready; absent: none
  * @param synonyms lists of words or phrases that find each other
  */
 @ValidationRule(
@@ -74,12 +75,23 @@ import org.jspecify.annotations.Nullable;
     value = "(has(self.tenancy) && self.tenancy) == (has(oldSelf.tenancy) && oldSelf.tenancy)",
     message = "tenancy cannot be changed")
 @ValidationRule(
-    value =
-        "has(self.embedding) == has(oldSelf.embedding) && (!has(self.embedding) ||"
-            + " self.embedding == oldSelf.embedding)",
+    value = "has(self.embedding) == has(oldSelf.embedding)",
     message =
-        "embedding cannot be added, changed or removed: create another collection and write the"
-            + " records to it")
+        "embedding cannot be added or removed: create another collection and write the records to it")
+@ValidationRule(
+    value =
+        "has(self.embedding) || !has(self.vector) || !has(oldSelf.vector) ||"
+            + " self.vector.dimension == oldSelf.vector.dimension",
+    message =
+        "the dimension can only change with an embedding: create another collection and write the records to it")
+@ValidationRule(
+    value = "has(self.embedding) || !has(self.standbyEmbedding)",
+    message = "standbyEmbedding needs embedding")
+@ValidationRule(
+    value =
+        "!has(self.vector) || !has(self.embedding) || !has(self.embedding.dimension) ||"
+            + " self.embedding.dimension == self.vector.dimension",
+    message = "embedding.dimension must equal vector.dimension")
 @ValidationRule(
     value = "!has(self.schema) || self.schema.size() <= 256",
     message = "a collection declares at most 256 fields")
@@ -98,8 +110,8 @@ public record CollectionSpec(
             "Dimension, metric and encoding of the default vector; records have none when absent.")
         @Nullable VectorSpec vector,
     @JsonPropertyDescription(
-            "Converts texts to vectors; when absent, records contain their vectors. Cannot be"
-                + " changed.")
+            "Converts texts to vectors; when absent, records contain their vectors. After a change"
+                + " the stored texts are embedded again, and then the new model serves.")
         @Nullable EmbeddingSpec embedding,
     @JsonPropertyDescription("Declared fields of the metadata, with their types.")
         Map<String, FieldType> schema,
@@ -153,6 +165,9 @@ public record CollectionSpec(
             "The rules by which texts are split into terms. When absent, a new collection gets the"
                 + " newest, and an existing one keeps its own.")
         @Nullable Integer textRevision,
+    @JsonPropertyDescription(
+            "A second embedding that is kept ready, for a comparison or a rollback.")
+        @Nullable EmbeddingSpec standbyEmbedding,
     @JsonPropertyDescription("Lists of words or phrases that find each other in searches.")
         List<List<String>> synonyms) {
   private static final long WINDOW_S = 3_600;
@@ -177,6 +192,7 @@ public record CollectionSpec(
       @Nullable Map<String, TenantQuotaSpec> tenantQuotas,
       @Nullable RerankerSpec reranker,
       @Nullable Integer textRevision,
+      @Nullable EmbeddingSpec standbyEmbedding,
       @Nullable List<List<String>> synonyms) {
     this.cluster = cluster;
     this.name = name;
@@ -198,6 +214,7 @@ public record CollectionSpec(
     this.reranker = reranker;
     this.tenantQuotas = tenantQuotas == null ? Map.of() : Map.copyOf(tenantQuotas);
     this.textRevision = textRevision;
+    this.standbyEmbedding = standbyEmbedding;
     this.synonyms = synonyms == null ? List.of() : List.copyOf(synonyms);
   }
 
@@ -226,6 +243,7 @@ public record CollectionSpec(
         index,
         timeTravelWindowSeconds,
         deletionPolicy,
+        null,
         null,
         null,
         null,

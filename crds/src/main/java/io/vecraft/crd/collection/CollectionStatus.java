@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 public record CollectionStatus(
     @JsonPropertyDescription("Generation of the specification that the last pass processed.")
         long observedGeneration,
-    @JsonPropertyDescription("Ready, Reachable and Applied.") List<ConditionState> conditions,
+    @JsonPropertyDescription("Ready, Reachable and Applied; with an embedding also Progressing.")
+        List<ConditionState> conditions,
     @JsonPropertyDescription("Name of the collection in the cluster.") @Nullable String name,
     @JsonPropertyDescription("Id of the collection in the cluster.") @Nullable Long id) {
 

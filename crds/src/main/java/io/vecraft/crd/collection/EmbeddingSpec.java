@@ -3,6 +3,8 @@ package io.vecraft.crd.collection;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.generator.annotation.Default;
+import io.fabric8.generator.annotation.Max;
+import io.fabric8.generator.annotation.Min;
 import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  *     is sent
  * @param sendDimension whether requests name the dimension
  * @param options of a local model; absent: those of its files
+ * @param passages absent: a text has one vector
+ * @param dimension of its vectors; absent: that of the collection
  */
 @ValidationRule(
     value = "self.provider != 'OpenAI' || (has(self.url) && has(self.model))",
@@ -77,7 +81,26 @@ public record EmbeddingSpec(
             "Whether requests name the dimension, for models that can shorten their vectors.")
         boolean sendDimension,
     @JsonPropertyDescription("Settings of an ONNX model in place of those of its files.")
-        @Nullable ModelOptionsSpec options) {
+        @Nullable ModelOptionsSpec options,
+    @JsonPropertyDescription(
+            "Splits long texts into passages, each with a vector; {} takes the defaults.")
+        @Nullable PassagesSpec passages,
+    @Min(1)
+        @Max(65536)
+        @JsonPropertyDescription(
+            "Number of components of its vectors; vector.dimension when absent.")
+        @Nullable Integer dimension) {
+
+  /** An embedding without passages. */
+  public EmbeddingSpec(
+      EmbeddingProvider provider,
+      @Nullable String url,
+      @Nullable String model,
+      @Nullable String apiKey,
+      boolean sendDimension,
+      @Nullable ModelOptionsSpec options) {
+    this(provider, url, model, apiKey, sendDimension, options, null, null);
+  }
 
   /** An embedding without options of a local model. */
   public EmbeddingSpec(

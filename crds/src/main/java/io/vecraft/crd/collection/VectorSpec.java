@@ -16,9 +16,9 @@ import io.fabric8.generator.annotation.ValidationRule;
  * @param encoding representation in memory
  */
 @ValidationRule(
-    value = "self == oldSelf",
+    value = "self.metric == oldSelf.metric && self.encoding == oldSelf.encoding",
     message =
-        "dimension, metric and encoding cannot be changed: create another collection and write the"
+        "metric and encoding cannot be changed: create another collection and write the"
             + " records to it")
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record VectorSpec(

@@ -5,6 +5,7 @@ import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.vector.Metric;
 import io.vecraft.journal.api.Embedding;
+import io.vecraft.journal.api.Standby;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.PassageVector;
@@ -86,7 +87,7 @@ public final class VectorChecks {
   public static VectorDefinition definition(
       String name, CollectionDefinition collection, String field) {
     if (name.isEmpty() && (collection.getDimension() != 0 || collection.hasEmbeddingColumn())) {
-      return Embedding.serving(collection).vector();
+      return Embedding.serving(Standby.requireKept(collection)).vector();
     }
     if (name.isEmpty() || !collection.containsVectors(name)) {
       throw unknown(name, collection, field);

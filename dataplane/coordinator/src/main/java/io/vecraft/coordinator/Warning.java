@@ -52,6 +52,9 @@ public record Warning(String code, String field, String message, Optional<Record
   /** A query asks for passages in a collection without them. */
   public static final String NO_PASSAGES = "no_passages";
 
+  /** Another embedding served at the timestamp of a read. */
+  public static final String EARLIER_EMBEDDING = "earlier_embedding";
+
   /** A long query ranks by only some of its terms. */
   public static final String TERMS_LEFT_OUT = "terms_left_out";
 

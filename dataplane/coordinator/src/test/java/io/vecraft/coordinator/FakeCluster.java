@@ -44,6 +44,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /** A journal that only closes, a clock that counts, and nodes whose replicas obey the test. */
@@ -88,6 +89,23 @@ public final class FakeCluster {
   public long acknowledged() {
     long stamp = clock.ask().join();
     clock.store(stamp).join();
+    return stamp;
+  }
+
+  /** Changes a definition, which no replica has seen yet; returns the timestamp. */
+  public long alter(String name, Consumer<CollectionDefinition.Builder> change) {
+    long stamp = Stamp.atLeast(acknowledged(), Partitions.SYSTEM);
+    adopted.accumulateAndGet(stamp, Math::max);
+    var before = catalog.requireCollection(name);
+    Record.Builder record = Record.newBuilder().setStamp(stamp).setOffset(++systemOffset);
+    change.accept(
+        record
+            .addOperationsBuilder()
+            .getAlterCollectionBuilder()
+            .setCollectionId(before.getId())
+            .setDefinition(before.getDefinition())
+            .getDefinitionBuilder());
+    catalog = catalog.apply(record.build());
     return stamp;
   }
 

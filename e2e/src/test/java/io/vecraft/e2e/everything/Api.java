@@ -25,6 +25,9 @@ public final class Api implements AutoCloseable {
   /** Nothing takes this long unless it is stuck, also on a loaded machine. */
   private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
+  /** Begins the id of a request that the model does not judge. */
+  static final String APART = "apart-";
+
   private static final Duration DEADLINE = Duration.ofSeconds(20);
   private static final Duration PAUSE = Duration.ofMillis(100);
   private static final Set<Integer> TEMPORARY = Set.of(429, 503, 504);
@@ -59,6 +62,11 @@ public final class Api implements AutoCloseable {
   /** Sends a request that must succeed. */
   public JsonNode ok(String method, String path, Object body) {
     return send(method, path, body).ok();
+  }
+
+  /** The same for a feature that has a collection and a model of its own. */
+  public JsonNode apart(String path, Object body) {
+    return send("POST", path, Map.of("X-Request-Id", APART + newRequestId()), body.toString()).ok();
   }
 
   public Rest.Reply send(String method, String path, Object body) {

@@ -68,7 +68,7 @@ final class Journal {
               .filter(operation -> KINDS.contains(operation.path("kind").asText()))
               .map(Journal::item)
               .toList();
-      if (!items.isEmpty()) {
+      if (!items.isEmpty() && !requestId.startsWith(Api.APART)) {
         entries.add(
             new Entry(stamp, requestId, items, atomic, !committed.getOrDefault(stamp, true)));
       }

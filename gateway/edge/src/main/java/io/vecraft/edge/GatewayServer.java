@@ -16,6 +16,7 @@ import io.vecraft.edge.call.CallFactory;
 import io.vecraft.edge.call.Checks;
 import io.vecraft.edge.call.Cluster;
 import io.vecraft.edge.call.CollectionService;
+import io.vecraft.edge.call.EmbeddingChanges;
 import io.vecraft.edge.call.ErasureService;
 import io.vecraft.edge.call.Health;
 import io.vecraft.edge.call.Journals;
@@ -31,6 +32,7 @@ import io.vecraft.edge.call.TenantGrants;
 import io.vecraft.edge.call.TextEmbedder;
 import io.vecraft.edge.call.Traffic;
 import io.vecraft.edge.call.Writes;
+import io.vecraft.edge.embedding.EmbeddingProviders;
 import io.vecraft.edge.grpc.GrpcInterface;
 import io.vecraft.edge.issuer.Issuers;
 import io.vecraft.edge.limits.Gate;
@@ -72,6 +74,7 @@ public final class GatewayServer implements AutoCloseable {
   private final InFlight inFlight;
   private final AuditWriter audit;
   private final Authenticator authenticator;
+  private final EmbeddingProviders providers;
 
   private GatewayServer(
       Listeners listeners,
@@ -79,7 +82,9 @@ public final class GatewayServer implements AutoCloseable {
       AtomicBoolean closing,
       long drainMs,
       Services services,
-      AuditWriter audit) {
+      AuditWriter audit,
+      EmbeddingProviders providers) {
+    this.providers = providers;
     this.audit = audit;
     this.inFlight = services.traffic().inFlight();
     this.authenticator = services.access().authenticator();
@@ -145,7 +150,8 @@ public final class GatewayServer implements AutoCloseable {
       throw e;
     }
     writer.start();
-    return new GatewayServer(listeners, blocking, closing, config.drainMs(), services, writer);
+    return new GatewayServer(
+        listeners, blocking, closing, config.drainMs(), services, writer, parts.embeddings());
   }
 
   private static Authenticator authenticator(GatewayConfig config, GatewayParts parts) {
@@ -202,7 +208,14 @@ public final class GatewayServer implements AutoCloseable {
         new Writes(parts.writes(), texts, query, checks),
         new Reads(reads),
         new CollectionService(
-            parts.collections(), query, parts.embeddings(), catalog, parts.nodes(), checks),
+            parts.collections(),
+            query,
+            parts.embeddings(),
+            new EmbeddingChanges(
+                parts.embeddings(), parts.catalogs(), parts.collections(), parts.store(), limits),
+            catalog,
+            parts.nodes(),
+            checks),
         new Journals(parts.lineage(), parts.collections(), catalog, keys, inFlight),
         new Cluster(parts.lineage(), parts.nodes(), parts.clock(), catalog),
         new Nodes(
@@ -277,5 +290,6 @@ public final class GatewayServer implements AutoCloseable {
     }
     audit.close();
     authenticator.close();
+    providers.close();
   }
 }

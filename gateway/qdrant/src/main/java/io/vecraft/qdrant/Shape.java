@@ -1,6 +1,7 @@
 package io.vecraft.qdrant;
 
 import io.qdrant.client.grpc.Collections.Distance;
+import io.vecraft.journal.api.Standby;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.VectorDefinition;
@@ -22,7 +23,7 @@ final class Shape {
    * @param newest asks the journal for the collection
    */
   Shape(CollectionState state, Supplier<Optional<CollectionState>> newest) {
-    this.definition = state.getDefinition();
+    this.definition = Standby.described(state.getDefinition());
     this.newest = newest;
   }
 
@@ -68,7 +69,7 @@ final class Shape {
       return known;
     }
     refreshed = true;
-    newest.get().ifPresent(state -> definition = state.getDefinition());
+    newest.get().ifPresent(state -> definition = Standby.described(state.getDefinition()));
     return knownVector(name);
   }
 

@@ -18,6 +18,7 @@ import java.util.OptionalLong;
  * @param deadline when the answer is due
  * @param aliases what must hold if the collection is named by an alias
  * @param tenant whose records are read; present exactly if the collection has tenancy
+ * @param standby whether the default vector is that of the standby embedding
  */
 public record ReadOptions(
     ConsistencyLevel level,
@@ -28,7 +29,32 @@ public record ReadOptions(
     boolean allowPartial,
     Deadline deadline,
     AliasGuard aliases,
-    Optional<String> tenant) {
+    Optional<String> tenant,
+    boolean standby) {
+
+  /** With the serving embedding. */
+  public ReadOptions(
+      ConsistencyLevel level,
+      long maxStalenessMs,
+      long minRequiredStamp,
+      long sessionStamp,
+      OptionalLong asOf,
+      boolean allowPartial,
+      Deadline deadline,
+      AliasGuard aliases,
+      Optional<String> tenant) {
+    this(
+        level,
+        maxStalenessMs,
+        minRequiredStamp,
+        sessionStamp,
+        asOf,
+        allowPartial,
+        deadline,
+        aliases,
+        tenant,
+        false);
+  }
 
   /** For a caller that may read every collection. */
   public ReadOptions(
@@ -62,7 +88,8 @@ public record ReadOptions(
         allowPartial,
         deadline,
         aliases,
-        other);
+        other,
+        standby);
   }
 
   /** A read at the level with no further demands. */
@@ -87,7 +114,8 @@ public record ReadOptions(
         allowPartial,
         deadline,
         aliases,
-        tenant);
+        tenant,
+        standby);
   }
 
   /** The same within a session. */
@@ -101,7 +129,8 @@ public record ReadOptions(
         allowPartial,
         deadline,
         aliases,
-        tenant);
+        tenant,
+        standby);
   }
 
   /** The same with another deadline. */
@@ -115,7 +144,8 @@ public record ReadOptions(
         allowPartial,
         other,
         aliases,
-        tenant);
+        tenant,
+        standby);
   }
 
   /**
@@ -132,6 +162,7 @@ public record ReadOptions(
         false,
         deadline,
         aliases,
-        tenant);
+        tenant,
+        standby);
   }
 }

@@ -2,8 +2,10 @@ package io.vecraft.coordinator.read;
 
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.Warning;
+import io.vecraft.journal.api.Standby;
 import io.vecraft.journal.api.Tenants;
 import io.vecraft.journal.catalog.ShardHash;
+import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.storage.read.ShardId;
 import io.vecraft.storage.read.ShardReader;
@@ -39,6 +41,33 @@ record ReadPlan(
   /** The warnings of the plan, then others. */
   List<Warning> warningsAnd(List<Warning> others) {
     return warnings.isEmpty() ? others : Stream.concat(warnings.stream(), others.stream()).toList();
+  }
+
+  /** The same with the definition in which the embedding that the read uses serves. */
+  ReadPlan withEmbedding(boolean standby) {
+    CollectionDefinition seen = Standby.seenAt(collection.getDefinition(), asOf, standby);
+    if (seen.equals(collection.getDefinition())) {
+      return this;
+    }
+    var earlier =
+        new Warning(
+            Warning.EARLIER_EMBEDDING,
+            "as_of",
+            "collection %s had another embedding at that moment, %s"
+                .formatted(
+                    seen.getName(),
+                    Standby.isRemoved(seen)
+                        ? "which was removed: records come without their vector and passages"
+                        : "whose vectors do not fit the present one"));
+    return new ReadPlan(
+        collection.toBuilder().setDefinition(seen).build(),
+        tenant,
+        targets,
+        shardsTotal,
+        asOf,
+        stalenessNanos,
+        synced,
+        standby ? warnings : warningsAnd(List.of(earlier)));
   }
 
   /** Whether a replica is in another process. */

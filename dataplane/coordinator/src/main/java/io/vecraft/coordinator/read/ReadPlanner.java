@@ -7,11 +7,13 @@ import io.vecraft.coordinator.Barriers;
 import io.vecraft.coordinator.ClusterAccess;
 import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.read.ReadPlan.Target;
+import io.vecraft.journal.api.Standby;
 import io.vecraft.journal.api.Tenants;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.ShardHash;
 import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.journal.clock.Stamp;
+import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.storage.read.ShardId;
@@ -89,6 +91,7 @@ final class ReadPlanner implements AutoCloseable {
     Catalog catalog = cluster.catalogs().current();
     Optional<CollectionState> found = catalog.resolve(name);
     if (found.isEmpty()
+        || (options.standby() && !found.get().getDefinition().getStandby().getReady())
         || !options.aliases().accepts(name, found.get())
         || !Tenants.fits(options.tenant(), found.get().getDefinition())
             && needsFit(options, wanted)) {
@@ -103,10 +106,11 @@ final class ReadPlanner implements AutoCloseable {
     if (bounded(options)) {
       enough = Math.max(floor, cluster.clock().samples().freshEnough(boundNanos(options), now));
     }
-    // In a cluster, another process may have moved the alias before what this read must see.
+    // In a cluster, another process may have moved the alias or switched the embedding before what
+    // this read must see.
     if (cluster.startStamp() == 0
         && enough > Math.max(synced, catalog.stamp())
-        && catalog.isAlias(name)) {
+        && (catalog.isAlias(name) || collection.getDefinition().hasStandby())) {
       return Optional.empty();
     }
     for (ShardId shard : shards) {
@@ -141,14 +145,15 @@ final class ReadPlanner implements AutoCloseable {
     }
     return Optional.of(
         new ReadPlan(
-            collection,
-            options.tenant(),
-            targets,
-            shards.size(),
-            asOf,
-            staleness(asOf, age),
-            false,
-            warnings));
+                collection,
+                options.tenant(),
+                targets,
+                shards.size(),
+                asOf,
+                staleness(asOf, age),
+                false,
+                warnings)
+            .withEmbedding(options.standby()));
   }
 
   /**
@@ -299,14 +304,15 @@ final class ReadPlanner implements AutoCloseable {
             ? 0
             : cluster.clock().samples().ageNanos(asOf, started);
     return new ReadPlan(
-        collection,
-        options.tenant(),
-        targets,
-        shards.size(),
-        asOf,
-        staleness(asOf, age),
-        true,
-        warnings);
+            collection,
+            options.tenant(),
+            targets,
+            shards.size(),
+            asOf,
+            staleness(asOf, age),
+            true,
+            warnings)
+        .withEmbedding(options.standby());
   }
 
   private record Routed(CollectionState collection, Barriers.Barrier barrier) {}
@@ -437,7 +443,11 @@ final class ReadPlanner implements AutoCloseable {
     if (options.asOf().isPresent()) {
       return Math.max(options.asOf().getAsLong(), collection.getErasureStamp());
     }
+    CollectionDefinition definition = collection.getDefinition();
     return Longs.max(
+        // A replica that is behind these may lack vectors of the embedding that the read uses.
+        Standby.lastSwitch(definition),
+        options.standby() ? definition.getStandby().getReadyStamp() : 0,
         collection.getErasureStamp(),
         Longs.max(collection.getCreatedStamp(), collection.getHistoryFrom(), cluster.startStamp()),
         // A child that is behind its split may lack writes that all replicas of its parent had.

@@ -61,7 +61,7 @@ final class ResultCache {
    *     of the shards, or after an erasure
    * @param tree the bytes of its message, so that no option can be left out
    * @param roleFilter differs from the same filter in the tree: it also hides examples
-   * @param contents by shard
+   * @param contents by shard, then the column of the embedding
    */
   record Key(
       long collectionId,

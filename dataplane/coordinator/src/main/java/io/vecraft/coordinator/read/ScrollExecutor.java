@@ -44,6 +44,14 @@ final class ScrollExecutor implements AutoCloseable {
   private ScrollAnswer firstPage(ScrollRequestSpec request) {
     ReadPlan plan =
         planner.plan(request.collection(), request.options().withAllShards(), ShardChoice.ALL);
+    if (!plan.synced() && plan.collection().getDefinition().hasStandby()) {
+      // Later pages know every switch up to the timestamp, so the first must too.
+      plan =
+          planner.plan(
+              request.collection(),
+              request.options().at(plan.asOf()).withAllShards(),
+              ShardChoice.ALL);
+    }
     CheckedFilter checked = planner.fields().checked(plan, request.filter(), request.options());
     long filter = digest(request, plan);
     var start =

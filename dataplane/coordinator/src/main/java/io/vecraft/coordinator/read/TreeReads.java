@@ -194,7 +194,14 @@ final class TreeReads {
                 plan.tenant(),
                 new ResultCache.Bytes(request.trees().getFirst()),
                 RoleFilter.of(plan, request.options()).bytes(),
-                Longs.asList(contents)));
+
+                // The same tree finds other records with another embedding.
+                Longs.asList(
+                    Longs.concat(
+                        contents,
+                        new long[] {
+                          collection.getDefinition().getEmbeddingColumn().getNumber()
+                        }))));
   }
 
   /** Runs the query while no compaction removes what it reads. */

@@ -133,6 +133,9 @@ public interface CollectionAdmin {
   /** Raises the feature level for the writes of records. */
   LevelGate levels();
 
+  /** Fills standby embeddings. */
+  StandbyWriter standby();
+
   /**
    * A collection that exists.
    *

@@ -151,6 +151,7 @@ final class CollectionWriter {
               state,
               revisions.ofChanged(context, state.getDefinition(), alteration),
               () -> open(context, state));
+      changed = EmbeddingRules.altered(state, changed, alteration);
       if (changed.equals(state.getDefinition())) {
         return opened(context, state, state.getSchemaStamp());
       }

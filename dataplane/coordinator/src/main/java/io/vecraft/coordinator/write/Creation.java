@@ -12,6 +12,7 @@ import static io.vecraft.proto.journal.CollectionDefinition.VECTORS_FIELD_NUMBER
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.vecraft.journal.api.AutoLayout;
+import io.vecraft.journal.api.Standby;
 import io.vecraft.journal.api.TenantQuotas;
 import io.vecraft.journal.api.TextFields;
 import io.vecraft.proto.journal.CollectionDefinition;
@@ -52,6 +53,14 @@ record Creation(
 
   /** The paths of the fields in which a collection is not as requested; what is omitted matches. */
   List<String> differences(CollectionDefinition present) {
+    // A program that names the former model still starts after a switch.
+    return present.hasStandby()
+            && differencesFrom(Standby.described(Standby.exchanged(present))).isEmpty()
+        ? List.of()
+        : differencesFrom(Standby.described(present));
+  }
+
+  private List<String> differencesFrom(CollectionDefinition present) {
     return named.stream()
         .sorted()
         .filter(field -> !matches(field, present))
@@ -74,6 +83,8 @@ record Creation(
           ClientRules.match(given.getAnnotationsMap(), present.getAnnotationsMap());
       // It follows from the embedding, which is compared.
       case CollectionDefinition.EMBEDDING_COLUMN_FIELD_NUMBER -> true;
+      case EMBEDDING_JSON_FIELD_NUMBER ->
+          EmbeddingRules.areEqual(given.getEmbeddingJson(), present.getEmbeddingJson());
       case TTL_FIELD_NUMBER -> SearchRules.ttlMatches(given, present);
       // To released programs compact, which is stored as no value, is the default written out.
       case LAYOUT_FIELD_NUMBER ->

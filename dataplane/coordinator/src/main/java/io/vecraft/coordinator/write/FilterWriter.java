@@ -27,6 +27,7 @@ import io.vecraft.proto.journal.Operation;
 import io.vecraft.proto.journal.Patch;
 import io.vecraft.proto.journal.ShardPlacement;
 import io.vecraft.storage.read.Include;
+import io.vecraft.storage.read.NamedVectors;
 import io.vecraft.storage.read.OperationOutcome.Kind;
 import io.vecraft.storage.read.RecordReader;
 import io.vecraft.storage.read.RecordView;
@@ -461,6 +462,10 @@ final class FilterWriter {
 
   /** Whether a patch may need a vector to be made of its text, or leave one without its text. */
   static boolean embeds(CollectionState collection, WriteItem.Patch patch) {
+    if (collection.getDefinition().hasStandby()
+        && NamedVectors.find(patch.vectors(), NamedVectors.DEFAULT).isPresent()) {
+      return true;
+    }
     return !collection.getDefinition().getEmbeddingJson().isEmpty() && patch.touchesText();
   }
 

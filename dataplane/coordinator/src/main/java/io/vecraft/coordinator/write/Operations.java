@@ -26,14 +26,7 @@ final class Operations {
       return of(collection, tenant, pinned.written());
     }
     String id = Tenants.storedId(tenant, item.id());
-    ShardPlacement shard = ShardHash.placementOf(collection, id);
-    var operation =
-        Operation.newBuilder()
-            .setCollectionId(collection.getId())
-            .setShard(ShardSplits.root(shard))
-            .setDetachedShard(shard.getDetachedShard())
-            .setShardEpoch(shard.getEpoch())
-            .setSchemaStamp(collection.getSchemaStamp());
+    Operation.Builder operation = routed(collection, id);
     switch (item) {
       case WriteItem.Upsert u -> {
         var upsert =
@@ -65,6 +58,17 @@ final class Operations {
       }
     }
     return operation.build();
+  }
+
+  /** An operation without a kind, for the shard of a stored id. */
+  static Operation.Builder routed(CollectionState collection, String id) {
+    ShardPlacement shard = ShardHash.placementOf(collection, id);
+    return Operation.newBuilder()
+        .setCollectionId(collection.getId())
+        .setShard(ShardSplits.root(shard))
+        .setDetachedShard(shard.getDetachedShard())
+        .setShardEpoch(shard.getEpoch())
+        .setSchemaStamp(collection.getSchemaStamp());
   }
 
   /** The delete of a record that was read; it holds while the record has that version. */

@@ -63,7 +63,10 @@ public sealed interface WriteItem {
               metadata,
               text,
               condition,
-              Stream.concat(vectors.stream(), Stream.of(value)).toList(),
+              Stream.concat(
+                      vectors.stream().filter(other -> !other.getName().equals(value.getName())),
+                      Stream.of(value))
+                  .toList(),
               given);
     }
 

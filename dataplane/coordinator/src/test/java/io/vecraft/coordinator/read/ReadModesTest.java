@@ -127,6 +127,19 @@ class ReadModesTest {
   }
 
   @Test
+  void anEventualReadWaitsForReplicasThatAreBehindASwitchOfTheEmbedding() {
+    long switched =
+        cluster.alter(
+            "docs",
+            definition -> {
+              definition.getStandbyBuilder().setReady(true).getColumnBuilder().setNumber(1);
+              definition.addSwitchesBuilder().setFromColumn(1);
+            });
+    assertThat(search(at(ConsistencyLevel.EVENTUAL)).consistency().asOf())
+        .isGreaterThanOrEqualTo(switched);
+  }
+
+  @Test
   void readYourWritesWaitsForTheTokenAndNeverGoesBack() {
     long written = cluster.write("docs", "x", 1, 1);
     QueryAnswer first = search(at(ConsistencyLevel.READ_YOUR_WRITES).inSession(written));

@@ -54,6 +54,7 @@ public final class Cluster extends Server {
             "VECRAFT_CURSOR_IDLE_S=" + CURSOR_IDLE_S,
             "VECRAFT_DRAIN_MS=100",
             "VECRAFT_WARM_UP_S=1",
+            "VECRAFT_EMBEDDING_URL=" + embeddingUrl,
             // Replicas that differ are logged as an error, which fails the run.
             "VECRAFT_COMPARISON_INTERVAL_S=5",
             "VECRAFT_CLOCK_OFFSET_FILE=" + clockFile()));

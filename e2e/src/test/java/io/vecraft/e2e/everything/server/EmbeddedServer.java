@@ -57,6 +57,7 @@ public final class EmbeddedServer extends SingleNode {
             Standalone.start(
                 StandaloneConfig.builder(data)
                     .port(port)
+                    .embeddingUrls(List.of(embeddingUrl))
                     .replicas(replicas())
                     .archive(Optional.of(archive))
                     .time(new MovedClock(clockFile()))

@@ -26,6 +26,8 @@ public abstract class Server {
 
   private final Path directory;
 
+  final URI embeddingUrl = EmbeddingService.URL;
+
   /** Short, so that kills and damage meet checkpoints. */
   final int checkpointIntervalMs;
 

@@ -399,10 +399,18 @@ final class CollectionCommand implements Runnable {
 
     @Mixin Changeable changeable = new Changeable();
 
+    @Option(
+        names = "--embedding",
+        paramLabel = "JSON",
+        description =
+            "A new url or api_key_ref of its service. For another model, see the command embedding.")
+    Optional<String> embedding = Optional.empty();
+
     @Override
     protected int run(RestClient api, Output out) {
       ObjectNode body = RestClient.object();
       changeable.addTo(body);
+      embedding.ifPresent(e -> body.set("embedding", embedding(e, Optional.empty())));
       if (body.isEmpty()) {
         throw new UsageException("nothing to change: give " + Changeable.options());
       }

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
         "Measure the recall of the index, or how well variants of a search rank labelled queries.")
 final class EvaluateCommand extends RecordsCommand {
   private static final int WORST_SHOWN = 3;
-  private static final int TIMEOUT_SECONDS = 300;
+  static final int TIMEOUT_SECONDS = 300;
 
   @Parameters(index = "0", paramLabel = "COLLECTION", description = "Where to search.")
   String collection = "";
@@ -95,7 +95,7 @@ final class EvaluateCommand extends RecordsCommand {
     if (connection.json) {
       out.json(answer);
     } else {
-      print(answer, body.path("queries"), out);
+      print(answer, body.path("queries"), k, out);
     }
     if (answer.path("unknown_ids").asInt() > 0) {
       notes.line(
@@ -115,7 +115,7 @@ final class EvaluateCommand extends RecordsCommand {
     return below.isEmpty() ? ExitCodes.OK : ExitCodes.FAILURE;
   }
 
-  private void print(JsonNode answer, JsonNode asked, Output out) {
+  static void print(JsonNode answer, JsonNode asked, int k, Output out) {
     String metric = answer.path("metric").asText().toUpperCase(Locale.ROOT) + "@" + k;
     var means = new ArrayList<List<String>>();
     var worst = new ArrayList<List<String>>();

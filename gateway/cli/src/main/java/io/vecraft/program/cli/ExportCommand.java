@@ -2,6 +2,7 @@ package io.vecraft.program.cli;
 
 import static io.vecraft.program.failure.ShellWords.quoted;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.program.cli.connection.ConsistencyOptions;
 import io.vecraft.program.cli.connection.RecordsCommand;
@@ -39,6 +40,7 @@ import picocli.CommandLine.Parameters;
       "Without --level it reads at level strong: every acknowledged write is included."
     })
 final class ExportCommand extends RecordsCommand {
+  private static final String SINCE = "embedding_since";
   private static final byte[] END = "}\n".getBytes(StandardCharsets.UTF_8);
   private static final byte[] END_WITHOUT_VECTORS =
       ",\"vectors\":{}}\n".getBytes(StandardCharsets.UTF_8);
@@ -73,6 +75,9 @@ final class ExportCommand extends RecordsCommand {
   /** Whether a record without any vector says so, so that an import makes none of its text. */
   private boolean marksMissing;
 
+  /** The last switch of the embedding whose vectors are exported. */
+  private OptionalLong embeddingSince = OptionalLong.empty();
+
   @Override
   protected RestClient open() {
     return connection.open(Duration.ofMinutes(1));
@@ -83,7 +88,15 @@ final class ExportCommand extends RecordsCommand {
     file.ifPresent(ExportCommand::requireWritable);
     // As bytes: its warnings are about its number of records, not about the export.
     byte[] described = api.bytes(RestClient.Call.of("GET", RestClient.path(collection)));
-    ObjectNode definition = DefinitionFile.of(RestClient.JSON.readTree(described));
+    JsonNode description = RestClient.JSON.readTree(described);
+    ObjectNode definition = DefinitionFile.of(description);
+    if (!noVectors && description.has("embedding")) {
+      embeddingSince = OptionalLong.of(description.path(SINCE).asLong());
+    }
+    if (read.asOf.filter(moment -> moment < embeddingSince.orElse(0)).isPresent()) {
+      throw new UsageException(
+          "the embedding was switched after that moment, so its vectors may not fit the definition: add --no-vectors, and an import embeds the texts");
+    }
     // Before a file is created: an export that is refused, as without a tenant, leaves none.
     ObjectNode selection = RestClient.object();
     filter.ifPresent(f -> selection.set("filters", SearchCommand.filter(f)));
@@ -159,6 +172,9 @@ final class ExportCommand extends RecordsCommand {
       Optional<String> cursor;
       do {
         Page read = copy(api.bytes(scroll(path, body)), stream);
+        if (count == 0 && embeddingSince.isPresent()) {
+          requireSameEmbedding(api);
+        }
         count += read.records();
         progress.add(read.records());
         cursor = read.cursor();
@@ -166,6 +182,15 @@ final class ExportCommand extends RecordsCommand {
       } while (cursor.isPresent());
     }
     return count;
+  }
+
+  /** Later pages keep the embedding of the first. */
+  private void requireSameEmbedding(RestClient api) throws IOException {
+    byte[] described = api.bytes(RestClient.Call.of("GET", RestClient.path(collection)));
+    if (RestClient.JSON.readTree(described).path(SINCE).asLong() != embeddingSince.getAsLong()) {
+      throw new ApiException(
+          409, "conflict", "the embedding was switched as the export began: export again", "", "");
+    }
   }
 
   private long count(RestClient api, RestClient.Call call) {

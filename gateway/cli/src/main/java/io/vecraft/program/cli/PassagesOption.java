@@ -24,7 +24,10 @@ final class PassagesOption {
     if (!(definition.get("embedding") instanceof ObjectNode embedding)) {
       throw new UsageException("--passages needs --embedding");
     }
-    String text = value.get();
+    set(embedding, value.get());
+  }
+
+  static void set(ObjectNode embedding, String text) {
     if (text.matches("[0-9]{1,9}")) {
       embedding.putObject("passages").put("tokens", Integer.parseInt(text));
     } else if (text.matches("(?i)true|false")) {

@@ -141,6 +141,9 @@ final class SearchCommand extends RecordsCommand {
   @Option(names = "--exact", description = "Compare with every record, without the index.")
   boolean exact;
 
+  @Option(names = "--standby", description = "Search with the standby embedding.")
+  boolean standby;
+
   @Option(names = "--ef", paramLabel = "N", description = "Candidates to keep: more finds more.")
   Optional<Integer> ef = Optional.empty();
 
@@ -170,6 +173,13 @@ final class SearchCommand extends RecordsCommand {
     ObjectNode body = query.isPresent() ? tree(query.get()) : search(api);
     filter.ifPresent(f -> body.set("filters", filter(f)));
     page.addTo(body);
+    if (standby) {
+      if (like.isPresent()) {
+        throw new UsageException(
+            "--like reads a vector of the serving embedding, so it excludes --standby");
+      }
+      body.put("standby", true);
+    }
     read.body(body);
     if (withVectors) {
       body.putArray("include").add("metadata").add("vector");

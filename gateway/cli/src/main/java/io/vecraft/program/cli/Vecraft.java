@@ -83,6 +83,7 @@ public final class Vecraft implements Runnable {
           StatusCommand.class,
           ConsoleCommand.class,
           CollectionCommand.class,
+          EmbeddingCommand.class,
           AliasCommand.class,
           TenantCommand.class,
           ImportCommand.class,

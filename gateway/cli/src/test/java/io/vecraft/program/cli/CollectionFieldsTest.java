@@ -156,6 +156,12 @@ class CollectionFieldsTest {
     for (Way way : Way.values()) {
       String name = newName();
       ok(send("PUT", name, sample.base(), newName()));
+      if (sample.path().equals("embedding")) {
+        // Only a collection that has one can change it; ModelChangeTest has the cases.
+        assertThatThrownBy(() -> change(way, name, sample))
+            .hasMessageContaining("was created without an embedding");
+        continue;
+      }
       change(way, name, sample);
       assertDescribed(way, name, sample);
       if (sample.path().equals("shards")) {
@@ -205,7 +211,7 @@ class CollectionFieldsTest {
       assertThat(send("PUT", name, sample.addTo(sample.base()), "create-" + name).body())
           .as("creation with %s", sample)
           .contains("request_id_reused");
-      if (sample.changeable()) {
+      if (sample.changeable() && !sample.path().equals("embedding")) {
         String changed = sample.base().has("tenancy") ? ofTenants : name;
         assertThat(
                 send("PATCH", changed, sample.addTo(change.deepCopy()), "change-" + changed).body())

@@ -585,6 +585,30 @@ public final class AsyncOperations {
     return created;
   }
 
+  /** See {@link Operations#prepareEmbedding}. */
+  public CompletableFuture<CollectionInfo> prepareEmbedding(String name, CollectionSpec model) {
+    return collection(name)
+        .thenCompose(present -> alterCollection(name, model.asStandbyOf(present)));
+  }
+
+  /** See {@link Operations#switchEmbedding}. */
+  public CompletableFuture<CollectionInfo> switchEmbedding(String name) {
+    return collection(name)
+        .thenCompose(present -> {
+          if (present.standby().isEmpty()) {
+            throw Failure.invalid(
+                "name", "collection " + name + " has no standby embedding: prepare one first");
+          }
+          return alterCollection(
+              name, CollectionSpec.ofTexts(Fields.object(present.details(), "standby_embedding")));
+        });
+  }
+
+  /** See {@link Operations#dropStandby}. */
+  public CompletableFuture<CollectionInfo> dropStandby(String name) {
+    return alterCollection(name, CollectionSpec.withoutStandby());
+  }
+
   /** See {@link Operations#alterCollection}. */
   public CompletableFuture<CollectionInfo> alterCollection(String name, CollectionSpec changes) {
     return change("PATCH", name, changes);

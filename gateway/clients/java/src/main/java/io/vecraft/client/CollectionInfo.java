@@ -3,6 +3,8 @@ package io.vecraft.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,30 @@ public record CollectionInfo(
   public boolean hasTenancy() {
     return Boolean.TRUE.equals(details.get("tenancy"));
   }
+
+  /** The state of its second embedding, if it has one. */
+  public Optional<Standby> standby() {
+    Map<String, @Nullable Object> state = Fields.object(details, "standby");
+    return state.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new Standby(
+                Boolean.TRUE.equals(state.get("ready")),
+                state.get("missing") instanceof Number count
+                    ? OptionalLong.of(count.longValue())
+                    : OptionalLong.empty(),
+                Optional.ofNullable(state.get("error")).map(String::valueOf),
+                Boolean.TRUE.equals(state.get("blocked"))));
+  }
+
+  /**
+   * How far a standby embedding is filled.
+   *
+   * @param missing records that lack its vectors, once they are counted
+   * @param blocked whether waiting does not help; the error says what does
+   */
+  public record Standby(
+      boolean ready, OptionalLong missing, Optional<String> error, boolean blocked) {}
 
   /** Its further names. */
   public List<String> aliases() {

@@ -83,6 +83,29 @@ public final class CollectionSpec {
         && !embedding.containsKey("digest");
   }
 
+  /** In a change: a new {@code url} or {@code api_key_ref} of the embedding's service. */
+  public CollectionSpec embedding(Map<String, ?> settings) {
+    return set("embedding", Fields.copy(settings));
+  }
+
+  /** The change that makes this embedding the standby of a collection, whose passages it keeps. */
+  CollectionSpec asStandbyOf(CollectionInfo collection) {
+    Map<String, @Nullable Object> settings = Fields.object(body, "embedding");
+    Object present = Fields.object(collection.details(), "embedding").get("passages");
+    boolean adds =
+        settings.containsKey("provider")
+            && !settings.containsKey("passages")
+            && (present != null || getsPassages());
+    return changes()
+        .set(
+            "standby_embedding",
+            adds ? Fields.with(settings, "passages", present == null ? true : present) : settings);
+  }
+
+  static CollectionSpec withoutStandby() {
+    return changes().set("standby_embedding", null);
+  }
+
   /** How vectors are compared; cosine without it. */
   public CollectionSpec metric(Metric metric) {
     return set("metric", WireNames.known(metric, Metric.UNKNOWN, "metric"));

@@ -23,6 +23,7 @@ public record EvaluationResult(
    * One variant.
    *
    * @param values one for each query
+   * @param overlap the share of its hits that the first variant has too
    * @param gain the mean difference to the first variant
    * @param margin a gain within it may be chance
    * @param medianMs of a search in the server, without embedding its text
@@ -34,6 +35,7 @@ public record EvaluationResult(
       List<Double> values,
       double gain,
       double margin,
+      double overlap,
       double medianMs,
       List<Ranked> worst) {}
 
@@ -63,6 +65,7 @@ public record EvaluationResult(
         list(json, "values", JsonNode::asDouble),
         json.path("gain").asDouble(),
         json.path("margin").asDouble(),
+        json.path("overlap").asDouble(),
         json.path("median_ms").asDouble(),
         list(json, "worst", EvaluationResult::ranked));
   }

@@ -424,6 +424,26 @@ public abstract class Operations {
     return await(async.createCollection(name, spec));
   }
 
+  /**
+   * Starts to embed all texts with a second model; {@link CollectionInfo#standby} shows the
+   * progress.
+   *
+   * @param model such as {@link CollectionSpec#ofModel}; only its embedding counts
+   */
+  public CollectionInfo prepareEmbedding(String name, CollectionSpec model) {
+    return await(async.prepareEmbedding(name, model));
+  }
+
+  /** Lets the two embeddings change places. The same call again is the rollback. */
+  public CollectionInfo switchEmbedding(String name) {
+    return await(async.switchEmbedding(name));
+  }
+
+  /** Removes the standby embedding: this cancels a change, or finishes it after the switch. */
+  public CollectionInfo dropStandby(String name) {
+    return await(async.dropStandby(name));
+  }
+
   /** Changes a collection; see {@link CollectionSpec#changes}. */
   public CollectionInfo alterCollection(String name, CollectionSpec changes) {
     return await(async.alterCollection(name, changes));

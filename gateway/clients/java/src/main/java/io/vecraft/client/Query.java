@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class Query extends PageOptions<Query> {
-  private static final List<String> OF_THE_READ = List.of("min_required_offset", "allow_partial");
+  private static final List<String> OF_THE_READ =
+      List.of("min_required_offset", "allow_partial", "standby");
 
   private final Map<String, @Nullable Object> body;
   private final Consistency consistency;
@@ -80,6 +81,11 @@ public final class Query extends PageOptions<Query> {
     return with("min_required_offset", Long.toString(version));
   }
 
+  /** Uses the standby embedding in place of the serving one. */
+  public Query standby() {
+    return with("standby", true);
+  }
+
   /** Answers from the shards that can be reached, where not all can. */
   public Query allowPartial() {
     return with("allow_partial", true);
@@ -97,7 +103,7 @@ public final class Query extends PageOptions<Query> {
           || !query.consistency.toString().equals(first.consistency.toString())) {
         throw Failure.invalid(
             "queries[" + trees.size() + "]",
-            "all queries see one state, so they need the same consistency, including and"
+            "all queries see one state, so they need the same consistency, including, standby and"
                 + " allowPartial");
       }
       Map<String, @Nullable Object> tree = new LinkedHashMap<>(query.body);

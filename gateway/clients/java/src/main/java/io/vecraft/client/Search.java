@@ -174,6 +174,11 @@ public final class Search extends PageOptions<Search> {
     return with("min_required_offset", Long.toString(version));
   }
 
+  /** Uses the standby embedding in place of the serving one. */
+  public Search standby() {
+    return with("standby", true);
+  }
+
   /** Answers from the shards that can be reached, where not all can. */
   public Search allowPartial() {
     return with("allow_partial", true);

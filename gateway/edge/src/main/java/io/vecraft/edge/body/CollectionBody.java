@@ -15,6 +15,8 @@ import io.vecraft.journal.api.AutoLayout;
 import io.vecraft.journal.api.Manhattan;
 import io.vecraft.journal.api.TenantQuotas;
 import io.vecraft.journal.catalog.NodePool;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * Definitions of collections and changes of them. {@link #TABLE} is the one list of their fields:
@@ -94,6 +96,7 @@ public final class CollectionBody {
           .changeable()
           .object("index", INDEX, "Settings of the vector index")
           .field("embedding", EMBEDDING, CollectionParams::embedding, "Computes vectors from texts")
+          .changeable()
           .field(
               "text_fields",
               SearchSettings.TEXT_FIELDS,
@@ -172,9 +175,28 @@ public final class CollectionBody {
                   + " it names, and null removes one")
           .changeable();
 
+  private static final Type<Optional<String>> STANDBY =
+      Type.of(
+          Schemas.of("oneOf", List.of(Schemas.of("type", "object"), Schemas.of("type", "null"))),
+          (in, bodies) ->
+              in.isNull() ? Optional.empty() : Optional.of(EMBEDDING.json().read(in, bodies)));
+
   public static final Table<CollectionParams> CHANGES =
       TABLE
           .changes("CollectionChange")
+          .without("embedding")
+          .field(
+              "embedding",
+              Type.of(Schemas.of("type", "object"), EMBEDDING.json()),
+              CollectionParams::embedding,
+              "The described standby_embedding, to switch to it; or a new url or api_key_ref")
+          .changeable()
+          .field(
+              "standby_embedding",
+              STANDBY,
+              CollectionParams::standbyEmbedding,
+              "A second embedding, which is filled in the background; null removes it. Without a provider, the settings change the present ones")
+          .changeable()
           .about("What may change; the other fields of a definition are refused by name")
           .rule("minProperties", "1")
           .example("{\"schema\": {\"published\": \"datetime\"}, \"time_travel_window_s\": 7200}");

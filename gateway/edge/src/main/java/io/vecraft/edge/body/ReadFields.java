@@ -49,6 +49,15 @@ final class ReadFields {
               ReadParams::allowPartial,
               "Lets a search or a count leave out shards that fail");
 
+  /** Only searches and queries have it. */
+  static final Table<ReadParams> STANDBY =
+      new Table<ReadParams>("StandbyField")
+          .field(
+              "standby",
+              BOOL,
+              ReadParams::standby,
+              "Uses the standby embedding in place of the serving one");
+
   private ReadFields() {}
 
   /** A number, or a stamp as everywhere else. */

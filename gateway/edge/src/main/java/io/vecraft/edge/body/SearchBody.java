@@ -120,6 +120,7 @@ public final class SearchBody {
               Types.whole(1, QueryLimits.CANDIDATES_MAX),
               SearchParams::candidates,
               "How many records each source passes on; without it 100, or k if that is larger")
+          .take(ReadFields.STANDBY, p -> p.read)
           .take(PageFields.TABLE, SearchParams::page);
 
   private final Bodies bodies;

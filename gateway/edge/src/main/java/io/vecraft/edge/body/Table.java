@@ -111,6 +111,13 @@ public final class Table<P> {
     return new Table<>(name, appended(fields, field), needs, keywords);
   }
 
+  /** The same without a field, which can then be added in another form. It must have no needs. */
+  Table<P> without(String field) {
+    assert needs.isEmpty() : name + " names fields by their positions";
+    return new Table<>(
+        name, fields.stream().filter(row -> !row.name().equals(field)).toList(), needs, keywords);
+  }
+
   /** Lets the field that was added last be changed. */
   Table<P> changeable() {
     Field<P> last = fields.getLast();

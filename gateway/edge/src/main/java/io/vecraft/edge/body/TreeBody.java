@@ -76,7 +76,8 @@ public final class TreeBody {
                 Schemas.list(ref(QUERY), QUERIES_MAX),
                 Parts::queries,
                 "Several queries that see one timestamp")
-            .take(ReadFields.TABLE, p -> p.all.read);
+            .take(ReadFields.TABLE, p -> p.all.read)
+            .take(ReadFields.STANDBY, p -> p.all.read);
 
     private final QueryParams all;
     private final QueryTree.Builder tree =

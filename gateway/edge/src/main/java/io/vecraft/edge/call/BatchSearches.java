@@ -32,11 +32,18 @@ public final class BatchSearches {
     List<String> words = params.texts.orElse(List.of());
     int queries = params.vectors.map(List::size).orElse(words.size());
     limits.admit(call, shared.collection, queries, queries * shared.hits(), field);
+    return texts.preparing(call, () -> search(call, params, queries, field));
+  }
+
+  private Pages search(Call call, SearchManyParams params, int queries, String field) {
+    SearchParams shared = params.search;
+    boolean ofTexts = params.texts.isPresent();
+    List<String> words = params.texts.orElse(List.of());
     SearchSources sources =
         SearchSources.of(shared, ofTexts, !ofTexts, () -> texts.definition(shared, false), TEXTS);
     List<float[]> vectors =
         ofTexts && sources != SearchSources.TEXT
-            ? List.of(texts.embedQueries(call, shared.collection, words, TEXTS))
+            ? List.of(texts.embedQueries(call, shared.collection, shared.read, words, TEXTS))
             : params.vectors.orElse(List.of());
     var trees = new TreeSearches(shared, sources, new TreeSearches.Origin(field, field, true));
     for (int i = 0; i < queries; i++) {

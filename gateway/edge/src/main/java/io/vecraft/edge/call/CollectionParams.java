@@ -37,6 +37,8 @@ public final class CollectionParams {
   private static final FieldDescriptor METRIC = field(CollectionDefinition.METRIC_FIELD_NUMBER);
   private static final FieldDescriptor POOL = field(CollectionDefinition.POOL_FIELD_NUMBER);
 
+  static final FieldDescriptor STANDBY = field(CollectionDefinition.STANDBY_FIELD_NUMBER);
+
   private final Checks checks;
   private final String changeable;
   private final CollectionDefinition.Builder values = CollectionDefinition.newBuilder();
@@ -78,6 +80,12 @@ public final class CollectionParams {
   /** Settings of the embedding provider, a JSON object. */
   public void embedding(String json) {
     set(field(CollectionDefinition.EMBEDDING_JSON_FIELD_NUMBER), json);
+  }
+
+  /** Settings of the standby embedding; empty removes it. */
+  public void standbyEmbedding(Optional<String> json) {
+    json.ifPresent(settings -> values.getStandbyBuilder().setJson(settings));
+    given.add(STANDBY);
   }
 
   /** The text fields; naming none differs from omitting them. */
@@ -158,11 +166,13 @@ public final class CollectionParams {
    * Adds to the settings of a local model what its files say, and its metric unless one is given.
    * Blocks while the model is loaded.
    *
-   * @param present the collection of that name
+   * @param existing the collection of that name
    * @return the warnings about settings that were guessed, or are not the model's
    */
   List<Warning> completeEmbedding(
-      EmbeddingProviders embeddings, Optional<CollectionDefinition> present, Deadline deadline) {
+      EmbeddingProviders embeddings, Optional<CollectionDefinition> existing, Deadline deadline) {
+    Optional<CollectionDefinition> present =
+        existing.map(known -> EmbeddingChanges.namedBy(values.getEmbeddingJson(), known));
     EmbeddingProviders.Completed completed;
     try {
       String stored = present.map(CollectionDefinition::getEmbeddingJson).orElse("");

@@ -28,6 +28,7 @@ public final class CollectionService {
   private final CollectionAdmin admin;
   private final QueryProcessor query;
   private final EmbeddingProviders embeddings;
+  private final EmbeddingChanges changes;
   private final Supplier<Catalog> catalog;
   private final Supplier<? extends List<? extends StorageNodeView>> storage;
   private final Checks checks;
@@ -36,12 +37,14 @@ public final class CollectionService {
       CollectionAdmin admin,
       QueryProcessor query,
       EmbeddingProviders embeddings,
+      EmbeddingChanges changes,
       Supplier<Catalog> catalog,
       Supplier<? extends List<? extends StorageNodeView>> storage,
       Checks checks) {
     this.admin = admin;
     this.query = query;
     this.embeddings = embeddings;
+    this.changes = changes;
     this.catalog = catalog;
     this.storage = storage;
     this.checks = checks;
@@ -79,9 +82,14 @@ public final class CollectionService {
     return new Changed(warned(describe(call, done.state()), guesses), done.created(), done.stamp());
   }
 
-  /** The description with the warnings about the settings and the digest of its local model. */
+  /**
+   * The description with the warnings about the settings and the digest of its local model, and
+   * with the progress of its standby.
+   */
   public CollectionDescription withModelWarnings(CollectionDescription is) {
-    return warned(is, embeddings.differences(is.state().getDefinition().getEmbeddingJson()));
+    return warned(
+        changes.withProgress(is),
+        embeddings.differences(is.state().getDefinition().getEmbeddingJson()));
   }
 
   private static CollectionDescription warned(CollectionDescription is, List<Warning> first) {
@@ -107,9 +115,14 @@ public final class CollectionService {
     call.permit().check(name);
     requirePool(catalog.get(), name, params);
     params.checkReranker(embeddings, call.deadline());
+    var warnings = new ArrayList<Warning>();
     CollectionAdmin.Changed done =
-        admin.alter(call.writeContext(), call.owner(), name, params.alteration());
-    return new Changed(describe(call, done.state()), false, done.stamp());
+        admin.alter(
+            call.writeContext(),
+            call.owner(),
+            name,
+            changes.complete(call, name, params.alteration(), warnings));
+    return new Changed(warned(describe(call, done.state()), warnings), false, done.stamp());
   }
 
   /** A pool that a collection is to be in has a node, unless the collection is in it already. */

@@ -235,7 +235,7 @@ final class ColumnUpserts {
     return value.build();
   }
 
-  private static NamedVector withoutOffsets(NamedVector value) {
+  static NamedVector withoutOffsets(NamedVector value) {
     NamedVector.Builder hidden = value.toBuilder();
     hidden.getPassagesBuilderList().forEach(passage -> passage.clearStart().clearEnd());
     return hidden.build();

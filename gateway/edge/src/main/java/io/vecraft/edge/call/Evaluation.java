@@ -22,6 +22,7 @@ public record Evaluation(
    * How well one variant has ranked.
    *
    * @param values one for each query
+   * @param overlap the share of its hits that the first variant has too
    * @param gain the mean difference to the first variant
    * @param margin half the width of the gain's 95% confidence interval
    */
@@ -31,6 +32,7 @@ public record Evaluation(
       List<Double> values,
       double gain,
       double margin,
+      double overlap,
       double medianMs,
       List<Ranked> worst) {}
 

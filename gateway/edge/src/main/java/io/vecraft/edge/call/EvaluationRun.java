@@ -2,6 +2,7 @@ package io.vecraft.edge.call;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
+import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.Lists;
 import io.grpc.Context;
 import io.vecraft.common.error.ErrorCode;
@@ -62,7 +63,10 @@ final class EvaluationRun {
   private final CollectionDefinition definition;
   private final List<StoredRecord> sample;
   private final List<Query> queries;
-  private final Map<String, float[]> embedded = new HashMap<>();
+
+  /** By whether they are of the standby embedding, and by text. */
+  private final HashBasedTable<Boolean, String, float[]> embedded = HashBasedTable.create();
+
   private ConsistencyInfo consistency;
 
   /** Makes the first read. */
@@ -135,6 +139,7 @@ final class EvaluationRun {
         int turn = (row + i) % variants.size();
         measure(row, variants.get(turn), exact, measures.get(turn));
       }
+      measures.forEach(one -> one.compareWith(measures.getFirst()));
     }
     return new Evaluation(
         params.isLabelled() ? "ndcg" : "recall",
@@ -188,12 +193,18 @@ final class EvaluationRun {
 
   /** Checks the searches of a variant, and embeds the texts that no earlier variant has needed. */
   private void embed(Variant variant) {
+    embed(variant, false);
+    embed(variant, true);
+  }
+
+  private void embed(Variant variant, boolean standby) {
     var rows = new LinkedHashMap<String, Integer>();
     IntStream.range(0, queries.size())
         .forEach(row -> {
           SearchParams search = about(row, variant, () -> search(row, variant));
           if (about(row, variant, () -> needsEmbedding(search))
-              && !embedded.containsKey(search.text.orElseThrow())) {
+              && search.read.isOfStandby() == standby
+              && !embedded.contains(standby, search.text.orElseThrow())) {
             rows.putIfAbsent(search.text.orElseThrow(), row);
           }
         });
@@ -201,9 +212,13 @@ final class EvaluationRun {
       List<String> texts = List.copyOf(rows.keySet());
       float[][] vectors =
           parts.texts.embedQueries(
-              call, collection, texts, i -> "queries[" + rows.get(texts.get(i)) + "].text");
+              call,
+              collection,
+              search(rows.firstEntry().getValue(), variant).read,
+              texts,
+              i -> "queries[" + rows.get(texts.get(i)) + "].text");
       for (int i = 0; i < vectors.length; i++) {
-        embedded.put(texts.get(i), vectors[i]);
+        embedded.put(standby, texts.get(i), vectors[i]);
       }
     }
   }
@@ -279,7 +294,9 @@ final class EvaluationRun {
     search.read.asOf(consistency.asOf());
     search.read.allowPartial(params.read.options(call).allowPartial());
     search.uncached = true;
-    search.embedded = search.text.flatMap(text -> Optional.ofNullable(embedded.get(text)));
+    search.embedded =
+        search.text.flatMap(
+            text -> Optional.ofNullable(embedded.get(search.read.isOfStandby(), text)));
     // A stored vector finds its own record, which is left out.
     search.k(sample.isEmpty() ? params.k : params.k + 1);
     if (!sample.isEmpty()) {
@@ -291,6 +308,9 @@ final class EvaluationRun {
   private static void useVectorOf(StoredRecord record, SearchParams search) {
     String using = search.nearest().getUsing();
     if (using.isEmpty()) {
+      if (search.read.isOfStandby()) {
+        throw Checks.invalid("the standby embedding is evaluated with queries", "standby");
+      }
       search.vector(WireBytes.floats(record.getVector()));
     }
     for (NamedVector named : record.getVectorsList()) {

@@ -1,5 +1,6 @@
 package io.vecraft.edge.call;
 
+import com.google.common.collect.Sets;
 import com.google.common.math.Quantiles;
 import com.google.common.math.Stats;
 import io.vecraft.edge.call.Evaluation.Ranked;
@@ -21,6 +22,8 @@ final class Measures {
   private final List<Double> values = new ArrayList<>();
   private final List<Double> millis = new ArrayList<>();
   private final List<Ranked> worst = new ArrayList<>();
+  private Set<String> lastIds = Set.of();
+  private double overlaps;
 
   /** The nDCG at k. The gain of a record is its grade, as in trec_eval. */
   static Ranked ndcg(int query, List<String> ranking, Map<String, Float> relevant, int k) {
@@ -93,12 +96,19 @@ final class Measures {
   /** Adds the next query. */
   void add(Ranked ranked, long nanos) {
     values.add(ranked.value());
+    lastIds = Set.copyOf(ranked.ids());
     millis.add(nanos / 1e6);
     worst.add(ranked);
     worst.sort(Comparator.comparingDouble(Ranked::value));
     if (worst.size() > WORST) {
       worst.removeLast();
     }
+  }
+
+  /** Notes how many hits the query that was added last shares with the baseline. */
+  void compareWith(Measures baseline) {
+    int most = Math.max(lastIds.size(), baseline.lastIds.size());
+    overlaps += most == 0 ? 1 : (double) Sets.intersection(lastIds, baseline.lastIds).size() / most;
   }
 
   /** The queries are paired with those of the baseline, which removes the variance between them. */
@@ -114,6 +124,13 @@ final class Measures {
             : STANDARD_ERRORS_95 * gains.sampleStandardDeviation() / Math.sqrt(count);
     double mean = values.stream().mapToDouble(value -> value).average().orElseThrow();
     return new Evaluation.Variant(
-        name, mean, values, gains.mean(), margin, Quantiles.median().compute(millis), worst);
+        name,
+        mean,
+        values,
+        gains.mean(),
+        margin,
+        overlaps / count,
+        Quantiles.median().compute(millis),
+        worst);
   }
 }

@@ -47,8 +47,13 @@ public final class Queries {
   /** Embeds the texts of the trees and runs them at one timestamp. Blocks. */
   public Pages run(Call call, String collection, QueryParams params, ReadParams read) {
     admit(call, collection, params);
-    embed(call, collection, params.unembedded);
+
     keepTextsToRerank(params);
+    return texts.preparing(call, () -> answer(call, collection, params, read));
+  }
+
+  private Pages answer(Call call, String collection, QueryParams params, ReadParams read) {
+    embed(call, collection, read, params.unembedded);
     Lookups.resolve(new Reads(reads), call, params.lookups, read);
     QuerySpec spec = spec(call, collection, params, read);
     return pages(RequestFields.read(reads.of(call), spec, place -> field(place, params)));
@@ -90,7 +95,7 @@ public final class Queries {
     return new QuerySpec(collection, trees, read.options(call));
   }
 
-  private void embed(Call call, String collection, List<Unembedded> missing) {
+  private void embed(Call call, String collection, ReadParams read, List<Unembedded> missing) {
     if (missing.isEmpty()) {
       return;
     }
@@ -98,6 +103,7 @@ public final class Queries {
         texts.embedQueries(
             call,
             collection,
+            read,
             missing.stream().map(Unembedded::text).toList(),
             i -> missing.get(i).path() + ".text");
     for (int i = 0; i < vectors.length; i++) {

@@ -6,6 +6,8 @@ import io.vecraft.common.error.VecraftException;
 import io.vecraft.coordinator.read.ConsistencyLevel;
 import io.vecraft.coordinator.read.ReadOptions;
 import io.vecraft.edge.auth.CallScope;
+import io.vecraft.journal.api.Standby;
+import io.vecraft.proto.journal.CollectionDefinition;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -26,6 +28,7 @@ public final class ReadParams {
   private OptionalLong asOf = OptionalLong.empty();
   private long minRequiredStamp;
   private boolean allowPartial;
+  private boolean standby;
 
   public void level(ConsistencyLevel wanted) {
     level = Optional.of(wanted);
@@ -45,6 +48,20 @@ public final class ReadParams {
 
   public void allowPartial(boolean allowed) {
     allowPartial = allowed;
+  }
+
+  public void standby(boolean wanted) {
+    standby = wanted;
+  }
+
+  boolean isOfStandby() {
+    return standby;
+  }
+
+  /** The settings of the embedding with which the read compares. */
+  String embedding(CollectionDefinition definition) {
+    return Standby.requireKept(Standby.seenAt(definition, asOf.orElse(Long.MAX_VALUE), standby))
+        .getEmbeddingJson();
   }
 
   /** Takes from the headers what is not set yet. */
@@ -99,7 +116,8 @@ public final class ReadParams {
         allowPartial,
         call.deadline(),
         scope.guard(),
-        scope.tenant());
+        scope.tenant(),
+        standby);
   }
 
   /** The name of a level in answers. */

@@ -70,6 +70,10 @@ public final class Searches {
       if (answered.isPresent()) {
         return answered.get();
       }
+      return texts.preparing(call, this::search);
+    }
+
+    private Pages search() {
       TreeSearches tree = tree(sources(this::definition));
       // These options hold the read to the embedding that has just made the vector.
       return tree.run(query, params.read.options(call));
@@ -131,7 +135,7 @@ public final class Searches {
       }
       try {
         List<String> text = List.of(params.text.orElseThrow());
-        return texts.embedQueries(call, params.collection, text, "text")[0];
+        return texts.embedQueries(call, params.collection, params.read, text, "text")[0];
       } catch (VecraftException e) {
         if (isMissingDefault(e)) {
           return new float[0];

@@ -110,7 +110,7 @@ final class StoredTexts {
     return true;
   }
 
-  private static boolean same(float[] a, float[] b) {
+  static boolean same(float[] a, float[] b) {
     if (a.length != b.length) {
       return false;
     }

@@ -145,15 +145,24 @@ public final class TextEmbedder {
    *
    * @param field of the texts, for errors and warnings
    */
-  float[][] embedQueries(Call call, String collection, List<String> texts, String field) {
-    return embedQueries(call, collection, texts, _ -> field);
+  float[][] embedQueries(
+      Call call, String collection, ReadParams read, List<String> texts, String field) {
+    return embedQueries(call, collection, read, texts, _ -> field);
   }
 
   /** The same for texts that stand in different fields. */
   float[][] embedQueries(
-      Call call, String collection, List<String> texts, IntFunction<String> field) {
-    Embedded made =
-        embed(call, collection, settings(call, collection), texts, Purpose.QUERY, field.apply(0));
+      Call call,
+      String collection,
+      ReadParams read,
+      List<String> texts,
+      IntFunction<String> field) {
+    if (read.isOfStandby() && !definition(collection).getStandby().getReady()) {
+      // Another gateway may have filled it a moment ago.
+      var _ = newest.get();
+    }
+    String settings = read.embedding(reliedOn(call, collection));
+    Embedded made = embed(call, collection, settings, texts, Purpose.QUERY, field.apply(0));
     made.cut()
         .ifPresent(cut -> {
           int first = cut.positions().getFirst();

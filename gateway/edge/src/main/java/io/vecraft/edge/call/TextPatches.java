@@ -65,6 +65,17 @@ final class TextPatches {
    */
   List<WriteItem> prepare(
       Call call, String collection, List<WriteItem.Patch> patches, FieldAt field) {
+    List<WriteItem> served = forServing(call, collection, patches, field);
+    if (patches.stream().noneMatch(StandbyWrites::concerns)) {
+      return served;
+    }
+    return StandbyWrites.of(texts, stored, checks, call, collection)
+        .map(standby -> standby.patches(patches, served, this::merged, field))
+        .orElse(served);
+  }
+
+  private List<WriteItem> forServing(
+      Call call, String collection, List<WriteItem.Patch> patches, FieldAt field) {
     if (patches.stream().anyMatch(patch -> patch.touchesText() || vectorOf(patch).isPresent())
         && texts.isKnownToEmbed(collection)
         && texts.reliedOn(call, collection).hasEmbeddingColumn()) {

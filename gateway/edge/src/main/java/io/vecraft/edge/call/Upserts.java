@@ -59,6 +59,14 @@ final class Upserts {
    */
   List<WriteItem.Upsert> of(
       Call call, String collection, List<RecordParams> records, IntFunction<String> path) {
+    List<WriteItem.Upsert> served = forServing(call, collection, records, path);
+    return StandbyWrites.of(texts, stored, checks, call, collection)
+        .map(standby -> standby.upserts(served, path))
+        .orElse(served);
+  }
+
+  private List<WriteItem.Upsert> forServing(
+      Call call, String collection, List<RecordParams> records, IntFunction<String> path) {
     // Records that have a vector and no text need no definition to be checked.
     boolean plain = records.stream().allMatch(r -> r.vector().isPresent() && r.text().isEmpty());
     CollectionDefinition definition = plain ? PLAIN : definition(call, collection, records);

@@ -13,13 +13,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /** Makes the provider that a collection's settings ask for. Safe for many threads. */
-public final class EmbeddingProviders {
+public final class EmbeddingProviders implements AutoCloseable {
   /** Providers kept; they are cheap to make again. */
   private static final int PROVIDERS_MAX = 1_024;
 
   private final EmbeddingPolicy policy;
   private final LocalModels models;
   private final Supplier<HttpClient> client;
+  private volatile boolean hasClient;
   private final Map<String, EmbeddingProvider> providers = new ConcurrentHashMap<>();
 
   /** Providers without local models. */
@@ -30,7 +31,11 @@ public final class EmbeddingProviders {
   public EmbeddingProviders(EmbeddingPolicy policy, LocalModels models) {
     this.policy = policy;
     this.models = models;
-    this.client = Suppliers.memoize(() -> ServiceHttp.client(policy));
+    this.client =
+        Suppliers.memoize(() -> {
+          hasClient = true;
+          return ServiceHttp.client(policy);
+        });
   }
 
   /**
@@ -147,5 +152,13 @@ public final class EmbeddingProviders {
           new OpenAiEmbeddingProvider(settings, policy, client.get());
       case OnnxSettings settings -> new OnnxEmbeddingProvider(settings, models);
     };
+  }
+
+  /** Ends the connections to services, and their threads. */
+  @Override
+  public void close() {
+    if (hasClient) {
+      client.get().shutdownNow();
+    }
   }
 }

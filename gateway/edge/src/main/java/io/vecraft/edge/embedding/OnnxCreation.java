@@ -18,7 +18,8 @@ import java.util.function.Supplier;
 
 /**
  * Completes the settings of a local model in a request to create a collection, and checks them
- * against the model. A definition never changes, so nothing is guessed in silence. For one use.
+ * against the model. Other settings later need all texts embedded again, so nothing is guessed in
+ * silence. For one use.
  */
 final class OnnxCreation {
   /** With these a request is a stored definition, as an export has it, and gets no default. */

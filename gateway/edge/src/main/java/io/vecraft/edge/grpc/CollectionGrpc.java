@@ -10,6 +10,7 @@ import static io.vecraft.edge.response.CollectionResponses.LIST;
 import static io.vecraft.edge.response.CollectionResponses.SWAPPED;
 
 import com.google.protobuf.Message;
+import com.google.protobuf.Struct;
 import io.grpc.stub.StreamObserver;
 import io.vecraft.edge.body.AliasBody;
 import io.vecraft.edge.body.CollectionBody;
@@ -51,7 +52,11 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
       new MessageFields<>(
           CollectionBody.TABLE, CreateCollectionRequest.getDescriptor(), "embedding");
   private static final MessageFields<CollectionParams> CHANGE =
-      new MessageFields<>(CollectionBody.CHANGES, AlterCollectionRequest.getDescriptor());
+      new MessageFields<>(
+          CollectionBody.CHANGES,
+          AlterCollectionRequest.getDescriptor(),
+          "embedding",
+          "standby_embedding");
 
   private final GrpcRunner runner;
   private final Convert convert;
@@ -79,8 +84,7 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
   private CollectionParams definition(CreateCollectionRequest request) {
     CollectionParams params = read(CREATION, request);
     if (request.hasEmbedding()) {
-      params.embedding(
-          new String(Structs.json(request.getEmbedding(), "embedding"), StandardCharsets.UTF_8));
+      params.embedding(json(request.getEmbedding(), "embedding"));
     }
     return params;
   }
@@ -89,7 +93,21 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
     if (request.hasTtl() && request.getRemoveTtl()) {
       throw Checks.invalid("ttl and remove_ttl exclude each other", "remove_ttl");
     }
+    if (request.hasStandbyEmbedding() && request.getRemoveStandbyEmbedding()) {
+      throw Checks.invalid(
+          "standby_embedding and remove_standby_embedding exclude each other",
+          "remove_standby_embedding");
+    }
     CollectionParams params = read(CHANGE, request);
+    if (request.hasEmbedding()) {
+      params.embedding(json(request.getEmbedding(), "embedding"));
+    }
+    if (request.hasStandbyEmbedding()) {
+      params.standbyEmbedding(
+          Optional.of(json(request.getStandbyEmbedding(), "standby_embedding")));
+    } else if (request.getRemoveStandbyEmbedding()) {
+      params.standbyEmbedding(Optional.empty());
+    }
     for (String name : request.getRemoveVectorsList()) {
       if (request.containsVectors(name)) {
         throw Checks.invalid("the vector " + name + " is also in vectors", "remove_vectors");
@@ -225,5 +243,9 @@ final class CollectionGrpc extends CollectionServiceGrpc.CollectionServiceImplBa
 
   private String name(String given) {
     return convert.checks().collection(given, "name");
+  }
+
+  private static String json(Struct settings, String field) {
+    return new String(Structs.json(settings, field), StandardCharsets.UTF_8);
   }
 }

@@ -18,6 +18,7 @@ import io.vecraft.edge.call.Services;
 import io.vecraft.edge.limits.Gate;
 import io.vecraft.edge.response.ClusterResponses;
 import io.vecraft.journal.api.Manhattan;
+import io.vecraft.journal.api.Standby;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.proto.api.CatalogCollection;
@@ -108,9 +109,12 @@ final class MetaGrpc extends MetaServiceGrpc.MetaServiceImplBase {
           CatalogCollection.newBuilder()
               .setId(state.getId())
               .setName(state.getDefinition().getName())
-              .setDimension(state.getDefinition().getDimension())
-              .setMetric(Manhattan.releasedMetric(state.getDefinition()))
-              .setActualMetric(Manhattan.isChosen(state.getDefinition()) ? Manhattan.NAME : "")
+              .setDimension(Standby.described(state.getDefinition()).getDimension())
+              .setMetric(Manhattan.releasedMetric(Standby.described(state.getDefinition())))
+              .setActualMetric(
+                  Manhattan.isChosen(Standby.described(state.getDefinition()))
+                      ? Manhattan.NAME
+                      : "")
               .setSchemaVersion(state.getSchemaStamp());
       ShardSplits.serving(state)
           .forEach(p ->

@@ -57,6 +57,7 @@ final class QueryGrpc extends QueryServiceGrpc.QueryServiceImplBase {
     }
     QueryParams params = new TreeBody(bodies()).read(MessageJson.of(request, "queries"::equals));
     ReadParams read = convert.read(request.getRead(), grpc.headers());
+    read.standby(request.getStandby());
     Call call = grpc.call().inSession(convert.token(request.getRead().getSessionToken()));
     Pages answer = services.queries().run(call, collection, params, read);
     QueryResponse.Builder response = QueryResponse.newBuilder();

@@ -149,6 +149,7 @@ final class SearchGrpc extends VectorSearchServiceGrpc.VectorSearchServiceImplBa
     if (request.getBoostCount() > 0) {
       BoostFields.read(new Bodies(checks), MessageJson.of(request, "boost"::equals), params);
     }
+    params.read.standby(request.getStandby());
     if (request.getCandidates() != 0) {
       TABLE.set("candidates", request.getCandidates(), checks, params);
     }

@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 
 /**
@@ -60,6 +61,13 @@ public final class EmbeddingWork {
   public int advance() {
     int done = size() - open().size();
     return Math.max(0, done - reported.getAndSet(done));
+  }
+
+  /** Passes on the vectors so far, each with its position. */
+  public void forEachDone(ObjIntConsumer<float[]> each) {
+    IntStream.range(0, size())
+        .filter(i -> !isOpen(i))
+        .forEach(i -> each.accept(vectors.get(i).clone(), i));
   }
 
   /** Copies of all vectors; no text may be open. */

@@ -21,10 +21,12 @@ import io.vecraft.edge.body.SwapBody;
 import io.vecraft.edge.call.AliasService;
 import io.vecraft.edge.call.CollectionService;
 import io.vecraft.journal.api.AutoLayout;
+import io.vecraft.journal.api.Standby;
 import io.vecraft.journal.catalog.ShardHomes;
 import io.vecraft.journal.catalog.ShardSplits;
 import io.vecraft.proto.journal.CollectionState;
 import io.vecraft.proto.journal.ShardPlacement;
+import io.vecraft.proto.journal.StandbyEmbedding;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -98,12 +100,40 @@ public final class CollectionResponses {
           .includeIfAny(PROGRESS, s -> SummaryTable.freshest(s.replicas))
           .field("replicas", list(REPLICA), Shard::replicas);
 
+  private static final ResponseTable<StandbyEmbedding> STANDBY =
+      new ResponseTable<StandbyEmbedding>("StandbyState")
+          .about("Only the description of one collection has more than ready")
+          .field("ready", BOOL, StandbyEmbedding::getReady)
+          .optional(
+              "missing",
+              COUNT.about("Records that lack its vectors; absent before the first count"),
+              s ->
+                  s.getReady() || s.getProgress().hasMissing()
+                      ? Optional.<Number>of(s.getProgress().getMissing())
+                      : Optional.empty())
+          .ifAny("error", TEXT, s -> s.getProgress().getError())
+          .ifAny(
+              "blocked",
+              BOOL.about("Waiting does not help; error says what does"),
+              s -> s.getProgress().getBlocked());
+
   private static final ResponseTable<CollectionState> STATE =
       new ResponseTable<CollectionState>()
           .field("name", COLLECTION, s -> s.getDefinition().getName())
           .field("id", POSITIVE, CollectionState::getId)
           .ifAny("aliases", list(COLLECTION), CollectionState::getAliasesList)
-          .include(DefinitionTable.TABLE, CollectionState::getDefinition)
+          .include(DefinitionTable.TABLE, s -> Standby.described(s.getDefinition()))
+          .ifAny(
+              "embedding_since",
+              STAMP.about("Of the last switch of the embedding"),
+              s -> Standby.lastSwitch(s.getDefinition()))
+          .ifAny("standby_embedding", Formats.JSON, s -> s.getDefinition().getStandby().getJson())
+          .optional(
+              "standby",
+              Formats.object(STANDBY),
+              s ->
+                  Optional.of(s.getDefinition().getStandby())
+                      .filter(_ -> s.getDefinition().hasStandby()))
           .field(
               "auto_layout",
               BOOL.about(

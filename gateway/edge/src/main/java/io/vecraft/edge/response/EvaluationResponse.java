@@ -36,6 +36,10 @@ public final class EvaluationResponse {
           .field("gain", NUMBER.about("The mean difference to the first variant"), Variant::gain)
           .field("margin", NUMBER.about("1.96 standard errors of the gain"), Variant::margin)
           .field(
+              "overlap",
+              NUMBER.about("The share of its hits that the first variant has too"),
+              Variant::overlap)
+          .field(
               "median_ms",
               NUMBER.about("Of a search in the server, without embedding its text"),
               Variant::medianMs)

@@ -14,6 +14,7 @@ import io.vecraft.coordinator.read.CollectionDescription;
 import io.vecraft.coordinator.read.CollectionDescription.ReplicaDescription;
 import io.vecraft.coordinator.read.CollectionDescription.ShardDescription;
 import io.vecraft.edge.call.Reads;
+import io.vecraft.journal.api.Standby;
 import io.vecraft.proto.journal.CollectionDefinition;
 import java.util.Comparator;
 import java.util.List;
@@ -74,7 +75,7 @@ final class SummaryTable {
           .about("Its size does not depend on shards, replicas and schema")
           .field("name", COLLECTION, c -> c.state().getDefinition().getName())
           .field("aliases", list(COLLECTION), c -> c.state().getAliasesList())
-          .include(DEFINITION, c -> c.state().getDefinition())
+          .include(DEFINITION, c -> Standby.described(c.state().getDefinition()))
           .field(
               "records",
               COUNT.about(

@@ -25,6 +25,15 @@ final class EmbeddingService implements AutoCloseable {
   /** Whether a call with these texts is answered; if not, its connection stays open and silent. */
   volatile Predicate<List<String>> answers = _ -> true;
 
+  /** Whether a call with these texts is answered with 400. */
+  volatile Predicate<List<String>> refuses = _ -> false;
+
+  /** The second number of each vector. */
+  volatile int second = 1;
+
+  /** The path and the key of the last call. */
+  volatile String lastCall = "";
+
   EmbeddingService() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/", this::answer);
@@ -52,10 +61,17 @@ final class EmbeddingService implements AutoCloseable {
     if (!answers.test(texts)) {
       return;
     }
+    lastCall =
+        exchange.getRequestURI() + " " + exchange.getRequestHeaders().getFirst("Authorization");
+    if (refuses.test(texts)) {
+      exchange.sendResponseHeaders(400, -1);
+      exchange.close();
+      return;
+    }
     embedded.addAll(texts);
     byte[] body =
         texts.stream()
-            .map(text -> "{\"embedding\":[%d,1]}".formatted(text.length()))
+            .map(text -> "{\"embedding\":[%d,%d]}".formatted(text.length(), second))
             .collect(Collectors.joining(",", "{\"data\":[", "]}"))
             .getBytes(UTF_8);
     exchange.sendResponseHeaders(200, body.length);

@@ -21,6 +21,7 @@ import io.vecraft.edge.GrpcStart;
 import io.vecraft.edge.audit.AuditSettings;
 import io.vecraft.edge.auth.KeyFile;
 import io.vecraft.edge.call.Health;
+import io.vecraft.edge.call.StandbyFiller;
 import io.vecraft.edge.embedding.EmbeddingPolicy;
 import io.vecraft.edge.embedding.EmbeddingProviders;
 import io.vecraft.edge.limits.Limit;
@@ -82,10 +83,7 @@ public record GatewayAssembly(
   public GatewayServer start(GatewaySettings settings, Metrics metrics, Tracing tracing) {
     warnIfOpen(settings);
     Limits limits = settings.limits();
-    var embeddings =
-        new EmbeddingProviders(
-            EmbeddingPolicy.of(settings.embeddingUrls(), settings.embeddingKeys(), limits),
-            settings.models());
+    EmbeddingProviders embeddings = embeddings(settings);
     return GatewayServer.start(
         config(settings),
         parts(
@@ -143,6 +141,24 @@ public record GatewayAssembly(
   private Eraser eraser() {
     var admin = new JournalCollectionAdmin(cluster, requestIds, levels);
     return new Eraser(cluster, requestIds, admin.levels(), archive, places);
+  }
+
+  private static EmbeddingProviders embeddings(GatewaySettings settings) {
+    return new EmbeddingProviders(
+        EmbeddingPolicy.of(settings.embeddingUrls(), settings.embeddingKeys(), settings.limits()),
+        settings.models());
+  }
+
+  /** Starts to fill standby embeddings. The caller closes it. */
+  public StandbyFiller startFiller(GatewaySettings settings) {
+    var admin = new JournalCollectionAdmin(cluster, requestIds, levels);
+    return new StandbyFiller(
+            cluster.catalogs()::current,
+            admin.standby(),
+            embeddings(settings),
+            store,
+            settings.limits())
+        .start();
   }
 
   /** Starts to delete the records that expire. The caller closes it. */

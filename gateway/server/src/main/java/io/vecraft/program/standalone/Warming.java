@@ -2,6 +2,7 @@ package io.vecraft.program.standalone;
 
 import io.vecraft.common.Threads;
 import io.vecraft.common.error.VecraftException;
+import io.vecraft.journal.api.Standby;
 import io.vecraft.journal.catalog.Catalog;
 import io.vecraft.journal.catalog.CatalogSource;
 import io.vecraft.proto.journal.CollectionDefinition;
@@ -247,7 +248,7 @@ final class Warming implements AutoCloseable {
       }
       return words
           ? gateway.aimAtWords(target.collection(), target.shard(), target.size())
-          : gateway.aim(definition.getName(), definition.getDimension());
+          : gateway.aim(definition.getName(), Standby.described(definition).getDimension());
     }
 
     private boolean canSearch(CollectionState collection) {

@@ -10,6 +10,7 @@ import io.vecraft.coordinator.read.QueryCoordinator;
 import io.vecraft.coordinator.read.QuerySpec;
 import io.vecraft.coordinator.read.ReadOptions;
 import io.vecraft.edge.GatewayServer;
+import io.vecraft.journal.api.Standby;
 import io.vecraft.journal.api.Tenants;
 import io.vecraft.program.assembly.GatewayAssembly;
 import io.vecraft.program.assembly.StoredWords;
@@ -186,7 +187,9 @@ final class WarmingGateway implements AutoCloseable {
     } else {
       return false;
     }
-    hasVectors = definition.getDimension() > 0 && aim(collection, definition.getDimension());
+    hasVectors =
+        definition.getDimension() > 0
+            && aim(collection, Standby.described(definition).getDimension());
     return true;
   }
 

@@ -1,5 +1,6 @@
 package io.vecraft.journal.archive;
 
+import io.vecraft.journal.api.Embedding;
 import io.vecraft.journal.catalog.Partitions;
 import io.vecraft.journal.catalog.ShardHomes;
 import io.vecraft.journal.catalog.ShardSplits;
@@ -38,6 +39,20 @@ final class StateRecords {
           || ShardHomes.partitions(placement).anyMatch(p -> p == partition);
     }
 
+    /** A value that was attached to a version may be of a column that SYSTEM defines only later. */
+    Upsert withColumns(Upsert record) {
+      if (collection.getDefinition().getLastColumn() == 0) {
+        return record;
+      }
+      Upsert.Builder described = record.toBuilder();
+      for (Embedding one : Embedding.all(collection.getDefinition())) {
+        described.getNamedVectorsBuilderList().stream()
+            .filter(value -> value.getName().equals(one.name()))
+            .forEach(value -> value.setColumn(one.column()));
+      }
+      return described.build();
+    }
+
     int root() {
       return ShardSplits.root(placement);
     }
@@ -72,7 +87,8 @@ final class StateRecords {
     Record.Builder record = Record.newBuilder().setStamp(stamp).setClosed(stamp);
     while (hasNext() && cursors.element().stamp() == stamp) {
       Cursor cursor = cursors.remove();
-      record.addOperations(cursor.shard.operation().setUpsert(cursor.take()));
+      record.addOperations(
+          cursor.shard.operation().setUpsert(cursor.shard.withColumns(cursor.take())));
       resume(cursor);
     }
     return record;

@@ -168,6 +168,19 @@ class HealingTest {
   }
 
   @Test
+  void aFullBackupKeepsVectorsThatWereAttachedToOlderVersions() {
+    try (var life = new Life(SEED)) {
+      life.journal.fillStandby();
+      life.journal.fillStandby();
+      PARTITIONS.data().forEach(life::cut);
+      life.archive();
+      life.heal();
+      assertThat(life.fullBackups).isEqualTo(1);
+      life.assertRestored(life.point().mark().stamp());
+    }
+  }
+
+  @Test
   void aDamagedObjectAfterAGapDoesNotPreventHealing() {
     try (var life = new Life(SEED)) {
       life.write(60);

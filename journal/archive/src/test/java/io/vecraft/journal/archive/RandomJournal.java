@@ -2,6 +2,7 @@ package io.vecraft.journal.archive;
 
 import com.google.protobuf.ByteString;
 import io.vecraft.journal.api.RequestParts;
+import io.vecraft.journal.api.Standby;
 import io.vecraft.journal.api.Tenants;
 import io.vecraft.journal.archive.format.LogWriter;
 import io.vecraft.journal.archive.format.Mark;
@@ -190,6 +191,9 @@ final class RandomJournal implements AutoCloseable {
   private void alter(CollectionState collection) {
     CollectionDefinition.Builder changed =
         collection.getDefinition().toBuilder().setTimeTravelWindowS(windowS());
+    if (collection.getId() % 4 == 1 && !changed.hasStandby()) {
+      withStandby(changed);
+    }
     if (changed.containsIndexes("n")) {
       changed.removeIndexes("n");
     } else {
@@ -212,6 +216,40 @@ final class RandomJournal implements AutoCloseable {
                 AlterCollection.newBuilder()
                     .setCollectionId(collection.getId())
                     .setDefinition(changed)));
+  }
+
+  private CollectionDefinition.Builder withStandby(CollectionDefinition.Builder definition) {
+    definition
+        .getStandbyBuilder()
+        .setJson("{}")
+        .getColumnBuilder()
+        .setNumber(1)
+        .setDimension(1)
+        .setMetric("l2")
+        .setSinceStamp(stamps.getLast() + 1);
+    return definition.setEmbeddingJson("{}").setLastColumn(1);
+  }
+
+  /** Writes a record into a new collection, which then gets a standby embedding and fills it. */
+  void fillStandby() {
+    long id = create();
+    String record = id(collection(id), 0);
+    var write = Operation.newBuilder().setCollectionId(id).setShardEpoch(1);
+    Operation upsert =
+        placed(write.setUpsert(Upsert.newBuilder().setId(record).setVector(number(1))));
+    append(partition(upsert), List.of(upsert));
+    system(
+        Operation.newBuilder()
+            .setAlterCollection(
+                AlterCollection.newBuilder()
+                    .setCollectionId(id)
+                    .setDefinition(withStandby(collection(id).getDefinition().toBuilder()))));
+    write
+        .getEmbedBuilder()
+        .setId(record)
+        .setIfVersion(version(id, record))
+        .setValue(Standby.of(collection(id).getDefinition()).orElseThrow().own(number(2)));
+    append(partition(upsert), List.of(write.build()));
   }
 
   /** One request that writes the same record several times, each in a part of its own. */
@@ -335,9 +373,9 @@ final class RandomJournal implements AutoCloseable {
               .setId(id)
               .setIfVersion(read.get(Math.max(0, read.size() - 1 - sweeps.nextInt(3) / 2)))
               .setValue(
-                  NamedVector.newBuilder()
-                      .setName("image")
-                      .setDense(number(collection.getId() % 4 == 1 ? sweeps.nextInt(1, 99) : 0))));
+                  Standby.of(collection.getDefinition())
+                      .map(standby -> standby.own(number(sweeps.nextInt(1, 99))))
+                      .orElse(NamedVector.getDefaultInstance())));
     }
     return placed(operation);
   }

@@ -7,6 +7,7 @@ import static io.vecraft.common.error.ErrorCode.NOT_FOUND;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
 import io.vecraft.journal.api.FeatureLevels;
+import io.vecraft.journal.api.Standby;
 import io.vecraft.proto.journal.AccessSnapshot;
 import io.vecraft.proto.journal.ApiKey;
 import io.vecraft.proto.journal.BeginSplit;
@@ -191,7 +192,11 @@ public final class Catalog {
 
   private Catalog alter(long id, CollectionDefinition definition, long at) {
     return with(
-        List.of(require(id).toBuilder().setDefinition(definition).setSchemaStamp(at).build()));
+        List.of(
+            require(id).toBuilder()
+                .setDefinition(Standby.stamped(definition, at))
+                .setSchemaStamp(at)
+                .build()));
   }
 
   private Catalog drop(long id) {

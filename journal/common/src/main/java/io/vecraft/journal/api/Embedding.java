@@ -38,6 +38,9 @@ public record Embedding(String json, EmbeddingColumn column) {
 
   /** The embeddings that every write computes, the serving one first. */
   public static List<Embedding> all(CollectionDefinition definition) {
+    if (definition.hasStandby()) {
+      return List.of(serving(definition), Standby.of(definition).orElseThrow());
+    }
     return definition.getEmbeddingJson().isEmpty() ? List.of() : List.of(serving(definition));
   }
 
@@ -55,19 +58,13 @@ public record Embedding(String json, EmbeddingColumn column) {
     var stored = new HashMap<>(definition.getVectorsMap());
     all(definition).stream()
         .filter(Embedding::isColumn)
-        .forEach(one ->
-            stored.put(
-                one.name(),
-                one.vector().toBuilder()
-                    .setKind(KIND)
-                    .setSinceStamp(one.column.getSinceStamp())
-                    .build()));
+        .forEach(one -> stored.put(one.name(), one.stored()));
     return stored;
   }
 
   /** The name under which shards have the vector that a request names. */
   public static String storedName(String name, CollectionDefinition definition) {
-    return name.isEmpty() ? nameOf(definition.getEmbeddingColumn()) : name;
+    return name.isEmpty() ? nameOf(Standby.requireKept(definition).getEmbeddingColumn()) : name;
   }
 
   /**
@@ -75,8 +72,11 @@ public record Embedding(String json, EmbeddingColumn column) {
    * is the settings, which earlier releases compare.
    */
   public static String key(CollectionDefinition definition) {
-    return hasColumns(definition)
-        ? all(definition).stream().map(one -> one.json + one.name()).collect(Collectors.joining())
+    return hasColumns(definition) || definition.getSwitchesCount() > 0
+        ? Standby.lastSwitch(definition)
+            + all(definition).stream()
+                .map(one -> one.json + one.name())
+                .collect(Collectors.joining())
         : definition.getEmbeddingJson();
   }
 
@@ -95,6 +95,11 @@ public record Embedding(String json, EmbeddingColumn column) {
 
   public boolean isColumn() {
     return column.getNumber() != 0;
+  }
+
+  /** Its entry among the {@link #storedVectors}. */
+  public VectorDefinition stored() {
+    return vector().toBuilder().setKind(KIND).setSinceStamp(column.getSinceStamp()).build();
   }
 
   /** What each of its vectors is. */

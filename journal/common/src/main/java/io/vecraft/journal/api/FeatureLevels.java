@@ -176,6 +176,9 @@ public final class FeatureLevels {
   }
 
   private static Need ofFields(CollectionDefinition definition) {
+    if (definition.getLastColumn() != 0) {
+      return new Need(DOCUMENTS, "a standby embedding", "standby_embedding");
+    }
     if (definition.hasEmbeddingColumn()) {
       return new Need(DOCUMENTS, "an embedding with passages", "embedding.passages");
     }

@@ -110,6 +110,10 @@ final class CollectionPlan {
       return new Create(definition(spec, pool));
     }
     JsonNode is = withLayout(spec, present.get());
+    if (spec.texts().isPresent()) {
+      // The dimension follows the model, which ModelChange brings about.
+      is = is.<ObjectNode>deepCopy().put("dimension", vector(spec).dimension());
+    }
     String owned = is.path("owner").asText("");
     if (!owned.equals(owner)) {
       return new Refuse(
@@ -147,9 +151,8 @@ final class CollectionPlan {
         return setting.fixedAs();
       }
     }
-    Optional<String> embedding = EmbeddingPlan.difference(spec.texts(), is.path("embedding"));
-    if (embedding.isPresent()) {
-      return embedding;
+    if (spec.texts().isPresent() != is.has("embedding")) {
+      return Optional.of("the embedding");
     }
     return new TreeMap<>(spec.schema())
         .entrySet().stream()

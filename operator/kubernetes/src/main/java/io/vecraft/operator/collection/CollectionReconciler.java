@@ -2,6 +2,7 @@ package io.vecraft.operator.collection;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.javaoperatorsdk.operator.api.config.informer.InformerEventSourceConfiguration;
 import io.javaoperatorsdk.operator.api.reconciler.Cleaner;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
@@ -153,7 +154,20 @@ public final class CollectionReconciler implements Reconciler<Collection>, Clean
         return;
       }
     }
-    report.applied(present);
+    Optional<ObjectNode> step =
+        present
+            .flatMap(is -> ModelChange.next(resource.getSpec(), is))
+            .flatMap(ModelChange::change);
+    if (step.isEmpty()) {
+      report.applied(present);
+    } else if (!report.repeatsConflict()) {
+      try {
+        gateway.alter(name, step.get());
+        report.applied(gateway.describe(name));
+      } catch (GatewayException e) {
+        report.modelRefused(present.orElseThrow(), String.valueOf(e.getMessage()));
+      }
+    }
   }
 
   private static UpdateControl<Collection> control(Collection resource, CollectionStatus status) {
@@ -163,7 +177,9 @@ public final class CollectionReconciler implements Reconciler<Collection>, Clean
             : UpdateControl.patchStatus(fresh(resource, status));
     boolean ready =
         status.condition(CollectionReport.READY).filter(ConditionState::holds).isPresent();
-    return ready ? control : control.rescheduleAfter(SOON);
+    boolean progressing =
+        status.condition(CollectionReport.PROGRESSING).filter(ConditionState::holds).isPresent();
+    return ready && !progressing ? control : control.rescheduleAfter(SOON);
   }
 
   /** Only the part of the resource that the operator owns: its status. */

@@ -3,6 +3,7 @@ package io.vecraft.operator.collection;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vecraft.crd.collection.Collection;
 import io.vecraft.crd.collection.CollectionStatus;
+import io.vecraft.crd.common.ConditionState;
 import io.vecraft.crd.common.ConditionStatus;
 import io.vecraft.operator.engine.GatewayException;
 import io.vecraft.operator.status.Conditions;
@@ -16,6 +17,7 @@ final class CollectionReport {
   static final String READY = "Ready";
   static final String REACHABLE = "Reachable";
   static final String APPLIED = "Applied";
+  static final String PROGRESSING = "Progressing";
 
   private final Collection resource;
   private final Conditions conditions;
@@ -70,6 +72,42 @@ final class CollectionReport {
    * @param present its description; empty while a new collection has none
    */
   void applied(Optional<JsonNode> present) {
+    serves(present);
+    Optional<ModelChange> pending = present.flatMap(is -> ModelChange.next(resource.getSpec(), is));
+    if (pending.isPresent()) {
+      conditions.add(APPLIED, false, "ChangingModel", pending.get().message());
+      conditions.add(PROGRESSING, true, "ChangingModel", pending.get().message());
+      return;
+    }
+    conditions.add(APPLIED, true, "Applied", "the collection matches its resource");
+    if (resource.getSpec().texts().isPresent()) {
+      conditions.add(PROGRESSING, false, "Applied", "no change of the model is in progress");
+    }
+  }
+
+  /** A step of a change of the model has failed; the collection serves as before. */
+  void modelRefused(JsonNode present, String why) {
+    serves(Optional.of(present));
+    conditions.add(APPLIED, false, "Refused", why);
+    conditions.add(PROGRESSING, true, "Refused", why);
+  }
+
+  /**
+   * Repeats the conflict that an earlier release reported for another embedding, until the resource
+   * is edited: an upgrade of the operator must not embed a whole collection.
+   */
+  boolean repeatsConflict() {
+    Optional<ConditionState> earlier =
+        Optional.ofNullable(resource.getStatus())
+            .flatMap(status -> status.condition(APPLIED))
+            .filter(c ->
+                c.reason().equals("Conflict")
+                    && c.observedGeneration() == resource.getMetadata().getGeneration());
+    earlier.ifPresent(c -> refused(c.reason(), c.message()));
+    return earlier.isPresent();
+  }
+
+  private void serves(Optional<JsonNode> present) {
     // Splits make a collection have more shards than it declares, and for a while fewer.
     int actual = present.map(p -> p.path("shard_states").size()).orElse(0);
     int shards = actual == 0 ? resource.getSpec().shards() : actual;
@@ -81,7 +119,6 @@ final class CollectionReport {
         served >= shards ? "Ready" : "Opening",
         "%d of %d shards have a replica".formatted(served, shards));
     reachable();
-    conditions.add(APPLIED, true, "Applied", "the collection matches its resource");
   }
 
   private void reachable() {

@@ -7,7 +7,10 @@ import io.vecraft.crd.cluster.GatewayEmbeddingSpec;
 import io.vecraft.crd.cluster.GatewaySpec;
 import io.vecraft.crd.collection.EmbeddingSpec;
 import io.vecraft.crd.collection.ModelOptionsSpec;
+import io.vecraft.crd.collection.PassagesSpec;
 import io.vecraft.operator.engine.EmbeddingKeys;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -16,6 +19,8 @@ import java.util.Set;
  * embeddings unchanged, except that they complete those of local models.
  */
 final class EmbeddingPlan {
+  private static final List<String> ADDRESS = List.of("url", "api_key_ref");
+
   private EmbeddingPlan() {}
 
   /** The embedding in the gateways' format, without default values. */
@@ -24,13 +29,19 @@ final class EmbeddingPlan {
         JsonNodeFactory.instance
             .objectNode()
             .put("provider", spec.provider().text())
-            .put("dimension", dimension);
+            .put("dimension", Objects.requireNonNullElse(spec.dimension(), dimension));
     spec.service().ifPresent(url -> definition.put("url", url));
     spec.modelName().ifPresent(model -> definition.put("model", model));
     spec.keyEntry()
         .ifPresent(entry -> definition.put("api_key_ref", EmbeddingKeys.reference(entry)));
     if (spec.sendDimension()) {
       definition.put("send_dimension", true);
+    }
+    PassagesSpec passages = spec.passages();
+    if (passages != null && passages.tokens() != null) {
+      definition.putObject("passages").put("tokens", passages.tokens());
+    } else if (passages != null) {
+      definition.put("passages", true);
     }
     return definition.setAll(options(spec));
   }
@@ -65,38 +76,37 @@ final class EmbeddingPlan {
   }
 
   /**
-   * The field that differs, by its name in the resource. The dimension is always that of the
-   * collection.
-   *
-   * @param is the embedding in the gateway's description; missing if it has none
+   * Whether a described embedding is the wanted {@link #definition}, perhaps at another address.
    */
-  static Optional<String> difference(Optional<EmbeddingSpec> spec, JsonNode is) {
-    if (spec.isEmpty() || is.isMissingNode()) {
-      return spec.isEmpty() && is.isMissingNode() ? Optional.empty() : Optional.of("the embedding");
-    }
-    EmbeddingSpec wanted = spec.get();
-    if (!text(is, "provider").equals(Optional.of(wanted.provider().text()))) {
-      return Optional.of("embedding.provider");
-    }
-    if (!text(is, "url").equals(wanted.service())) {
-      return Optional.of("embedding.url");
-    }
-    if (!text(is, "model").equals(wanted.modelName())) {
-      return Optional.of("embedding.model");
-    }
-    if (!text(is, "api_key_ref").equals(wanted.keyEntry().map(EmbeddingKeys::reference))) {
-      return Optional.of("embedding.apiKey");
-    }
-    if (options(wanted).propertyStream().anyMatch(o -> !has(is, o.getKey(), o.getValue()))) {
-      return Optional.of("embedding.options");
-    }
-    return is.path("send_dimension").asBoolean(false) == wanted.sendDimension()
-        ? Optional.empty()
-        : Optional.of("embedding.sendDimension");
+  static boolean hasModel(JsonNode is, JsonNode wanted) {
+    return is.has("passages") == wanted.has("passages")
+        && is.path("send_dimension").asBoolean() == wanted.has("send_dimension")
+        && wanted
+            .propertyStream()
+            .filter(setting -> !ADDRESS.contains(setting.getKey()))
+            .allMatch(setting -> has(is, setting.getKey(), setting.getValue()));
+  }
+
+  /** The same with its address and key. */
+  static boolean matches(JsonNode is, JsonNode wanted) {
+    return hasModel(is, wanted)
+        && ADDRESS.stream().allMatch(name -> is.path(name).equals(wanted.path(name)));
+  }
+
+  /** The change that gives a service the wanted address and key. */
+  static ObjectNode address(JsonNode wanted) {
+    ObjectNode change = JsonNodeFactory.instance.objectNode();
+    ADDRESS.forEach(name -> change.set(name, wanted.get(name)));
+    return change;
   }
 
   /** A stored embedding omits some options where they have no effect. */
   private static boolean has(JsonNode is, String option, JsonNode value) {
+    if (option.equals("passages")) {
+      int most = is.path("max_tokens").asInt(Integer.MAX_VALUE);
+      return !value.has("tokens")
+          || is.at("/passages/tokens").asInt() == Math.min(most, value.get("tokens").asInt());
+    }
     if (is.has(option)) {
       return is.get(option).equals(value);
     }
@@ -112,9 +122,5 @@ final class EmbeddingPlan {
   private static boolean poolsPrefix(JsonNode is) {
     return Set.of("mean", "max").contains(is.path("pooling").asText())
         && !(is.path("query_prefix").asText() + is.path("document_prefix").asText()).isEmpty();
-  }
-
-  private static Optional<String> text(JsonNode is, String name) {
-    return Optional.ofNullable(is.path(name).textValue());
   }
 }

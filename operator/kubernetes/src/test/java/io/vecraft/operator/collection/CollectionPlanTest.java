@@ -13,6 +13,7 @@ import io.vecraft.crd.cluster.GatewaySpec;
 import io.vecraft.crd.collection.Collection;
 import io.vecraft.crd.collection.CollectionSpec;
 import io.vecraft.operator.collection.CollectionPlan.Action;
+import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -39,7 +40,13 @@ class CollectionPlanTest {
 
   private static Action plan(String more, String present) throws Exception {
     JsonNode is = new ObjectMapper().readTree(present);
-    return CollectionPlan.of(spec(more), OWNER, "shared", Optional.of(is));
+    Action action = CollectionPlan.of(spec(more), OWNER, "shared", Optional.of(is));
+    return action instanceof CollectionPlan.Nothing
+        ? ModelChange.next(spec(more), is)
+            .flatMap(ModelChange::change)
+            .<Action>map(CollectionPlan.Alter::new)
+            .orElse(action)
+        : action;
   }
 
   @Test
@@ -167,6 +174,59 @@ class CollectionPlanTest {
     return PRESENT.replace("\"owner\"", "\"embedding\":{" + embedding + "},\"owner\"");
   }
 
+  private static void assertChanges(Action action, String field) {
+    assertThat(((CollectionPlan.Alter) action).change().fieldNames())
+        .toIterable()
+        .containsExactly(field);
+  }
+
+  @Test
+  void aModelIsPreparedSwitchedToAndItsPredecessorRemovedUnlessItIsKept() throws Exception {
+    String old = "{\"provider\":\"hashing\",\"dimension\":8}";
+    String next =
+        "{\"provider\":\"hashing\",\"dimension\":3,\"passages\":{\"tokens\":256,\"revision\":1}}";
+    String wanted = ", schema: {year: integer}, embedding: {provider: Hashing, passages: {}}";
+    String both =
+        PRESENT.replace(
+            "\"dimension\":3",
+            "\"dimension\":8,\"embedding\":%s,\"standby_embedding\":%s,\"standby\":{\"ready\":%s}");
+
+    assertThat(plan(wanted, present("\"provider\":\"hashing\",\"dimension\":3")))
+        .asString()
+        .contains("standby_embedding", "\"passages\":true");
+    JsonNode filling =
+        new ObjectMapper()
+            .readTree(both.formatted(old, next, "false,\"missing\":7,\"error\":\"429\""));
+    assertThat(ModelChange.next(spec(wanted), filling))
+        .contains(new ModelChange(Optional.empty(), "the standby lacks 7 records: 429"));
+    assertThat(plan(wanted, both.formatted(old, next, true)))
+        .asString()
+        .contains("{\"embedding\":" + next);
+    assertThat(plan(wanted, both.formatted(next, old, true)))
+        .asString()
+        .contains("{\"standby_embedding\":null}");
+    assertThat(
+            plan(
+                wanted + ", standbyEmbedding: {provider: Hashing, dimension: 8}",
+                both.formatted(next, old, true)))
+        .isEqualTo(new CollectionPlan.Nothing());
+  }
+
+  @Test
+  void aConflictOfAnEarlierOperatorStartsNoChangeUntilTheResourceIsEdited() {
+    var resource = new Collection();
+    resource.setSpec(spec(", embedding: {provider: Hashing}"));
+    resource.getMetadata().setName("docs");
+    resource.getMetadata().setGeneration(1L);
+    var earlier = new CollectionReport(resource, Clock.systemUTC());
+    earlier.refused("Conflict", "embedding.provider differs");
+    resource.setStatus(earlier.status());
+
+    assertThat(new CollectionReport(resource, Clock.systemUTC()).repeatsConflict()).isTrue();
+    resource.getMetadata().setGeneration(2L);
+    assertThat(new CollectionReport(resource, Clock.systemUTC()).repeatsConflict()).isFalse();
+  }
+
   private static void assertConflict(Action action, String what) {
     assertThat(action)
         .isEqualTo(
@@ -222,7 +282,7 @@ class CollectionPlanTest {
   }
 
   @Test
-  void anotherEmbeddingIsAConflictByItsName() throws Exception {
+  void anotherModelIsPreparedAndAnotherAddressIsApplied() throws Exception {
     String hashing = "\"provider\":\"hashing\",\"dimension\":3";
     String openAi =
         """
@@ -233,15 +293,12 @@ class CollectionPlanTest {
     assertThat(plan(same, present(openAi))).isEqualTo(new CollectionPlan.Nothing());
     assertConflict(plan("", present(hashing)), "the embedding");
     assertConflict(plan(", embedding: {provider: Hashing}", PRESENT), "the embedding");
-    assertConflict(plan(same, present(hashing)), "embedding.provider");
-    assertConflict(plan(same.replace("/v1", "/v2"), present(openAi)), "embedding.url");
-    assertConflict(plan(same.replace("model: m", "model: n"), present(openAi)), "embedding.model");
-    assertConflict(
-        plan(same.replace("apiKey: e", "apiKey: f"), present(openAi)), "embedding.apiKey");
-    assertConflict(
-        plan(OPEN_AI.formatted(", sendDimension: true"), present(openAi)), "embedding.apiKey");
-    assertConflict(
-        plan(OPEN_AI.formatted(", apiKey: e"), present(openAi)), "embedding.sendDimension");
+    assertChanges(plan(same, present(hashing)), "standby_embedding");
+    assertChanges(plan(same.replace("/v1", "/v2"), present(openAi)), "embedding");
+    assertChanges(plan(same.replace("model: m", "model: n"), present(openAi)), "standby_embedding");
+    assertChanges(plan(same.replace("apiKey: e", "apiKey: f"), present(openAi)), "embedding");
+    assertChanges(plan(OPEN_AI.formatted(", sendDimension: true"), present(openAi)), "embedding");
+    assertChanges(plan(OPEN_AI.formatted(", apiKey: e"), present(openAi)), "standby_embedding");
   }
 
   @Test
@@ -261,7 +318,7 @@ class CollectionPlanTest {
             """);
     assertThat(plan(wanted.formatted(", maxTokens: 256"), completed))
         .isEqualTo(new CollectionPlan.Nothing());
-    assertConflict(plan(wanted.formatted(", maxTokens: 128"), completed), "embedding.options");
+    assertChanges(plan(wanted.formatted(", maxTokens: 128"), completed), "standby_embedding");
 
     String idle =
         ", includePrompt: true, doLowerCase: false, truncationSide: right, truncateDim: 3";
@@ -272,7 +329,7 @@ class CollectionPlanTest {
             "doLowerCase: true",
             "truncationSide: left",
             "truncateDim: 2")) {
-      assertConflict(plan(wanted.formatted(", " + option), completed), "embedding.options");
+      assertChanges(plan(wanted.formatted(", " + option), completed), "standby_embedding");
     }
     String rare = wanted.formatted(", includePrompt: false, truncationSide: left");
     String sent = "\"include_prompt\":false,\"truncation_side\":\"left\"";

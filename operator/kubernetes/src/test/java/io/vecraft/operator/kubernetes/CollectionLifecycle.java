@@ -28,6 +28,7 @@ record CollectionLifecycle(KubernetesClient client, String namespace) {
                 spec:
                   cluster: main
                   vector: {dimension: 2}
+                  embedding: {provider: Hashing}
                   shards: 2
                   deletionPolicy: Delete
                 """
@@ -40,7 +41,8 @@ record CollectionLifecycle(KubernetesClient client, String namespace) {
               "POST",
               path + "/vectors",
               "",
-              "{\"vectors\":[{\"id\":\"a\",\"vector\":[1,2]},{\"id\":\"b\",\"vector\":[2,1]}]}")
+              "{\"vectors\":[{\"id\":\"a\",\"vector\":[1,2],\"metadata\":{\"text\":\"one\"}}"
+                  + ",{\"id\":\"b\",\"vector\":[2,1],\"metadata\":{\"text\":\"two\"}}]}")
           .ok();
       patch(Collection.class, "notes", "{\"schema\":{\"year\":\"integer\"},\"replicas\":3}");
       await(
@@ -52,6 +54,28 @@ record CollectionLifecycle(KubernetesClient client, String namespace) {
                 && told.at("/shard_states/1/replicas").size() == 3
                 && collectionIs(true);
           });
+      patch(
+          Collection.class,
+          "notes",
+          "{\"vector\":{\"dimension\":16},\"embedding\":{\"passages\":{}}}");
+      await(
+          "the new model serves, and the former one is removed",
+          () -> {
+            JsonNode told = rest.get(path).ok();
+            return told.path("dimension").asInt() == 16
+                && !told.has("standby")
+                && collectionIs(true);
+          });
+      assertThat(
+              rest.send(
+                      "POST",
+                      path + "/search",
+                      "",
+                      "{\"text\":\"two\",\"consistency_level\":\"strong\"}")
+                  .ok()
+                  .at("/results/0/passages/0/text")
+                  .asText())
+          .isEqualTo("two");
       JsonNode count =
           rest.send("POST", path + "/vectors/count", "", "{\"consistency_level\":\"strong\"}").ok();
       assertThat(count.path("count").asInt()).as("%s", count).isEqualTo(2);

@@ -118,13 +118,17 @@ class DefinitionsTest {
           policy-everything | {"roles":null,"groups":[]} |
           collection-everything | {"cluster":"other"} | cluster cannot be changed
           collection-everything | {"name":"other"} | the name of a collection cannot be changed
-          collection-everything | {"vector":{"metric":"dot"}} | dimension, metric and encoding cannot be changed
+          collection-everything | {"vector":{"metric":"dot"}} | metric and encoding cannot be changed
+          collection-vector-alone | {"vector":{"dimension":5}} | the dimension can only change with an embedding
+          collection-vector-alone | {"standbyEmbedding":{"provider":"Hashing"}} | standbyEmbedding needs embedding
+          collection-everything | {"embedding":{"dimension":5}} | embedding.dimension must equal vector.dimension
+          collection-everything | {"standbyEmbedding":{"provider":"Hashing","dimension":5,"passages":{}}} |
           collection-everything | {"shards":2} | the number of shards can only grow
           collection-everything | {"index":{"m":16}} | m cannot be changed
-          collection-everything | {"embedding":{"model":"other"}} | embedding cannot be added, changed or removed
-          collection-everything | {"embedding":{"sendDimension":null}} | embedding cannot be added, changed or removed
-          collection-everything | {"embedding":null} | embedding cannot be added, changed or removed
-          collection-vector-alone | {"embedding":{"provider":"Hashing"}} | embedding cannot be added, changed or removed
+          collection-everything | {"embedding":{"model":"other"},"vector":{"dimension":5}} |
+          collection-everything | {"embedding":{"sendDimension":null}} |
+          collection-everything | {"embedding":null} | embedding cannot be added or removed
+          collection-vector-alone | {"embedding":{"provider":"Hashing"}} | embedding cannot be added or removed
           collection-texts | {"vector":{"dimension":3}} | vector cannot be added or removed
           collection-texts | {"textFields":{"title":null}} | text fields cannot be removed
           collection-texts | {"vectors":{"image":null}} | named vectors cannot be removed

@@ -114,7 +114,8 @@ final class WireQueries {
             .setMaxStalenessMs(options.maxStalenessMs())
             .setMinRequiredStamp(options.minRequiredStamp())
             .setSessionStamp(options.sessionStamp())
-            .setAllowPartial(options.allowPartial());
+            .setAllowPartial(options.allowPartial())
+            .setStandby(options.standby());
     options.asOf().ifPresent(wire::setAsOf);
     options.aliases().granted().ifPresent(allowances -> wire.setGranted(toWire(allowances)));
     wire.putAllEmbeddings(options.aliases().embeddings());
@@ -143,7 +144,8 @@ final class WireQueries {
             options.getEmbeddingsMap()),
         options.hasTenant()
             ? Optional.of(Tenants.check(options.getTenant(), "tenant"))
-            : Optional.empty());
+            : Optional.empty(),
+        options.getStandby());
   }
 
   private static Granted toWire(List<Allowance> allowances) {

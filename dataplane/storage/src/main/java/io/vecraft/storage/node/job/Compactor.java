@@ -163,7 +163,7 @@ public final class Compactor {
     if (stop.getAsBoolean() || !replica.isSelfContained(state)) {
       return false;
     }
-    boolean newGraph = state.vectors().needsNewGraph(stop);
+    boolean newGraph = state.holdsRemovedEmbedding() || state.vectors().needsNewGraph(stop);
     long before = state.compacted().stamp();
     Horizon reached = replica.horizon();
     Horizon horizon = new Horizon(Math.max(before, reached.versions()), reached.outcomes());

@@ -7,6 +7,7 @@ import io.vecraft.index.vector.Quantization;
 import io.vecraft.index.vector.VectorIndexConfig;
 import io.vecraft.journal.api.AutoLayout;
 import io.vecraft.journal.api.Embedding;
+import io.vecraft.journal.api.Standby;
 import io.vecraft.proto.journal.CollectionDefinition;
 import io.vecraft.proto.journal.TextField;
 import io.vecraft.proto.journal.VectorDefinition;
@@ -26,6 +27,7 @@ import java.util.Map;
  * @param textFields by path in the metadata
  * @param indexes those fields of {@code schema} by which earlier rows are indexed too
  * @param vectorDroppedAfter as the definition has it
+ * @param dropsDefaultVector whether the column of another embedding has replaced it for good
  */
 public record ShardShape(
     VectorIndexConfig vectors,
@@ -34,7 +36,8 @@ public record ShardShape(
     Map<String, VectorDefinition> named,
     Map<String, TextField> textFields,
     MetadataSchema indexes,
-    long vectorDroppedAfter) {
+    long vectorDroppedAfter,
+    boolean dropsDefaultVector) {
   static final int DIMENSION_MAX = 1 << 16;
   private static final int M_DEFAULT = 16;
   private static final int EF_CONSTRUCTION_DEFAULT = 100;
@@ -74,13 +77,21 @@ public record ShardShape(
         Embedding.storedVectors(definition),
         definition.getTextFieldsMap(),
         MetadataSchema.of(definition.getIndexesMap()),
-        definition.getVectorDroppedAfter());
+        definition.getVectorDroppedAfter(),
+        Standby.dropsDefaultVector(definition));
   }
 
   /** The same with other declared fields. */
   public ShardShape with(MetadataSchema other) {
     return new ShardShape(
-        vectors, other, automatic, named, textFields, indexes, vectorDroppedAfter);
+        vectors,
+        other,
+        automatic,
+        named,
+        textFields,
+        indexes,
+        vectorDroppedAfter,
+        dropsDefaultVector);
   }
 
   /** The same for the index of a named dense vector. */
@@ -95,11 +106,19 @@ public record ShardShape(
             vectors.maxVectors(),
             vectors.layout());
     return new ShardShape(
-        config, schema, automatic, named, textFields, indexes, vectorDroppedAfter);
+        config,
+        schema,
+        automatic,
+        named,
+        textFields,
+        indexes,
+        vectorDroppedAfter,
+        dropsDefaultVector);
   }
 
   /** The same without a choice of the node. */
   public ShardShape fixed() {
-    return new ShardShape(vectors, schema, false, named, textFields, indexes, vectorDroppedAfter);
+    return new ShardShape(
+        vectors, schema, false, named, textFields, indexes, vectorDroppedAfter, dropsDefaultVector);
   }
 }

@@ -358,7 +358,7 @@ public final class ShardReads {
             .putLong(rows.begin(row))
             .putInt(version.metadata().length)
             .putBytes(version.metadata());
-    if (rows.ordinal(row) != NONE) {
+    if (state.defaultOrdinal(row) != NONE) {
       for (float number : vectors.read(rows.ordinal(row))) {
         hasher.putInt(Float.floatToRawIntBits(number));
       }
@@ -375,7 +375,7 @@ public final class ShardReads {
 
   private RecordView view(int row, Include include, long stamp) {
     PayloadLog.Version version = payloads.version(rows.payload(row));
-    boolean vector = include.vector() && rows.ordinal(row) != NONE;
+    boolean vector = include.vector() && state.defaultOrdinal(row) != NONE;
     return new RecordView(
         version.text(),
         rows.begin(row),

@@ -97,7 +97,7 @@ public final class RowCopier {
   }
 
   private int ordinal(int row, int before) {
-    int ordinal = from.rows().ordinal(row);
+    int ordinal = from.defaultOrdinal(row);
     if (ordinal == NONE) {
       return NONE;
     }

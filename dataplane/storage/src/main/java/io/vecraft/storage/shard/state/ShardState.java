@@ -1,5 +1,7 @@
 package io.vecraft.storage.shard.state;
 
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
 import io.vecraft.index.filter.MetadataSchema;
 import io.vecraft.index.memory.Releasable;
 import io.vecraft.index.metadata.MetadataException;
@@ -177,7 +179,7 @@ public final class ShardState implements AutoCloseable {
    */
   public void defineVectors(CollectionDefinition definition) {
     Map<String, VectorDefinition> stored = Embedding.storedVectors(definition);
-    if (stored.size() > named.size() || definition.getVectorDroppedAfter() != 0) {
+    if (!stored.isEmpty() || definition.getVectorDroppedAfter() != 0) {
       named.defineNames(stored, definition.getVectorDroppedAfter(), shape);
     }
   }
@@ -325,6 +327,7 @@ public final class ShardState implements AutoCloseable {
           int before = newest == NONE ? NONE : rows.ordinal(newest);
           ordinal = vectors.storeUnlessSame(before, upsert.getVector());
         }
+        named.defineEarly(upsert.getNamedVectorsList(), shape);
         named.assign(recordStamp, newest, upsert.getNamedVectorsList(), /* keepOthers= */ false);
         RowKind kind = exists ? RowKind.REPLACED : RowKind.CREATED;
         version(position, kind, recordId, upsert.getMetadata().toByteArray(), newest, ordinal);
@@ -482,8 +485,32 @@ public final class ShardState implements AutoCloseable {
     return unlinked;
   }
 
+  /** The ordinal of a row's default vector, or none; that of a removed embedding counts as none. */
+  public int defaultOrdinal(int row) {
+    return shape.dropsDefaultVector() ? NONE : rows.ordinal(row);
+  }
+
+  /** Whether a compaction would free the vectors of a removed embedding. */
+  public boolean holdsRemovedEmbedding() {
+    return (shape.dropsDefaultVector() && vectors.size() > 0) || named.holdsDroppedPassages();
+  }
+
+  /** Refuses a read that was planned before its embedding was removed: it would find nothing. */
+  public void requireEmbedding(String name) {
+    if (name.isEmpty()
+        ? shape.dropsDefaultVector()
+        : Embedding.namesColumn(name)
+            && shape.vectorDroppedAfter() != 0
+            && named.find(name).isEmpty()) {
+      throw new VecraftException(
+          ErrorCode.UNAVAILABLE,
+          "the embedding that the read uses has just been removed; try again");
+    }
+  }
+
   /** Which rows have the vector of that name; none if the name is unknown. */
   public IntPredicate hasVector(String name) {
+    requireEmbedding(name);
     if (name.equals(NamedVectors.DEFAULT)) {
       return row -> rows.ordinal(row) != NONE;
     }

@@ -1,5 +1,6 @@
 package io.vecraft.storage.shard.state;
 
+import io.vecraft.journal.api.Embedding;
 import io.vecraft.proto.journal.NamedVector;
 import io.vecraft.proto.journal.VectorDefinition;
 import io.vecraft.storage.read.NamedVectors;
@@ -104,6 +105,30 @@ public final class VectorColumns implements AutoCloseable {
     });
   }
 
+  /** Adds the columns of a full backup's values, which a replay meets before their definition. */
+  void defineEarly(List<NamedVector> values, ShardShape shape) {
+    for (int i = 0; i < values.size(); i++) {
+      NamedVector value = values.get(i);
+      if (value.getColumn().getSinceStamp() > droppedAfter && find(value.getName()).isEmpty()) {
+        VectorShape vector =
+            VectorShape.of(new Embedding("", value.getColumn()).stored()).orElseThrow();
+        add(VectorColumn.create(value.getName(), vector, shape, rows), shape);
+      }
+    }
+  }
+
+  /**
+   * No name of an embedding's column is used twice, and its values may be those of older versions.
+   */
+  private static boolean takes(VectorColumn column, long stamp) {
+    return stamp > column.shape().since() || column.values() instanceof PassageValues;
+  }
+
+  boolean holdsDroppedPassages() {
+    return dropped.stream()
+        .anyMatch(column -> column.values() instanceof PassageValues && column.slots().end() > 0);
+  }
+
   private void dropIf(Predicate<VectorColumn> isDropped) {
     columns.stream().filter(isDropped).forEach(dropped::add);
     columns = columns.stream().filter(isDropped.negate()).toList();
@@ -183,7 +208,7 @@ public final class VectorColumns implements AutoCloseable {
       long before = column.slots().slot(previous);
       long slot = keepOthers ? before : SlotTable.NONE;
       Optional<NamedVector> vector = NamedVectors.find(given, column.name());
-      if (vector.isPresent() && stamp > column.shape().since()) {
+      if (vector.isPresent() && takes(column, stamp)) {
         slot = column.values().store(vector.get(), before);
         if (slot == SlotTable.NONE && VectorKind.of(vector.get()).isPresent()) {
           LOG.warn("a value of vector {} does not fit its definition", column.name());
@@ -215,7 +240,7 @@ public final class VectorColumns implements AutoCloseable {
     var filled = new ArrayList<VectorColumn>(1);
     for (VectorColumn column : columns) {
       if (version != VersionTable.NONE
-          && stamp > column.shape().since()
+          && takes(column, rows.begin(version))
           && column.slots().slot(version) == SlotTable.NONE) {
         long slot =
             NamedVectors.find(given, column.name())

@@ -124,6 +124,7 @@ final class VectorTasks {
           ErrorCode.INVALID_ARGUMENT, "limit or ef of the task is out of range", "limit");
     }
     String name = task.getQuery().getVector().getName();
+    state.requireEmbedding(name);
     Optional<Filter> filter =
         task.hasFilter() ? Optional.of(WireFilters.fromWire(task.getFilter())) : Optional.empty();
     if (task.getQuery().hasExamples()) {

@@ -49,7 +49,7 @@ public final class ConsistencyOptions {
       paramLabel = "WHEN",
       converter = Moments.Last.class,
       description = "Read the past. " + Moments.HELP)
-  Optional<Long> asOf = Optional.empty();
+  public Optional<Long> asOf = Optional.empty();
 
   @Option(
       names = "--session-token",

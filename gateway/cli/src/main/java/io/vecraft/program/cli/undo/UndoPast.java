@@ -32,7 +32,8 @@ final class UndoPast {
   }
 
   States at(Target collection, List<String> ids, long stamp) {
-    return collection.asWritten(read(collection, ids, stamp));
+    States states = collection.asWritten(read(collection, ids, stamp));
+    return stamp < collection.embeddingSince() ? states.outdated() : states;
   }
 
   private States read(Target collection, List<String> ids, long stamp) {

@@ -48,9 +48,14 @@ final class UndoPlan {
 
   /** A collection of the running database, or one tenant of it. */
   record Target(
-      long id, String name, long created, Optional<DefaultExpiry> expiry, Optional<String> tenant) {
+      long id,
+      String name,
+      long created,
+      long embeddingSince,
+      Optional<DefaultExpiry> expiry,
+      Optional<String> tenant) {
     Target of(Optional<String> other) {
-      return new Target(id, name, created, expiry, other);
+      return new Target(id, name, created, embeddingSince, expiry, other);
     }
 
     UndoRecords records(RestClient api) {
@@ -137,6 +142,7 @@ final class UndoPlan {
               id,
               c.path("name").asText(),
               c.path("created").asLong(),
+              c.path("embedding_since").asLong(),
               DefaultExpiry.of(c),
               Optional.empty()));
       if (c.path("tenancy").asBoolean()) {
@@ -156,7 +162,7 @@ final class UndoPlan {
       long id = write.collection();
       Target collection =
           existing.getOrDefault(
-              id, new Target(id, "#" + id, 0, Optional.empty(), Optional.empty()));
+              id, new Target(id, "#" + id, 0, 0, Optional.empty(), Optional.empty()));
       // Expiry deletes records of several tenants in one request.
       Optional<String> tenant =
           Optional.of(Tenants.tenantOf(write.record())).filter(_ -> withTenancy.contains(id));
@@ -244,6 +250,9 @@ final class UndoPlan {
     Action action =
         !effect.before().exists() ? Action.DELETE : now.exists() ? Action.RESTORE : Action.RECREATE;
     var step = new Step(collection, id, action, effect.first(), now.version(), "");
+    if (effect.before().isOutdated() && effect.before().text().isEmpty()) {
+      return known(step.left("its vector is of an earlier embedding, and it has no text"));
+    }
     if (now.version() == effect.last() && !effect.interrupted()) {
       return known(step);
     }

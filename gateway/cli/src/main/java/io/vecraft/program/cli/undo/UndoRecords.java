@@ -40,6 +40,22 @@ record UndoRecords(RestClient api, String collection, Set<String> dropped) {
   record State(long version, String vector, String vectors, String passages, String metadata) {
     static final State ABSENT = new State(0, "", "{}", "", "{}");
 
+    /** In place of the vector of a record from before a switch of the embedding. */
+    private static final String OUTDATED = "outdated";
+
+    boolean isOutdated() {
+      return vector.equals(OUTDATED);
+    }
+
+    Optional<String> text() {
+      try {
+        return Optional.ofNullable(RestClient.JSON.readTree(metadata).path("text").textValue())
+            .filter(text -> !text.isBlank());
+      } catch (JsonProcessingException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+
     boolean exists() {
       return version != 0;
     }
@@ -47,7 +63,7 @@ record UndoRecords(RestClient api, String collection, Set<String> dropped) {
     boolean hasContentOf(State other) {
       try {
         return exists() == other.exists()
-            && vector.equals(other.vector)
+            && (isOutdated() || other.isOutdated() || vector.equals(other.vector))
             && vectors.equals(other.vectors)
             && RestClient.JSON.readTree(metadata).equals(RestClient.JSON.readTree(other.metadata));
       } catch (JsonProcessingException e) {
@@ -60,6 +76,16 @@ record UndoRecords(RestClient api, String collection, Set<String> dropped) {
   record States(Map<String, State> existing) {
     State of(String id) {
       return existing.getOrDefault(id, State.ABSENT);
+    }
+
+    /** The same with texts that have to be embedded again; a removed embedding shows no vectors. */
+    States outdated() {
+      var changed = new HashMap<>(existing);
+      changed.replaceAll((_, state) ->
+          state.vector().isEmpty() && state.text().isEmpty()
+              ? state
+              : new State(state.version(), State.OUTDATED, state.vectors(), "", state.metadata()));
+      return new States(changed);
     }
 
     States withoutDefault(DefaultExpiry expiry) {

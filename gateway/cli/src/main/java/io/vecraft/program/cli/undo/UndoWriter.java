@@ -106,7 +106,9 @@ final class UndoWriter {
   private static ObjectNode record(Step step, State before) {
     ObjectNode record = RestClient.object().put("id", step.id());
     if (before.exists()) {
-      if (!before.vector().isEmpty()) {
+      if (before.isOutdated()) {
+        record.put("text", before.text().orElseThrow());
+      } else if (!before.vector().isEmpty()) {
         record.putRawValue("vector", new RawValue(before.vector()));
       }
       if (!before.passages().isEmpty()) {

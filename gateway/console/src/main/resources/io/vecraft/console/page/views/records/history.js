@@ -30,7 +30,7 @@ const VERBS = { upsert: "Written", patch: "Changed", delete: "Deleted" };
  * @param {Version} latest
  */
 async function putBack(scope, id, version, successor, latest) {
-  /** @type {Partial<import("../../lib/types.js").Hit>} */
+  /** @type {Partial<import("../../lib/types.js").Hit> & {warnings?: {code: string}[]}} */
   let record = { metadata: version.metadata };
   if (vectorsOf(scope.collection).length > 0 || Object.keys(version.metadata ?? {}).length === 0) {
     // A history has no vectors, and empty metadata may be withheld. The last moment of the version is the one that stays readable longest.
@@ -41,8 +41,12 @@ async function putBack(scope, id, version, successor, latest) {
   // Without the field, the write would give the record a time of expiry that it never had.
   if (expiry?.length === 1 && valueAt(metadata, expiry) === undefined) metadata = { ...metadata, [expiry[0]]: null };
   const condition = latest.kind === "delete" ? { if_absent: true } : { if_version: latest.version };
-  const vector = record.vector?.length ? record.vector : undefined;
-  const { results } = await scope.write("vectors", { vectors: [{ id, metadata, vector, vectors: record.vectors ?? {}, ...condition }] });
+  // The vector of an earlier embedding would not fit the others, so the text is embedded again.
+  const outdated = record.warnings?.some((warning) => warning.code === "earlier_embedding");
+  const text = outdated && typeof metadata.text === "string" ? metadata.text : undefined;
+  if (outdated && !text && record.vector?.length) throw new Error("The vector of this version is of an earlier embedding, and it has no text to embed.");
+  const vector = !outdated && record.vector?.length ? record.vector : undefined;
+  const { results } = await scope.write("vectors", { vectors: [{ id, metadata, text, vector, vectors: record.vectors ?? {}, ...condition }] });
   requireWritten(results[0], "The record has changed meanwhile, so nothing was written. Look at its history again.");
 }
 

@@ -1,0 +1,182 @@
+package io.vecraft.coordinator.write;
+
+import io.vecraft.common.Deadline;
+import io.vecraft.coordinator.ClusterAccess;
+import io.vecraft.index.filter.Filter;
+import io.vecraft.index.filter.FilterParser;
+import io.vecraft.journal.api.Embedding;
+import io.vecraft.journal.api.TextFields;
+import io.vecraft.journal.catalog.ShardSplits;
+import io.vecraft.proto.journal.Append;
+import io.vecraft.proto.journal.CollectionDefinition;
+import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.Embed;
+import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.proto.journal.StandbyEmbedding;
+import io.vecraft.storage.read.Include;
+import io.vecraft.storage.read.RecordView;
+import io.vecraft.storage.read.ShardId;
+import io.vecraft.storage.read.ShardReader;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+
+/**
+ * What the filling of a standby embedding reads and writes. Records have their stored ids, so all
+ * tenants are covered. Calls block. Safe for concurrent use.
+ */
+public final class StandbyWriter {
+  private static final String PRINCIPAL = "standby";
+  private static final long STEP_MILLIS = 10_000;
+
+  private final ClusterAccess cluster;
+  private final Appender appender;
+  private final CollectionWriter collections;
+  private final RequestIds requestIds = RequestIds.secure();
+
+  StandbyWriter(ClusterAccess cluster, LevelGate levels, CollectionWriter collections) {
+    this.cluster = cluster;
+    this.appender = new Appender(cluster.journal(), levels);
+    this.collections = collections;
+  }
+
+  /** The value that was made of a record's text. */
+  public record Filled(String text, NamedVector value) {}
+
+  /** After this, no partition takes a write that was prepared without the standby. */
+  public void fence(CollectionState collection) {
+    collections.open(context(), collection);
+  }
+
+  /** How many records of a shard have the serving vector and lack the other. */
+  public long countMissing(CollectionState collection, int shard) {
+    Deadline deadline = Deadline.afterMillis(STEP_MILLIS);
+    return read(
+        collection,
+        shard,
+        deadline,
+        (reader, asOf) -> reader.count(lacking(collection), asOf, deadline));
+  }
+
+  /** The next of them by id, with their metadata. */
+  public List<RecordView> missing(
+      CollectionState collection, int shard, Optional<String> after, int limit) {
+    Deadline deadline = Deadline.afterMillis(STEP_MILLIS);
+    return read(
+        collection,
+        shard,
+        deadline,
+        (reader, asOf) ->
+            reader.scroll(lacking(collection), after, limit, asOf, Include.METADATA, deadline));
+  }
+
+  private static Optional<Filter> lacking(CollectionState collection) {
+    List<Embedding> both = Embedding.all(collection.getDefinition());
+    return Optional.of(
+        new Filter.And(
+            List.of(
+                new Filter.HasVector(both.getFirst().name()),
+                new Filter.Not(new Filter.HasVector(both.getLast().name())))));
+  }
+
+  /** Some records with a text and a vector of an embedding, as the shards have them. */
+  public List<RecordView> sample(
+      CollectionState collection, Embedding embedding, int limit, Deadline deadline) {
+    Optional<Filter> having =
+        Optional.of(
+            new Filter.And(
+                List.of(
+                    new Filter.HasVector(embedding.name()),
+                    FilterParser.fromSql(TextFields.DEFAULT + " IS NOT NULL"))));
+    return ShardSplits.serving(collection).stream()
+        .flatMap(shard ->
+            read(
+                collection,
+                shard.getShard(),
+                deadline,
+                (reader, asOf) ->
+                    reader.scroll(having, Optional.empty(), limit, asOf, Include.ALL, deadline))
+                .stream())
+        .limit(limit)
+        .toList();
+  }
+
+  /**
+   * Gives records of a shard their values, by id, if they still have these texts. Their versions
+   * are read only now, or a record whose other fields change often would never get its value.
+   */
+  public void attach(CollectionState collection, int shard, Map<String, Filled> values) {
+    Deadline deadline = Deadline.afterMillis(STEP_MILLIS);
+    Optional<Filter> still =
+        lacking(collection)
+            .map(lack ->
+                new Filter.And(List.of(new Filter.Ids(List.copyOf(values.keySet())), lack)));
+    Append.Builder append =
+        Append.newBuilder()
+            .setRequestId(requestIds.next())
+            .setRequestDigest(RequestDigest.ofTexts("embed"))
+            .setPrincipal(PRINCIPAL);
+    for (RecordView record :
+        read(
+            collection,
+            shard,
+            deadline,
+            (reader, asOf) ->
+                reader.scroll(
+                    still, Optional.empty(), values.size(), asOf, Include.METADATA, deadline))) {
+      Filled filled = Objects.requireNonNull(values.get(record.id()));
+      if (RecordText.in(record.metadata()).equals(Optional.of(filled.text()))) {
+        append.addOperations(
+            Operations.routed(collection, record.id())
+                .setEmbed(
+                    Embed.newBuilder()
+                        .setId(record.id())
+                        .setIfVersion(record.version())
+                        .setValue(filled.value())));
+      }
+    }
+    if (append.getOperationsCount() > 0) {
+      appender
+          .append(collection.getPlacements(shard).getPartition(), append.build(), deadline)
+          .orThrow();
+    }
+  }
+
+  /** Records that nothing was missing in any shard after the {@link #fence}. */
+  public void markReady(CollectionState collection) {
+    CollectionDefinition definition = collection.getDefinition();
+    var ready =
+        StandbyEmbedding.newBuilder().setColumn(definition.getStandby().getColumn()).setReady(true);
+    collections.alter(
+        context(),
+        Optional.of(definition.getOwner()),
+        definition.getName(),
+        CollectionAdmin.Alteration.of(CollectionDefinition.newBuilder().setStandby(ready).build()));
+  }
+
+  private WriteContext context() {
+    return new WriteContext(requestIds.next(), PRINCIPAL, "", 0, Deadline.afterMillis(STEP_MILLIS));
+  }
+
+  private <T> T read(
+      CollectionState collection,
+      int shard,
+      Deadline deadline,
+      BiFunction<ShardReader, Long, T> read) {
+    long asOf =
+        cluster
+            .barriers()
+            .sync(Set.of(collection.getPlacements(shard).getPartition()), deadline)
+            .stamp();
+    return cluster
+        .replicas()
+        .read(
+            new ShardId(collection.getId(), shard),
+            asOf,
+            deadline,
+            reader -> read.apply(reader, asOf));
+  }
+}

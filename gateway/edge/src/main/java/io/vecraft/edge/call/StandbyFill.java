@@ -1,0 +1,283 @@
+package io.vecraft.edge.call;
+
+import io.vecraft.common.Deadline;
+import io.vecraft.common.error.ErrorCode;
+import io.vecraft.common.error.VecraftException;
+import io.vecraft.coordinator.VectorChecks;
+import io.vecraft.coordinator.write.StandbyWriter;
+import io.vecraft.edge.embedding.EmbeddingProvider;
+import io.vecraft.edge.embedding.EmbeddingProviders;
+import io.vecraft.edge.embedding.PassageDraft;
+import io.vecraft.edge.embedding.PassageSplitter;
+import io.vecraft.edge.limits.Limit;
+import io.vecraft.edge.limits.Limits;
+import io.vecraft.edge.model.EmbeddingWork;
+import io.vecraft.journal.api.Embedding;
+import io.vecraft.journal.api.Standby;
+import io.vecraft.journal.api.TextFields;
+import io.vecraft.journal.catalog.ShardSplits;
+import io.vecraft.proto.journal.CollectionState;
+import io.vecraft.proto.journal.NamedVector;
+import io.vecraft.proto.journal.ShardPlacement;
+import io.vecraft.proto.journal.StandbyProgress;
+import io.vecraft.storage.read.RecordView;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The filling of one standby embedding. Nothing of it is durable, because the shards know what is
+ * missing. For one thread.
+ *
+ * <ol>
+ *   <li>A pass fences the writes that were prepared without the standby, and counts what is
+ *       missing. If nothing is, the standby is ready.
+ *   <li>It reads the missing records of each shard in pages, embeds their texts and attaches them.
+ *   <li>A record without a text, or whose text is refused, is left out. A pass that finds only such
+ *       records is <i>blocked</i>.
+ * </ol>
+ */
+final class StandbyFill {
+  private static final Logger LOG = LoggerFactory.getLogger(StandbyFill.class);
+  private static final int PAGE_RECORDS = 64;
+  private static final long PAGE_BYTES = 1 << 20;
+
+  /** The writes of users wait behind one such call at most. */
+  private static final int TEXTS_PER_CALL = 64;
+
+  private static final long CALL_MS = 120_000;
+  private static final long PAUSE_MS = 250;
+  private static final long PAUSE_MS_MAX = 30_000;
+  private static final long REPORT_MS = 500;
+
+  private record Text(String text, PassageDraft draft) {}
+
+  private final StandbyWriter writer;
+  private final EmbeddingProviders providers;
+  private final StandbyProgresses progresses;
+  private final Limits limits;
+  private final Executor interruptibly;
+
+  private final Deque<Integer> shards = new ArrayDeque<>();
+  private Optional<String> after = Optional.empty();
+  private final SequencedMap<String, Text> page = new LinkedHashMap<>();
+  private final Map<String, float[]> made = new HashMap<>();
+
+  /** Whether the records of the page are embedded one by one, to find the one that is refused. */
+  private boolean singly;
+
+  /** A pass ends at an erasure, so that no erased text is sent to a provider later. */
+  private long erasureStamp;
+
+  private boolean attachedInPass;
+  private String leftOut = "";
+  private long missing = -1;
+  private boolean blocked;
+  private long pauseMs = PAUSE_MS;
+  private Deadline pause = Deadline.afterMillis(0);
+  private Deadline nextReport = Deadline.afterMillis(0);
+
+  StandbyFill(
+      StandbyWriter writer,
+      EmbeddingProviders providers,
+      StandbyProgresses progresses,
+      Limits limits,
+      Executor interruptibly) {
+    this.writer = writer;
+    this.providers = providers;
+    this.progresses = progresses;
+    this.limits = limits;
+    this.interruptibly = interruptibly;
+  }
+
+  /** Takes one step, and returns whether the next may follow at once. */
+  boolean step(CollectionState collection) {
+    // A request that prepares the standby again removes the progress, and so asks for an attempt.
+    if (blocked && progresses.of(collection).isEmpty()) {
+      blocked = false;
+      pause = Deadline.afterMillis(0);
+    }
+    if (!pause.passed()) {
+      return false;
+    }
+    List<Integer> serving =
+        ShardSplits.serving(collection).stream().map(ShardPlacement::getShard).toList();
+    try {
+      if (shards.isEmpty()
+          || !serving.containsAll(shards)
+          || collection.getErasureStamp() != erasureStamp) {
+        beginPass(collection, serving);
+      } else if (page.isEmpty()) {
+        read(collection);
+      } else {
+        fill(collection);
+      }
+    } catch (VecraftException e) {
+      fail(collection, e.reason(), e.code() == ErrorCode.INVALID_ARGUMENT);
+    }
+    return true;
+  }
+
+  private void beginPass(CollectionState collection, List<Integer> serving) {
+    erasureStamp = collection.getErasureStamp();
+    made.clear();
+    shards.clear();
+    page.clear();
+    after = Optional.empty();
+    attachedInPass = false;
+    leftOut = "";
+    if (missing < 0) {
+      writer.fence(collection);
+    }
+    missing = serving.stream().mapToLong(shard -> writer.countMissing(collection, shard)).sum();
+    if (missing == 0) {
+      writer.markReady(collection);
+      LOG.info(
+          "the standby embedding of collection {} is ready", collection.getDefinition().getName());
+      return;
+    }
+    shards.addAll(serving);
+    if (!blocked) {
+      report(collection, "");
+    }
+  }
+
+  private void read(CollectionState collection) {
+    made.clear();
+    singly = false;
+    List<RecordView> records = writer.missing(collection, shards.element(), after, PAGE_RECORDS);
+    if (records.isEmpty()) {
+      shards.remove();
+      after = Optional.empty();
+      if (shards.isEmpty() && !attachedInPass && !leftOut.isEmpty()) {
+        fail(collection, leftOut, true);
+      }
+      return;
+    }
+    Embedding standby = Standby.of(collection.getDefinition()).orElseThrow();
+    Deadline deadline = Deadline.afterMillis(CALL_MS);
+    PassageSplitter splitter = providers.splitter(standby.json(), deadline);
+    long bytes = 0;
+    for (RecordView record : records) {
+      Optional<Text> text =
+          StoredTexts.textIn(record.metadata())
+              .map(found ->
+                  new Text(
+                      found,
+                      new PassageDraft(
+                          standby, splitter, found, NamedVector.getDefaultInstance(), deadline)));
+      long size = text.map(found -> found.draft.bytes()).orElse(0L);
+      bytes += size;
+      if (bytes > PAGE_BYTES && !page.isEmpty()) {
+        return;
+      }
+      after = Optional.of(record.id());
+      if (text.isEmpty()) {
+        leaveOut(record.id(), "it has a vector, but no metadata.text");
+      } else if (size > limits.get(Limit.PASSAGE_BYTES)) {
+        leaveOut(record.id(), "the vectors of its passages exceed --max-passage-bytes");
+      } else {
+        page.put(record.id(), text.get());
+      }
+    }
+  }
+
+  private void fill(CollectionState collection) {
+    Map<String, Text> some = singly ? Map.ofEntries(page.firstEntry()) : new LinkedHashMap<>(page);
+    List<String> open =
+        some.values().stream()
+            .flatMap(text -> text.draft.missing().stream())
+            .filter(part -> !made.containsKey(part))
+            .distinct()
+            .limit(TEXTS_PER_CALL)
+            .toList();
+    try {
+      if (open.isEmpty()) {
+        attach(collection, some);
+      } else {
+        interruptibly.execute(() -> embed(collection, open));
+      }
+    } catch (VecraftException e) {
+      if (e.code().httpStatus() != 400 || !e.field().equals(Optional.of(TextFields.DEFAULT))) {
+        throw e;
+      }
+      if (some.size() == 1) {
+        leaveOut(page.pollFirstEntry().getKey(), e.reason());
+      }
+      singly = true;
+    }
+  }
+
+  private void embed(CollectionState collection, List<String> parts) {
+    var work = new EmbeddingWork(parts.size());
+    try {
+      float[][] vectors =
+          providers
+              .provider(collection.getDefinition().getStandby().getJson())
+              .orElseThrow()
+              .embed(parts, EmbeddingProvider.Purpose.DOCUMENT, work, Deadline.afterMillis(CALL_MS))
+              .vectors();
+      for (int i = 0; i < vectors.length; i++) {
+        made.put(parts.get(i), vectors[i]);
+      }
+    } catch (VecraftException e) {
+      // A service that limits its rate may never answer all texts of a call.
+      work.forEachDone((vector, i) -> made.put(parts.get(i), vector));
+      throw e;
+    }
+  }
+
+  private void attach(CollectionState collection, Map<String, Text> some) {
+    var values = new LinkedHashMap<String, StandbyWriter.Filled>();
+    some.forEach((id, text) -> {
+      NamedVector value = text.draft.value(made);
+      VectorChecks.checkEmbedded(value, collection.getDefinition(), TextFields.DEFAULT);
+      values.put(id, new StandbyWriter.Filled(text.text, value));
+    });
+    writer.attach(collection, shards.element(), values);
+    page.keySet().removeAll(values.keySet());
+    missing = Math.max(0, missing - values.size());
+    boolean hadFailed = pauseMs > PAUSE_MS;
+    attachedInPass = true;
+    blocked = false;
+    pauseMs = PAUSE_MS;
+    if (hadFailed || nextReport.passed()) {
+      report(collection, leftOut);
+    }
+  }
+
+  private void leaveOut(String id, String reason) {
+    if (leftOut.isEmpty()) {
+      leftOut =
+          "record %s cannot be embedded: %s; change its text, remove its vector or delete it"
+              .formatted(id, reason);
+    }
+  }
+
+  private void fail(CollectionState collection, String error, boolean needsUser) {
+    if (pauseMs == PAUSE_MS) {
+      // The error may name a record, which does not belong into a log.
+      LOG.info(
+          "the standby embedding of collection {} is filled later; its description has the cause",
+          collection.getDefinition().getName());
+    }
+    blocked = needsUser;
+    pause = Deadline.afterMillis(pauseMs);
+    pauseMs = Math.min(PAUSE_MS_MAX, 2 * pauseMs);
+    report(collection, error);
+  }
+
+  private void report(CollectionState collection, String error) {
+    nextReport = Deadline.afterMillis(REPORT_MS);
+    var progress = StandbyProgress.newBuilder().setError(error).setBlocked(blocked);
+    progresses.put(collection, (missing < 0 ? progress : progress.setMissing(missing)).build());
+  }
+}
