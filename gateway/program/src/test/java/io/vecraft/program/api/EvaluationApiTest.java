@@ -197,6 +197,40 @@ class EvaluationApiTest {
   }
 
   @Test
+  void typosPrefixesSynonymsAndPassagesAreVariants() throws IOException {
+    send(
+        "PUT", "long", "{'text_fields': {'text': {}}, 'embedding': " + PassageServer.HASHING + "}");
+    send(
+        "POST",
+        "long/vectors",
+        "{'vectors': [{'id': 'a', 'text': '%s'}, {'id': 'b', 'text': '%s'}]}"
+            .formatted(
+                PassageServer.text("apple", "leather"), PassageServer.text("river", "stone")));
+    List<String> queries =
+        Stream.of("lether", "lea", "hide")
+            .map("{'text': '%s', 'mode': 'text', 'typos': false, 'relevant': ['a']}"::formatted)
+            .toList();
+    String variants =
+        "[{'passages': 2}, {'typos': true, 'boost': [{'filters': {'$ids': ['a']}}]}, {'prefix': true}, {'synonyms': [['hide', 'leather']]}]";
+    JsonNode answer =
+        send(
+            "POST",
+            "long/evaluate",
+            "{'queries': %s, 'variants': %s}".formatted(queries, variants));
+    assertThat(answer.findValues("values"))
+        .as("%s", answer)
+        .map(values -> values.valueStream().map(JsonNode::asInt).toList())
+        .containsExactly(List.of(0, 0, 0), List.of(1, 0, 0), List.of(0, 1, 0), List.of(0, 0, 1));
+
+    JsonNode recall =
+        send("POST", "long/evaluate", "{'variants': [{'boost': [{'filters': {'$ids': ['a']}}]}]}");
+    assertThat(recall.findValues("ids"))
+        .as("%s", recall)
+        .map(JsonNode::toString)
+        .containsExactlyInAnyOrder("[\"a\"]", "[\"b\"]");
+  }
+
+  @Test
   void theOptionsOfAVariantWinInRestAndGrpc() throws IOException {
     JsonNode rest =
         send(
