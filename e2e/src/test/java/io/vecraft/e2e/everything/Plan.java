@@ -23,6 +23,7 @@ import io.vecraft.e2e.everything.feature.Indexes;
 import io.vecraft.e2e.everything.feature.ModelChanges;
 import io.vecraft.e2e.everything.feature.MultiVectors;
 import io.vecraft.e2e.everything.feature.NamedVectors;
+import io.vecraft.e2e.everything.feature.Passages;
 import io.vecraft.e2e.everything.feature.PastReads;
 import io.vecraft.e2e.everything.feature.Patches;
 import io.vecraft.e2e.everything.feature.Quotas;
@@ -76,6 +77,7 @@ record Plan(
         new SparseVectors(),
         new MultiVectors(),
         new Texts(),
+        new Passages(),
         new HybridSearches(),
         new SearchBatches(),
         new Highlights(),

@@ -63,18 +63,28 @@ public final class DefaultVectors implements Feature {
   }
 
   static Map<String, Double> scores(View view, JsonNode query) {
-    return Ranking.scores(
-        view,
-        "/vector",
-        vector -> {
-          double dot = Ranking.dot(query, vector);
-          double squares = Ranking.dot(query, query);
-          double ownSquares = Ranking.dot(vector, vector);
-          return switch (view.table().definition().get("metric").asText()) {
-            case "cosine" -> dot / Math.sqrt(squares * ownSquares);
-            case "l2" -> 1 / (1 + Math.sqrt(squares + ownSquares - 2 * dot));
-            default -> dot;
-          };
-        });
+    Map<String, Double> scores =
+        Ranking.scores(view, "/vector", vector -> score(view, query, vector));
+    scores.putAll(
+        Ranking.scores(
+            view,
+            "/passages",
+            all ->
+                all.valueStream()
+                    .mapToDouble(one -> score(view, query, one.get("vector")))
+                    .max()
+                    .orElseThrow()));
+    return scores;
+  }
+
+  private static double score(View view, JsonNode query, JsonNode vector) {
+    double dot = Ranking.dot(query, vector);
+    double squares = Ranking.dot(query, query);
+    double ownSquares = Ranking.dot(vector, vector);
+    return switch (view.table().definition().get("metric").asText()) {
+      case "cosine" -> dot / Math.sqrt(squares * ownSquares);
+      case "l2" -> 1 / (1 + Math.sqrt(squares + ownSquares - 2 * dot));
+      default -> dot;
+    };
   }
 }

@@ -4,14 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vecraft.e2e.http.Rest;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 
@@ -20,10 +24,17 @@ import java.util.function.BiPredicate;
  * the result. For one thread.
  */
 final class Model {
+  /** The version for which a gateway prepares the patch of a missing record. */
+  private static final long NO_RECORD = 1;
+
   private final Map<String, Write> writes;
   private final BiPredicate<JsonNode, Long> mayExpire;
   private final Map<Long, Map<String, NavigableMap<Long, Version>>> tables = new HashMap<>();
   private final Map<String, List<Applied>> applied = new HashMap<>();
+
+  /** Operations without an effect that the gateway may try again; see {@link #isOvertaken}. */
+  private final Set<Applied> attempts = Collections.newSetFromMap(new IdentityHashMap<>());
+
   private int expired;
 
   private record Applied(Entry.Item item, Change change, long stamp, String outcome) {}
@@ -59,13 +70,22 @@ final class Model {
           entry, write.floor(), write);
     }
     List<Applied> known = applied.computeIfAbsent(write.requestId(), _ -> new ArrayList<>());
+    known.removeIf(earlier ->
+        attempts.contains(earlier)
+            && entry.items().stream()
+                .anyMatch(item ->
+                    item.kind().equals(earlier.item().kind())
+                        && item.storedId().equals(earlier.item().storedId())));
     int first = known.size();
     for (Entry.Item item : entry.items()) {
       if (write.isCertain() && known.stream().anyMatch(earlier -> earlier.item().equals(item))) {
         fail("%s is in the journal twice: %s", item, write);
       }
       Change change = asked(write, item);
-      known.add(new Applied(item, change, entry.stamp(), change.outcome(newest(item))));
+      boolean lost = isOvertaken(write, item) && newest(item).isPresent();
+      known.add(
+          new Applied(
+              item, change, entry.stamp(), lost ? "conflict" : change.outcome(newest(item))));
     }
     List<Applied> decided = known.subList(first, known.size());
     // A transaction is also aborted if one of its collections is dropped before it is decided.
@@ -75,9 +95,22 @@ final class Model {
     if (aborted) {
       decided.replaceAll(one -> new Applied(one.item(), one.change(), one.stamp(), "conflict"));
     }
+    List<Applied> overtaken =
+        decided.stream().filter(one -> isOvertaken(write, one.item())).toList();
+    attempts.addAll(entry.atomic() && !overtaken.isEmpty() ? decided : overtaken);
     decided.stream()
         .filter(one -> Change.takesEffect(one.outcome()))
         .forEach(one -> store(entry, one.item(), one.change()));
+  }
+
+  /** Whether the gateway has prepared a patch for a version that is no longer the newest. */
+  private boolean isOvertaken(Write write, Entry.Item item) {
+    return item.kind().equals(Change.PATCH)
+        && item.ifVersion() != 0
+        && !asked(write, item).body().has("if_version")
+        && write.definition(item.table()).has("embedding")
+        && newest(item).map(record -> record.get("version").asLong()).orElse(NO_RECORD)
+            != item.ifVersion();
   }
 
   private static Change asked(Write write, Entry.Item item) {
@@ -114,6 +147,12 @@ final class Model {
   private void store(Entry entry, Entry.Item item, Change change) {
     Optional<JsonNode> before = newest(item);
     Optional<JsonNode> after = change.applyTo(before, entry.stamp());
+    after.ifPresent(record ->
+        Embeddings.apply(
+            writes.get(entry.requestId()).definition(item.table()),
+            change,
+            before,
+            (ObjectNode) record));
     if (before.isPresent() || after.isPresent()) {
       history(item)
           .put(entry.stamp(), new Version(entry.stamp(), change.kind(), entry.requestId(), after));

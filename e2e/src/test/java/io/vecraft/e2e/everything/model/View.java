@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.fail;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
+import io.vecraft.e2e.http.Rest;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,7 @@ import java.util.function.Predicate;
 
 /** What one tenant of a table has at one timestamp. */
 public final class View {
-  private static final Comparator<JsonNode> BY_VALUE =
+  static final Comparator<JsonNode> BY_VALUE =
       (a, b) ->
           a.equals(b) || (a.isNumber() && b.isNumber() && a.asDouble() == b.asDouble()) ? 0 : 1;
 
@@ -85,9 +86,14 @@ public final class View {
       JsonNode expected = records.get(record.path("id").asText());
       ObjectNode stored =
           record.<ObjectNode>deepCopy().retain("id", "version", "metadata", "vector", "vectors");
-      if (expected == null || !expected.equals(BY_VALUE, stored)) {
+      if (expected == null
+          || !Rest.object()
+              .<ObjectNode>setAll((ObjectNode) expected)
+              .without("passages")
+              .equals(BY_VALUE, stored)) {
         fail("found %s, but the model has %s", stored, expected);
       }
+      Embeddings.assertPassages(record, expected);
     }
     return found.valueStream().map(record -> record.get("id").asText()).toList();
   }

@@ -47,6 +47,17 @@ public record Write(
     return new Write(feature, requestId, tenant, changes, filter, floor, reached, answer);
   }
 
+  /** The definition of one of the tables that it may have reached. */
+  JsonNode definition(long table) {
+    return tables.values().stream()
+        .flatMap(Set::stream)
+        .flatMap(Optional::stream)
+        .filter(t -> t.id() == table)
+        .findFirst()
+        .orElseThrow()
+        .definition();
+  }
+
   boolean mayReach(Change change, long table) {
     return tables.get(change.name()).stream()
         .flatMap(Optional::stream)

@@ -54,7 +54,12 @@ final class ColumnPatches {
           .map(vector -> vector.length > 0)
           .orElseGet(patch::touchesText)) {
         positions.computeIfAbsent(patch.id(), _ -> new ArrayList<>()).add(i);
-        pin(i, TextPatches.NEVER, patch.vectors());
+        pin(
+            i,
+            patch.condition() instanceof Condition.IfVersion(long wanted)
+                ? wanted
+                : TextPatches.NEVER,
+            patch.vectors());
       }
     }
     return positions;

@@ -256,6 +256,18 @@ class PassagesApiTest {
   }
 
   @Test
+  void aTransactionThatPatchesTheTextOfAMissingRecordEnds() {
+    db.create("missing", HASHING);
+    assertThat(
+            codes(
+                db.send(
+                    "POST",
+                    "/v1/transactions",
+                    "{'operations':[{'collection':'missing','patch':{'id':'a','metadata':{'text':'a'}}}]}")))
+        .containsExactly("conflict");
+  }
+
+  @Test
   void aWriteTooLargeForTheJournalEmbedsNothing() {
     db.create("large", db.byService());
     JsonNode refused =

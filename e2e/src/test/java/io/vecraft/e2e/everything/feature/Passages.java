@@ -1,0 +1,70 @@
+package io.vecraft.e2e.everything.feature;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vecraft.e2e.everything.Api;
+import io.vecraft.e2e.everything.Client;
+import io.vecraft.e2e.everything.Dice;
+import io.vecraft.e2e.everything.Feature;
+import io.vecraft.e2e.everything.model.Change;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Every second collection embeds texts in short passages; its other records bring their vectors.
+ */
+public final class Passages implements Feature {
+  private static final int SHOWN = 3;
+
+  private final AtomicInteger created = new AtomicInteger();
+
+  @Override
+  public Set<Class<? extends Feature>> needs() {
+    return Set.of(Texts.class, DefaultVectors.class);
+  }
+
+  @Override
+  public void define(ObjectNode definition, Dice dice) {
+    if (created.getAndIncrement() % 2 == 0) {
+      definition.set(
+          "embedding",
+          Api.json("{'provider':'hashing','passages':{'tokens':%d}}", 8 + dice.nextInt(8)));
+    }
+  }
+
+  @Override
+  public void amend(Change change, Client client) {
+    JsonNode text = change.body().at("/metadata/text");
+    if (change.kind().equals(Change.UPSERT) && text.isTextual() && client.dice().nextBoolean()) {
+      change.body().put("text", text.asText()).remove("vector");
+    }
+  }
+
+  @Override
+  public void use(Client client) {
+    JsonNode query = client.dice().vector(DefaultVectors.DIMENSION);
+    client.read(
+        "/search",
+        Api.json(
+            "{'vector':%s,'k':200,'exact':true,'passages':%d,%s}", query, SHOWN, Records.WHOLE),
+        (answer, view) -> {
+          Ranking.assertClose(
+              answer.get("results"),
+              view,
+              DefaultVectors.scores(view, query),
+              200,
+              /* exact= */ true);
+          for (JsonNode hit : answer.get("results")) {
+            int stored = view.records().get(hit.get("id").asText()).path("passages").size();
+            assertThat(hit.path("passages")).hasSize(Math.min(SHOWN, stored));
+            if (stored > 0) {
+              assertThat(hit.at("/passages/0/score").asDouble())
+                  .isCloseTo(hit.get("score").asDouble(), within(1e-4));
+            }
+          }
+        });
+  }
+}
