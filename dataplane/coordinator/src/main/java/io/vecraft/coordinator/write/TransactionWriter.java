@@ -263,11 +263,14 @@ final class TransactionWriter {
           kind == Kind.CONFLICT
               || (kind == Kind.NOT_FOUND && OperationEffect.isConditional(operation));
       if (failed) {
-        String why = kind == Kind.CONFLICT ? "its condition does not hold" : "no such record";
+        String why =
+            kind == Kind.CONFLICT
+                ? "its condition does not hold; nothing was applied"
+                : TransactionOperation.NO_RECORD;
         return Optional.of(
             new VecraftException(
                 ErrorCode.CONFLICT,
-                "operation %d, %s of %s in %s: %s; nothing was applied"
+                "operation %d, %s of %s in %s: %s"
                     .formatted(
                         i,
                         Operations.kind(operation),

@@ -308,6 +308,7 @@ public final class Writes {
     Matcher failed = OPERATION.matcher(e.field().orElse(""));
     return e.code() == ErrorCode.CONFLICT
         && failed.matches()
+        && !e.reason().endsWith(TransactionOperation.NO_RECORD)
         && TextPatches.isRetried(operations.get(Integer.parseInt(failed.group(1))).item());
   }
 
