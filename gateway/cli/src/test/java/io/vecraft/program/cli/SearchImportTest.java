@@ -252,6 +252,32 @@ class SearchImportTest {
   }
 
   @Test
+  void passagesSurviveAnExportAndAnUndo() throws IOException {
+    run(
+        "collection",
+        "create",
+        "long",
+        json("--embedding={'provider':'hashing','dimension':8,'passages':{'tokens':8}}"));
+    run("import", texts("long.jsonl"));
+    List<String> before = records("long");
+    assertThat(before.getFirst().split("'start'")).hasSizeGreaterThan(2);
+    String exported = directory.resolve("long-copy.jsonl").toString();
+    run("export", "long", exported);
+    assertThat(run("import", exported)).doesNotContain("warning");
+    assertThat(records("long-copy")).isEqualTo(before);
+    for (String change :
+        List.of("delete {'ids':['a']}", "patch {'id':'a','metadata':{'text':'other'}}")) {
+      String[] call = json(change).split(" ");
+      run(
+          "undo",
+          api.post("/v1/collections/long/vectors/" + call[0], RestClient.JSON.readTree(call[1]))
+              .path("request_id")
+              .asText());
+      assertThat(records("long")).isEqualTo(before);
+    }
+  }
+
+  @Test
   void columnsOfASpreadsheetReachTheirTextFieldsAndVectors() throws IOException {
     String csv =
         file(

@@ -23,9 +23,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -303,6 +305,49 @@ class PassagesApiTest {
     db.write("late", "a", text);
     assertThat(db.service.embedded).containsExactly(paragraph("stalls"));
     assertThat(db.read("late", "a").get("passages")).hasSize(5);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          moved   | moved/vectors    | {'vectors':[%s]}
+          movedtx | /v1/transactions | {'operations':[{'collection':'movedtx','upsert':%s}]}
+          """)
+  void aWriteFollowsAChangeOfItsCollectionWithoutEmbeddingAgain(
+      String name, String path, String body) {
+    db.create(name, db.byService());
+    var once = new AtomicBoolean();
+    db.service.answers =
+        _ -> {
+          if (!once.getAndSet(true)) {
+            db.ok("PATCH", name, "{'shards':2}");
+          }
+          return true;
+        };
+    db.post(path, body, "{'id':'a','text':'%s'}".formatted(text("one", "two")));
+    assertThat(db.service.embedded).hasSize(2);
+    assertThat(db.read(name, "a").get("passages")).hasSize(2);
+  }
+
+  @Test
+  @Tag("last_tier")
+  void passagesCountTowardsASplitAndSurviveItAndARestart(@TempDir Path directory)
+      throws IOException {
+    try (var own = new PassageServer(directory, Map.of(EngineLimit.SPLIT_RECORDS, 20L))) {
+      own.create("split", HASHING);
+      for (int i = 0; i < 8; i++) {
+        own.write("split", "r" + i, text("apple", "river" + i, "stone"));
+      }
+      String before = own.near("split", "river3", ",'passages':3").toString();
+      await()
+          .atMost(Duration.ofMinutes(2))
+          .until(() -> own.ok("GET", "split", "").get("shard_states").size() > 1);
+      own.restart();
+      assertThat(own.near("split", "river3", ",'passages':3").toString()).isEqualTo(before);
+    }
   }
 
   @Test

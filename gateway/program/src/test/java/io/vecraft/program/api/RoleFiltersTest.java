@@ -226,6 +226,22 @@ class RoleFiltersTest {
   }
 
   @Test
+  void noPassageOfAHiddenRecordIsShown() {
+    String path = "/v1/collections/docs-long";
+    ok(admin, "PUT " + path, "{'embedding':" + PassageServer.HASHING + "}");
+    ok(
+        admin,
+        "POST " + path + "/vectors",
+        "{'vectors':[{'id':'hidden','text':'%s'},{'text':'%s','metadata':{'owner':'ana'}}]}"
+            .formatted(PassageServer.text("road", "secret"), PassageServer.text("mud", "coat")));
+    String body = "{'text':'secret coat','passages':5,'include':[]}";
+    assertThat(ok(admin, "POST " + path + "/search", body).toString()).contains("secret");
+    assertThat(ok(ana, "POST " + path + "/search", body).toString())
+        .contains("coat", "mud")
+        .doesNotContain("secret");
+  }
+
+  @Test
   void aHiddenRecordIsMissingAsAnAbsentOne() {
     List<String> all = IntStream.range(0, RECORDS).mapToObj(i -> "'r" + i + "'").toList();
     JsonNode got = ok(ana, "POST " + DOCS + "/vectors/get", "{'ids':" + all + "}");
