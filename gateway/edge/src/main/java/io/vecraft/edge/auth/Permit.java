@@ -323,6 +323,11 @@ public final class Permit {
     }
   }
 
+  /** Whether a failure with this message may be mended by {@link #followEmbeddings}. */
+  public static boolean isOtherEmbedding(String message) {
+    return AliasGuard.isOtherEmbedding(message);
+  }
+
   /**
    * Lets the call begin again with the present embeddings of the collections that it was checked
    * for.

@@ -1,9 +1,9 @@
 package io.vecraft.edge.call;
 
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.coordinator.AliasGuard;
 import io.vecraft.coordinator.write.RecordText;
 import io.vecraft.coordinator.write.WriteItem;
+import io.vecraft.edge.auth.Permit;
 import io.vecraft.edge.call.CallWarnings.Subject;
 import io.vecraft.edge.call.StoredTexts.Pair;
 import io.vecraft.edge.embedding.PassageDraft;
@@ -146,7 +146,7 @@ final class ColumnUpserts {
             open.remove(record.id());
           });
     } catch (VecraftException e) {
-      if (needed || e.code().httpStatus() < 500 || AliasGuard.isOtherEmbedding(e.reason())) {
+      if (needed || e.code().httpStatus() < 500 || Permit.isOtherEmbedding(e.reason())) {
         throw e;
       }
     }

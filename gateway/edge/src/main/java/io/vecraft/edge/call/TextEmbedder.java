@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.vecraft.common.Deadline;
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.coordinator.AliasGuard;
 import io.vecraft.coordinator.Warning;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.read.Read;
+import io.vecraft.edge.auth.Permit;
 import io.vecraft.edge.call.CallWarnings.Subject;
 import io.vecraft.edge.embedding.EmbeddingProvider;
 import io.vecraft.edge.embedding.EmbeddingProvider.Embedded;
@@ -88,7 +88,7 @@ public final class TextEmbedder {
 
   /** Whether such a change has caused the failure with this message; the call then follows it. */
   boolean isOutdated(Call call, String message) {
-    return AliasGuard.isOtherEmbedding(message) && call.permit().followEmbeddings(newest.get());
+    return Permit.isOtherEmbedding(message) && call.permit().followEmbeddings(newest.get());
   }
 
   /** See {@link EmbeddingProviders#splitter}. */

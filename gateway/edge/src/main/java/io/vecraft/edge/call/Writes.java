@@ -2,7 +2,6 @@ package io.vecraft.edge.call;
 
 import io.vecraft.common.error.ErrorCode;
 import io.vecraft.common.error.VecraftException;
-import io.vecraft.coordinator.AliasGuard;
 import io.vecraft.coordinator.read.QueryProcessor;
 import io.vecraft.coordinator.write.Ack;
 import io.vecraft.coordinator.write.Batch;
@@ -186,7 +185,7 @@ public final class Writes {
     WriteAnswer answer = embedder.preparing(call, write);
     while (answer.results().stream()
         .map(ItemResult::message)
-        .filter(AliasGuard::isOtherEmbedding)
+        .filter(Permit::isOtherEmbedding)
         .limit(1)
         .anyMatch(message -> embedder.isOutdated(call, message))) {
       try {

@@ -50,7 +50,9 @@ final class PassageSearch {
     int limit = task.getLimit();
     int first = limit * (int) Math.min(FACTOR, Math.ceil(vectors.perRecord())) + 1;
     long visited = 0;
-    for (int k = first; k < VectorIndex.K_MAX; k *= FACTOR) {
+    // If every record is wanted, only the last passage would end the search.
+    boolean selects = limit < tenant.map(TenantRows::records).orElseGet(state::records);
+    for (int k = first; selects && k < VectorIndex.K_MAX; k *= FACTOR) {
       // Estimates would be of passages, and the coordinator counts records.
       NearestTask wider = task.toBuilder().setLimit(k).clearEstimatesSuffice().build();
       ShardSearch.Found found =

@@ -106,6 +106,7 @@ class PassageSearchTest {
   @Test
   void aRecordThatIsEditedAThousandTimesHasOnlyThePassagesOfEachMoment() {
     write("other", IntStream.of(500));
+    write("far", IntStream.of(9_000));
     for (int i = 0; i < 1_000; i++) {
       write("edited", IntStream.of(5_000, i));
     }
