@@ -54,10 +54,13 @@ class Server:
         return self.call(f"{name}/search", {"text": text, "include": [], **options})
 
     def indexed(self, name: str) -> Any:
-        """The state of the collection's shard, once its graph has all passages."""
-        while (shard := self.call(name)["shard_states"][0])["not_indexed_vectors"]:
+        """The totals of the collection's shards, once their graphs have all passages."""
+        while True:
+            summaries = json.loads(self.text("/v1/collections?summary=true"))["summaries"]
+            totals = next(one["shard_totals"] for one in summaries if one["name"] == name)
+            if not totals["not_indexed_vectors"]:
+                return totals
             time.sleep(0.1)
-        return shard
 
     def allocated(self) -> float:
         """Bytes of new objects so far; the counter lacks those since the last collection."""
