@@ -181,6 +181,26 @@ def test_a_filter_is_completed_by_keys_and_its_error_is_marked(open_site: Site, 
     tab.check()
 
 
+def test_words_are_searched_while_they_are_typed_and_corrected(open_site: Site, tab: Tab) -> None:
+    page = tab.open(open_site, "search", c=shop(open_site).name, mode="words")
+    box = page.get_by_role("searchbox", name="Search")
+    box.press_sequentially("waterpr")
+    expect(hits(page).locator("mark")).to_have_text(["Waterproof"])
+    box.press_sequentially("of ")
+    expect(page.get_by_text("Also searching for waterproof (typed: waterprof)")).to_be_visible()
+    box.press_sequentially("par")
+    expect(hits(page).get_by_role("heading")).to_have_text(["Parka", "Leather boots"])
+    expect(box).to_have_value("waterprof par")
+    tab.button("Why #2?").click()
+    expect(page.locator(".words-table tbody th").first).to_have_text("waterproof")
+    tab.check()
+
+    box.press("Enter")
+    expect(hits(page)).to_have_count(1)
+    page.go_back()
+    expect(box).to_have_value("")
+
+
 def test_a_write_moves_no_hit_between_pages(open_site: Site, tab: Tab) -> None:
     notes = Collection(open_site)
     notes.write(*({"id": f"n{i:02}", "text": "apple" + " pear" * i} for i in range(15)))

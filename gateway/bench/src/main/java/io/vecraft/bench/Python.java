@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 public final class Python {
   /** The scripts import or run these. */
   private static final List<String> MODULES =
-      List.of("harness.py", "databases.py", "short_script.py");
+      List.of("harness.py", "databases.py", "relevance_run.py", "short_script.py");
 
   private final Harness harness;
   private final Path directory;

@@ -1,6 +1,7 @@
 package io.vecraft.coordinator.query;
 
 import io.vecraft.coordinator.Warning;
+import io.vecraft.index.text.QueryWords;
 import io.vecraft.journal.api.Embedding;
 import io.vecraft.journal.api.TextFields;
 import io.vecraft.proto.journal.CollectionDefinition;
@@ -15,7 +16,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The option {@code passages} of a tree: by which vector and words the shards choose them. */
-record HitPassages(PassageChoice choice, Optional<QueryVector> vector) {
+record HitPassages(PassageChoice choice, Optional<QueryVector> vector, List<TextSearch> texts) {
   /** Checks the option once all nodes are read; empty if the hits get no passages. */
   static Optional<HitPassages> of(
       QueryTree request,
@@ -45,18 +46,25 @@ record HitPassages(PassageChoice choice, Optional<QueryVector> vector) {
                 collection.getTextFieldsOrDefault(
                     TextFields.DEFAULT,
                     TextField.newBuilder().setRevision(TextFields.revision(collection)).build()));
-    texts.forEach(text -> choice.addWords(text.words()));
-    return limit == 0 ? Optional.empty() : Optional.of(new HitPassages(choice.build(), vector));
+    return limit == 0
+        ? Optional.empty()
+        : Optional.of(new HitPassages(choice.build(), vector, texts));
   }
 
   /** Hands over the task with the choice, after the rounds that the vector needs. */
   void addTo(FetchTask task, Consumer<FetchTask> then) {
-    FetchTask.Builder with = task.toBuilder().setPassages(choice);
+    // The corrections are known only now.
+    PassageChoice.Builder worded = choice.toBuilder();
+    for (TextSearch text : texts) {
+      QueryWords words = text.wording().in(TextSearch.analysis(choice.getAnalysis()));
+      worded.addAllWords(words.texts());
+      words.groups().forEach(group -> worded.addGroups(Wording.message(group)));
+    }
+    FetchTask.Builder with = task.toBuilder().setPassages(worded);
     vector.ifPresentOrElse(
         known ->
             known.resolve(query ->
-                then.accept(
-                    with.setPassages(choice.toBuilder().setVector(query.getVector())).build())),
+                then.accept(with.setPassages(worded.setVector(query.getVector())).build())),
         () -> then.accept(with.build()));
   }
 }

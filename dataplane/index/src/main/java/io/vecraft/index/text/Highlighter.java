@@ -149,7 +149,7 @@ public final class Highlighter {
   }
 
   /** A synonym of several words is marked if the field has them all, but for its stop words. */
-  private Predicate<Piece> inGroups(List<List<Piece>> field) {
+  Predicate<Piece> inGroups(List<List<Piece>> field) {
     if (groups.isEmpty()) {
       return _ -> false;
     }

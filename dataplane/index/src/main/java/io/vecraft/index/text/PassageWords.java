@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** Scores the passages of one text by a query's words, and marks these. Safe for concurrent use. */
 public final class PassageWords {
@@ -17,9 +18,9 @@ public final class PassageWords {
   private final Highlighter highlighter;
   private final Set<String> terms = new HashSet<>();
 
-  public PassageWords(Analysis analysis, List<String> queries) {
+  public PassageWords(Analysis analysis, List<String> queries, List<TermGroup> groups) {
     this.analysis = analysis;
-    this.highlighter = new Highlighter(analysis, queries, 1, Integer.MAX_VALUE);
+    this.highlighter = new Highlighter(analysis, queries, groups, 1, Integer.MAX_VALUE);
     queries.forEach(query -> terms.addAll(analysis.rankingTerms(query)));
   }
 
@@ -30,8 +31,9 @@ public final class PassageWords {
     for (int i = 0; i < lengths.length; i++) {
       List<Piece> pieces = analysis.pieces(passages.get(i));
       lengths[i] = pieces.size();
+      Predicate<Piece> grouped = highlighter.inGroups(List.of(pieces));
       for (Piece piece : pieces) {
-        if (terms.contains(piece.term())) {
+        if (terms.contains(piece.term()) || grouped.test(piece)) {
           postings.computeIfAbsent(piece.term(), _ -> new HashMap<>()).merge(i, 1, Integer::sum);
         }
       }

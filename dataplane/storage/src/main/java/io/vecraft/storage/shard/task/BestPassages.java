@@ -57,7 +57,9 @@ final class BestPassages {
             ? Optional.empty()
             : Optional.of(
                 new PassageWords(
-                    Analysis.of(field.getLanguage(), field.getRevision()), choice.getWordsList()));
+                    Analysis.of(field.getLanguage(), field.getRevision()),
+                    choice.getWordsList(),
+                    choice.getGroupsList().stream().map(TextTasks::group).toList()));
   }
 
   /** Empty if the shard has no such column. */

@@ -218,7 +218,7 @@ final class TextTasks {
         field.getDefinition().getWindow());
   }
 
-  private static TermGroup group(TextQuery.Group group) {
+  static TermGroup group(TextQuery.Group group) {
     List<List<String>> members =
         group.getMembersList().stream().map(member -> List.copyOf(member.getTermsList())).toList();
     return new TermGroup(members, group.getPrefix(), group.getStart(), group.getEnd());

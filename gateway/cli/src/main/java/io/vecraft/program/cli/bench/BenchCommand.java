@@ -41,6 +41,7 @@ import picocli.CommandLine.Option;
       BenchTextCommand.class,
       BenchHybridCommand.class,
       BenchRelevanceCommand.class,
+      BenchTyposCommand.class,
       BenchAccessCommand.class,
       BenchQdrantCommand.class
     })

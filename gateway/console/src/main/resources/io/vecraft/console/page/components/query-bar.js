@@ -1,13 +1,15 @@
 import { dateTime, stampMillis } from "../lib/format.js";
 import { useLoad } from "../lib/load.js";
-import { hasWords, isFilterError, momentOf, searchableVectors } from "../lib/query.js";
-import { hrefWith, update } from "../lib/router.js";
+import { hasSpellings, hasWords, isFilterError, momentOf, searchableVectors } from "../lib/query.js";
+import { currentRoute, hrefWith, update } from "../lib/router.js";
 import { html, useEffect, useLayoutEffect, useRef, useState } from "../lib/ui.js";
 import { FilterBox } from "./filter-box.js";
 import { Icon } from "./icon.js";
 import { headingOf } from "./record.js";
 import { Empty, Failed, Loaded, Notice } from "./states.js";
 import { Text } from "./text.js";
+
+const TYPING_PAUSE_MS = 120;
 
 /**
  * What is typed, until the address changes.
@@ -26,10 +28,11 @@ function useDraft(submitted) {
  * @param {import("../lib/router.js").Params} props.params
  * @param {import("../lib/load.js").Load<unknown>} props.state of the view's answer; submitting the same again repeats it
  * @param {boolean} [props.filterOnly]
+ * @param {boolean} [props.live] searches while the words are typed
  * @param {string} [props.purpose] the placeholder of the words
  * @param {unknown} [props.children] a control beside the form
  */
-export function QueryBar({ scope, params, state, filterOnly, purpose = "Search", children }) {
+export function QueryBar({ scope, params, state, filterOnly, live, purpose = "Search", children }) {
   const [words, setWords] = useDraft(params.q ?? "");
   const [filter, setFilter] = useDraft(params.filter ?? "");
   const box = useRef(/** @type {HTMLInputElement | null} */ (null));
@@ -48,12 +51,29 @@ export function QueryBar({ scope, params, state, filterOnly, purpose = "Search",
     return () => removeEventListener("keydown", focusOnSlash);
   }, []);
 
+  const pause = useRef(0);
+  const onWords = () => {
+    const q = box.current?.value ?? "";
+    setWords(q);
+    clearTimeout(pause.current);
+    // A vector is searched for only when it is complete.
+    if (!live || !hasSpellings(scope.collection) || /^\s*[[{]/.test(q)) return;
+    const route = currentRoute.get();
+    pause.current = window.setTimeout(() => {
+      // All keystrokes of a search are one step for Back.
+      if (currentRoute.get() === route) update({ q, prefix: 1, like: null, page: null }, { replace: Boolean(route.params.prefix) });
+    }, TYPING_PAUSE_MS);
+  };
+
   /** @param {string} nextFilter */
   const submit = (nextFilter) => {
+    clearTimeout(pause.current);
     const before = location.hash;
     const like = words.trim() ? null : params.like;
     setFilter(nextFilter);
-    update({ q: words.trim(), filter: nextFilter, like, page: null, area: nextFilter === (params.filter ?? "") ? params.area : null });
+    const sameFilter = nextFilter === (params.filter ?? "");
+    const changes = { q: words.trim(), prefix: null, filter: nextFilter, like, page: null, area: sameFilter ? params.area : null };
+    update(changes, { replace: Boolean(params.prefix) && sameFilter });
     if (location.hash === before) state.reload();
   };
   /** @param {Event} event */
@@ -74,7 +94,7 @@ export function QueryBar({ scope, params, state, filterOnly, purpose = "Search",
         autocomplete="off"
         placeholder=${takesText ? purpose : "Paste a vector, such as [0.1, 0.9]"}
         value=${words}
-        onInput=${() => setWords(box.current?.value ?? "")}
+        onInput=${onWords}
       />
     </div>`}
     <${FilterBox}

@@ -49,6 +49,14 @@ export function hasWords(collection) {
 }
 
 /**
+ * Whether typos and incomplete words can be searched for.
+ * @param {Collection} collection
+ */
+export function hasSpellings(collection) {
+  return hasWords(collection) && Object.values(collection.text_fields ?? {}).every((field) => field.spellings !== false);
+}
+
+/**
  * A dense or sparse vector that is pasted into the search box.
  * @param {string} text
  */
@@ -67,7 +75,7 @@ function pastedVector(text) {
  * @param {import("./router.js").Params} params
  * @returns {Plan}
  */
-export function planOf(collection, { q = "", like, using, mode }) {
+export function planOf(collection, { q = "", prefix, like, using, mode }) {
   const text = q.trim();
   const vectors = searchableVectors(collection);
   const vector = vectors.length > 0 ? pastedVector(text) : undefined;
@@ -83,7 +91,10 @@ export function planOf(collection, { q = "", like, using, mode }) {
 
   /** @type {Source[]} */
   const available = [];
-  if (hasWords(collection)) available.push({ kind: "words", label: "Words", node: { text } });
+  // As in the server's searches, typos are corrected where words rank alone.
+  const alone = !collection.embedding || mode === "words";
+  const forgiving = hasSpellings(collection) ? { ...(alone && { typos: true }), ...(prefix && q.endsWith(text) ? { prefix: true } : {}) } : {};
+  if (hasWords(collection)) available.push({ kind: "words", label: "Words", node: { text, ...forgiving } });
   if (collection.embedding) available.push({ kind: "vector", label: "Vector", node: { nearest: { text } } });
   if (available.length === 0) {
     const instead = vectors.length > 0 ? "Paste a vector, or choose “More like this” at a record." : "Use a filter.";

@@ -62,8 +62,8 @@ export function update(changes, options) {
  * The parameters that stay when the view changes: the collection and the search.
  * @param {Params} params
  */
-export function carried({ c, tenant, q, filter, like, using, mode }) {
-  return { c, tenant, q, filter, like, using, mode };
+export function carried({ c, tenant, q, prefix, filter, like, using, mode }) {
+  return { c, tenant, q, prefix, filter, like, using, mode };
 }
 
 /**

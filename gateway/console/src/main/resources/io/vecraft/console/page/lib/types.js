@@ -35,7 +35,7 @@
  * @property {string} created
  * @property {number} time_travel_window_s
  * @property {Record<string, string>} schema
- * @property {Record<string, {weight?: number, language?: string}>} [text_fields]
+ * @property {Record<string, {weight?: number, language?: string, spellings?: boolean}>} [text_fields]
  * @property {Record<string, {kind?: string, dimension?: number, metric?: string}>} [vectors]
  * @property {Record<string, string>} [indexes]
  * @property {{provider: string, model?: string, passages?: {tokens: number}}} [embedding]

@@ -142,17 +142,19 @@ function rankedWords(text, { tokens, query_terms }) {
  * this record gives that part exactly.
  * @param {Scope} scope
  * @param {Result} result
- * @param {string} text
+ * @param {{text: string, prefix?: boolean}} node
  * @param {string} id
  * @param {AbortSignal} signal
  */
-async function wordScores(scope, result, text, id, signal) {
+async function wordScores(scope, result, node, id, signal) {
+  const text = [node.text, ...Object.values(result.corrections)].join(" ");
+  const incomplete = node.prefix ? node.text.split(/\s/).at(-1) : undefined;
   const fields = Object.keys(scope.collection.text_fields ?? {}).slice(0, FIELDS_MAX);
   const analyses = await Promise.all(fields.map((field) => scope.read("analyze", { text, field }, signal)));
   const ranked = analyses.map((analysis) => rankedWords(text, analysis));
   const words = [...new Set(ranked.flat())].slice(0, WORDS_MAX);
   const queries = words.flatMap((word) =>
-    fields.map((field) => ({ query: { text: word, fields: [field] }, filters: { $ids: [id] }, k: 1, include: [] })),
+    fields.map((field) => ({ query: { text: word, prefix: word === incomplete, fields: [field] }, filters: { $ids: [id] }, k: 1, include: [] })),
   );
   const pages = words.length ? (await scope.read("query", { queries, as_of: result.consistency.as_of }, signal)).queries : [];
   const rows = words.map((word, row) => {
@@ -167,7 +169,7 @@ async function wordScores(scope, result, text, id, signal) {
 
 /** @param {{scope: Scope, result: Result, hit: Hit, part: Part}} props */
 function Words({ scope, result, hit, part }) {
-  const state = useLoad((signal) => wordScores(scope, result, part.source.node.text, hit.id, signal), [result]);
+  const state = useLoad((signal) => wordScores(scope, result, part.source.node, hit.id, signal), [result]);
   return html`<section class="stack tight">
     <h4>What each word adds</h4>
     <${Loaded} state=${state}>

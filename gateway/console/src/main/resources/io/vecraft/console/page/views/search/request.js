@@ -88,7 +88,7 @@ export async function search(scope, params, pinned, signal) {
     ),
   ];
   const answer = await scope.read("query", { queries, ...momentOf({ at: pinned ?? params.at }) }, signal);
-  /** @type {{results: Hit[], total: {count: number, scope: string}, facets?: Record<string, import("../../lib/types.js").Facet>}[]} */
+  /** @type {{results: Hit[], total: {count: number, scope: string}, corrections?: Record<string, string>, facets?: Record<string, import("../../lib/types.js").Facet>}[]} */
   const pages = answer.queries;
   const hits = pages[0].results;
   /** @type {Ranking[]} */
@@ -107,6 +107,7 @@ export async function search(scope, params, pinned, signal) {
     total: fused || byWords ? total : undefined,
     hasNext: hits.length === PAGE && offset + PAGE < Math.min(RESULTS_MAX, fused || byWords ? total.count : Infinity),
     alone: sideBySide ? sources.map((_, i) => pages[1 + sources.length + i].results) : undefined,
+    corrections: pages[0].corrections ?? {},
     facets: pages[0].facets ?? {},
     ranges: numbers.map(({ path, keys }, i) => ({ path, least: endOf(ends[2 * i], keys, 0), greatest: endOf(ends[2 * i + 1], keys, -1) })),
     byWords,

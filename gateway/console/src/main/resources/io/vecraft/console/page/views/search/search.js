@@ -38,7 +38,7 @@ export function Search(props) {
 
 /** @param {import("../../components/scope.js").ViewProps} props */
 function SearchView({ scope, params }) {
-  const inputs = [params.q, params.filter, params.like, params.using, params.mode, params.at, params.facet, writes.use()];
+  const inputs = [params.q, params.prefix, params.filter, params.like, params.using, params.mode, params.at, params.facet, writes.use()];
   // Later pages read the moment of the first, so that no write moves a record between them.
   const first = useMemo(() => ({ asOf: /** @type {string | undefined} */ (undefined) }), inputs);
   const state = useLoad(
@@ -53,7 +53,7 @@ function SearchView({ scope, params }) {
     },
     [...inputs, params.page],
   );
-  return html`<${QueryBar} scope=${scope} params=${params} state=${state} />
+  return html`<${QueryBar} scope=${scope} params=${params} state=${state} live />
     <${Answer} state=${state} params=${params} label="Searching">
       ${(/** @type {Result} */ result) =>
         result.plan.problem
@@ -61,6 +61,7 @@ function SearchView({ scope, params }) {
           : html`${result.params.at && html`<${PastNotice} asOf=${result.consistency.as_of} />`}
               <${Toolbar} scope=${scope} params=${params} result=${result} />
               <${Warnings} warnings=${result.warnings} />
+              <${Corrections} corrections=${result.corrections} />
               <${Results} scope=${scope} result=${result} filter=${params.filter ?? ""} />`}
     <//>`;
 }
@@ -93,6 +94,15 @@ function Toolbar({ scope, params, result }) {
     </div>
     ${showsCode && html`<${Code} scope=${scope} result=${result} onClose=${() => setShowsCode(false)} />`}
   </div>`;
+}
+
+/** @param {{corrections: Record<string, string>}} props */
+function Corrections({ corrections }) {
+  const words = Object.entries(corrections);
+  if (words.length === 0) return null;
+  return html`<p class="muted" role="status">
+    Also searching for ${words.map(([typed, word], i) => html`${i > 0 && ", "}<strong><bdi>${word}</bdi></strong> (typed: <bdi>${typed}</bdi>)`)}
+  </p>`;
 }
 
 /** @param {{scope: Scope, result: Result, filter: string}} props */
@@ -136,7 +146,7 @@ function HitCard({ scope, result, hit, rank }) {
         ${ranked &&
         html`<button type="button" class="link" aria-expanded=${open} onClick=${() => setExplained(open ? null : result)}>Why #${rank}?</button>`}
         ${searchableVectors(scope.collection).length > 0 &&
-        html`<a href=${hrefWith({ like: hit.id, q: null, page: null })}>More like this</a>`}
+        html`<a href=${hrefWith({ like: hit.id, q: null, prefix: null, page: null })}>More like this</a>`}
       </div>
     </div>
     ${open && html`<${Explanation} scope=${scope} result=${result} hit=${hit} />`}
