@@ -38,6 +38,14 @@ def ids(hits: Any) -> list[int]:
     return [int(hit.id) for hit in hits]
 
 
+def test_corrections_come_with_each_query(faults: vecraft.Collection) -> None:
+    assert "corrected: pmup -> pump" in repr(faults.search("pmup"))
+    assert not faults.search("pmup", typos=False)
+    each = faults.search_many(["pump", "pmup"])
+    assert [hits.corrections for hits in each] == [{}, {"pmup": "pump"}]
+    assert faults.search("motor", synonyms=[("motor", "pump")])
+
+
 def test_few_exact_matches_stay_on_the_first_page(faults: vecraft.Collection) -> None:
     assert {7, 8, 9} <= set(ids(faults.search("overheating", vector=AWAY)))
     assert {7, 8} <= set(ids(faults.search("stops overheating", vector=AWAY)))

@@ -184,10 +184,6 @@ final class TextSearch implements Source.Search {
     }
   }
 
-  String words() {
-    return words;
-  }
-
   Wording wording() {
     return wording;
   }

@@ -195,20 +195,18 @@ class ForgivingSearchTest {
   }
 
   @Test
-  void deletedWordsCorrectOnlyThePast() {
+  void deletedWordsCorrectOnlyThePastAndErasedOnesNothing() {
     create("past", "{}", "secret", "other");
     String before = search("past", "secrit", "").at("/consistency_info/as_of").asText();
+    String body = "{'text':'secrit sec','prefix':true,'as_of':'" + before + "'}";
+    Supplier<String> past = () -> found(send("POST", "/v1/collections/past/search", body, admin));
     ok("POST", "past/vectors/delete", "{'ids':['0']}");
 
     assertThat(found(search("past", "secrit", ""))).isEmpty();
-    assertThat(
-            found(
-                send(
-                    "POST",
-                    "/v1/collections/past/search",
-                    "{'text':'secrit','as_of':'" + before + "'}",
-                    admin)))
-        .isEqualTo("0 secrit=secret");
+    assertThat(past.get()).isEqualTo("0 secrit=secret");
+
+    send("POST", "/v1/erasures", "{'collection':'past','ids':['0']}", admin);
+    assertThat(past.get()).isEmpty();
   }
 
   @Test

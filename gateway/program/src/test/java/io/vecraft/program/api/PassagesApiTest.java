@@ -75,6 +75,13 @@ class PassagesApiTest {
         .hasSize(3)
         .startsWith(paragraph("stone"));
     assertThat(shown(db.near("found", "stone", ",'passages':0").get(0))).isEmpty();
+    for (String words :
+        List.of("'stnoe'", "'sto','prefix':true", "'rock','synonyms':[['rock','stone']]")) {
+      JsonNode best =
+          db.post("found/search", "{'mode':'text','text':%s}", words).at("/results/0/passages/0");
+      assertThat(best.path("line").asInt()).as(words).isEqualTo(4);
+      assertThat(best.get("ranges").toString()).startsWith("[[0,5],[6,11],");
+    }
     for (String mode : List.of("text", "hybrid")) {
       JsonNode best =
           db.post("found/search", "{'text':'stones','mode':'%s'}", mode)

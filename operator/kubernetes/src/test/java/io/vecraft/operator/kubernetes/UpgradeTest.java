@@ -73,6 +73,9 @@ class UpgradeTest implements TellWhy.Teller {
     // Only the new definitions, operator and image know this value, and it needs the next level.
     assertThat(changeNotes(load, "{\"textRevision\":2}").path("text_revision").asInt())
         .isEqualTo(2);
+    assertThat(
+            changeNotes(load, "{\"synonyms\":[[\"sofa\",\"couch\"]]}").at("/synonyms/0/1").asText())
+        .isEqualTo("couch");
     answers.check("after the upgrade", List.of(node.endpoint()));
     load.end(SHARD_REPLICAS);
   }
