@@ -29,6 +29,7 @@ import io.vecraft.e2e.everything.feature.Patches;
 import io.vecraft.e2e.everything.feature.Quotas;
 import io.vecraft.e2e.everything.feature.Records;
 import io.vecraft.e2e.everything.feature.Repetitions;
+import io.vecraft.e2e.everything.feature.Reranking;
 import io.vecraft.e2e.everything.feature.Rescoring;
 import io.vecraft.e2e.everything.feature.Scrolls;
 import io.vecraft.e2e.everything.feature.SearchBatches;
@@ -86,6 +87,7 @@ record Plan(
         new Rescoring(),
         new Boosts(),
         new Evaluations(),
+        new Reranking(),
         new Diversity(),
         new Groups(),
         new Tenants(),

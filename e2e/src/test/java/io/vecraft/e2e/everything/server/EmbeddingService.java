@@ -1,6 +1,8 @@
 package io.vecraft.e2e.everything.server;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -43,6 +45,7 @@ public final class EmbeddingService {
       HttpServer server =
           HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
       server.createContext("/", EmbeddingService::answer);
+      server.createContext("/v1/rerank", EmbeddingService::rerank);
       Uninterruptibles.joinUninterruptibly(Thread.ofPlatform().daemon().start(server::start));
       return URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/v1");
     } catch (IOException e) {
@@ -69,6 +72,26 @@ public final class EmbeddingService {
                       .toList()));
       exchange.sendResponseHeaders(200, body.length);
       exchange.getResponseBody().write(body);
+    }
+  }
+
+  /** As a reranker it counts the letters e. */
+  public static long relevance(String document) {
+    return document.chars().filter(c -> c == 'e').count();
+  }
+
+  private static void rerank(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      ObjectNode answer = Rest.object();
+      ArrayNode results = answer.putArray("results");
+      for (JsonNode document : Rest.JSON.readTree(exchange.getRequestBody()).get("documents")) {
+        results.add(
+            Rest.object()
+                .put("index", results.size())
+                .put("relevance_score", relevance(document.asText())));
+      }
+      exchange.sendResponseHeaders(200, 0);
+      exchange.getResponseBody().write(Rest.JSON.writeValueAsBytes(answer));
     }
   }
 }
