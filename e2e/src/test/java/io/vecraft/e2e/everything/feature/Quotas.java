@@ -37,10 +37,16 @@ public final class Quotas implements Feature {
             .api()
             .send("POST", client.path("/vectors"), Map.of("X-Tenant", FULL), body.toString());
     assertThat(reply.code()).as("%s", reply).isIn("quota_exceeded", "collection_not_found");
-    client.aim(client.name(), FULL);
     client.read(
-        "/vectors/count",
-        Rest.object(),
-        (answer, _) -> assertThat(answer.get("count").asInt()).isZero());
+        "GET /tenants",
+        Rest.object().put("limit", 1),
+        (answer, view) -> {
+          assertThat(answer.at("/tenants/0/records").asInt()).isEqualTo(view.records().size());
+          // The model has values, not their bytes; no character of their JSON stands for more than
+          // four.
+          long ids = view.records().keySet().stream().mapToLong(String::length).sum();
+          assertThat(answer.at("/tenants/0/bytes").asLong())
+              .isBetween(ids, 4L * view.records().values().toString().length());
+        });
   }
 }

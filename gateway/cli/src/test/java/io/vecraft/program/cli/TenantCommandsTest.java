@@ -123,4 +123,17 @@ class TenantCommandsTest {
     run(0, "collection restore lost --as=copy --from=DIR/archive --to=whole --data=DIR/temporary");
     assertThat(tenants("copy")).isEqualTo(whole);
   }
+
+  @Test
+  void aTenantAboveItsQuotaImportsNothingButIsRestored() throws IOException {
+    importBoth("limited");
+    run(0, "collection alter limited --tenant-quotas={\"*\":{\"records\":1}}");
+    assertThat(run(ExitCodes.FAILURE, "import DIR/two.jsonl --tenant=c --collection=limited"))
+        .contains("quota_exceeded", "again to resume");
+    run(0, "snapshot create limited");
+    run(
+        0,
+        "collection restore limited --as=again --from=DIR/archive --to=limited --data=DIR/temporary");
+    assertThat(run(0, "tenant list again")).containsPattern("a +2 of 1 +24 +no limit");
+  }
 }

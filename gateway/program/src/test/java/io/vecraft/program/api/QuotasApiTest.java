@@ -185,6 +185,20 @@ class QuotasApiTest {
   }
 
   @Test
+  void aBatchKeepsItsOperationsBeforeTheRefusedOne() {
+    create("{'a':{'records':1}}");
+    String upsert = "{'upsert':[{'id':'%d','vector':[1,2]}]}";
+    assertThat(
+            send(
+                    "a",
+                    "POST ~/vectors/batch",
+                    ("{'operations':[" + upsert + "," + upsert + "]}").formatted(1, 2))
+                .text())
+        .contains("outcome_unknown", "stopped in operation 1", "its quota is 1");
+    refused("POST ~/vectors/batch", "{'operations':[" + upsert.formatted(3) + "]}");
+  }
+
+  @Test
   void patchesCountToTheByte() {
     create("{'a':{'bytes':32}}");
     ok("a", "POST ~/vectors", records(0, 2));

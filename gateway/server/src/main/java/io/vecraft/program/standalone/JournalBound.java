@@ -66,9 +66,8 @@ final class JournalBound {
       if (space.used() > room && !warned) {
         warned = true;
         LOG.warn(
-            "the journal keeps all writes, and takes {} MiB of the {} MiB at which they are refused; enlarge the disk, or start with --journal-keep-bytes auto",
-            space.used() >> 20,
-            space.limit() >> 20);
+            "the journal keeps all writes, and takes {}% of the {} MiB at which they are refused; enlarge the disk, or start with --journal-keep-bytes auto",
+            100 * space.used() / Math.max(1, space.limit()), space.limit() >> 20);
       }
       return Optional.empty();
     }

@@ -335,7 +335,11 @@ public final class FileImport {
     try {
       records = run.run(source, state);
     } catch (ApiException e) {
-      boolean refused = e.status() >= 400 && e.status() < 500 && e.status() != 429;
+      boolean refused =
+          e.status() >= 400
+              && e.status() < 500
+              && e.status() != 429
+              && !e.code().equals("quota_exceeded");
       if (e.code().equals("tenant_required")) {
         state.finish();
         throw e;
