@@ -108,7 +108,7 @@ class ParityTest {
       samples.add("");
     } else if (option.longestName().equals("--vector")) {
       samples.addAll(List.of("0.5", "{\"indices\":[7],\"values\":[0.5]}"));
-    } else if (option.longestName().matches("--vectors|--boost|--tenant-quotas")) {
+    } else if (option.longestName().matches("--vectors|--boost|--tenant-quotas|--reranker")) {
       samples.add("{\"sample\":{}}");
     } else if (option.longestName().matches("--indexes|--annotations")) {
       samples.add("sample=sample");

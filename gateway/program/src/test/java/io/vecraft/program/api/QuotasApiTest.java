@@ -215,7 +215,7 @@ class QuotasApiTest {
   }
 
   @Test
-  void bytesFollowWritesThePastAndDroppedVectors() {
+  void bytesFollowWritesThePastDroppedVectorsAndErasures() {
     create("{}");
     String first =
         ok(
@@ -232,6 +232,9 @@ class QuotasApiTest {
     assertThat(bytes("?as_of=" + first)).isEqualTo(31);
     ok("", "PATCH ~", "{'vectors':{'d':null}}");
     assertThat(bytes("")).isEqualTo(19 + 299 * 13);
+    String before = ok("a", "POST ~/vectors", records(400, 401)).path("hlc").asText();
+    ok("a", "POST /v1/erasures", "{'collection':'NAME','ids':['x'],'reason':'test'}");
+    assertThat(bytes("?as_of=" + before)).isEqualTo(299 * 13).isEqualTo(bytes(""));
   }
 
   @Test

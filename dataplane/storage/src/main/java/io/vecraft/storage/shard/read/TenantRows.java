@@ -2,8 +2,10 @@ package io.vecraft.storage.shard.read;
 
 import io.vecraft.common.Deadline;
 import io.vecraft.storage.shard.state.ShardState;
+import io.vecraft.storage.shard.state.TenantBytes;
 import io.vecraft.storage.shard.state.TenantIndex;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 import org.roaringbitmap.RoaringBitmapWriter;
@@ -41,14 +43,21 @@ public final class TenantRows {
   }
 
   public int records() {
+    return state.tenants().records(last) - (int) erased().count();
+  }
+
+  /** The size of these records, as quotas count it. */
+  public long bytes() {
+    TenantBytes sizes = state.tenantBytes();
+    return sizes.of(name, last) - erased().mapToLong(row -> sizes.ofVersion(name, row)).sum();
+  }
+
+  private IntStream erased() {
     RoaringBitmap hidden = state.rows().hidden();
-    long erased =
-        hidden.isEmpty()
-            ? 0
-            : RoaringBitmap.and(versions(), hidden).stream()
-                .filter(row -> state.rows().exists(row, asOf))
-                .count();
-    return state.tenants().records(last) - (int) erased;
+    return hidden.isEmpty()
+        ? IntStream.empty()
+        : RoaringBitmap.and(versions(), hidden).stream()
+            .filter(row -> state.rows().exists(row, asOf));
   }
 
   /** The versions that have begun, also those that have ended. Not to be changed. */

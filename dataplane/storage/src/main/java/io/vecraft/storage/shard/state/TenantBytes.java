@@ -51,6 +51,11 @@ public final class TenantBytes {
     return known.bytes() + change;
   }
 
+  /** The bytes of the version that begins at one of a tenant's rows. */
+  public long ofVersion(String tenant, int row) {
+    return ofVersion(tenant, row, state.named().columns());
+  }
+
   private long ofVersion(String tenant, int row, List<VectorColumn> columns) {
     VersionTable rows = state.rows();
     if (row == NONE || rows.kind(row) == RowKind.DELETED) {

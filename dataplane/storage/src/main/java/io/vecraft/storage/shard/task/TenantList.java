@@ -47,13 +47,12 @@ final class TenantList {
 
   private static TenantCounts.Entry entry(
       ShardState state, String tenant, long asOf, Deadline deadline) {
-    int end = state.rows().firstAbove(asOf);
-    int last = state.tenants().lastRow(TenantIndex.prefix(tenant), end, deadline);
-    int records = new TenantRows(state, tenant, asOf, deadline).records();
+    var rows = new TenantRows(state, tenant, asOf, deadline);
+    int records = rows.records();
     return TenantCounts.Entry.newBuilder()
         .setTenant(tenant)
         .setRecords(records)
-        .setBytes(records == 0 ? 0 : state.tenantBytes().of(tenant, last))
+        .setBytes(records == 0 ? 0 : rows.bytes())
         .build();
   }
 }
